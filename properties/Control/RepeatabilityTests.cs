@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Vigil.Sim.Control;
 using Vigil.Sim.Strategies;
 using Xunit;
@@ -52,6 +53,42 @@ public sealed class RepeatabilityTests
         }
     }
 
+    /// <summary>Classes of .NET, such as <see cref="ThreadLocal{T}"/>, share locks with their finalizers.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_lock_is_entered_after_a_finalizer(bool isStillHeld)
+    {
+        var gate = new StrongBox<int>();
+        LockingFinalizer.Abandon(gate);
+        GC.Collect();
+        while (Volatile.Read(ref gate.Value) == 0)
+        {
+            Thread.SpinWait(1);
+        }
+
+        if (!isStillHeld)
+        {
+            GC.WaitForPendingFinalizers();
+        }
+
+        lock (gate)
+        {
+            Assert.Equal(2, gate.Value);
+        }
+    }
+
+    [Fact]
+    public async Task Waiting_for_the_lock_of_a_finalizer_is_not_a_step()
+    {
+        var tests = await Tests.Value;
+        var name = $"{typeof(RepeatabilityTests).FullName}.{nameof(A_lock_is_entered_after_a_finalizer)}";
+        var free = await tests.SearchAsync($"{name}(False)", 10);
+        var held = await tests.SearchAsync($"{name}(True)", 10);
+        Assert.Null(held.Failure?.Text);
+        Assert.Equal(free.Steps, held.Steps);
+    }
+
     /// <summary>Packages take a timestamp of 0 to mean that none was taken.</summary>
     [Fact]
     public Task Timestamps_do_not_start_at_zero() =>
@@ -73,5 +110,21 @@ public sealed class RepeatabilityTests
             $"{typeof(RepeatabilityTests).FullName}.{test}", Executions, 1, Strategy.Random, false, default);
         Assert.Null(traces.Failure);
         Assert.Equal((Executions, Executions, Executions), (traces.Executions, traces.Same, traces.SameAlone));
+    }
+
+    private sealed class LockingFinalizer(StrongBox<int> gate)
+    {
+        ~LockingFinalizer()
+        {
+            lock (gate)
+            {
+                Volatile.Write(ref gate.Value, 1);
+                Thread.SpinWait(50_000);
+                gate.Value = 2;
+            }
+        }
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        public static void Abandon(StrongBox<int> gate) => GC.KeepAlive(new LockingFinalizer(gate));
     }
 }

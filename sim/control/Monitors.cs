@@ -8,7 +8,7 @@ internal sealed class Monitors(ThreadScheduler turns)
     /// <summary>Waits until a lock is free, and enters it.</summary>
     public int Enter(ControlledThread me, object monitor)
     {
-        while (!Monitor.TryEnter(monitor))
+        while (!Monitor.TryEnter(monitor) && !turns.EnterAfterUncontrolled(me, monitor))
         {
             turns.Wait(me, $"the lock of a {Name(monitor)}", Timeout.Infinite, () => IsFree(monitor), next: monitor);
         }
@@ -25,7 +25,7 @@ internal sealed class Monitors(ThreadScheduler turns)
         }
 
         var begin = turns.Scheduler.Now;
-        while (!Monitor.TryEnter(monitor))
+        while (!Monitor.TryEnter(monitor) && !turns.EnterAfterUncontrolled(me, monitor))
         {
             if (turns.Left(milliseconds, begin) is not (var left and not 0)
                 || !turns.Wait(me, $"the lock of a {Name(monitor)}", left, () => IsFree(monitor), next: monitor))

@@ -10,7 +10,7 @@ namespace Vigil.Sim.Control;
 /// </summary>
 /// <remarks>
 /// Only the thread that has the turn may use the scheduler and the members of this class, except
-/// <see cref="FromOutside"/>.
+/// <see cref="FromOutside"/> and <see cref="WaitForEnd"/>.
 /// </remarks>
 internal sealed class ThreadScheduler(
     Scheduler scheduler, Footprints footprints, FaultInjector nemesis, Task end, int stepsMax)
@@ -45,6 +45,7 @@ internal sealed class ThreadScheduler(
     private readonly List<(Wakeup Wakeup, Func<bool> IsFree)> _blocked = [];
     private readonly ConcurrentQueue<Action> _outside = new();
     private readonly SemaphoreSlim _over = new(0);
+    private readonly ManualResetEventSlim _ended = new();
     private readonly List<string> _waiting = [];
     private ExceptionDispatchInfo? _failure;
     private int _yields;
@@ -70,6 +71,7 @@ internal sealed class ThreadScheduler(
         NewWorker().Wake();
         SpareThreads.Prepare();
         _over.Wait();
+        _ended.Set();
         Unwind();
         _failure?.Throw();
         return end.IsCompleted;
@@ -172,6 +174,17 @@ internal sealed class ThreadScheduler(
         }
     }
 
+    /// <summary>Blocks an uncontrolled thread until the execution has ended.</summary>
+    public void WaitForEnd() => _ended.Wait();
+
+    /// <summary>
+    /// Enters a lock that an uncontrolled thread, such as the finalizer's, holds for a moment. Waiting for it must not
+    /// be a step, because it depends on real time. False when a controlled thread may be the one that holds it.
+    /// </summary>
+    public bool EnterAfterUncontrolled(ControlledThread me, object monitor) =>
+        !IsOver && _strands.TrueForAll(other => other == me || other.IsIdle)
+        && WaitInRealTime(() => Monitor.TryEnter(monitor));
+
     /// <summary>Queues an action from an uncontrolled thread. It runs at the end of the current step.</summary>
     public void FromOutside(Action what) => _outside.Enqueue(what);
 
@@ -273,19 +286,26 @@ internal sealed class ThreadScheduler(
     /// </summary>
     private bool WaitForUncontrolledThreads()
     {
-        if (end.IsCompleted || _blocked.Count == 0 || s_fruitlessWaits >= FruitlessWaitsMax)
+        if (end.IsCompleted || _blocked.Count == 0
+            || !WaitInRealTime(() => _blocked.Exists(static one => one.IsFree())))
         {
             return false;
         }
 
-        if (SpinWait.SpinUntil(() => _blocked.Exists(static one => one.IsFree()), UncontrolledLockTimeout))
+        WakeUnblocked();
+        return true;
+    }
+
+    private static bool WaitInRealTime(Func<bool> isDone)
+    {
+        if (s_fruitlessWaits >= FruitlessWaitsMax)
         {
-            WakeUnblocked();
-            return true;
+            return false;
         }
 
-        s_fruitlessWaits++;
-        return false;
+        var done = SpinWait.SpinUntil(isDone, UncontrolledLockTimeout);
+        s_fruitlessWaits += done ? 0 : 1;
+        return done;
     }
 
     /// <summary>Passes the turn to the next thread, and blocks until it comes back.</summary>

@@ -8,11 +8,12 @@ internal sealed class Threads(ThreadScheduler turns)
 {
     /// <summary>
     /// Assemblies whose threads are not controlled: they block in the operating system, and hardly any test depends
-    /// on what they report.
+    /// on what they report. They begin when the execution has ended, so that it never waits for their locks.
     /// </summary>
     private static readonly string[] UncontrolledAssemblies = ["System.IO.FileSystem.Watcher"];
 
     private readonly ConditionalWeakTable<Thread, ControlledThread> _strands = [];
+    private readonly ConditionalWeakTable<Thread, string> _uncontrolled = [];
     private readonly List<(ControlledThread ControlledThread, Wakeup Wakeup)> _joining = [];
 
     /// <summary>Sleeps in virtual time.</summary>
@@ -104,6 +105,7 @@ internal sealed class Threads(ThreadScheduler turns)
         if (UncontrolledAssemblies.Contains(owner))
         {
             ControlledThreads.Note($"a thread of {owner}");
+            _uncontrolled.Add(thread, owner);
             return Controller.Passes;
         }
 
@@ -115,6 +117,11 @@ internal sealed class Threads(ThreadScheduler turns)
     /// <summary>Called on a new thread, which waits here for its first turn.</summary>
     public int Began(Thread thread)
     {
+        if (_uncontrolled.TryGetValue(thread, out _))
+        {
+            turns.WaitForEnd();
+        }
+
         if (!_strands.TryGetValue(thread, out var me))
         {
             return Controller.Passes;
