@@ -105,11 +105,9 @@ internal sealed class LeaseService : Api.Lease.LeaseBase
 
         // The leader knows the remaining time. The keys are read from this member, after it has caught up.
         var finding = _member.Cluster.FindLeaseAsync(request.ID, context.CancellationToken).AsTask();
-        await Task.WhenAll((Task[])
-        [
+        await Task.WhenAll(
             finding,
-            request.Keys ? _member.Cluster.ConfirmReadAsync(context.CancellationToken).AsTask() : Task.CompletedTask,
-        ]);
+            request.Keys ? _member.Cluster.ConfirmReadAsync(context.CancellationToken).AsTask() : Task.CompletedTask);
         if (await finding is var (granted, remaining))
         {
             response.TTL = remaining;

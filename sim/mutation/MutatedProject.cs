@@ -24,7 +24,7 @@ internal sealed class MutatedProject
         SourceProject project, string root, IEnumerable<MetadataReference> references, MutantFinder finder)
     {
         _project = project;
-        _parsing = ProjectCompilation.ParsingOf(project);
+        _parsing = ProjectCompilation.Parsing;
         foreach (var path in project.Sources(root))
         {
             var text = File.ReadAllText(Path.Combine(root, project.Folder, path));

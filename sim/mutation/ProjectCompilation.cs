@@ -17,12 +17,8 @@ internal static class ProjectCompilation
         global using System.Threading.Tasks;
         """;
 
-    private static readonly CSharpParseOptions Parsing = new(LanguageVersion.Preview);
-    private static readonly CSharpParseOptions OldParsing = new(LanguageVersion.CSharp12);
-
-    /// <summary>The language version: Coyote rewrites the core, and requires an older one.</summary>
-    public static CSharpParseOptions ParsingOf(SourceProject project) =>
-        project.Name is "Vigil.Core" or "Vigil.Seams" ? OldParsing : Parsing;
+    /// <summary>How sources are parsed.</summary>
+    public static readonly CSharpParseOptions Parsing = new(LanguageVersion.Preview);
 
     /// <summary>Creates the compilation, with what source generators add.</summary>
     public static CSharpCompilation Create(
@@ -30,7 +26,7 @@ internal static class ProjectCompilation
         Generators.Complete(
             CSharpCompilation.Create(
                 project.Name,
-                [.. trees, CSharpSyntaxTree.ParseText(Usings, ParsingOf(project), "Usings.cs", Encoding.UTF8)],
+                [.. trees, CSharpSyntaxTree.ParseText(Usings, Parsing, "Usings.cs", Encoding.UTF8)],
                 references,
                 new CSharpCompilationOptions(
                     OutputKind.DynamicallyLinkedLibrary,
@@ -39,5 +35,5 @@ internal static class ProjectCompilation
                     nullableContextOptions: NullableContextOptions.Enable,
                     allowUnsafe: true,
                     deterministic: true)),
-            ParsingOf(project));
+            Parsing);
 }

@@ -20,7 +20,7 @@ internal static class BugBuild
         var left = bugs.SelectMany(static bug => bug.Files.Keys).ToHashSet(StringComparer.Ordinal);
         foreach (var project in SourceProject.All.Prepend(SourceProject.Seams))
         {
-            var parsing = ProjectCompilation.ParsingOf(project);
+            var parsing = ProjectCompilation.Parsing;
             var trees = new List<SyntaxTree>();
             foreach (var path in project.Sources(root))
             {
