@@ -1,6 +1,6 @@
-using Vigil.Sim.Cli;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Hosting;
 using Vigil.Sim.World.Search;
 using Vigil.Sim.World.Workloads;
 using Xunit;

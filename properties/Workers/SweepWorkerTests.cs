@@ -1,6 +1,6 @@
 using Vigil.Properties.Replay;
-using Vigil.Sim.Cli;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Hosting;
 using Vigil.Sim.World;
 using Vigil.Sim.World.Raft;
 using Vigil.Sim.World.Search;

@@ -1,5 +1,5 @@
-using Vigil.Sim.Cli;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Hosting;
 using Xunit;
 
 namespace Vigil.Properties.Workers;

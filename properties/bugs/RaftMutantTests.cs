@@ -38,7 +38,7 @@ public sealed class RaftMutantTests(ITestOutputHelper output)
         var options = new RaftSweepOptions { Scope = mutant.Scope(3), Law = mutant.Law };
         var result = RaftSweep.Run(options, TimeProvider.System);
         Assert.NotNull(result.Failure);
-        var shrunk = RaftShrinker.Shrink(result.Failure.Choices, options.Scope, mutant.Law, executionsMax: 300);
+        var shrunk = RaftFailure.Shrink(result.Failure, options.Scope, mutant.Law).Choices;
         Assert.True(shrunk.Count < result.Failure.Choices.Count);
         Assert.True(RaftSweep.Replay(shrunk, options.Scope).Breaks(mutant.Law));
         var text = RaftFailure.Write(result.Failure, options, result.FailureSeed, mutant.Name);

@@ -75,20 +75,19 @@ internal static class EstimateTable
     private static ulong[] Sample(
         Scope scope, Mutants mutants, Strategy strategy, int executions, Action<long, long> onProgress)
     {
-        var search = Searches.Create(strategy);
-        var classes = new ulong[executions];
         var broken = 0L;
-        for (var i = 0; i < executions; i++)
-        {
-            var chooser = search.Begin((ulong)i);
-            var choices = new ChoiceStream(new OrderOnly(chooser));
-            (classes[i], var failure) = scope.Run(choices, mutants);
-            search.End(chooser, choices.Made);
-            broken += failure is null ? 0 : 1;
-            onProgress(i + 1, broken);
-        }
+        var all = OneWorker.Instance.InOrder(
+            Searches.Create(strategy), executions, static place => (ulong)place, Run, static one => one.Choices);
+        return [.. all.Select(static one => one.Class)];
 
-        return classes;
+        (ulong Class, IReadOnlyList<Choice> Choices) Run(int place, IChooser chooser)
+        {
+            var choices = new ChoiceStream(new OrderOnly(chooser));
+            var (found, failure) = scope.Run(choices, mutants);
+            broken += failure is null ? 0 : 1;
+            onProgress(place + 1, broken);
+            return (found, choices.Made);
+        }
     }
 
     /// <summary>How many more executions were needed, or that it was more than were run.</summary>

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Hosting;
 using Vigil.Sim.World;
 
 namespace Vigil.Sim.Cli;

@@ -22,17 +22,17 @@ internal static class ExhaustiveTestSearch
         Simulation.Search(
             options with { Executions = 1, ShrinkExecutionsMax = 0, OnProgress = null },
             test,
-            static (_, run) => run(new Steps(new ChoiceStream(new ReplayChooser([], isStrict: false))), 0));
+            static tally => tally.Run(new Steps(new ChoiceStream(new ReplayChooser([], isStrict: false))), 0));
         ExhaustResult? all = null;
         var ends = new SortedSet<string>(StringComparer.Ordinal);
         var result = Simulation.Search(
             options with { ShrinkExecutionsMax = continuesAfterFailure ? 0 : options.ShrinkExecutionsMax },
             test,
-            (_, run) => all = Exhaustion.Run(
+            tally => all = Exhaustion.Run(
                 choices =>
                 {
                     var steps = new Steps(choices);
-                    var report = run(steps, 0);
+                    var report = tally.Run(steps, 0);
                     steps.ThrowIfEnded();
                     ends.Add(report.Broken?.Message ?? "");
                     return (report.Class, report.Broken?.Message);

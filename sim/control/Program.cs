@@ -179,23 +179,10 @@ internal static class Program
     /// <summary>
     /// Searches as <see cref="Simulation"/> does, but with all yield points for the strategies that depend on them.
     /// </summary>
-    private static SimulationResult Simulate(SimulationOptions options, Func<SimWorld, Task> test)
-    {
-        if (options.Strategy is not (Strategy.Pos or Strategy.Surw))
-        {
-            return Simulation.Search(options, test);
-        }
-
-        var search = Searches.Create(options.Strategy);
-        return Simulation.Search(options, test, (canContinue, run) =>
-        {
-            for (var seed = options.Seed; canContinue(); seed = unchecked(seed + 1))
-            {
-                var chooser = search.Begin(seed);
-                search.End(chooser, run(new YieldEverywhereChooser(chooser), seed).Choices);
-            }
-        });
-    }
+    private static SimulationResult Simulate(SimulationOptions options, Func<SimWorld, Task> test) =>
+        options.Strategy is Strategy.Pos or Strategy.Surw
+            ? Simulation.Search(options, test, static tally => tally.RunAll(one => new YieldEverywhereChooser(one)))
+            : Simulation.Search(options, test);
 
     /// <summary>Runs each seed once for its trace, and does not stop at failures.</summary>
     private static WorkerAnswer Trace(
@@ -203,14 +190,12 @@ internal static class Program
     {
         var traces = new Dictionary<ulong, ulong>();
         var begin = TimeProvider.System.GetTimestamp();
-        var result = Simulation.Search(options with { ShrinkExecutionsMax = 0 }, test, (_, run) =>
+        var result = Simulation.Search(options with { ShrinkExecutionsMax = 0 }, test, tally =>
         {
             foreach (var seed in seeds)
             {
-                traces[seed] = Run(seed);
+                traces[seed] = tally.Run(Searches.Create(options.Strategy).Begin(seed), seed).Hash;
             }
-
-            ulong Run(ulong seed) => run(Searches.Create(options.Strategy).Begin(seed), seed).Hash;
         });
         return new WorkerAnswer
         {

@@ -19,12 +19,12 @@ public static class CoyoteSimulation
             ? Simulation.Search(
                 options,
                 test,
-                (canContinue, run) => CoyoteSearch.Run(
+                tally => CoyoteSearch.Run(
                     options.Strategy,
                     options.Seed,
                     options.Executions,
-                    canContinue,
-                    (chooser, seed) => run(chooser, seed).Broken is null))
+                    () => tally.CanContinue,
+                    (chooser, seed) => tally.Run(chooser, seed).Broken is null))
             : throw new ArgumentException($"{options.Strategy} is not one of Coyote's.", nameof(options));
     }
 }

@@ -37,6 +37,8 @@ public sealed class MachineProcess : ISpawner, IEntropy
     /// </summary>
     public IDisk Disk { get; }
 
+    internal SimProcess Process => _process;
+
     /// <summary>Serves gRPC services: <c>process.Serve(server => Locks.BindService(server, service))</c>.</summary>
     /// <param name="bind">
     /// Binds the generated services. Each call runs as a task of this process. More services can be added later.

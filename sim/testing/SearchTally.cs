@@ -1,5 +1,7 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Strategies.Estimates;
 using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Testing;
@@ -16,29 +18,43 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
     /// </summary>
     private const int SettleEvery = 64;
 
-    private readonly List<Open> _open = [];
-    private Totals _totals;
+    private readonly List<(TestReport Report, ulong Seed)> _open = [];
+    private readonly SpeciesCounts _behaviors = new();
+    private readonly TimeLimit _time = new(options.Time);
+    private SimulationResult _result = new(0, 0, 0, TimeSpan.Zero, 0, Failure: null);
     private TestReport? _broken;
-    private ulong _brokenSeed;
+
+    /// <summary>The seed of the execution that was judged last.</summary>
     private ulong _seed;
+    private int _executions;
 
     /// <summary>False when the search is over.</summary>
-    public bool CanContinue =>
-        _broken is null && _totals.Executions < options.Executions && !options.Stop.IsCancellationRequested;
+    public bool CanContinue => _broken is null && _executions < options.Executions
+        && !options.Stop.IsCancellationRequested && !(_executions > 0 && _time.IsOver);
 
-    /// <summary>Runs one execution.</summary>
-    public TestReport Run(IChooser chooser, ulong seed)
+    /// <summary>Runs the executions of the options' strategy until the search is over.</summary>
+    /// <param name="adapt">Changes the chooser of each execution; null to use it as it is.</param>
+    public void RunAll(Func<IChooser, IChooser>? adapt = null)
     {
-        _seed = seed;
-        var report = TestExecution.Run(test, chooser, TestBounds.Of(options));
-        _totals = _totals.Add(report);
-        _open.Add(new Open(report, seed, _totals));
-        if (report.Broken is not null || _totals.Executions % SettleEvery == 0)
+        using var reports = ThreadWorkers.Of(options.Workers).InOrder(
+            Searches.Create(options.Strategy),
+            options.Executions,
+            SeedOf,
+            (place, chooser) => Execute(adapt?.Invoke(chooser) ?? chooser, SeedOf(place)),
+            static report => report.Choices).GetEnumerator();
+        while (CanContinue && reports.MoveNext())
         {
-            Settle();
+            Add(reports.Current, SeedOf(_executions));
         }
 
-        options.OnProgress?.Invoke(_totals.Executions);
+        ulong SeedOf(int place) => unchecked(options.Seed + (ulong)place);
+    }
+
+    /// <summary>Runs one execution, for a search that has its own choosers.</summary>
+    public TestReport Run(IChooser chooser, ulong seed)
+    {
+        var report = Execute(chooser, seed);
+        Add(report, seed);
         return report;
     }
 
@@ -46,18 +62,36 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
     public SimulationResult ToResult()
     {
         Settle();
-        return _totals.ToResult(
-            _broken is null ? null : TestFailures.Shrink(_broken, _brokenSeed, options, test, _totals.Executions));
+        return _broken is null
+            ? _result
+            : _result with { Failure = TestFailures.Shrink(_broken, _seed, options, test, _result.Executions) };
     }
 
     /// <summary>The result of a search in which a step hangs. The step is still running on another thread.</summary>
     /// <param name="hung">The execution of that step.</param>
     public SimulationResult ToResult(TestExecution hung)
     {
-        var (choices, seed, message) =
-            (hung.ChoicesSoFar(), _broken is null ? _seed : _brokenSeed, hung.DescribeHang(options.StepTimeMax));
-        var totals = _totals with { Executions = _totals.Executions + (_broken is null ? 1 : 0) };
-        return totals.ToResult(TestFailures.Unfinished(choices, seed, options, message, totals.Executions));
+        var executions = _broken is null ? _executions + 1 : _result.Executions;
+        return _result with
+        {
+            Executions = executions,
+            Failure = TestFailures.Unfinished(
+                hung.ChoicesSoFar(), hung.Seed ?? _seed, options, hung.DescribeHang(options.StepTimeMax), executions),
+        };
+    }
+
+    private TestReport Execute(IChooser chooser, ulong seed) =>
+        TestExecution.Run(test, chooser, TestBounds.Of(options), seed: seed);
+
+    private void Add(TestReport report, ulong seed)
+    {
+        _open.Add((report, seed));
+        if (++_executions % SettleEvery == 0 || report.Broken is not null)
+        {
+            Settle();
+        }
+
+        options.OnProgress?.Invoke(_executions);
     }
 
     private void Settle()
@@ -67,15 +101,38 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
             Findings.Collect();
         }
 
-        foreach (var open in _open)
+        var hadFailed = _broken is not null;
+        foreach (var (report, seed) in _open)
         {
-            if (_broken is null && Judge(open.Report) is { Broken: not null } broken)
+            // A search that goes on after its failure, such as an exhaustive one, counts its further executions too.
+            if (_broken is null || hadFailed)
             {
-                (_broken, _brokenSeed, _totals) = (broken, open.Seed, open.Totals);
+                Count(report);
+            }
+
+            if (_broken is null)
+            {
+                _seed = seed;
+                _broken = Judge(report) is { Broken: not null } broken ? broken : null;
             }
         }
 
         _open.Clear();
+    }
+
+    private void Count(TestReport report)
+    {
+        _behaviors.Add(report.Class);
+        _result.Marks.Add(report.Marks);
+        _result = _result with
+        {
+            Executions = _result.Executions + 1,
+            Choices = _result.Choices + report.Choices.Count,
+            Steps = _result.Steps + report.Steps,
+            Simulated = _result.Simulated + report.Elapsed,
+            Hash = StepId.Mix(_result.Hash, report.Hash),
+            NewBehaviorChance = CoverageEstimate.Of(_behaviors).NewChance,
+        };
     }
 
     private TestReport Judge(TestReport report)
@@ -99,20 +156,5 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
                 new ReplayChooser(report.Choices, isStrict: true),
                 TestBounds.Of(options),
                 settles: true) is { Divergence: null } again ? again : report;
-    }
-
-    private sealed record Open(TestReport Report, ulong Seed, Totals Totals);
-
-    private readonly record struct Totals(int Executions, long Choices, long Steps, TimeSpan Simulated, ulong Hash)
-    {
-        public Totals Add(TestReport report) => new(
-            Executions + 1,
-            Choices + report.Choices.Count,
-            Steps + report.Steps,
-            Simulated + report.Elapsed,
-            StepId.Mix(Hash, report.Hash));
-
-        public SimulationResult ToResult(SimulationFailure? failure) =>
-            new(Executions, Choices, Steps, Simulated, Hash, failure);
     }
 }

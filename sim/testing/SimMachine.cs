@@ -14,31 +14,35 @@ public sealed class SimMachine
     private readonly Func<MachineProcess, Task> _main;
     private readonly TaskCompletionSource _end = new();
     private readonly DiskImage _disk;
-    private SimProcess _process;
+    private readonly int _drift;
 
-    internal SimMachine(SimWorld world, Scheduler scheduler, string name, Func<MachineProcess, Task> main)
+    internal SimMachine(SimWorld world, Scheduler scheduler, string name, int drift, Func<MachineProcess, Task> main)
     {
         _world = world;
         _scheduler = scheduler;
         _main = main;
+        _drift = drift;
         Name = name;
         _disk = new DiskImage($"the disk of {name}");
-        _process = Boot();
+        Process = Boot();
     }
 
     /// <summary>The name that other machines connect to.</summary>
     public string Name { get; }
 
     /// <summary>False after <see cref="Kill"/>.</summary>
-    public bool IsAlive => _process.IsAlive;
+    public bool IsAlive => Process.IsAlive;
 
     /// <summary>True from <see cref="Pause"/> until <see cref="Resume"/>.</summary>
-    public bool IsPaused => _process.IsPaused;
+    public bool IsPaused => Process.IsPaused;
 
     /// <summary>
     /// Completes when the program returns, in any of its runs, or when the machine is killed. It never fails.
     /// </summary>
     public Task Completion => _end.Task;
+
+    /// <summary>The current run of the program.</summary>
+    internal SimProcess Process { get; private set; }
 
     /// <summary>Kills the program for good. Its memory is lost and its connections break.</summary>
     public void Kill()
@@ -55,7 +59,7 @@ public sealed class SimMachine
     {
         End(isSilent
             ? "FAULT fails silently and restarts" : "FAULT killed and restarted", isSilent);
-        _process = Boot();
+        Process = Boot();
     }
 
     /// <summary>
@@ -66,7 +70,7 @@ public sealed class SimMachine
     {
         End("FAULT loses its power and restarts", isSilent: true);
         _disk.Crash(_scheduler.Choices);
-        _process = Boot();
+        Process = Boot();
     }
 
     /// <summary>
@@ -77,7 +81,7 @@ public sealed class SimMachine
         if (!IsPaused)
         {
             _world.Log(Name, "FAULT paused");
-            _world.Network.Pause(_process);
+            _world.Network.Pause(Process);
         }
     }
 
@@ -87,7 +91,7 @@ public sealed class SimMachine
         if (IsPaused)
         {
             _world.Log(Name, "FAULT resumed");
-            _process.Resume();
+            Process.Resume();
         }
     }
 
@@ -97,7 +101,7 @@ public sealed class SimMachine
     public void JumpClock(TimeSpan by)
     {
         _world.Log(Name, $"FAULT wall clock jumps by {by.TotalSeconds:0.###} s");
-        _process.Clock.Jump(by);
+        Process.Clock.Jump(by);
     }
 
     /// <summary>
@@ -105,7 +109,7 @@ public sealed class SimMachine
     /// </summary>
     internal string Describe()
     {
-        var running = _process.Waiting.ToArray();
+        var running = Process.Waiting.ToArray();
         var state = IsPaused ? ", which is paused," : "";
         return running.Length == 0 ? "" : $"{Name}{state} runs {string.Join(", and ", running)}";
     }
@@ -113,13 +117,13 @@ public sealed class SimMachine
     private void End(string what, bool isSilent)
     {
         _world.Log(Name, what);
-        _process.Kill();
-        _world.Network.Killed(_process, isSilent);
+        Process.Kill();
+        _world.Network.Killed(Process, isSilent);
     }
 
     private SimProcess Boot()
     {
-        var process = _scheduler.NewProcess(Name);
+        var process = _scheduler.NewProcess(Name, _drift);
         process.OnFailure = (task, failure) => _world.Threw(Name, task, failure);
         var inside = new MachineProcess(_world, process, _disk);
         _ = process.Spawn("main", () => RunAsync(inside));

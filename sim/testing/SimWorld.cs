@@ -42,6 +42,8 @@ public sealed class SimWorld
 
     internal SimNetwork Network { get; }
 
+    internal MarkCounts Marks { get; } = new();
+
     internal SimProcess Test => _test;
 
     internal Scheduler Scheduler => _scheduler;
@@ -54,7 +56,10 @@ public sealed class SimWorld
     /// The machine's program. It starts again from the beginning each time the machine is restarted.
     /// </param>
     /// <exception cref="ArgumentException">A machine of that name already exists.</exception>
-    public SimMachine Start(string name, Func<MachineProcess, Task> main)
+    public SimMachine Start(string name, Func<MachineProcess, Task> main) => Start(name, drift: 0, main);
+
+    /// <summary>Starts a machine whose clock runs fast by <paramref name="drift"/> parts in a thousand.</summary>
+    internal SimMachine Start(string name, int drift, Func<MachineProcess, Task> main)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         if (_machines.Any(machine => machine.Name == name))
@@ -62,7 +67,7 @@ public sealed class SimWorld
             throw new ArgumentException($"There is already a machine called {name}.", nameof(name));
         }
 
-        var started = new SimMachine(this, _scheduler, name, main);
+        var started = new SimMachine(this, _scheduler, name, drift, main);
         _machines.Add(started);
         return started;
     }
@@ -116,6 +121,20 @@ public sealed class SimWorld
     /// <param name="law">The failure message: a sentence that says what went wrong.</param>
     /// <param name="holds">Returns whether the invariant holds. Must not change anything.</param>
     public void Always(string law, Func<bool> holds) => _laws.Add((law, holds));
+
+    /// <summary>Fails the execution because a law is broken.</summary>
+    /// <param name="law">
+    /// The name of the law, with which the failure message begins. A shrunk failure breaks the same law.
+    /// </param>
+    /// <param name="message">What happened instead.</param>
+    public void Fail(string law, string message) => Break(new Broken(law, $"{law}: {message}"));
+
+    /// <summary>
+    /// Counts a situation that the test is meant to reach. With <see cref="SimulationResult.Reached"/> a test can make
+    /// sure that its laws did not hold merely because nothing happened.
+    /// </summary>
+    /// <param name="mark">The name of the situation.</param>
+    public void Reach(string mark) => Marks.Add(mark, 1);
 
     /// <summary>Adds a line to the story. The text is part of the execution's hash.</summary>
     public void Note(string text) => Note(TestExecution.Name, text);

@@ -13,7 +13,7 @@ namespace Vigil.Sim.Testing;
 /// <remarks>
 /// A test is a function that takes a <see cref="SimWorld"/>: it starts machines, waits for their work, and says what
 /// must hold. It runs once for each execution, and the search decides everything that happens in it. Each of these
-/// methods is synchronous and runs the test on one thread; several calls may run concurrently. A step that takes
+/// methods is synchronous and runs each execution on one thread; several calls may run concurrently. A step that takes
 /// longer than <see cref="SimulationOptions.StepTimeMax"/> of real time ends the search with a failure, and its
 /// thread is left behind.
 /// </remarks>
@@ -23,35 +23,23 @@ public static class Simulation
     /// <param name="options">The strategy and limits of the search.</param>
     /// <param name="test">The test. It must create everything anew each time it is called.</param>
     /// <exception cref="ArgumentException">The strategy is one of Coyote's, which has a search of its own.</exception>
-    public static SimulationResult Search(SimulationOptions options, Func<SimWorld, Task> test)
+    public static SimulationResult Search(SimulationOptions options, Func<SimWorld, Task> test) =>
+        Search(options, test, static tally => tally.RunAll());
+
+    /// <summary>Searches by the executions that <paramref name="drive"/> runs.</summary>
+    internal static SimulationResult Search(
+        SimulationOptions options, Func<SimWorld, Task> test, Action<SearchTally> drive)
     {
         ArgumentNullException.ThrowIfNull(options);
-        var search = Searches.Create(options.Strategy);
-        return Search(options, test, (canContinue, run) =>
-        {
-            for (var seed = options.Seed; canContinue(); seed = unchecked(seed + 1))
-            {
-                var chooser = search.Begin(seed);
-                search.End(chooser, run(chooser, seed).Choices);
-            }
-        });
-    }
-
-    /// <summary>
-    /// Searches by executions that <paramref name="drive"/> runs, with its own choosers, as long as it may continue.
-    /// </summary>
-    internal static SimulationResult Search(
-        SimulationOptions options,
-        Func<SimWorld, Task> test,
-        Action<Func<bool>, Func<IChooser, ulong, TestReport>> drive)
-    {
         ArgumentNullException.ThrowIfNull(test);
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Executions, 1, nameof(options));
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.Workers, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Workers, ThreadWorkers.CountMax);
         var tally = new SearchTally(options, test);
         SimulationResult? result = null;
         var hung = Watchdog.Run(options.StepTimeMax, () =>
         {
-            drive(() => tally.CanContinue, tally.Run);
+            drive(tally);
             result = tally.ToResult();
         });
         return hung is null

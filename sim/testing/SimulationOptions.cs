@@ -13,6 +13,19 @@ public sealed record SimulationOptions
     public int Executions { get; init; } = 1000;
 
     /// <summary>
+    /// The real time after which the search stops, once an execution has ended; null for no limit. Shrinking a failure
+    /// is not counted.
+    /// </summary>
+    public TimeSpan? Time { get; init; }
+
+    /// <summary>The number of executions that run at once, each on its own thread. From 1 to 512.</summary>
+    /// <remarks>
+    /// The result is the same for every number. With more than one, executions must not share mutable state. Coyote's
+    /// strategies, and those that need the result of each execution for the next, run one at a time.
+    /// </remarks>
+    public int Workers { get; init; } = 1;
+
+    /// <summary>
     /// The search strategy. Coyote's strategies need <c>CoyoteSimulation</c>, which is in a separate library.
     /// </summary>
     public Strategy Strategy { get; init; }

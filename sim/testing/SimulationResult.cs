@@ -12,6 +12,17 @@ namespace Vigil.Sim.Testing;
 public sealed record SimulationResult(
     int Executions, long Choices, long Steps, TimeSpan Simulated, ulong Hash, SimulationFailure? Failure)
 {
+    /// <summary>
+    /// The estimated chance, from 0 to 1, that one more execution would have an order of dependent steps that none so
+    /// far had (Good and Turing). Near 0, a longer search is unlikely to find more.
+    /// </summary>
+    public double NewBehaviorChance { get; init; } = 1;
+
+    internal MarkCounts Marks { get; init; } = new();
+
+    /// <summary>How often the executions called <see cref="SimWorld.Reach"/> with a mark; 0 for never.</summary>
+    public long Reached(string mark) => Marks[mark];
+
     /// <summary>Throws if the search found a failure, which fails a test of any framework.</summary>
     /// <exception cref="SimulationFailedException">
     /// The search found a failure; the message is the whole story.

@@ -61,14 +61,16 @@ internal sealed class TestExecution
     /// True to run a garbage collection at the end if anything was thrown. It finds tasks whose exceptions can no
     /// longer be observed, while everything that the execution can still reach is kept alive.
     /// </param>
+    /// <param name="seed">See <see cref="Seed"/>.</param>
     public static TestReport Run(
         Func<SimWorld, Task> test,
         IChooser chooser,
         TestBounds bounds,
         StoryRecorder? story = null,
-        bool settles = false)
+        bool settles = false,
+        ulong? seed = null)
     {
-        var execution = new TestExecution(chooser, bounds, story);
+        var execution = new TestExecution(chooser, bounds, story) { Seed = seed };
         Watchdog.Watch(execution);
         execution._findings.Run(execution._scheduler, () => execution.Run(test, bounds.StepsMax));
         if (settles)
@@ -93,9 +95,13 @@ internal sealed class TestExecution
             lines)
         {
             Findings = execution._findings,
+            Marks = execution._world.Marks,
             Class = execution._scheduler.Causality.Class,
         };
     }
+
+    /// <summary>The seed, to report a step that does not end; null for a replay.</summary>
+    public ulong? Seed { get; private init; }
 
     /// <summary>The number of steps so far. Can be read from any thread.</summary>
     public int Steps => _scheduler.Steps;

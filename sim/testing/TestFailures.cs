@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Testing;
@@ -39,12 +40,16 @@ internal static class TestFailures
 
         var settles = found.Broken?.Key.StartsWith(Broken.Unobserved, StringComparison.Ordinal) == true;
         var stepsMax = Scheduler.Threads is null ? StepsInAllMax : ThreadStepsInAllMax;
-        var smallest = TestShrinker.Shrink(
-            found,
-            found.Broken?.Key ?? "",
-            chooser => origin.Run(test, chooser, story: null, settles),
-            Math.Min(options.ShrinkExecutionsMax, settles ? SettledMax : 1 + (stepsMax / (1 + found.Steps))));
+        var executionsMax =
+            Math.Min(options.ShrinkExecutionsMax, settles ? SettledMax : 1 + (stepsMax / (1 + found.Steps)));
+        var smallest = new ChoiceShrinker<TestReport>(found, Fails, executionsMax).Shrink();
         return Describe(smallest, found, origin, test, execution);
+
+        TestReport? Fails(IChooser chooser)
+        {
+            var report = origin.Run(test, chooser, story: null, settles);
+            return report.Broken?.Key == found.Broken?.Key ? report : null;
+        }
     }
 
     /// <summary>Describes an execution with a step that does not end. It can't be shrunk, and has no story.</summary>

@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Testing;
@@ -20,10 +21,16 @@ internal sealed record TestReport(
     int Steps,
     TimeSpan Elapsed,
     ReplayDivergedException? Divergence,
-    IReadOnlyList<StoryLine> Story)
+    IReadOnlyList<StoryLine> Story) : IExecution
 {
     /// <summary>Problems found outside the steps. More may be added after the execution has ended.</summary>
     public required Findings Findings { get; init; }
+
+    /// <summary>The choices other than 0, then the steps.</summary>
+    public (int, int) Size => (Choices.Count(static choice => choice.Value > 0), Steps);
+
+    /// <summary>The marks that were reached.</summary>
+    public required MarkCounts Marks { get; init; }
 
     /// <summary>The execution's equivalence class of interleavings, by what its steps touched.</summary>
     public ulong Class { get; init; }

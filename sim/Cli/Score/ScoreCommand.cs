@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Testing.Hosting;
 using Vigil.Sim.World.Scoring;
 using Vigil.Sim.World.Sweeps;
 

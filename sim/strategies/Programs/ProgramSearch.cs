@@ -12,22 +12,15 @@ internal static class ProgramSearch
     /// </summary>
     public static int? Find(Func<Threads, Task> program, ISearch search, ulong seed, int executionsMax)
     {
-        for (var i = 0; i < executionsMax; i++)
+        // The seeds are far apart, so that two searches share no execution.
+        var executions = OneWorker.Instance.InOrder(
+            search, executionsMax, place => StepId.Mix(seed, (ulong)place), Run, static one => one.Choices);
+        return executions.Select(static one => one.FoundAt).FirstOrDefault(static found => found is not null);
+
+        (int? FoundAt, IReadOnlyList<Choice> Choices) Run(int place, IChooser chooser)
         {
-            var chooser = search.Begin(StepIdOf(seed, i));
             var choices = new ChoiceStream(chooser);
-            var result = Threads.Run(program, choices);
-            search.End(chooser, choices.Made);
-            if (result.Failure is not null)
-            {
-                return i + 1;
-            }
+            return (Threads.Run(program, choices).Failure is null ? null : place + 1, choices.Made);
         }
-
-        return null;
     }
-
-    /// <summary>Seeds far apart, so that two searches share no execution.</summary>
-    private static ulong StepIdOf(ulong seed, int execution) =>
-        StepId.Mix(seed, (ulong)execution);
 }

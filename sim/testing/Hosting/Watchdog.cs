@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 
@@ -12,19 +13,15 @@ internal sealed class Watchdog
     /// </summary>
     private const int Looks = 20;
 
-    [ThreadStatic]
-    private static Watchdog? s_mine;
+    /// <summary>Flows to the threads of all workers.</summary>
+    private static readonly AsyncLocal<Watchdog?> Current = new();
 
-    private volatile TestExecution? _execution;
+    /// <summary>The latest execution of each thread.</summary>
+    private readonly ConcurrentDictionary<int, Watched> _watched = new();
 
-    /// <summary>Watches an execution that begins on this thread, if the thread has a watchdog.</summary>
-    public static void Watch(TestExecution execution)
-    {
-        if (s_mine is { } watchdog)
-        {
-            watchdog._execution = execution;
-        }
-    }
+    /// <summary>Watches an execution that begins on this thread, if its search has a watchdog.</summary>
+    public static void Watch(TestExecution execution) =>
+        Current.Value?._watched[Environment.CurrentManagedThreadId] = new Watched(execution);
 
     /// <summary>Runs work until it ends, or until a step exceeds the limit.</summary>
     /// <param name="limit">The maximum real time of a step; zero to run on this thread without a watchdog.</param>
@@ -34,7 +31,7 @@ internal sealed class Watchdog
     /// </returns>
     public static TestExecution? Run(TimeSpan limit, Action work)
     {
-        if (limit == TimeSpan.Zero || Debugger.IsAttached || s_mine is not null)
+        if (limit == TimeSpan.Zero || Debugger.IsAttached || Current.Value is not null)
         {
             work();
             return null;
@@ -44,7 +41,7 @@ internal sealed class Watchdog
         ExceptionDispatchInfo? failure = null;
         var thread = new Thread(() =>
         {
-            s_mine = watchdog;
+            Current.Value = watchdog;
             try
             {
                 work();
@@ -59,19 +56,32 @@ internal sealed class Watchdog
             Name = "simulation",
         };
         thread.Start();
-        var (last, steps, unchanged) = (watchdog._execution, 0, 0);
         while (!thread.Join(limit / Looks))
         {
-            var execution = watchdog._execution;
-            var isSame = execution == last && execution?.Steps == steps && execution.IsInStep;
-            (last, steps, unchanged) = (execution, execution?.Steps ?? 0, isSame ? unchanged + 1 : 0);
-            if (unchanged >= Looks && execution is not null)
+            if (watchdog._watched.Values.FirstOrDefault(static one => one.Look() >= Looks) is { } hung)
             {
-                return execution;
+                return hung.Execution;
             }
         }
 
         failure?.Throw();
         return null;
+    }
+
+    private sealed class Watched(TestExecution execution)
+    {
+        private int _steps = -1;
+        private int _unchanged;
+
+        public TestExecution Execution => execution;
+
+        /// <summary>Returns the number of successive checks that found the same step running.</summary>
+        public int Look()
+        {
+            var steps = execution.Steps;
+            _unchanged = steps == _steps && execution.IsInStep ? _unchanged + 1 : 0;
+            _steps = steps;
+            return _unchanged;
+        }
     }
 }

@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Schedules;
 
 namespace Vigil.Sim.World.Raft;
 
@@ -21,8 +22,11 @@ internal sealed record RaftReport(
     int Steps,
     int Elections,
     int HealingTicks,
-    IReadOnlyList<string> Story)
+    IReadOnlyList<string> Story) : IExecution
 {
+    /// <summary>The steps, each of which is a line of the story; then the choices other than 0.</summary>
+    public (int, int) Size => (Steps, Choices.Count(static choice => choice.Value > 0));
+
     /// <summary>Whether the given law, or any law, was broken.</summary>
     public bool Breaks(RaftLaw? law = null) =>
         law is null ? Violations.Count > 0 : Violations.Any(violation => violation.Law == law);

@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.World.Raft;
@@ -12,6 +14,19 @@ internal static class RaftFailure
     /// <summary>Limits the story, because a cluster that never settles repeats itself indefinitely.</summary>
     private const int LinesMax = 2_000;
 
+    /// <summary>Shrinks an execution while the same law stays broken, and records the story of the result.</summary>
+    public static RaftReport Shrink(RaftReport failure, RaftScope scope, RaftLaw law, Func<bool>? isOver = null)
+    {
+        var smallest = new ChoiceShrinker<RaftReport>(failure, Fails, ShrinkMax, isOver).Shrink();
+        return RaftSweep.Replay(smallest.Choices, scope with { KeepsStory = true });
+
+        RaftReport? Fails(IChooser chooser)
+        {
+            var report = RaftExecution.Run(new ChoiceStream(chooser), scope);
+            return report.Breaks(law) ? report : null;
+        }
+    }
+
     /// <param name="failure">The failing execution.</param>
     /// <param name="options">The options of the search that found it.</param>
     /// <param name="seed">The seed of the execution.</param>
@@ -21,14 +36,13 @@ internal static class RaftFailure
         RaftReport failure, RaftSweepOptions options, ulong seed, string mutant, string program = "vigil-sim")
     {
         var law = options.Law ?? failure.Violations[0].Law;
-        var choices = RaftShrinker.Shrink(failure.Choices, options.Scope, law, ShrinkMax);
-        var report = RaftSweep.Replay(choices, options.Scope with { KeepsStory = true });
+        var report = Shrink(failure, options.Scope, law);
         var violation = report.Violations.First(violation => violation.Law == law);
         var text = new StringBuilder();
         text.Append(CultureInfo.InvariantCulture, $"BROKEN  {law.Name}: {law.Guarantee}\n");
         text.Append(CultureInfo.InvariantCulture, $"        {violation.Message}\n");
         text.Append(CultureInfo.InvariantCulture, $"        seed 0x{seed:x}, {failure.Choices.Count} choices, ");
-        text.Append(CultureInfo.InvariantCulture, $"shrunk to {choices.Count}\n\n");
+        text.Append(CultureInfo.InvariantCulture, $"shrunk to {report.Choices.Count}\n\n");
         var number = 0;
         foreach (var line in report.Story)
         {

@@ -18,7 +18,7 @@ internal static class ShrunkStory
         var lines = run switch
         {
             { System: { } system } => OfSystem(system, isOver),
-            { Raft: { } raft } => OfRaft(raft, isOver),
+            { Raft: { } raft } => RaftFailure.Shrink(raft, ScoredRun.RaftAlone, raft.Violations[0].Law, isOver).Story,
             _ => [],
         };
         return lines.Count <= LinesMax ? lines : [.. lines.Take(LinesMax), $"… {lines.Count - LinesMax:n0} more lines"];
@@ -38,12 +38,5 @@ internal static class ShrunkStory
         }
 
         return [.. Story.Write(smallest), $"{smallest.Violations[0]}"];
-    }
-
-    private static IReadOnlyList<string> OfRaft(RaftReport report, Func<bool> isOver)
-    {
-        var choices = RaftShrinker.Shrink(
-            report.Choices, ScoredRun.RaftAlone, report.Violations[0].Law, int.MaxValue, isOver);
-        return RaftSweep.Replay(choices, ScoredRun.RaftAlone with { KeepsStory = true }).Story;
     }
 }

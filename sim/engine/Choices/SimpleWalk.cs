@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Choices;
-
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine.Choices;
 
 /// <summary>
 /// Repeats recorded choices first, and then mostly chooses 0, the simplest value, as small failures do.

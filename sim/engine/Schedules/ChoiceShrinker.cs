@@ -1,11 +1,14 @@
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Schedules;
 
-namespace Vigil.Sim.Testing;
+namespace Vigil.Sim.Engine.Schedules;
 
-/// <summary>Shrinks a failing execution of a test: fewer choices other than 0, and the same failure.</summary>
-/// <remarks>Deterministic. The number of executions is limited.</remarks>
-internal sealed class TestShrinker
+/// <summary>Shrinks a failing execution: simpler choices, and the same failure. Deterministic.</summary>
+/// <param name="found">The failing execution.</param>
+/// <param name="fails">Runs an execution; returns it if it fails in the same way, and otherwise null.</param>
+/// <param name="executionsMax">The maximum number of executions.</param>
+/// <param name="isOver">Called after each execution; true stops with the best result so far. Null for never.</param>
+internal sealed class ChoiceShrinker<T>(T found, Func<IChooser, T?> fails, int executionsMax, Func<bool>? isOver = null)
+    where T : class, IExecution
 {
     /// <summary>The number of continuations to try after each choice that is set to 0.</summary>
     private const int WalksEach = 12;
@@ -13,41 +16,30 @@ internal sealed class TestShrinker
     /// <summary>One in this many executions chooses mostly 0, independently of the original failure.</summary>
     private const int FreshShare = 4;
 
-    private readonly Func<IChooser, TestReport> _run;
-    private readonly string _key;
-    private TestReport _smallest;
-    private int _left;
+    private T _smallest = found;
+    private int _left = executionsMax;
 
-    private TestShrinker(TestReport found, string key, Func<IChooser, TestReport> run, int executionsMax)
+    /// <summary>Returns the smallest failing execution that was found; at worst the original.</summary>
+    public T Shrink()
     {
-        _smallest = found;
-        _key = key;
-        _run = run;
-        _left = executionsMax;
-    }
-
-    /// <summary>Shrinks a failing execution.</summary>
-    /// <returns>The smallest failing execution that was found; at worst the original.</returns>
-    public static TestReport Shrink(TestReport found, string key, Func<IChooser, TestReport> run, int executionsMax)
-    {
-        var shrinker = new TestShrinker(found, key, run, executionsMax);
-        for (var walk = 1; walk <= executionsMax / FreshShare; walk++)
+        var walks = _left / FreshShare;
+        for (var walk = 1; walk <= walks && _left > 0; walk++)
         {
-            shrinker.IsSmaller(new SimpleWalk([], (ulong)walk));
+            IsSmaller(new SimpleWalk([], (ulong)walk));
         }
 
         bool isSmaller;
         do
         {
-            isSmaller = shrinker.GoElsewhere();
-            isSmaller |= shrinker.LeaveOut();
+            isSmaller = GoElsewhere();
+            isSmaller |= LeaveOut();
             isSmaller |= SimplerChoices.Shrink(
-                () => [.. shrinker._smallest.Choices],
-                simpler => shrinker.IsSmaller(new ReplayChooser(simpler, isStrict: false)),
-                () => shrinker._left > 0);
+                () => [.. _smallest.Choices],
+                simpler => IsSmaller(new ReplayChooser(simpler, isStrict: false)),
+                () => _left > 0);
         }
-        while (isSmaller && shrinker._left > 0);
-        return shrinker._smallest;
+        while (isSmaller && _left > 0);
+        return _smallest;
     }
 
     /// <summary>
@@ -103,9 +95,9 @@ internal sealed class TestShrinker
 
     private bool IsSmaller(IChooser chooser)
     {
-        _left--;
-        var report = _run(chooser);
-        if (report.Broken?.Key != _key || Size(report).CompareTo(Size(_smallest)) >= 0)
+        var report = fails(chooser);
+        _left = isOver?.Invoke() == true ? 0 : _left - 1;
+        if (report is null || Size(report).CompareTo(Size(_smallest)) >= 0)
         {
             return false;
         }
@@ -114,11 +106,6 @@ internal sealed class TestShrinker
         return true;
     }
 
-    /// <summary>
-    /// The effort to read an execution: the choices other than 0, then the steps, then the sum of the choices.
-    /// </summary>
-    private static (int Live, int Steps, long Sum) Size(TestReport report) => (
-        report.Choices.Count(static choice => choice.Value > 0),
-        report.Steps,
-        report.Choices.Sum(static choice => (long)choice.Value));
+    private static ((int, int), long Sum) Size(T report) =>
+        (report.Size, report.Choices.Sum(static choice => (long)choice.Value));
 }

@@ -1,0 +1,13 @@
+using Vigil.Sim.Engine.Choices;
+
+namespace Vigil.Sim.Engine.Schedules;
+
+/// <summary>An execution that has ended, as far as shrinking needs it.</summary>
+internal interface IExecution
+{
+    /// <summary>The choices that were made.</summary>
+    IReadOnlyList<Choice> Choices { get; }
+
+    /// <summary>The effort to read its story; the first number counts most.</summary>
+    (int, int) Size { get; }
+}

@@ -1,0 +1,23 @@
+namespace Vigil.Sim.Testing;
+
+/// <summary>How often each mark was reached. Equal when all counts are, so that results can be compared.</summary>
+internal sealed record MarkCounts
+{
+    private readonly SortedDictionary<string, long> _times = new(StringComparer.Ordinal);
+
+    public long this[string mark] => _times.GetValueOrDefault(mark);
+
+    public void Add(string mark, long times) => _times[mark] = this[mark] + times;
+
+    public void Add(MarkCounts other)
+    {
+        foreach (var (mark, times) in other._times)
+        {
+            Add(mark, times);
+        }
+    }
+
+    public bool Equals(MarkCounts? other) => other is not null && _times.SequenceEqual(other._times);
+
+    public override int GetHashCode() => _times.Count;
+}
