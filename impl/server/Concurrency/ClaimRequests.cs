@@ -26,6 +26,16 @@ internal static class ClaimRequests
         CreateRevision = createRevision,
     };
 
+    /// <summary>Succeeds if no claim to a name was created before a revision.</summary>
+    public static Api.Compare NoneBefore(ByteString name, long createRevision) => new()
+    {
+        Key = First(name),
+        RangeEnd = End(name),
+        Target = Api.Compare.Types.CompareTarget.Create,
+        Result = Api.Compare.Types.CompareResult.Greater,
+        CreateRevision = createRevision - 1,
+    };
+
     /// <summary>Finds the oldest claim, which is the owner.</summary>
     public static RangeRequest Oldest(ByteString name) => new()
     {

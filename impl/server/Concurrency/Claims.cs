@@ -19,8 +19,8 @@ namespace Vigil.Server.Concurrency;
 /// </para>
 /// <para>
 /// A caller whose connection broke can retry with the same lease, and still owns its existing key. So each call
-/// writes the key again, and a cancelled call only deletes the key if it was the last one to write it. etcd deletes
-/// it in any case, after which there can be two owners at once.
+/// writes the key again, and a cancelled call only deletes the key if no other call can own it. etcd deletes it in any
+/// case, after which there can be two owners at once.
 /// </para>
 /// <para>Source: etcd <c>client/v3/concurrency</c>.</para>
 /// </remarks>
@@ -59,7 +59,7 @@ internal sealed class Claims(
         }
         catch
         {
-            member.Supervisor.Run("claim.withdraw", () => WithdrawAsync(making));
+            member.Supervisor.Run("claim.withdraw", () => WithdrawAsync(name, making));
             throw;
         }
     }
@@ -170,7 +170,7 @@ internal sealed class Claims(
     }
 
     /// <summary>Removes the claim of a cancelled call, in the background since no caller waits.</summary>
-    private async Task WithdrawAsync(Task<Claim> making)
+    private async Task WithdrawAsync(ByteString name, Task<Claim> making)
     {
         Claim claim;
         try
@@ -186,7 +186,7 @@ internal sealed class Claims(
 
         await ProposeAsync(claim.IsLeaseOwn
             ? new RevokeLeaseCommand(claim.Lease)
-            : new WriteCommand(Deletion(claim).ToOp()));
+            : new WriteCommand(Deletion(name, claim).ToOp()));
     }
 
     /// <summary>
@@ -213,7 +213,11 @@ internal sealed class Claims(
         }
     }
 
-    private TxnRequest Deletion(Claim claim)
+    /// <summary>
+    /// Deletes the key unless a later call has written it. If an earlier write created it, that may be a retry which
+    /// overtook this call and was told that it owns the name: so the key also stays if it is the oldest.
+    /// </summary>
+    private static TxnRequest Deletion(ByteString name, Claim claim)
     {
         var txn = new TxnRequest();
         txn.Compare.Add(new Api.Compare
@@ -222,7 +226,13 @@ internal sealed class Claims(
             Target = Api.Compare.Types.CompareTarget.Mod,
             ModRevision = claim.ModRevision,
         });
-        txn.Success.Add(new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = claim.Key } });
+        var delete = new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = claim.Key } };
+        var unlessOldest = new TxnRequest
+        {
+            Compare = { ClaimRequests.NoneBefore(name, claim.CreateRevision) },
+            Failure = { delete },
+        };
+        txn.Success.Add(claim.CreateRevision == claim.ModRevision ? delete : new() { RequestTxn = unlessOldest });
         return txn;
     }
 
