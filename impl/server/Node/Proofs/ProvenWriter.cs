@@ -56,6 +56,20 @@ internal sealed class ProvenWriter<TRequest, TResponse> : IClientStreamWriter<TR
         }
 
         _ending.Dispose();
+        _ = ObserveAsync();
+    }
+
+    /// <summary>A caller that gives up does not await the answer, which a host would report as unobserved.</summary>
+    private async Task ObserveAsync()
+    {
+        try
+        {
+            await Answer;
+        }
+        catch (RpcException)
+        {
+            // The call was canceled, or its caller has seen this failure.
+        }
     }
 
     private async Task<TResponse> AnswerAsync(AuthenticatedInvoker invoker, Method<TRequest, TResponse> method)
