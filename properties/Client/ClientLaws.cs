@@ -1,17 +1,17 @@
+using Vigil.Properties.Laws;
 using Vigil.Sim.Testing;
 using Vigil.Sim.World.Fakes;
-using Vigil.Sim.World.Locks;
+using Xunit;
 
 namespace Vigil.Properties.Client;
 
 /// <summary>The client library keeps its documented guarantees, however badly servers behave.</summary>
 public sealed class ClientLaws
 {
-    private static readonly SimulationOptions Options = Stage.Options with { StepTimeMax = TimeSpan.Zero };
+    [Fact]
+    public void The_client_keeps_its_documented_guarantees() => Simulation.Check(ClientTest.RunAsync, Budget.For(500));
 
-    [SeededProperty(MaxTest = 5000)]
-    public void The_client_keeps_its_documented_guarantees(ulong seed)
-    {
-        Simulation.Run(seed, Options, static world => new ClientRun(world).RunAsync()).ThrowIfFailed();
-    }
+    [Fact]
+    [Trait("Category", "Long")]
+    public void The_client_keeps_them_in_a_long_search() => Simulation.Check(ClientTest.RunAsync, Budget.For(5000));
 }

@@ -1,5 +1,5 @@
+using Vigil.Properties.Laws;
 using Vigil.Sim.Testing;
-using Vigil.Sim.World.Locks;
 using Vigil.Sim.World.Recipes;
 using Xunit;
 
@@ -8,9 +8,12 @@ namespace Vigil.Properties.Concurrency;
 /// <summary>The client library's recipes keep their guarantees whatever fails.</summary>
 public sealed class RecipeLaws
 {
-    private const int Executions = 600;
+    [Fact]
+    public void Recipes_keep_their_guarantees() =>
+        Simulation.Check(RecipeTest.RunAsync, Budget.For(600)).MustReach(RecipeTest.Used, perExecution: 1);
 
     [Theory]
+    [Trait("Category", "Long")]
     [InlineData(nameof(RecipeKind.Mutex))]
     [InlineData(nameof(RecipeKind.Election))]
     [InlineData(nameof(RecipeKind.ReaderWriterLock))]
@@ -19,10 +22,7 @@ public sealed class RecipeLaws
     [InlineData(nameof(RecipeKind.Barrier))]
     [InlineData(nameof(RecipeKind.Stm))]
     [InlineData(nameof(RecipeKind.Cache))]
-    public void Recipes_keep_their_guarantees(string kind)
-    {
-        var test = new RecipeTest(Enum.Parse<RecipeKind>(kind));
-        Simulation.Check(test.RunAsync, Stage.Options with { Executions = Executions });
-        Assert.InRange(test.Count, Executions, int.MaxValue);
-    }
+    public void Each_recipe_keeps_its_guarantees(string kind) => Simulation
+        .Check(world => RecipeTest.RunAsync(world, Enum.Parse<RecipeKind>(kind)), Budget.For(600))
+        .MustReach(RecipeTest.Used, perExecution: 1);
 }

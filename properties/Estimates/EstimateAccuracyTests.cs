@@ -8,6 +8,7 @@ using Xunit;
 namespace Vigil.Properties.Estimates;
 
 /// <summary>Estimates compared with scopes whose classes are all known.</summary>
+[Trait("Category", "Long")]
 public sealed class EstimateAccuracyTests
 {
     /// <summary>The number of executions; those after an estimate measure how good it was.</summary>

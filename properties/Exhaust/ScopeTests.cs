@@ -30,6 +30,7 @@ public sealed class ScopeTests
     [InlineData("compact")]
     [InlineData("blocked")]
     [InlineData("reconnect")]
+    [Trait("Category", "Long")]
     public void A_random_walk_finds_no_class_that_the_search_missed(string name)
     {
         var known = Search(name).Classes;

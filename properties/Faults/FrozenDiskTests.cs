@@ -28,6 +28,7 @@ public sealed class FrozenDiskTests(ITestOutputHelper output)
     [InlineData(10_000, 2_500)]
     [InlineData(10_000, 6_000)]
     [InlineData(30_000, 6_000)]
+    [Trait("Category", "Long")]
     public void Writes_continue_although_successive_leaders_have_frozen_disks(int firstMs, int betweenMs)
     {
         var longest = TimeSpan.Zero;

@@ -1,6 +1,8 @@
 using System.Globalization;
 using Vigil.Seams.Hosting;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing;
+using Vigil.Sim.World;
 using Vigil.Sim.World.Search;
 
 namespace Vigil.Properties.Laws;
@@ -36,6 +38,13 @@ internal static class Budget
                 ? Enum.Parse<Strategy>(name, ignoreCase: true)
                 : options.Strategy,
         };
+    }
+
+    /// <summary>The options for a test in the simulated world, with its usual number of executions.</summary>
+    public static SimulationOptions For(int executions)
+    {
+        var sweep = Scale(new SweepOptions { Executions = executions });
+        return VigilCluster.Options with { Executions = sweep.Executions, Seed = sweep.Seed, Time = sweep.Time };
     }
 
     /// <summary>The number of schedules for each generated workload.</summary>

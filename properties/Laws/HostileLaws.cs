@@ -9,6 +9,7 @@ namespace Vigil.Properties.Laws;
 /// An attacker at the peer port breaks no law: with impossible or replayed messages in any cluster, and with
 /// plausible ones in clusters with a peer secret.
 /// </summary>
+[Trait("Category", "Long")]
 public sealed class HostileLaws
 {
     private const int Executions = 300;

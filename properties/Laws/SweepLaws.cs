@@ -18,6 +18,7 @@ public sealed class SweepLaws(ITestOutputHelper output)
         Sweep_holds(new SweepOptions { Executions = 1_500, Strategy = Strategy.CoyoteRandom }, mustReachAll: false);
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Every_law_holds_in_tier_B_with_Q_learning() =>
         Sweep_holds(new SweepOptions { Executions = 1_500, Strategy = Strategy.CoyoteQLearning }, mustReachAll: false);
 

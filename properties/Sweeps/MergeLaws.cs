@@ -8,6 +8,7 @@ using Xunit;
 namespace Vigil.Properties.Sweeps;
 
 /// <summary>The merged shards of a sweep equal the result of the whole sweep, byte for byte except for times.</summary>
+[Trait("Category", "Long")]
 public sealed partial class MergeLaws
 {
     [Theory]

@@ -6,6 +6,7 @@ using Xunit;
 namespace Vigil.Properties.Sweeps;
 
 /// <summary>An interrupted shard continues and gives the same result as one that was never interrupted.</summary>
+[Trait("Category", "Long")]
 public sealed class StoppedSweepLaws
 {
     private static readonly string[] What = ["-n", "3000", "--seed", "5"];

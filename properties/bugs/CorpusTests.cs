@@ -1,4 +1,3 @@
-using Vigil.Properties.Corpus;
 using Vigil.Sim.World.Failures;
 using Xunit;
 using Xunit.Abstractions;
@@ -6,15 +5,17 @@ using Xunit.Abstractions;
 namespace Vigil.Properties.Bugs;
 
 /// <summary>
-/// Replays past failures before all other tests: those of deliberate faults must still be found from their schedules,
-/// and real bugs must stay fixed.
+/// Replays past failures: those of deliberate faults must still be found from their schedules, and real
+/// bugs must stay fixed.
 /// </summary>
-[Collection(FirstOrderer.First)]
 public sealed class CorpusTests(ITestOutputHelper output)
 {
-    public static TheoryData<string> Schedules =>
-        [.. Directory.GetFiles(Folder, "*.schedule.json")
-            .Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Schedules => [.. Names];
+
+    public static TheoryData<string> Fixed => [.. Names.Where(static name => Read(name).Mutant.Length == 0)];
+
+    private static IEnumerable<string> Names => Directory.GetFiles(Folder, "*.schedule.json")
+        .Select(static path => Path.GetFileName(path)).Order(StringComparer.Ordinal);
 
     private static string Folder => Path.Combine(Repository.Root, "properties", "Corpus", "schedules");
 
@@ -22,11 +23,22 @@ public sealed class CorpusTests(ITestOutputHelper output)
     [MemberData(nameof(Schedules))]
     public void Past_bugs_stay_fixed_and_mutants_are_found_again(string name)
     {
-        var schedule = ScheduleFile.Read(File.ReadAllText(Path.Combine(Folder, name)));
-        var found = ReplayResult.Of(schedule);
+        var schedule = Read(name);
+        Check(name, schedule.Mutant.Length > 0 ? ReplayResult.Of(schedule) : ReplayResult.Of(schedule, 20));
+    }
+
+    [Theory]
+    [MemberData(nameof(Fixed))]
+    [Trait("Category", "Long")]
+    public void Past_bugs_stay_fixed_in_other_orders(string name) => Check(name, ReplayResult.Of(Read(name)));
+
+    private static Schedule Read(string name) => ScheduleFile.Read(File.ReadAllText(Path.Combine(Folder, name)));
+
+    private void Check(string name, ReplayResult found)
+    {
         output.WriteLine($"{name}: {found.Kind} in execution {found.Executions}");
         Assert.True(
-            found.Report.Holds == (schedule.Mutant.Length == 0),
+            found.Report.Holds == (found.Schedule.Mutant.Length == 0),
             FailureText.Write(found.Report, found.Schedule, found.Report.Workload.Size, null));
     }
 }

@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Properties.Bugs;
 
 /// <summary>The merged shards of a sweep with many failures equal the result of the whole sweep.</summary>
+[Trait("Category", "Long")]
 public sealed class MergeMutantLaws
 {
     /// <summary>

@@ -31,6 +31,7 @@ public sealed class RaftMutantTests(ITestOutputHelper output)
             .Order(StringComparer.Ordinal));
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_shrunk_failure_breaks_the_same_law()
     {
         var mutant = RaftMutantCase.Find("SkipUpToDate");

@@ -29,6 +29,7 @@ public sealed class ScopeMutantTests
 
     [Theory]
     [MemberData(nameof(InRaftScopes))]
+    [Trait("Category", "Long")]
     public void A_mutant_is_found_in_its_Raft_scope(string name, string mutant) =>
         Assert.NotNull(SmallSearch.States(Find(name), Mutant(mutant), 1_000_000, reduces: false).Violation);
 

@@ -14,6 +14,7 @@ public sealed class ShrinkCommandTests
     private const string Mutant = "ResumeFromNow";
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_limited_shrink_can_be_resumed_until_it_is_minimal()
     {
         using var file = TemporaryFile.With(ScheduleFile.Write(Find()));

@@ -1,7 +1,7 @@
 using Vigil.Properties.Storage;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.World;
-using Vigil.Sim.World.Storage;
+using Vigil.Sim.World.Scoring;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -27,6 +27,7 @@ public sealed class StorageMutantLaws(ITestOutputHelper output)
 
     /// <summary>Prints a table of the executions needed to catch each mutant: the median of ten seeds.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public void Measures_how_soon_each_storage_mutant_is_caught()
     {
         foreach (var name in All)
@@ -50,7 +51,7 @@ public sealed class StorageMutantLaws(ITestOutputHelper output)
             // Every eighth execution interrupts a compaction, which the random histories rarely do.
             var broken = i % 8 == 7
                 ? CompactionTests.CutOff(seed + (ulong)i)
-                : new StorageRun(new RandomWalk(seed + (ulong)i)).Run();
+                : ScoredRun.Of(Setup.Storage, new RandomWalk(seed + (ulong)i)).Message;
             if (broken is not null)
             {
                 return (i + 1, broken);

@@ -11,6 +11,7 @@ namespace Vigil.Properties.Bugs;
 /// <summary>
 /// The C# test generated for a failure compiles, fails as long as the bug exists, and passes once it is fixed.
 /// </summary>
+[Trait("Category", "Long")]
 public sealed class TestCodeTests
 {
     [Theory]

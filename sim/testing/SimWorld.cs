@@ -201,6 +201,9 @@ public sealed class SimWorld
 
     internal void Log(string who, string text) => _story?.Add(who, text);
 
+    /// <summary>Leaves messages out of the story, such as heartbeats, by how their method's name begins.</summary>
+    internal void OmitFromStory(string methods) => _story?.OmittedMethods = methods;
+
     internal void Threw(string machine, string task, Exception failure)
     {
         // A failure of the test itself needs no prefix.

@@ -8,6 +8,7 @@ namespace Vigil.Sim.Testing;
 public sealed record SimulationFailure
 {
     private const int LinesMax = 120;
+    private const int FirstLines = 20;
 
     /// <summary>What went wrong.</summary>
     public required string Message { get; init; }
@@ -64,15 +65,17 @@ public sealed record SimulationFailure
             CultureInfo.InvariantCulture,
             $"shrunk    from {ChoicesFound} choices to {Schedule.Choices.Count}, of which {live} matter");
         text.AppendLine("story");
-        for (var i = 0; i < Math.Min(Story.Count, LinesMax); i++)
+        for (var i = 0; i < Lines.Count; i++)
         {
-            var mark = i == Story.Count - 1 ? '>' : ' ';
-            text.AppendLine(CultureInfo.InvariantCulture, $"  {mark} {i + 1,3}  {Story[i]}");
-        }
+            // The end of a long story is what leads to the failure.
+            if (i == FirstLines && Lines.Count > LinesMax)
+            {
+                text.AppendLine(CultureInfo.InvariantCulture, $"         … {Lines.Count - LinesMax} more lines");
+                i += Lines.Count - LinesMax;
+            }
 
-        if (Story.Count > LinesMax)
-        {
-            text.AppendLine(CultureInfo.InvariantCulture, $"    … and {Story.Count - LinesMax} more lines");
+            var mark = i == Lines.Count - 1 ? '>' : ' ';
+            text.AppendLine(CultureInfo.InvariantCulture, $"  {mark} {i + 1,3}  {Lines[i]}");
         }
 
         text.AppendLine();

@@ -10,13 +10,16 @@ internal sealed class StoryRecorder
 
     public MessageLog Messages { get; } = new();
 
+    /// <summary>The beginning of the names of methods whose messages are left out; null for none.</summary>
+    public string? OmittedMethods { get; set; }
+
     public void Add(string who, string text) => _added.Add((Messages.Here(), who, text));
 
     /// <summary>The recorded events, in order.</summary>
     public IReadOnlyList<StoryLine> Lines(SimNetwork network)
     {
         var lines = _added.ToList();
-        foreach (var message in Messages.Messages)
+        foreach (var message in Messages.Messages.Where(IsShown))
         {
             var way = $"{message.From} → {message.To}";
             var text = Words(message, network);
@@ -43,6 +46,9 @@ internal sealed class StoryRecorder
                 .Select(static line => new StoryLine(line.Place.At, line.Who, line.Text)),
         ];
     }
+
+    private bool IsShown(MessageRecord message) =>
+        OmittedMethods is null || !message.Method.StartsWith(OmittedMethods, StringComparison.Ordinal);
 
     private static string Words(MessageRecord message, SimNetwork network)
     {

@@ -37,7 +37,7 @@ internal sealed class Execution
     private readonly HistoryRecorder _history;
     private readonly SimProcess _driver;
     private readonly IServers _servers;
-    private readonly FaultInjector _nemesis;
+    private readonly FaultInjector _faults;
     private readonly List<SimClient> _clients = [];
     private readonly LeaseBook _leases = new();
     private readonly List<Violation> _failures = [];
@@ -81,7 +81,8 @@ internal sealed class Execution
                 workload.World.ToServerLimits(),
                 Fail,
                 workload.World.ServerDrift,
-                RecordedCompactionPolicy.FactoryFor(workload.World, _history, Fail))
+                RecordedCompactionPolicy.FactoryFor(workload.World, _history, Fail),
+                workload.World.UsesGateway)
             : new ClusterHost(
                 _scheduler, _network, workload.World, ClusterPlan.Of(workload.World, mutants, Failed, Fail) with
                 {
@@ -97,7 +98,7 @@ internal sealed class Execution
             _scheduler.OnStep = lane => trace.Add(lane, Digest());
         }
 
-        _nemesis = new FaultInjector(
+        _faults = new FaultInjector(
             workload.Faults, _servers, _network, _history, _driver,
             client => _clients[client % _clients.Count].Process);
     }
@@ -130,7 +131,7 @@ internal sealed class Execution
         HashCheck.Check(history.Hashes, verdict.AppliedUnknownWrites == 0 ? verdict.Order : null, Fail);
         var marks =
             MarkFinder.History(history, verdict.Order, _servers.Totals, [.. _clients.Select(client => client.Shared)]);
-        marks.Add(_nemesis.Reached);
+        marks.Add(_faults.Reached);
         marks.Reach(Mark.AlarmDisarmed, _servers.Alarms.Disarmed);
         BatchSizeCheck.Check(history, _workload.World, Fail);
         MarkFinder.Reach(marks, _servers as ClusterHost);
@@ -179,7 +180,7 @@ internal sealed class Execution
         using var stopFaults = new CancellationTokenSource();
         var faults = _workload.Faults.Count == 0
             ? Task.CompletedTask
-            : _driver.Spawn("nemesis", () => _nemesis.RunAsync(stopFaults.Token));
+            : _driver.Spawn("nemesis", () => _faults.RunAsync(stopFaults.Token));
         await WithinAsync(
             SpawnAll("script", client => client.RunScriptAsync()), _times.Script, "the clients' scripts");
         stopFaults.Cancel();
@@ -310,6 +311,7 @@ internal sealed class Execution
         await RestAsync(PhaseTimes.CalmAlone);
         LeakCheck.CheckStores(_servers.Stores, Fail);
         LeakCheck.CheckLeases(_servers, Fail);
+        await RetentionCheck.CheckAsync(_servers, _driver.Clock, Fail);
         foreach (var (name, store) in _servers.Stores.Select((store, place) => ($"server {place + 1}", store)))
         {
             RecordedCompactionPolicy.CheckCompactedRevisions(_workload.World, store, Fail);
@@ -383,7 +385,7 @@ internal sealed class Execution
     private SimClient NewClient(int number, ClientScript script) =>
         Maker.Make(
             number, script, NewProcess($"client-{number}", _workload.World.ClientDrift),
-            (to, process) => _nemesis.MoveLeaderAsync(to, process));
+            (to, process) => _faults.MoveLeaderAsync(to, process));
 
     private SimProcess NewProcess(string name, int drift = 0)
     {

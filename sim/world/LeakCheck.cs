@@ -26,7 +26,7 @@ internal static class LeakCheck
     /// <summary>Checks that the lessors track no leases that no longer exist.</summary>
     public static void CheckLeases(IServers servers, Action<Law, string> fail)
     {
-        foreach (var (store, lessor) in servers.Stores.Zip(servers.Lessors))
+        foreach (var (store, lessor) in servers.Assemblies.Select(one => (one.Member.Store, one.Member.Lessor)))
         {
             var leases = store.ListLeases().Count;
             if (lessor.Measured > leases)

@@ -24,6 +24,7 @@ internal static class MutantScopes
         "HashUnscrubbed" =>
             Long with { Faults = FaultOptions.None, Added = new AdditionShares { Hashes = 100 } },
         "LimitBeforeSort" => Long with { Faults = FaultOptions.None },
+        "JsonNumberAsDouble" => Long with { Added = new AdditionShares { Gateway = 100 } },
         "CutUnmarked" or "PruneByOwnEnd" => Long,
         "ForgetZeroAtRefusal" =>
             new WorkloadScope { Added = new AdditionShares { Watches = 100 } },

@@ -39,6 +39,10 @@ internal readonly record struct Mutants(string? Name)
         ("PassLaggingWatcher", [Law.Reliable]),
         ("PrevKvIsPresent", [Law.PrevKvRight]),
         ("LeaveInGroup", [Law.NoLeak]),
+        ("KeepWatchedKey", [Law.NoLeak]),
+        ("AnswerBeforeScrub", [Law.MemoryFreed]),
+        ("JsonNumberAsDouble", [Law.Compatible]),
+        ("JsonOmitsEnum", [Law.Compatible]),
         ("ForgetBlocked", [Law.Convergence]),
         ("FilterOnlyLive", [Law.Filtered]),
         ("CheckRevisionLate", [Law.CompactionError, Law.LinearizableRevisions]),
@@ -109,6 +113,9 @@ internal readonly record struct Mutants(string? Name)
     private static readonly (string Name, Law[] Laws)[] OfClusters =
     [
         ("StayWithFailed", [Law.Available]),
+        ("KeepLeavingPeer", [Law.NoLeak]),
+        ("AnswerBeforeTransfer", [Law.Reported]),
+        ("ServeAsLearner", [Law.Compatible]),
         ("ReadWithoutIndex", [Law.LinearizableRevisions]),
         ("ReadBeforeApplied", [Law.LinearizableRevisions]),
         ("ApplyTwice", [Law.MembersAgree, Law.LinearizableRevisions, Law.InvariantHeld]),

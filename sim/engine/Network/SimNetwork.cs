@@ -30,8 +30,8 @@ internal sealed class SimNetwork
         Options = options;
     }
 
-    /// <summary>The behavior of every link without faults.</summary>
-    public LinkOptions Options { get; }
+    /// <summary>The behavior of every link without faults. Set only before the first connection.</summary>
+    public LinkOptions Options { get; set; }
 
     /// <summary>Records every message; null for no recording. Set before the first call.</summary>
     public MessageLog? Log { get; init; }

@@ -25,7 +25,7 @@ internal static class WaitDescription
         for (var depth = 0; depth < DepthMax && MachineOf(at) is { } machine; depth++)
         {
             var type = machine.GetType();
-            if (type.Namespace?.StartsWith("Vigil.Sim.", StringComparison.Ordinal) != true)
+            if (type.Assembly.GetName().Name is not ("Vigil.Sim.Engine" or "Vigil.Sim.Testing" or "Vigil.Sim.Control"))
             {
                 methods.Add(CodeNames.Of(type));
             }

@@ -14,7 +14,8 @@ internal sealed class AuthCaller(string user, SimNetwork network, SimProcess pro
 
     public string User => user;
 
-    public SimProcess Process => process;
+    /// <summary>The process that makes the calls.</summary>
+    public SimProcess Process { get; set; } = process;
 
     /// <summary>The user's token; null for none.</summary>
     public string? Token { get; set; }
@@ -23,7 +24,7 @@ internal sealed class AuthCaller(string user, SimNetwork network, SimProcess pro
     /// <returns>The error; null when the call succeeded.</returns>
     public async Task<RpcException?> CallAsync(string member, Func<CallInvoker, CallOptions, Task> send)
     {
-        using var late = LongTimers.CancelAfter(Patience, process.Clock);
+        using var late = LongTimers.CancelAfter(Patience, Process.Clock);
         var headers = new Metadata();
         if (Token is not null)
         {
@@ -32,7 +33,7 @@ internal sealed class AuthCaller(string user, SimNetwork network, SimProcess pro
 
         try
         {
-            await send(network.Connect(process, member), new CallOptions(headers, cancellationToken: late.Token));
+            await send(network.Connect(Process, member), new CallOptions(headers, cancellationToken: late.Token));
             return null;
         }
         catch (RpcException e)
@@ -60,7 +61,7 @@ internal sealed class AuthCaller(string user, SimNetwork network, SimProcess pro
     /// <summary>Whether a failure leaves the outcome of the request unknown.</summary>
     public static bool HasUnknownOutcome(RpcException failure) =>
         failure.StatusCode is StatusCode.Unavailable or StatusCode.Cancelled or StatusCode.DeadlineExceeded
-        || BrokenConnection.Ended(failure);
+        || BrokenConnection.Ended(failure) || Says(failure, EtcdErrors.RequestTooManyRequests);
 
     /// <summary>Whether a failure concerns the token rather than the request.</summary>
     public static bool IsAboutToken(RpcException failure) =>

@@ -63,10 +63,11 @@ internal sealed class AuthOperator(
         var now = truth.Newest;
         var user = Pick("user", now.Credentials.Keys);
         var role = now.Roles.Count == 0 ? "" : Pick("role", now.Roles.Keys);
-        return below("change", 12) switch
+        return below("change", 13) switch
         {
             0 when isCalm => ToggleAsync(!now.IsEnabled),
             1 => ChangePasswordAsync(user, isCalm),
+            12 when isCalm => RecreateUserAsync(user),
             2 when now.Roles.Count > 1 => DeleteAsync(role),
             2 or 6 when _deleted.Count > 0 => RecreateRoleAsync(Pick("deleted", _deleted)),
             _ when role.Length == 0 => Task.CompletedTask,
@@ -141,6 +142,22 @@ internal sealed class AuthOperator(
         }
 
         await SetPasswordAsync(user, number);
+    }
+
+    /// <summary>Deletes a user, and adds one of the same name, who has neither its roles nor its tokens.</summary>
+    private async Task RecreateUserAsync(string user)
+    {
+        var now = truth.Newest;
+        var number = Math.Abs(now.Credentials[user]) + 1;
+        var deleted = now with
+        {
+            Credentials = now.Credentials.SetItem(user, -number),
+            RolesOf = now.RolesOf.SetItem(user, now.NoRoles),
+        };
+        await ChangeAsync(user, deleted, (auth, to) => auth.UserDeleteAsync(new() { Name = user }, to).ResponseAsync);
+        truth.Begin(deleted with { Credentials = now.Credentials.SetItem(user, number + 1) });
+        await AddAsync(user, PasswordOf(user, number + 1));
+        truth.End();
     }
 
     private Task SetPasswordAsync(string user, int number)

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.World.Auth;
 
@@ -7,13 +8,12 @@ namespace Vigil.Sim.World.Auth;
 /// A user whose every response is compared with the permissions that may have applied at that moment.
 /// </summary>
 internal sealed class AuthTester(
+    SimWorld world,
+    VigilCluster cluster,
     AuthCaller caller,
     RightsTimeline truth,
     AuthTokenClock clock,
     Func<string> member,
-    Func<string, bool> isUp,
-    Func<long> now,
-    Func<string, int, int> below,
     Action<string> fail)
 {
     /// <summary>Shorter than a restarted member needs to find the leader.</summary>
@@ -22,7 +22,7 @@ internal sealed class AuthTester(
     /// <summary>The number of pauses to wait for a member that is down, which is longer than most outages.</summary>
     private const int PausesMax = 1000;
 
-    private readonly AuthRequests _requests = new(below);
+    private readonly AuthRequests _requests = new(world.Choose);
     private (int Credentials, int Epoch) _shown = (-1, -1);
 
     /// <summary>
@@ -31,8 +31,7 @@ internal sealed class AuthTester(
     /// </summary>
     private string? _silent;
 
-    /// <summary>The number of responses by result.</summary>
-    public SortedDictionary<AuthVerdict, int> Answers { get; } = [];
+    private long Now => world.Scheduler.Steps;
 
     /// <summary>Sends a request and checks the response.</summary>
     public async Task RequestAsync()
@@ -42,22 +41,24 @@ internal sealed class AuthTester(
             await LoginAsync();
         }
 
-        if (below("idle", 16) == 15)
+        await (world.Choose("idle", 16) switch
         {
-            await clock.WaitForExpiryAsync();
-        }
+            15 => clock.WaitForExpiryAsync(),
+            > 10 when cluster.IsCalm => world.Delay(AuthTokenClock.Ttl * 0.6),
+            _ => Task.CompletedTask,
+        });
 
-        var stays = _silent is not null && below("stays", 4) > 0;
+        var stays = _silent is not null && world.Choose("stays", 4) > 0;
         var to = stays && _silent is not null ? _silent : member();
-        for (var i = 0; i < PausesMax && stays && !isUp(to); i++)
+        for (var i = 0; i < PausesMax && stays && !cluster.IsRunning(to); i++)
         {
             await Task.Delay(Pause, caller.Process.Clock);
         }
 
-        var (request, begin) = (stays && below("watches", 2) == 1 ? _requests.Watch() : _requests.Next(), now());
+        var (request, begin) = (stays && world.Choose("watches", 2) == 1 ? _requests.Watch() : _requests.Next(), Now);
         truth.LeaseEnds += request.EndsLease ? 1 : 0;
         var refusal = await caller.CallAsync(to, request.SendAsync);
-        var possible = (request.Needs.IsOfOperators ? truth.Known : truth.Between(begin, now()))
+        var possible = (request.Needs.IsOfOperators ? truth.Known : truth.Between(begin, Now))
             .Select(rights => rights.Judge(caller.User, _shown, request.Needs))
             .ToHashSet();
         if (truth.LeaseEnds > (request.EndsLease ? 1 : 0) && request.Needs.IsOfLease)
@@ -79,13 +80,14 @@ internal sealed class AuthTester(
         }
 
         truth.LeaseEnds -= request.EndsLease && verdict != AuthVerdict.Allowed ? 1 : 0;
-        Answers[verdict] = Answers.GetValueOrDefault(verdict) + 1;
+        world.Reach($"{verdict}");
         if (verdict == AuthVerdict.Unknown)
         {
             caller.Token = null;
             possible.UnionWith(clock.MayHaveEnded(caller.User, to) ? [AuthVerdict.Unknown] : []);
         }
-        else if (clock.MustHaveEnded(caller.User, to) && !possible.Contains(AuthVerdict.Allowed))
+        else if (clock.MustHaveEnded(caller.User, to)
+            && (!possible.Contains(AuthVerdict.Allowed) || truth.Known.All(rights => rights.IsEnabled)))
         {
             fail($"{caller.User} used an expired token");
         }
@@ -135,10 +137,10 @@ internal sealed class AuthTester(
     {
         while (caller.Token is null)
         {
-            var (to, begin) = (member(), now());
+            var (to, begin) = (member(), Now);
             var number = truth.Newest.Credentials[caller.User];
             var refusal = await caller.LoginAsync(to, AuthOperator.PasswordOf(caller.User, number));
-            var possible = truth.Between(begin, now()).ToList();
+            var possible = truth.Between(begin, Now).ToList();
             if (refusal is null)
             {
                 var epochs = possible.Where(rights => rights.IsEnabled).Select(rights => rights.Epoch).ToHashSet();

@@ -42,6 +42,7 @@ public static class WorkloadShrinks
         },
         static world => world with { Mistake = Plain.Mistake },
         static world => world with { HasPeerSecret = Plain.HasPeerSecret },
+        static world => world with { UsesGateway = Plain.UsesGateway },
     ];
 
     /// <summary>Returns the smaller variants. None equals <paramref name="workload"/>.</summary>

@@ -40,6 +40,12 @@ internal sealed class MemberOperator(ClusterHost cluster, SimNetwork network, Si
             {
                 fail(Law.Convergence, $"{member.Name} can't be promoted, though everything was healed.");
             }
+
+            // Another member confirms the promotion before this one has applied it.
+            for (var rests = 0; rests < AttemptsMax && IsLearner(member); rests++)
+            {
+                await operators.RestAsync(CancellationToken.None);
+            }
         }
     }
 

@@ -31,6 +31,9 @@ public sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
     /// <summary>Called with the sequence number of each record; null for none.</summary>
     public Action<long>? OnRecorded { get; init; }
 
+    /// <summary>Called with the description of each fault and of its end; null for no callback.</summary>
+    public Action<string>? OnFault { get; init; }
+
     private TimeSpan Now => time.GetElapsedTime(_start);
 
     /// <summary>Records the start of a call. Its outcome is unknown until <see cref="Return"/>.</summary>
@@ -120,12 +123,16 @@ public sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
     {
         var fault = new FaultRecord(Next(), Now, text, effect, processes);
         _faults.Add(fault);
+        OnFault?.Invoke(text);
         return fault;
     }
 
     /// <summary>Records the end of a fault.</summary>
-    public void EndFault(FaultRecord fault, string text) =>
+    public void EndFault(FaultRecord fault, string text)
+    {
         _faults.Add(new FaultRecord(Next(), Now, text, FaultEffect.Heals, fault.Processes) { Begin = fault });
+        OnFault?.Invoke(text);
+    }
 
     /// <summary>Returns the history so far. It is a live view if the recorder continues.</summary>
     /// <param name="finalRevision">The store's revision after everything ended; null when it could not be read.</param>

@@ -1,17 +1,15 @@
 using Vigil.Client.Concurrency;
-using Vigil.Sim.World.Locks;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.World.Recipes;
 
 /// <summary>Tests the barrier: a closed one lets no worker pass, and an opened one lets all pass.</summary>
-internal sealed class BarrierScenario(Stage stage) : IRecipeScenario
+internal sealed class BarrierScenario(SimWorld world) : IRecipeScenario
 {
     private const string Name = "r/barrier";
 
     private bool _isClosed;
     private bool _isOpening;
-
-    public int Count { get; private set; }
 
     public Task WorkAsync(RecipeWorker worker) => worker.RepeatAsync(
         times: 1, session => worker.Number == 0 ? KeepAsync(worker, session) : PassAsync(worker, session));
@@ -20,7 +18,7 @@ internal sealed class BarrierScenario(Stage stage) : IRecipeScenario
     {
         if (store.Read(Name) is not null)
         {
-            stage.Fail("the barrier was opened, but is closed");
+            world.Fail("Released", "the barrier was opened, but is closed");
         }
     }
 
@@ -31,6 +29,7 @@ internal sealed class BarrierScenario(Stage stage) : IRecipeScenario
         {
             await barrier.CloseAsync(CancellationToken.None);
             _isClosed = true;
+            world.Check(!await barrier.CloseAsync(CancellationToken.None), "A closed barrier was closed again.");
             await worker.RestAsync(5);
         }
 
@@ -48,10 +47,10 @@ internal sealed class BarrierScenario(Stage stage) : IRecipeScenario
 
         await worker.RestAsync(5);
         await new DistributedBarrier(session, worker.Shared(Name)).WaitAsync(CancellationToken.None);
-        Count++;
+        world.Reach(RecipeTest.Used);
         if (!_isOpening)
         {
-            stage.Fail($"{worker.Name} passed a closed barrier");
+            world.Fail("Exclusive", $"{worker.Name} passed a closed barrier");
         }
     }
 }

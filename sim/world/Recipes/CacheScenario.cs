@@ -2,7 +2,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Caching;
-using Vigil.Sim.World.Locks;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.World.Recipes;
 
@@ -10,13 +10,11 @@ namespace Vigil.Sim.World.Recipes;
 /// Tests the cache: its contents match the store at its revision, and it reaches every revision even if history is
 /// compacted in the meantime.
 /// </summary>
-internal sealed class CacheScenario(Stage stage) : IRecipeScenario
+internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRecipeScenario
 {
     private const int KeysMax = 3;
 
     private long _written;
-
-    public int Count { get; private set; }
 
     public async Task WorkAsync(RecipeWorker worker)
     {
@@ -30,18 +28,18 @@ internal sealed class CacheScenario(Stage stage) : IRecipeScenario
         await using var cache = await worker.RepeatAsync(
             () => RangeCache.OpenAsync(worker.Client, range, CancellationToken.None));
         var last = 0L;
-        for (var left = 2 + worker.Below("reads", 5); left > 0; left--)
+        for (var left = 2 + world.Choose("reads", 5); left > 0; left--)
         {
             // Random faults rarely cut a worker off long enough for the history that it needs to be compacted.
-            var isCutOff = worker.Below("cut off", 2) == 1;
-            stage.CutOff(worker.Name, isCutOff);
+            var isCutOff = world.Choose("cut off", 2) == 1;
+            cluster.CutOff(worker.Name, isCutOff);
             await worker.RestAsync(10);
-            stage.CutOff(worker.Name, isCutOff: false);
+            cluster.CutOff(worker.Name, isCutOff: false);
             var wanted = _written;
             var view = await cache.WaitForAsync(wanted, CancellationToken.None);
             if (view.Revision < Math.Max(last, wanted))
             {
-                stage.Fail($"a cache is at {view.Revision}, after {last}, but should be at {wanted}");
+                world.Fail("Current", $"a cache is at {view.Revision}, after {last}, but should be at {wanted}");
             }
 
             last = view.Revision;
@@ -56,12 +54,12 @@ internal sealed class CacheScenario(Stage stage) : IRecipeScenario
 
     private async Task WriteAsync(RecipeWorker worker)
     {
-        for (var left = 3 + worker.Below("writes", 8); left > 0; left--)
+        for (var left = 3 + world.Choose("writes", 8); left > 0; left--)
         {
-            var key = worker.Shared($"c/{worker.Below("key", KeysMax)}");
+            var key = worker.Shared($"c/{world.Choose("key", KeysMax)}");
             try
             {
-                var revision = worker.Below("kind of write", 4) switch
+                var revision = world.Choose("kind of write", 4) switch
                 {
                     0 => (await worker.Client.DeleteAsync(key, CancellationToken.None)).Header.Revision,
                     1 => await CompactAsync(worker),
@@ -99,10 +97,11 @@ internal sealed class CacheScenario(Stage stage) : IRecipeScenario
             var stored = await worker.RepeatAsync(() => worker.Client.GetAsync(
                 new RangeRequest { Key = range.Key, RangeEnd = range.RangeEnd, Revision = view.Revision },
                 CancellationToken.None));
-            Count++;
+            world.Reach(RecipeTest.Used);
             if (!stored.Kvs.SequenceEqual(view.Kvs))
             {
-                stage.Fail($"at {view.Revision} the cache has {Text(view.Kvs)}, but the store {Text(stored.Kvs)}");
+                world.Fail(
+                    "SameRange", $"at {view.Revision} the cache has {Text(view.Kvs)}, the store {Text(stored.Kvs)}");
             }
         }
         catch (RpcException e) when (EtcdErrors.Compacted.Is(e))

@@ -1,22 +1,37 @@
 using Vigil.Client.Concurrency;
-using Vigil.Sim.World.Locks;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.World.Recipes;
 
-/// <summary>Tracks which workers believe that they hold something, to check mutual exclusion.</summary>
+/// <summary>Tracks which workers believe that they hold something, and which wait for it.</summary>
 /// <remarks>
-/// It only applies when no clocks drift. Otherwise the fencing number still protects what is written.
+/// Mutual exclusion only applies when no clocks drift. Otherwise the fencing number still protects what is written.
 /// </remarks>
-/// <param name="stage">The stage that the workers run on.</param>
-/// <param name="places">The number of workers that may hold it at once.</param>
-internal sealed class Holders(Stage stage, int places)
+internal sealed class Holders(SimWorld world, VigilCluster cluster, int places)
 {
     private readonly List<Holder> _all = [];
+
+    /// <summary>For each worker that waits, whether it wants to be the only holder.</summary>
+    private readonly List<bool> _waiting = [];
+    private TimeSpan _changed;
     private long _highest;
     private long _highestAlone;
 
-    /// <summary>How often a worker held it.</summary>
-    public int Count { get; private set; }
+    /// <summary>Counts a worker as waiting until its call has ended.</summary>
+    public async Task<LockHandle?> WaitAsync(Task<LockHandle?> acquiring, bool isAlone)
+    {
+        CheckProgress();
+        _waiting.Add(isAlone);
+        try
+        {
+            return await acquiring;
+        }
+        finally
+        {
+            CheckProgress();
+            _waiting.Remove(isAlone);
+        }
+    }
 
     /// <summary>Records that a worker holds it. Does nothing if the worker already knows that it has lost it.</summary>
     /// <returns>Whether the worker holds it.</returns>
@@ -27,18 +42,18 @@ internal sealed class Holders(Stage stage, int places)
             return false;
         }
 
-        Count++;
+        world.Reach(RecipeTest.Used);
         _all.RemoveAll(holder => holder.Handle.IsLost);
-        if (stage.HasNoDrift)
+        if (!cluster.HasDrift)
         {
-            if (_all.Count >= places || _all.Exists(holder => holder.IsAlone || isAlone))
+            if (!HasRoom(isAlone))
             {
-                stage.Fail($"{worker} holds with {handle.Fence}, and so do {string.Join(", ", _all)}");
+                world.Fail("Exclusive", $"{worker} holds with {handle.Fence}, and so do {string.Join(", ", _all)}");
             }
 
             if (handle.Fence <= _highestAlone || (isAlone && handle.Fence <= _highest))
             {
-                stage.Fail($"{worker} holds with {handle.Fence}, after a holder with {_highest}");
+                world.Fail("Fenced", $"{worker} holds with {handle.Fence}, after a holder with {_highest}");
             }
         }
 
@@ -49,7 +64,27 @@ internal sealed class Holders(Stage stage, int places)
     }
 
     /// <summary>Records that a worker is about to release it.</summary>
-    public void Leave(LockHandle handle) => _all.RemoveAll(holder => holder.Handle == handle);
+    public void Leave(LockHandle handle)
+    {
+        CheckProgress();
+        _all.RemoveAll(holder => holder.Handle == handle);
+    }
+
+    private bool HasRoom(bool isAlone) => _all.Count < places && !_all.Exists(holder => holder.IsAlone || isAlone);
+
+    /// <summary>Called before each change: workers must not have waited long while any of them could enter.</summary>
+    private void CheckProgress()
+    {
+        var waited = cluster.Now - _changed;
+        if (cluster.IsCalm && waited > RecipeTest.Soon && _waiting.Count > 0 && _waiting.TrueForAll(HasRoom))
+        {
+            world.Fail(
+                VigilCluster.Progress,
+                $"{_waiting.Count} workers waited {waited.TotalSeconds:0} s though a place was free");
+        }
+
+        _changed = cluster.Now;
+    }
 
     private sealed record Holder(string Worker, LockHandle Handle, bool IsAlone)
     {

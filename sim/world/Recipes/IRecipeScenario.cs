@@ -3,9 +3,6 @@ namespace Vigil.Sim.World.Recipes;
 /// <summary>A test of one recipe: what its workers do, and what must hold.</summary>
 internal interface IRecipeScenario
 {
-    /// <summary>How often the operation occurred that the test is about.</summary>
-    int Count { get; }
-
     /// <summary>Runs one worker.</summary>
     Task WorkAsync(RecipeWorker worker);
 

@@ -2,22 +2,23 @@ using System.Globalization;
 using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Client.Concurrency;
-using Vigil.Sim.World.Locks;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.World.Recipes;
 
 /// <summary>
-/// Tests recipes with exclusive or shared ownership. Workers with exclusive ownership write to a protected key, and
+/// Tests recipes with exclusive or shared ownership. Workers with exclusive ownership write protected keys, and
 /// no write with an older fencing number may follow one with a newer number, even if clocks drift.
 /// </summary>
-internal sealed class OwnershipScenario(Stage stage, RecipeKind kind) : IRecipeScenario
+internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, RecipeKind kind) : IRecipeScenario
 {
     private const string Name = "r/held";
-    private const string Guarded = "guarded";
+    private const string Guarded = "guarded/";
     private const int Places = 2;
 
     private readonly Holders _holders = new(
-        stage,
+        world,
+        cluster,
         kind switch
         {
             RecipeKind.Semaphore => Places,
@@ -25,38 +26,47 @@ internal sealed class OwnershipScenario(Stage stage, RecipeKind kind) : IRecipeS
             _ => 1,
         });
 
-    public int Count => _holders.Count;
+    private int _writes;
 
-    public Task WorkAsync(RecipeWorker worker) => worker.Number == 0 && kind == RecipeKind.Election
-        ? worker.RepeatAsync(times: 1, session => ListenAsync(worker, session))
-        : worker.RepeatAsync(1 + worker.Below("times", 3), session => HoldAsync(worker, session));
+    /// <summary>The token of the latest leader that led for so long that an observer must have seen it.</summary>
+    private long _settledLeader;
+
+    public async Task WorkAsync(RecipeWorker worker)
+    {
+        await worker.PutNeighborAsync(Name);
+        await (worker.Number == 0 && kind == RecipeKind.Election
+            ? worker.RepeatAsync(times: 1, session => ListenAsync(worker, session))
+            : worker.RepeatAsync(1 + world.Choose("times", 3), session => HoldAsync(worker, session), mayShare: true));
+    }
 
     public void Check(StoreReader store)
     {
-        var fences = store.History(Guarded).Select(text => long.Parse(text, CultureInfo.InvariantCulture)).ToArray();
+        var fences = store.ReadAll(Guarded).Select(text => long.Parse(text, CultureInfo.InvariantCulture)).ToArray();
         for (var i = 1; i < fences.Length; i++)
         {
-            if (fences[i] > fences[i - 1])
+            if (fences[i] < fences[i - 1])
             {
-                stage.Fail($"a write with token {fences[i - 1]} came after one with {fences[i]}");
+                world.Fail("Fenced", $"a write with token {fences[i]} came after one with {fences[i - 1]}");
             }
         }
 
-        if (store.ReadAll("r/").Count > 0)
+        if (store.ReadAll(Name + "/").Count > 0)
         {
-            stage.Fail("all workers have ended, but a claim remains");
+            world.Fail("Released", "all workers have ended, but a claim remains");
         }
     }
 
     private async Task HoldAsync(RecipeWorker worker, Session session)
     {
         var isAlone = kind != RecipeKind.Semaphore
-            && (kind != RecipeKind.ReaderWriterLock || worker.Below("writes", 2) == 1);
-        using var patience = worker.Patience(60);
+            && (kind != RecipeKind.ReaderWriterLock || world.Choose("writes", 2) == 1);
+
+        // A worker that gives up and asks again would hide a wait that never ends.
+        using var patience = world.Choose("gives up", 2) == 1 ? worker.Patience(20) : new CancellationTokenSource();
         LockHandle? held;
         try
         {
-            held = await AcquireAsync(worker, session, isAlone, patience.Token);
+            held = await _holders.WaitAsync(AcquireAsync(worker, session, isAlone, patience.Token), isAlone);
         }
         catch (OperationCanceledException)
         {
@@ -76,6 +86,30 @@ internal sealed class OwnershipScenario(Stage stage, RecipeKind kind) : IRecipeS
                 _holders.Leave(held);
             }
         }
+
+        if (!held.IsLost && world.Choose("uses again", 3) == 2 && await IsStillOwnerAsync(session, held))
+        {
+            world.Fail("Fenced", $"{worker.Name} can still write with token {held.Fence}, which it has released");
+        }
+    }
+
+    private static async Task<bool> IsStillOwnerAsync(Session session, LockHandle released)
+    {
+        if (released is not Leadership former)
+        {
+            var write = new TxnRequest { Compare = { released.IsOwner } };
+            return (await session.CommitAsync(write, CancellationToken.None)).Succeeded;
+        }
+
+        try
+        {
+            await former.ProclaimAsync("late", CancellationToken.None);
+            return true;
+        }
+        catch (SessionLostException)
+        {
+            return false;
+        }
     }
 
     private async Task<LockHandle?> AcquireAsync(
@@ -84,10 +118,12 @@ internal sealed class OwnershipScenario(Stage stage, RecipeKind kind) : IRecipeS
         var name = worker.Shared(Name);
         return kind switch
         {
-            RecipeKind.Mutex when worker.Below("tries", 4) == 0 =>
+            RecipeKind.Mutex when world.Choose("tries", 4) == 0 =>
                 await new DistributedMutex(session, name).TryLockAsync(patience),
             RecipeKind.Mutex => await new DistributedMutex(session, name).LockAsync(patience),
             RecipeKind.Election => await new LeaderElection(session, name).CampaignAsync("0", patience),
+            RecipeKind.Semaphore when world.Choose("tries", 4) == 3 =>
+                await new DistributedSemaphore(session, name, Places).TryAcquireAsync(patience),
             RecipeKind.Semaphore => await new DistributedSemaphore(session, name, Places).AcquireAsync(patience),
             _ when isAlone => await new DistributedReaderWriterLock(session, name).WriteLockAsync(patience),
             _ => await new DistributedReaderWriterLock(session, name).ReadLockAsync(patience),
@@ -98,13 +134,15 @@ internal sealed class OwnershipScenario(Stage stage, RecipeKind kind) : IRecipeS
     /// Uses the resource without checking whether it is still held, because a process that was paused can't check at
     /// every step.
     /// </summary>
-    private static async Task UseAsync(RecipeWorker worker, LockHandle held, bool isAlone)
+    private async Task UseAsync(RecipeWorker worker, LockHandle held, bool isAlone)
     {
-        for (var left = 1 + worker.Below("uses", 3); left > 0; left--)
+        var begin = cluster.Now;
+        for (var left = 1 + world.Choose("uses", 3); left > 0; left--)
         {
             await worker.RestAsync(5);
             if (held is Leadership leadership)
             {
+                _settledLeader = cluster.Now - begin > RecipeTest.Soon ? held.Fence : _settledLeader;
                 await leadership.ProclaimAsync(left.ToString(CultureInfo.InvariantCulture), CancellationToken.None);
             }
 
@@ -115,11 +153,11 @@ internal sealed class OwnershipScenario(Stage stage, RecipeKind kind) : IRecipeS
         }
     }
 
-    private static async Task WriteAsync(RecipeWorker worker, LockHandle held)
+    private async Task WriteAsync(RecipeWorker worker, LockHandle held)
     {
         var put = new PutRequest
         {
-            Key = ByteString.CopyFromUtf8(worker.Shared(Guarded)),
+            Key = ByteString.CopyFromUtf8(worker.Shared($"{Guarded}{_writes++}")),
             Value = ByteString.CopyFromUtf8(held.Fence.ToString(CultureInfo.InvariantCulture)),
         };
         var write = new TxnRequest { Compare = { held.IsOwner }, Success = { new RequestOp { RequestPut = put } } };
@@ -145,7 +183,7 @@ internal sealed class OwnershipScenario(Stage stage, RecipeKind kind) : IRecipeS
                 var next = (said.CreateRevision, said.ModRevision);
                 if (next.CompareTo(last) <= 0)
                 {
-                    stage.Fail($"{next} was reported after {last}");
+                    world.Fail("Ordered", $"{next} was reported after {last}");
                 }
 
                 last = next;
@@ -154,6 +192,10 @@ internal sealed class OwnershipScenario(Stage stage, RecipeKind kind) : IRecipeS
         catch (OperationCanceledException)
         {
             // The observer has seen enough.
+            if (cluster.IsCalm && last.Led < _settledLeader)
+            {
+                world.Fail(VigilCluster.Progress, $"an observer saw no leader after the one with token {last.Led}");
+            }
         }
     }
 }

@@ -1,40 +1,52 @@
 using System.Text;
 using Vigil.Client.Concurrency;
-using Vigil.Sim.World.Locks;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.World.Recipes;
 
 /// <summary>
-/// Tests the queue: each item is taken exactly once or is still there, except for one that a lost worker was just
-/// taking.
+/// Tests the queue: each item is taken exactly once, in order, or is still there, except for one that a lost worker
+/// was just taking.
 /// </summary>
-internal sealed class QueueScenario(Stage stage) : IRecipeScenario
+internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRecipeScenario
 {
     private const string Name = "r/queue";
 
     private readonly SortedSet<string> _sent = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _added = new(StringComparer.Ordinal);
+
+    /// <summary>The revision at which each item was added.</summary>
+    private readonly SortedDictionary<string, long> _added = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _taken = new(StringComparer.Ordinal);
     private int _losses;
+    private TimeSpan _changed;
 
-    public int Count => _taken.Count;
-
-    public Task WorkAsync(RecipeWorker worker) => worker.RepeatAsync(
-        2 + worker.Below("times", 4),
-        session => worker.Below("takes", 2) == 1 ? TakeAsync(worker, session) : AddAsync(worker, session));
+    public async Task WorkAsync(RecipeWorker worker)
+    {
+        await worker.PutNeighborAsync(Name);
+        await worker.RepeatAsync(
+            2 + world.Choose("times", 4),
+            session => world.Choose("takes", 2) == 1 ? TakeAsync(worker, session) : AddAsync(worker, session),
+            mayShare: true);
+    }
 
     public void Check(StoreReader store)
     {
         var left = store.ReadAll(Name + "/");
         if (left.Count > left.Distinct().Count() || left.Any(item => _taken.Contains(item) || !_sent.Contains(item)))
         {
-            stage.Fail($"{string.Join(", ", left)} are left, and {string.Join(", ", _taken)} were taken");
+            world.Fail("ExactlyOnce", $"{string.Join(", ", left)} are left, {string.Join(", ", _taken)} were taken");
         }
 
-        var missing = _added.Except(_taken).Except(left).ToArray();
+        var missing = _added.Keys.Except(_taken).Except(left).ToArray();
         if (missing.Length > _losses)
         {
-            stage.Fail($"{string.Join(", ", missing)} were neither taken nor left, and {_losses} were lost in taking");
+            world.Fail("ExactlyOnce", $"{string.Join(", ", missing)} are gone, but {_losses} were lost in taking");
+        }
+
+        if (left is [var oldest, ..] && _added.TryGetValue(oldest, out var added)
+            && _taken.FirstOrDefault(item => _added.GetValueOrDefault(item) > added) is { } newer)
+        {
+            world.Fail("FirstInFirstOut", $"{newer} was taken, but {oldest}, which was added before it, is left");
         }
     }
 
@@ -43,25 +55,32 @@ internal sealed class QueueScenario(Stage stage) : IRecipeScenario
         var item = $"item-{_sent.Count}";
         _sent.Add(item);
         var queue = new DistributedQueue(session, worker.Shared(Name));
-        await queue.EnqueueAsync(Encoding.UTF8.GetBytes(item), CancellationToken.None);
-        _added.Add(item);
+        _added[item] = await queue.EnqueueAsync(Encoding.UTF8.GetBytes(item), CancellationToken.None);
+        _changed = cluster.Now;
         await worker.RestAsync(3);
     }
 
     private async Task TakeAsync(RecipeWorker worker, Session session)
     {
         using var patience = worker.Patience(20);
+        _changed = cluster.Now;
         try
         {
-            var item = await new DistributedQueue(session, worker.Shared(Name)).DequeueAsync(patience.Token);
-            if (!_taken.Add(Encoding.UTF8.GetString(item.Span)))
+            var bytes = await new DistributedQueue(session, worker.Shared(Name)).DequeueAsync(patience.Token);
+            var item = Encoding.UTF8.GetString(bytes.Span);
+            _changed = cluster.Now;
+            world.Reach(RecipeTest.Used);
+            if (!_taken.Add(item) || !_sent.Contains(item))
             {
-                stage.Fail($"{Encoding.UTF8.GetString(item.Span)} was taken twice");
+                world.Fail("ExactlyOnce", $"{item} was taken more often than it was added");
             }
         }
         catch (OperationCanceledException)
         {
-            // The queue was empty.
+            if (cluster.IsCalm && cluster.Now - _changed > RecipeTest.Soon && !_taken.IsSupersetOf(_added.Keys))
+            {
+                world.Fail(VigilCluster.Progress, $"{worker.Name} waited in vain, though the queue has an item");
+            }
         }
         catch (SessionLostException)
         {

@@ -1,50 +1,43 @@
 using Vigil.Sim.Testing;
-using Vigil.Sim.World.Locks;
 
 namespace Vigil.Sim.World.Recipes;
 
 /// <summary>
-/// Tests the client library's recipes: several workers use one recipe together while machines, clocks and the network
-/// fail.
+/// Tests the client library's recipes: several workers use one recipe together while machines, disks, clocks and the
+/// network fail.
 /// </summary>
-/// <param name="recipe">The recipe to test; null to draw one for each execution.</param>
-internal sealed class RecipeTest(RecipeKind? recipe = null)
+internal static class RecipeTest
 {
-    /// <summary>How often the operation occurred that the test is about, in all executions.</summary>
-    public int Count { get; private set; }
+    /// <summary>The mark that a worker completed the operation that its recipe is for.</summary>
+    public const string Used = nameof(Used);
 
-    /// <summary>Runs one execution.</summary>
-    public async Task RunAsync(SimWorld world)
+    /// <summary>Without faults, a worker gets what is free within this time.</summary>
+    public static readonly TimeSpan Soon = TimeSpan.FromSeconds(3);
+
+    /// <summary>Runs one execution of any recipe.</summary>
+    public static Task RunAsync(SimWorld world) =>
+        RunAsync(world, (RecipeKind)world.Choose("recipe", Enum.GetValues<RecipeKind>().Length));
+
+    /// <summary>Runs one execution of a recipe.</summary>
+    public static async Task RunAsync(SimWorld world, RecipeKind kind)
     {
-        var stage = new Stage(world, drifts: true);
-        var kind = recipe ?? (RecipeKind)stage.Below("kind of recipe", Enum.GetValues<RecipeKind>().Length);
+        var cluster = await VigilCluster.StartAsync(world, drifts: true);
         IRecipeScenario scenario = kind switch
         {
-            RecipeKind.Queue => new QueueScenario(stage),
-            RecipeKind.Barrier => new BarrierScenario(stage),
-            RecipeKind.Stm => new StmScenario(stage),
-            RecipeKind.Cache => new CacheScenario(stage),
-            _ => new OwnershipScenario(stage, kind),
+            RecipeKind.Queue => new QueueScenario(world, cluster),
+            RecipeKind.Barrier => new BarrierScenario(world),
+            RecipeKind.Stm => new StmScenario(world),
+            RecipeKind.Cache => new CacheScenario(world, cluster),
+            _ => new OwnershipScenario(world, cluster, kind),
         };
-        await stage.RunAsync(
-            2 + stage.Below("workers", 3),
-            (process, number) => scenario.WorkAsync(new RecipeWorker(stage, process, number)),
-            () => Check(stage, scenario));
-        Count += scenario.Count;
-    }
-
-    private static void Check(Stage stage, IRecipeScenario scenario)
-    {
-        foreach (var store in stage.Cluster.Stores)
+        await cluster.RunClientsAsync(
+            2 + world.Choose("workers", 3),
+            (process, number) => scenario.WorkAsync(new RecipeWorker(world, cluster, process, number)));
+        await cluster.CheckAtRestAsync();
+        foreach (var store in cluster.Stores.Select(static store => new StoreReader(store)))
         {
-            var stats = store.ReadStats();
-            var reader = new StoreReader(store);
-            if (stats is not { Streams: 0, Leases: 0 } || reader.ReadAll("vigil.sessions/").Count > 0)
-            {
-                stage.Fail($"all workers have ended, but {stats} remain");
-            }
-
-            scenario.Check(reader);
+            world.Check(store.ReadAll("vigil.sessions/").Count == 0, "All sessions have ended, but a journal remains.");
+            scenario.Check(store);
         }
     }
 }

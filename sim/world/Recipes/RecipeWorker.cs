@@ -1,9 +1,9 @@
 using Grpc.Core;
+using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Concurrency;
-using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Testing;
 using Vigil.Sim.World.Clients;
-using Vigil.Sim.World.Locks;
 
 namespace Vigil.Sim.World.Recipes;
 
@@ -19,27 +19,30 @@ internal sealed class RecipeWorker
     private static readonly TimeSpan Ttl = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly Stage _stage;
-    private readonly SimProcess _process;
+    private readonly SimWorld _world;
+    private readonly VigilCluster _cluster;
+    private readonly MachineProcess _process;
     private readonly string _prefix;
 
-    public RecipeWorker(Stage stage, SimProcess process, int number)
+    public RecipeWorker(SimWorld world, VigilCluster cluster, MachineProcess process, int number)
     {
-        (_stage, _process, Number) = (stage, process, number);
-        var options = new VigilClientOptions { RoundRobin = Below("round robin", 2) == 1 };
-        var pacing = new Pacing(
-            process, options, stage.Cluster.Names.Count, (law, what) => stage.Fail($"{law.Name}: {what}"))
+        _world = world;
+        _cluster = cluster;
+        _process = process;
+        Number = number;
+        var options = new VigilClientOptions { RoundRobin = world.Choose("round robin", 2) == 1 };
+        var pacing = new Pacing(process.Process, options, cluster.Names.Count, (law, why) => world.Fail(law.Name, why))
         {
             AllRetriesUnlimited = true,
         };
-        Client = new VigilClient(
-            [.. stage.Cluster.Names.Select(name => new PacedInvoker(stage.Network.Connect(process, name), pacing))],
+        var client = new VigilClient(
+            [.. cluster.Connect(process).Select(member => new PacedInvoker(member, pacing))],
             options,
             process.Clock,
             process,
             process);
-        _prefix = Below("namespace", 2) == 1 ? "" : Namespace;
-        Client = _prefix.Length == 0 ? Client.WithNamespace(Namespace) : Client;
+        _prefix = world.Choose("namespace", 2) == 1 ? "" : Namespace;
+        Client = _prefix.Length == 0 ? client.WithNamespace(Namespace) : client;
     }
 
     /// <summary>The index of the worker, from 0.</summary>
@@ -51,7 +54,9 @@ internal sealed class RecipeWorker
 
     /// <summary>Whether a failure is transient, so that users are expected to retry.</summary>
     public static bool IsPassing(Exception failure) => failure is SessionLostException
-        or RpcException { StatusCode: StatusCode.Unavailable or StatusCode.DeadlineExceeded };
+        or RpcException { StatusCode: StatusCode.Unavailable or StatusCode.DeadlineExceeded }
+        || (failure is RpcException refusal
+            && (EtcdErrors.RequestTooManyRequests.Is(refusal) || StatusCheck.IsOfLearner(refusal)));
 
     /// <summary>Returns a shared name in the form that this worker's client needs.</summary>
     public string Shared(string name) => _prefix + name;
@@ -59,8 +64,10 @@ internal sealed class RecipeWorker
     /// <summary>Repeats an action, opening as many sessions as necessary.</summary>
     /// <param name="times">The number of times.</param>
     /// <param name="work">The action, which is retried after transient failures.</param>
-    public async Task RepeatAsync(int times, Func<Session, Task> work)
+    /// <param name="mayShare">Whether two tasks may run the action at once, in the same session.</param>
+    public async Task RepeatAsync(int times, Func<Session, Task> work, bool mayShare = false)
     {
+        var shares = mayShare && _world.Choose("shares", 3) == 2;
         while (times > 0)
         {
             try
@@ -72,8 +79,11 @@ internal sealed class RecipeWorker
                 {
                     for (; times > 0; times--)
                     {
-                        await work(session);
+                        await (shares ? Task.WhenAll(work(session), work(session)) : work(session));
+                        await CompactAsync();
                     }
+
+                    await WaitForWithdrawalAsync(session);
                 }
                 finally
                 {
@@ -82,27 +92,71 @@ internal sealed class RecipeWorker
             }
             catch (Exception e) when (IsPassing(e))
             {
-                await Task.Delay(Second, _process.Clock);
+                if (_cluster.IsCalm)
+                {
+                    _world.Fail(VigilCluster.Progress, $"without a fault, {Name} got: {e.Message}");
+                }
+
+                await _process.Delay(Second);
             }
+        }
+    }
+
+    /// <summary>Writes a key that must not disturb the recipe, though it begins with the recipe's name.</summary>
+    public Task PutNeighborAsync(string name) =>
+        RepeatAsync(() => Client.PutAsync(Shared($"{name}s/write/other"), "neighbor", CancellationToken.None));
+
+    /// <summary>Sometimes compacts the history that other workers are about to watch or read.</summary>
+    private async Task CompactAsync()
+    {
+        try
+        {
+            if (_world.Choose("compacts", 6) == 5)
+            {
+                var put = await Client.PutAsync(Shared("compacted"), "", CancellationToken.None);
+                await Client.CompactAsync(put.Header.Revision, CancellationToken.None);
+            }
+        }
+        catch (RpcException e) when (EtcdErrors.Compacted.Is(e) || IsPassing(e))
+        {
+            // Nothing depends on it.
+        }
+    }
+
+    /// <summary>
+    /// Waits until a session that holds nothing has no key but its journal. Closing it would remove a forgotten claim,
+    /// which blocks everybody for as long as a real session lasts.
+    /// </summary>
+    private async Task WaitForWithdrawalAsync(Session session)
+    {
+        while ((await Client.GetLeaseAsync(session.LeaseId, withKeys: true, CancellationToken.None)).Keys
+            .Any(static key => !key.ToStringUtf8().Contains("vigil.sessions/", StringComparison.Ordinal)))
+        {
+            await _process.Delay(Second);
+        }
+
+        if (session.IsLost && _cluster.IsCalm)
+        {
+            _world.Fail(VigilCluster.Progress, $"without a fault, {Name} lost its session");
         }
     }
 
     /// <summary>Closes a session and checks that whatever it held is released immediately.</summary>
     private async Task CloseAsync(Session session)
     {
-        var begin = _stage.Now;
+        var begin = _cluster.Now;
         await session.DisposeAsync();
         if (!session.IsLost)
         {
-            _stage.Fail($"{Name} closed a session, but it has not ended");
+            _world.Fail("Released", $"{Name} closed a session, but it has not ended");
         }
 
         // If closing took longer, no server could be reached and the lease may be left to expire.
-        var stores = _stage.Cluster.Stores.ToList();
-        if (_stage.Now - begin < Ttl / 2 && stores.TrueForAll(store => store.FindLease(session.LeaseId) is not null)
-            && stores.Count == _stage.Cluster.Names.Count)
+        var stores = _cluster.Stores.ToList();
+        if (_cluster.Now - begin < Ttl / 2 && stores.TrueForAll(store => store.FindLease(session.LeaseId) is not null)
+            && stores.Count == _cluster.Names.Count)
         {
-            _stage.Fail($"{Name} closed a session, but its lease still exists");
+            _world.Fail("Released", $"{Name} closed a session, but its lease still exists");
         }
     }
 
@@ -117,19 +171,16 @@ internal sealed class RecipeWorker
             }
             catch (Exception e) when (IsPassing(e))
             {
-                await Task.Delay(Second, _process.Clock);
+                await _process.Delay(Second);
             }
         }
     }
 
     /// <summary>Pauses for a random number of seconds.</summary>
     /// <param name="secondsMax">The exclusive maximum.</param>
-    public Task RestAsync(int secondsMax) => Task.Delay(Below("rest", secondsMax) * Second, _process.Clock);
+    public Task RestAsync(int secondsMax) => _process.Delay(_world.Choose("rest", secondsMax) * Second);
 
     /// <summary>Creates a token that is canceled after a random number of seconds; at least 1.</summary>
     public CancellationTokenSource Patience(int secondsMax) =>
-        new((1 + Below("patience", secondsMax)) * Second, _process.Clock);
-
-    /// <summary>Draws a random number.</summary>
-    public int Below(string site, int bound) => _stage.Below(site, bound);
+        new((1 + _world.Choose("patience", secondsMax)) * Second, _process.Clock);
 }

@@ -1,29 +1,35 @@
 using System.Globalization;
 using Google.Protobuf;
+using Vigil.Client;
 using Vigil.Client.Concurrency;
-using Vigil.Sim.World.Locks;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.World.Recipes;
 
 /// <summary>
 /// Tests software transactional memory: transactions move an amount between two keys and increment a counter. Each
-/// must see both keys at the same revision, and must be counted exactly once.
+/// must see both keys at the same revision, and must be counted exactly once. Others add a key to a range only if
+/// it is empty, so it must never have two.
 /// </summary>
-internal sealed class StmScenario(Stage stage) : IRecipeScenario
+internal sealed class StmScenario(SimWorld world) : IRecipeScenario
 {
+    private const string Slots = "slots/";
+
+    private int _committed;
     private int _unknown;
 
-    public int Count { get; private set; }
-
-    public Task WorkAsync(RecipeWorker worker) =>
-        worker.RepeatAsync(1 + worker.Below("times", 4), session => MoveAsync(worker, session));
+    public Task WorkAsync(RecipeWorker worker) => worker.RepeatAsync(
+        1 + world.Choose("times", 4),
+        session => world.Choose("range", 3) == 2 ? ToggleAsync(worker, session) : MoveAsync(worker, session),
+        mayShare: true);
 
     public void Check(StoreReader store)
     {
+        CheckSlots(store.ReadAll(Slots).Count);
         var counted = Number(store.Read("count"));
-        if (counted < Count || counted > Count + _unknown)
+        if (counted < _committed || counted > _committed + _unknown)
         {
-            stage.Fail($"{counted} were counted, {Count} were committed, and {_unknown} are unknown");
+            world.Fail("ExactlyOnce", $"{counted} were counted, {_committed} committed, and {_unknown} are unknown");
         }
     }
 
@@ -35,7 +41,7 @@ internal sealed class StmScenario(Stage stage) : IRecipeScenario
                 async keys =>
                 {
                     var from = Number(await keys.GetAsync(worker.Shared("from")));
-                    if (worker.Below("waits", 3) == 0)
+                    if (world.Choose("waits", 3) == 0)
                     {
                         await worker.RestAsync(3);
                     }
@@ -43,7 +49,7 @@ internal sealed class StmScenario(Stage stage) : IRecipeScenario
                     var to = Number(await keys.GetAsync(worker.Shared("to")));
                     if (from + to != 0)
                     {
-                        stage.Fail($"{worker.Name} sees {from} and {to}, which never existed at the same time");
+                        world.Fail("Serializable", $"{worker.Name} sees {from} and {to}, which never existed together");
                     }
 
                     keys.Put(worker.Shared("from"), Text(from - 1));
@@ -52,12 +58,38 @@ internal sealed class StmScenario(Stage stage) : IRecipeScenario
                     keys.Put(count, Text(Number(await keys.GetAsync(count)) + 1));
                 },
                 CancellationToken.None);
-            Count++;
+            _committed++;
+            world.Reach(RecipeTest.Used);
         }
         catch (SessionLostException)
         {
             _unknown++;
             throw;
+        }
+    }
+
+    private Task ToggleAsync(RecipeWorker worker, Session session) => new Stm(session).RunAsync(
+        async keys =>
+        {
+            var slots = await keys.RangeAsync(KeySelector.Prefix(worker.Shared(Slots)));
+            CheckSlots(slots.Count);
+            if (slots is [var taken])
+            {
+                keys.Delete(taken.Key);
+                world.Check(await keys.GetAsync(taken.Key) is null, "A transaction reads a key that it has deleted.");
+            }
+            else
+            {
+                keys.Put(worker.Shared(Slots + worker.Name), "");
+            }
+        },
+        CancellationToken.None);
+
+    private void CheckSlots(int count)
+    {
+        if (count > 1)
+        {
+            world.Fail("Serializable", $"{count} transactions each added a key to a range that they had found empty");
         }
     }
 

@@ -2,10 +2,10 @@ using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Testing;
 using Vigil.Sim.World.Auth;
 using Vigil.Sim.World.Fakes;
-using Vigil.Sim.World.Locks;
 using Vigil.Sim.World.Raft;
 using Vigil.Sim.World.Recipes;
 using Vigil.Sim.World.Search;
+using Vigil.Sim.World.Services;
 using Vigil.Sim.World.Storage;
 using Vigil.Sim.World.Workloads;
 
@@ -57,11 +57,12 @@ internal sealed record ScoredRun(IReadOnlyList<string> Laws, string? Message, IR
             return setup switch
             {
                 Setup.Raft => OfRaft(chooser),
-                Setup.Storage => OfStorage(chooser),
-                Setup.Client => OfTest(chooser, static world => new ClientRun(world).RunAsync(), Documented),
-                Setup.Auth => OfTest(chooser, static world => new AuthRun(world).RunAsync(), Authorized),
-                Setup.Locks => OfTest(chooser, new LockTest().RunAsync),
-                Setup.Recipes => OfTest(chooser, new RecipeTest().RunAsync),
+                Setup.Storage => OfTest(chooser, StorageTest.RunAsync, Recovered),
+                Setup.Client => OfTest(chooser, ClientTest.RunAsync, Documented),
+                Setup.Auth => OfTest(chooser, AuthTest.RunAsync, Authorized),
+                Setup.Locks => OfTest(chooser, LockTest.RunAsync),
+                Setup.Recipes => OfTest(chooser, RecipeTest.RunAsync),
+                Setup.RangeStreams => OfTest(chooser, RangeStreamTest.RunAsync, Documented),
                 Setup.Server => OfSystem(chooser, OneServer),
                 _ => OfSystem(chooser, Clusters),
             };
@@ -89,17 +90,10 @@ internal sealed record ScoredRun(IReadOnlyList<string> Laws, string? Message, IR
         };
     }
 
-    private static ScoredRun OfStorage(IChooser chooser)
-    {
-        var run = new StorageRun(chooser);
-        var broken = run.Run();
-        return new ScoredRun(broken is null ? [] : [Recovered], broken, run.Choices);
-    }
-
     /// <summary>Runs one execution of a test in the world that users get.</summary>
-    public static ScoredRun OfTest(IChooser chooser, Func<SimWorld, Task> test, string law = Held)
+    private static ScoredRun OfTest(IChooser chooser, Func<SimWorld, Task> test, string law = Held)
     {
-        var report = TestExecution.Run(test, chooser, TestBounds.Of(Stage.Options));
+        var report = TestExecution.Run(test, chooser, TestBounds.Of(VigilCluster.Options));
         return new ScoredRun(report.Broken is null ? [] : [law], report.Broken?.Message, report.Choices);
     }
 

@@ -26,4 +26,7 @@ internal enum Setup
 
     /// <summary>The client library's recipes, used by several workers together.</summary>
     Recipes,
+
+    /// <summary>Ranges that are streamed while others write.</summary>
+    RangeStreams,
 }

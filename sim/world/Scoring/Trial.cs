@@ -32,6 +32,7 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
             [Setup.Auth] = 2,
             [Setup.Locks] = 4,
             [Setup.Recipes] = 4,
+            [Setup.RangeStreams] = 2,
         };
 
     /// <summary>Tests a mutant.</summary>

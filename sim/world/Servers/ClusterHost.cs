@@ -82,8 +82,8 @@ internal sealed class ClusterHost : IServers
     public IEnumerable<WatchableStore> Stores =>
         _members.Where(member => member.IsRunning).Select(member => member.Store).OfType<WatchableStore>();
 
-    public IEnumerable<Lessor> Lessors =>
-        _members.Where(member => member.IsRunning).Select(member => member.Lessor).OfType<Lessor>();
+    public IEnumerable<MemberAssembly> Assemblies =>
+        _members.Select(member => member.Assembly).OfType<MemberAssembly>();
 
     public StoreStats Totals
     {

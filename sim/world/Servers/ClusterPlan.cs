@@ -35,6 +35,9 @@ internal sealed record ClusterPlan(
     /// <summary>The authentication options, with the cheapest password hashing.</summary>
     public AuthOptions Auth { get; init; } = new() { BcryptCost = 4 };
 
+    /// <summary>See <see cref="WorldOptions.UsesGateway"/>.</summary>
+    public bool UsesGateway { get; init; }
+
     /// <summary>Whether authentication may be enabled.</summary>
     public bool HasUsers { get; init; }
 
@@ -95,6 +98,7 @@ internal sealed record ClusterPlan(
         return new ClusterPlan(world.ToStoreOptions(), node, storage, world.ToServerLimits(), onFailure)
         {
             OnBroken = onBroken,
+            UsesGateway = world.UsesGateway,
             Alarms = new AlarmTracker(onBroken),
             Secret = world.HasPeerSecret ? new PeerSecret("nobody else knows it"u8) : null,
         };

@@ -1,4 +1,5 @@
 using Vigil.Core;
+using Vigil.Server;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.World.Servers;
@@ -15,8 +16,8 @@ internal interface IServers
     /// <summary>The stores of the running servers.</summary>
     IEnumerable<WatchableStore> Stores { get; }
 
-    /// <summary>The lessor of each of the <see cref="Stores"/>.</summary>
-    IEnumerable<Lessor> Lessors { get; }
+    /// <summary>The servers that are running and have read their disks.</summary>
+    IEnumerable<MemberAssembly> Assemblies { get; }
 
     /// <summary>The accumulated counters of the stores, across all restarts.</summary>
     StoreStats Totals { get; }

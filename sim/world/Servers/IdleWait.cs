@@ -8,14 +8,14 @@ namespace Vigil.Sim.World.Servers;
 /// This way executions don't have to run for as long as the slowest cluster takes to settle. Activity that it can't
 /// detect, such as a client that is about to retry, must finish within the required calm period.
 /// </remarks>
-internal sealed class IdleWait(ClusterHost cluster, SimNetwork network, TimeProvider clock)
+internal sealed class IdleWait(ClusterHost cluster, SimNetwork network, TimeProvider clock, int lastingLeases = 0)
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The tasks that an idle member runs.</summary>
     private static readonly HashSet<string> Lasting =
     [
-        "member", "member.scrub", "member.compact", "peer.send", "/vigil.peerpb.Peer/Send",
+        "member", "member.scrub", "member.compact", "member.compare", "peer.send", "/vigil.peerpb.Peer/Send",
         "/vigil.peerpb.ProvenPeer/Send", "/etcdserverpb.Watch/Watch",
     ];
 
@@ -52,7 +52,7 @@ internal sealed class IdleWait(ClusterHost cluster, SimNetwork network, TimeProv
                 || status.Applied != status.Committed
                 || status.Leader != (first ?? status).Leader
                 || status.Applied != (first ?? status).Applied
-                || store.ReadStats().Leases > 0
+                || store.ReadStats().Leases > lastingLeases
                 || IsBusy(member.Process))
             {
                 return false;

@@ -27,7 +27,6 @@ internal sealed class MemberHost
     private StoreStats? _before;
     private (long LeaderChanges, long SnapshotsInstalled) _countsBefore;
     private SimServer? _server;
-    private Vigil.Server.Alarms? _alarms;
     private CancellationTokenSource _stop = new();
     private Task _life = Task.CompletedTask;
 
@@ -70,20 +69,17 @@ internal sealed class MemberHost
 
     public SimProcess Process { get; private set; }
 
-    /// <summary>The store of the running process; null until it has read its disk.</summary>
-    public WatchableStore? Store { get; private set; }
+    /// <summary>The parts of the running process; null until it has read its disk, as are the next three.</summary>
+    public MemberAssembly? Assembly { get; private set; }
 
-    /// <summary>The lessor of the running process; null until it has read its disk.</summary>
-    public Lessor? Lessor { get; private set; }
+    public WatchableStore? Store => Assembly?.Member.Store;
 
-    /// <summary>The node of the running process; null until it has read its disk.</summary>
-    public ClusterNode? Node { get; private set; }
+    public ClusterNode? Node => Assembly?.Node;
 
-    /// <summary>The users and roles that it knows; null until it has read its disk.</summary>
-    public AuthStore? Auth { get; private set; }
+    public AuthStore? Auth => Assembly?.Member.Auth;
 
     /// <summary>The alarms that it knows; empty until it has read its disk.</summary>
-    public IReadOnlyList<Api.AlarmMember> Alarms => _alarms?.List(Api.AlarmType.None) ?? [];
+    public IReadOnlyList<Api.AlarmMember> Alarms => Assembly?.Member.Alarms.List(Api.AlarmType.None) ?? [];
 
     /// <summary>The accumulated counters of its nodes, across all restarts.</summary>
     public (long LeaderChanges, long SnapshotsInstalled) Counts => (
@@ -167,7 +163,7 @@ internal sealed class MemberHost
         Known = Node?.Members.Select(member => member.ID).ToList() ?? Known;
         Process.Kill();
         Disk.Crash(_scheduler.Choices);
-        (Store, Lessor, Node, Auth, _alarms) = (null, null, null, null, null);
+        Assembly = null;
     }
 
     private async Task RunAsync()
@@ -224,14 +220,15 @@ internal sealed class MemberHost
             OnAnswered = CheckAnswered,
             OnLeft = CheckLeft,
         };
-        assembly.Bind(server);
-        (Store, Lessor) = (assembly.Member.Store, assembly.Member.Lessor);
-        (Node, Auth, _alarms) = (assembly.Node, assembly.Member.Auth, assembly.Member.Alarms);
-        if (Node is { } node)
+        assembly.Bind(_plan.UsesGateway ? new GatewayCheck(_plan.OnBroken).Before(server) : server);
+        Assembly = assembly;
+        if (assembly is { Node: { } node, Member: var member })
         {
-            server.OnCalled = new QuotaCheck(
-                Name, Identity.MemberId, Store, _alarms, _plan.Limits.QuotaBytes, () => node.Counted.Applied,
-                _plan.Alarms, _plan.OnBroken).OnCalled;
+            var quota = new QuotaCheck(
+                Name, Identity.MemberId, member.Store, member.Alarms, _plan.Limits.QuotaBytes,
+                () => node.Counted.Applied, _plan.Alarms, _plan.OnBroken);
+            var answers = new AnswerCheck(Name, member, _plan.OnBroken);
+            server.OnCalled = (method, request) => quota.OnCalled(method, request) + answers.OnCalled(method, request);
         }
 
         _network.Listen(server);

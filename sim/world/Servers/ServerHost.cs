@@ -28,6 +28,7 @@ internal sealed class ServerHost : IServers
     private readonly ServerLimits _limits;
     private readonly Action<Law, string> _onBroken;
     private readonly Func<string, ICompactionPolicy>? _newCompaction;
+    private readonly bool _usesGateway;
     private long _looks;
     private StoreStats? _before;
 
@@ -42,8 +43,10 @@ internal sealed class ServerHost : IServers
         ServerLimits limits,
         Action<Law, string> onBroken,
         int drift = 0,
-        Func<string, ICompactionPolicy>? newCompaction = null)
+        Func<string, ICompactionPolicy>? newCompaction = null,
+        bool usesGateway = false)
     {
+        _usesGateway = usesGateway;
         _onBroken = onBroken;
         _newCompaction = newCompaction;
         Alarms = new AlarmTracker(onBroken);
@@ -69,7 +72,7 @@ internal sealed class ServerHost : IServers
 
     public IEnumerable<WatchableStore> Stores => [Store];
 
-    public IEnumerable<Lessor> Lessors => _assembly is null ? [] : [_assembly.Member.Lessor];
+    public IEnumerable<MemberAssembly> Assemblies => _assembly is null ? [] : [_assembly];
 
     public StoreStats Totals => Store.ReadStats().After(_before);
 
@@ -122,12 +125,14 @@ internal sealed class ServerHost : IServers
             log: null,
             new AuthOptions { BcryptCost = 4 },
             CancellationToken.None);
-        _assembly.Bind(server);
+        _assembly.Bind(_usesGateway ? new GatewayCheck(_onBroken).Before(server) : server);
         _assembly.Begin();
         Alarms.Forget();
-        server.OnCalled = new QuotaCheck(
+        var quota = new QuotaCheck(
             Name, Identity.MemberId, Store, _assembly.Member.Alarms, _limits.QuotaBytes, () => ++_looks, Alarms,
-            _onBroken).OnCalled;
+            _onBroken);
+        var answers = new AnswerCheck(Name, _assembly.Member, _onBroken);
+        server.OnCalled = (method, request) => quota.OnCalled(method, request) + answers.OnCalled(method, request);
         _network.Listen(server);
         return process;
     }

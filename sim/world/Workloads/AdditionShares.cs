@@ -61,4 +61,7 @@ public sealed record AdditionShares
 
     /// <summary>Checks of the client library without faults.</summary>
     public int Probes { get; init; } = 6;
+
+    /// <summary>Calls that pass through the JSON gateway.</summary>
+    public int Gateway { get; init; } = 4;
 }

@@ -99,6 +99,7 @@ internal static class WorkloadAdditions
             world = world with { Mistake = (OperatorMistake)(1 + draw.Below("mistake", 3)) };
         }
 
+        world = world with { UsesGateway = draw.Chance("gateway", added.Gateway) };
         return new Workload(world, [.. scripts.Select(steps => new ClientScript(steps))], faults);
     }
 

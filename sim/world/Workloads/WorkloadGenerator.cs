@@ -38,25 +38,7 @@ internal static class WorkloadGenerator
     public static Workload Draw(ChoiceStream choices, WorkloadScope scope)
     {
         var draw = new WorkloadDrawer(choices);
-        var world = new WorldOptions
-        {
-            Keys = 1 + draw.Below("keys", 5),
-            Latencies = draw.Chance("latency", 40) ? 4 : 1,
-            BufferEventsMax = draw.OneOf("buffer", Buffers),
-            BatchEventsMax = draw.OneOf("batch", Batches),
-            SyncRevisionsMax = draw.OneOf("chunk", Chunks),
-            WindowBytes = draw.OneOf("window", Windows),
-            BuffersBytesMax = draw.OneOf("ceiling", Ceilings),
-            Merges = draw.Chance("merges", 30),
-            IsSmall = draw.Chance("small", 70),
-            ServerDrift = DrawDrift(draw, scope.Faults),
-            ClientDrift = DrawDrift(draw, scope.Faults),
-        };
-        if (scope.Members.Count > 0)
-        {
-            world = DrawCluster(draw, world, scope);
-        }
-
+        var world = DrawWorld(draw, scope);
         var allowed = new bool[StepKinds];
         for (var kind = 0; kind < StepKinds; kind++)
         {
@@ -72,6 +54,26 @@ internal static class WorkloadGenerator
 
         var faults = DrawFaults(draw, scope.Faults, count, world.Members);
         return WorkloadAdditions.Add(choices, scope, Fragmented(draw, new Workload(world, clients, faults)));
+    }
+
+    /// <summary>Draws the settings of the servers, the clients and the network.</summary>
+    public static WorldOptions DrawWorld(WorkloadDrawer draw, WorkloadScope scope)
+    {
+        var world = new WorldOptions
+        {
+            Keys = 1 + draw.Below("keys", 5),
+            Latencies = draw.Chance("latency", 40) ? 4 : 1,
+            BufferEventsMax = draw.OneOf("buffer", Buffers),
+            BatchEventsMax = draw.OneOf("batch", Batches),
+            SyncRevisionsMax = draw.OneOf("chunk", Chunks),
+            WindowBytes = draw.OneOf("window", Windows),
+            BuffersBytesMax = draw.OneOf("ceiling", Ceilings),
+            Merges = draw.Chance("merges", 30),
+            IsSmall = draw.Chance("small", 70),
+            ServerDrift = DrawDrift(draw, scope.Faults),
+            ClientDrift = DrawDrift(draw, scope.Faults),
+        };
+        return scope.Members.Count > 0 ? DrawCluster(draw, world, scope) : world;
     }
 
     /// <summary>Makes some servers fragment their responses.</summary>
@@ -336,12 +338,14 @@ internal static class WorkloadGenerator
         };
     }
 
-    private static int DrawDrift(WorkloadDrawer draw, FaultOptions options) =>
+    /// <summary>Draws how fast a clock runs.</summary>
+    public static int DrawDrift(WorkloadDrawer draw, FaultOptions options) =>
         options.DriftMax > 0 && draw.Chance("drift", 20)
             ? draw.Below("drift by", (2 * options.DriftMax) + 1) - options.DriftMax
             : 0;
 
-    private static List<FaultStep> DrawFaults(WorkloadDrawer draw, FaultOptions options, int clients, int members)
+    /// <summary>Draws which kinds of faults are possible, and then the faults.</summary>
+    public static List<FaultStep> DrawFaults(WorkloadDrawer draw, FaultOptions options, int clients, int members)
     {
         var kinds = new List<FaultKind>();
         foreach (var kind in options.StepsMax == 0 ? [] : options.Kinds)

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Vigil.Core;
 using Vigil.Server;
 using Vigil.Sim.World.Faults;
@@ -148,6 +149,10 @@ public sealed record WorldOptions
     /// data: see <see cref="StoreScale"/>.
     /// </summary>
     public bool IsSmall { get; init; }
+
+    /// <summary>Whether requests and responses pass through the JSON gateway.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool UsesGateway { get; init; }
 
     /// <summary>Above the size of every normal request in a workload, but low enough for a test to exceed.</summary>
     private const int RequestBytesMax = 128 * 1024;

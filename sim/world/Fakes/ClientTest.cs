@@ -17,7 +17,7 @@ namespace Vigil.Sim.World.Fakes;
 /// With real servers, most of these situations would take thousands of executions to reach: they rarely refuse
 /// requests, and are only silent when they are down.
 /// </remarks>
-internal sealed class ClientRun
+internal sealed class ClientTest
 {
     /// <summary>More events than may be buffered for a reader.</summary>
     private const int ChangesMax = 8;
@@ -42,7 +42,7 @@ internal sealed class ClientRun
     private readonly List<WatchUser> _watches = [];
 
     /// <param name="world">The world of the execution.</param>
-    public ClientRun(SimWorld world)
+    private ClientTest(SimWorld world)
     {
         _world = world;
 
@@ -60,7 +60,9 @@ internal sealed class ClientRun
     }
 
     /// <summary>Runs the execution.</summary>
-    public async Task RunAsync()
+    public static Task RunAsync(SimWorld world) => new ClientTest(world).RunAsync();
+
+    private async Task RunAsync()
     {
         if (Below("probes", 16) == 15)
         {

@@ -1,7 +1,7 @@
 using Vigil.Raft;
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Testing;
 using Vigil.Storage;
 
 namespace Vigil.Sim.World.Storage;
@@ -11,12 +11,14 @@ namespace Vigil.Sim.World.Storage;
 /// is killed between any two steps, crashes keep any part of the unsynced writes, disks fail and files are damaged.
 /// After each restart the recovered state is checked.
 /// </summary>
-internal sealed class StorageRun
+internal sealed class StorageTest
 {
+    /// <summary>The mark that an existing store was opened and checked.</summary>
+    public const string Opened = nameof(Opened);
+
     private const int LivesMax = 6;
 
-    private readonly ChoiceStream _choices;
-    private readonly Scheduler _scheduler;
+    private readonly SimWorld _world;
     private readonly DiskImage _image = new("disk");
     private readonly DiskDamage _damage;
     private readonly StorageModel _truth = new();
@@ -26,47 +28,30 @@ internal sealed class StorageRun
     /// Whether the history has no damage and no foreign files. Some states are only reached by several crashes in a
     /// row.
     /// </summary>
-    private bool _isDamageFree;
+    private readonly bool _isDamageFree;
 
-    /// <param name="chooser">Makes all choices.</param>
-    public StorageRun(IChooser chooser)
+    private StorageTest(SimWorld world)
     {
-        _choices = new ChoiceStream(chooser);
-        _scheduler = new Scheduler(_choices);
+        _world = world;
         _damage = new DiskDamage(_image, Below);
         _strange = new ForeignFiles(_image, Below);
+        _isDamageFree = Below("spared", 2) == 0;
     }
 
-    /// <summary>The number of times that a store was opened and checked.</summary>
-    public int Opened { get; private set; }
-
-    /// <summary>The choices made.</summary>
-    public IReadOnlyList<Choice> Choices => _choices.Made;
-
-    /// <summary>Runs the history; returns a description of the violation, or null.</summary>
-    public string? Run()
+    /// <summary>Runs one execution.</summary>
+    public static async Task RunAsync(SimWorld world)
     {
-        try
+        var test = new StorageTest(world);
+        for (var lives = 2 + test.Below("lives", LivesMax - 1); lives > 0; lives--)
         {
-            _isDamageFree = Below("spared", 2) == 0;
-            var lives = 2 + Below("lives", LivesMax - 1);
-            for (var life = 0; life < lives; life++)
-            {
-                Live(_scheduler.Steps + 1 + Below("steps", 160));
-            }
+            await test.LiveAsync(1 + test.Below("steps", 160));
+        }
 
-            // The last start is checked without disk faults.
-            _image.Faults = DiskFaults.None;
-            Live(_scheduler.Steps + 100_000);
-            return null;
-        }
-        catch (BrokenException broken)
-        {
-            return broken.Message;
-        }
+        await test.LiveAsync(int.MaxValue);
     }
 
-    private void Live(int stepsMax)
+    /// <summary>Runs a process until it ends or has taken so many steps, and then harms its disk.</summary>
+    private async Task LiveAsync(int steps)
     {
         if (Below("faulty", 4) == 3)
         {
@@ -80,26 +65,13 @@ internal sealed class StorageRun
         }
 
         _damage.Look();
-        var process = _scheduler.NewProcess("member");
-        Exception? failure = null;
-        process.OnFailure = (_, thrown) => failure ??= thrown;
-        var main = process.Spawn("main", () => MainAsync(process));
-        _scheduler.Run(main, stepsMax);
-        process.Kill();
+        _world.Note($"the store starts with the files [{string.Join(", ", _image.Names)}]");
+        await RunProcessAsync(steps);
         _image.Faults = DiskFaults.None;
-        if (failure is BrokenException broken)
-        {
-            throw broken;
-        }
-
-        if (failure is not null and not IOException)
-        {
-            throw new BrokenException($"{failure}");
-        }
-
         if (Below("crash", 3) > 0)
         {
-            _image.Crash(_choices);
+            _image.Crash(_world.Scheduler.Choices);
+            _world.Note("the machine loses its power");
         }
 
         _strange.Check();
@@ -116,7 +88,33 @@ internal sealed class StorageRun
         if (!_damage.IsDamaged && Below("rot", 2) == 1)
         {
             _damage.Strike();
+            _world.Note($"files are damaged: {_damage.Named ?? "any"}");
         }
+    }
+
+    private async Task RunProcessAsync(int steps)
+    {
+        var process = _world.Scheduler.NewProcess("member");
+        process.OnFailure = (task, failure) =>
+        {
+            // A process whose disk fails ends.
+            if (failure is not IOException)
+            {
+                _world.Threw(process.Name, task, failure);
+            }
+        };
+        var main = process.Spawn("main", () => MainAsync(process));
+        var ended = new TaskCompletionSource();
+        _world.Scheduler.OnStep = _ =>
+        {
+            if (steps-- == 0 || main.IsCompleted || !process.IsAlive)
+            {
+                _world.Scheduler.OnStep = null;
+                process.Kill();
+                ended.SetResult();
+            }
+        };
+        await ended.Task;
     }
 
     private async Task MainAsync(SimProcess process)
@@ -155,7 +153,7 @@ internal sealed class StorageRun
             {
                 Check(identity == StorageModel.Identity || _damage.IsDamaged, "it has another identity");
                 var (store, recovered) = await LogStore.OpenAsync(disk, StorageModel.Identity, options);
-                Opened++;
+                _world.Reach(Opened);
                 Check(_damage.Forbidden is null, $"{_damage.Forbidden} is accepted");
                 _truth.Compare(recovered, _damage.WasDamaged, _damage.HasLost);
                 Check(!_image.Names.Any(_strange.IsLeftover), "files left by a crash are kept");
@@ -218,7 +216,7 @@ internal sealed class StorageRun
         return store;
     }
 
-    private int Below(string site, int bound) => _choices.Next(ChoiceKind.Workload, site, bound);
+    private int Below(string site, int bound) => _world.Choose(site, bound);
 
     private static void Check(bool holds, string what) => Check(holds ? null : what);
 

@@ -1,10 +1,9 @@
-using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Testing;
 using Vigil.Sim.World;
 using Vigil.Sim.World.Auth;
 using Vigil.Sim.World.Fakes;
-using Vigil.Sim.World.Locks;
 using Vigil.Sim.World.Recipes;
-using Vigil.Sim.World.Scoring;
+using Vigil.Sim.World.Services;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -14,7 +13,8 @@ namespace Vigil.Properties.Bugs;
 /// The deliberate bugs of the client library, of authentication, of locks and of recipes are caught in the simulations
 /// of these parts.
 /// </summary>
-public sealed class SmallWorldMutantTests(ITestOutputHelper output)
+[Trait("Category", "Long")]
+public sealed class PartMutantTests(ITestOutputHelper output)
 {
     private const int ExecutionsMax = 3000;
 
@@ -35,20 +35,24 @@ public sealed class SmallWorldMutantTests(ITestOutputHelper output)
     [InlineData("MistakeCancel")]
     [InlineData("RetryAtOnce")]
     [InlineData("ForgetFailures")]
-    public void Every_client_mutant_is_caught(string name) => IsCaught(name, static seed =>
-        ScoredRun.OfTest(seed, static world => new ClientRun(world).RunAsync()).Message);
+    public void Every_client_mutant_is_caught(string name) => IsCaught(name, ClientTest.RunAsync);
 
     [Theory]
     [MemberData(nameof(OfUsers))]
-    public void Every_auth_mutant_is_caught(string name) => IsCaught(name, static seed =>
-        ScoredRun.OfTest(seed, static world => new AuthRun(world).RunAsync()).Message);
+    public void Every_auth_mutant_is_caught(string name) => IsCaught(name, AuthTest.RunAsync);
 
     [Theory]
     [InlineData("AwaitOneClaim")]
     [InlineData("TrustClaim")]
     [InlineData("WithdrawAny")]
-    public void Every_lock_mutant_is_caught(string name) =>
-        IsCaught(name, static seed => ScoredRun.OfTest(seed, new LockTest().RunAsync).Message);
+    [InlineData("WithdrawOvertaken")]
+    [InlineData("TrustFormerLeader")]
+    public void Every_lock_mutant_is_caught(string name) => IsCaught(name, LockTest.RunAsync);
+
+    [Theory]
+    [InlineData("StreamNewestParts")]
+    [InlineData("TruncateStreamLimit")]
+    public void Every_mutant_of_streamed_ranges_is_caught(string name) => IsCaught(name, RangeStreamTest.RunAsync);
 
     [Theory]
     [InlineData("AwaitOne", nameof(RecipeKind.Mutex))]
@@ -63,21 +67,26 @@ public sealed class SmallWorldMutantTests(ITestOutputHelper output)
     [InlineData("KeepDeleted", nameof(RecipeKind.Cache))]
     [InlineData("OneMore", nameof(RecipeKind.Semaphore))]
     [InlineData("LeaveLease", nameof(RecipeKind.Mutex))]
+    [InlineData("CountEndedStreams", nameof(RecipeKind.Mutex))]
+    [InlineData("KeepCanceledClaim", nameof(RecipeKind.Mutex))]
+    [InlineData("RenewOnce", nameof(RecipeKind.Mutex))]
+    [InlineData("WatchOneHolder", nameof(RecipeKind.Semaphore))]
+    [InlineData("SharePage", nameof(RecipeKind.Queue))]
+    [InlineData("TakeNewest", nameof(RecipeKind.Queue))]
+    [InlineData("ProclaimUnchecked", nameof(RecipeKind.Election))]
+    [InlineData("MissPhantoms", nameof(RecipeKind.Stm))]
     public void Every_recipe_mutant_is_caught(string name, string kind) =>
-        IsCaught(name, seed => ScoredRun.OfTest(seed, new RecipeTest(Enum.Parse<RecipeKind>(kind)).RunAsync).Message);
+        IsCaught(name, world => RecipeTest.RunAsync(world, Enum.Parse<RecipeKind>(kind)));
 
-    private void IsCaught(string name, Func<IChooser, string?> run)
+    private void IsCaught(string name, Func<SimWorld, Task> test)
     {
+        // The bug is switched on in this thread, where a search without a limit for steps stays.
         using var bug = Mutants.SwitchOn(name);
-        for (var seed = 1UL; seed <= ExecutionsMax; seed++)
-        {
-            if (run(new RandomWalk(seed)) is { } broken)
-            {
-                output.WriteLine($"{name}: after {seed}: {broken}");
-                return;
-            }
-        }
-
-        Assert.Fail($"{name} was not caught in {ExecutionsMax} executions.");
+        var result = Simulation.Search(
+            VigilCluster.Options with { Executions = ExecutionsMax, ShrinkExecutionsMax = 0, StepTimeMax = default },
+            test);
+        Assert.True(result.Failure is not null, $"{name} was not caught in {ExecutionsMax} executions.");
+        Assert.True(result.Failure.IsDeterministic, $"{result.Failure}");
+        output.WriteLine($"{name}: after {result.Executions}: {result.Failure.Message}");
     }
 }

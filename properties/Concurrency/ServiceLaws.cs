@@ -1,0 +1,18 @@
+using Vigil.Properties.Laws;
+using Vigil.Sim.Testing;
+using Vigil.Sim.World.Services;
+using Xunit;
+
+namespace Vigil.Properties.Concurrency;
+
+/// <summary>The services that the sweeps don't call keep their guarantees whatever fails.</summary>
+public sealed class ServiceLaws
+{
+    [Fact]
+    public void A_lock_never_has_two_owners_at_once() =>
+        Simulation.Check(LockTest.RunAsync, Budget.For(1000)).MustReach(Ownership.Owned, perExecution: 2);
+
+    [Fact]
+    public void A_streamed_range_is_the_range_at_one_revision() => Simulation
+        .Check(RangeStreamTest.RunAsync, Budget.For(100)).MustReach(RangeStreamTest.SeveralParts, perExecution: 2);
+}

@@ -1,0 +1,64 @@
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Server;
+using Vigil.Sim.World.Clients;
+using Vigil.Sim.World.Oracle;
+
+namespace Vigil.Sim.World.Servers;
+
+/// <summary>
+/// Checks that an answer is true in the step in which a member gives it. When a client could look, it has usually
+/// become true by itself.
+/// </summary>
+internal sealed class AnswerCheck(string name, LocalMember member, Action<Law, string> fail)
+{
+    /// <summary>Called before a unary call is served; the result is called with its response or refusal.</summary>
+    public Action<object>? OnCalled(string method, object request)
+    {
+        if (!method.StartsWith("/etcdserverpb.", StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var before = member.Cluster.Status;
+        return answer =>
+        {
+            var mustRefuse = before.IsLearner && request is not (StatusRequest or RangeRequest { Serializable: true });
+            if (mustRefuse != (answer is RpcException refusal && StatusCheck.IsOfLearner(refusal)))
+            {
+                var (role, said) = (before.IsLearner ? "learner" : "voter", (answer as RpcException)?.Status ?? answer);
+                fail(Law.Compatible, $"{name} is a {role}, and answered {method} with {said}.");
+            }
+
+            switch (request, answer)
+            {
+                case (MoveLeaderRequest move, MoveLeaderResponse):
+                    CheckMoved(move.TargetID, before);
+                    break;
+                case (CompactionRequest { Physical: true } compaction, CompactionResponse):
+                    CheckFreed(compaction.Revision);
+                    break;
+            }
+        };
+    }
+
+    /// <summary>The target must lead, unless there has been another election since the one that it won.</summary>
+    private void CheckMoved(ulong target, ClusterStatus before)
+    {
+        var now = member.Cluster.Status;
+        if (now.Leader != target && now.Term <= before.Term + (now.Leader == 0 ? 0 : 1))
+        {
+            fail(Law.Reported, $"{name} confirmed that {target:x} leads, but its leader is {now.Leader:x}.");
+        }
+    }
+
+    private void CheckFreed(long revision)
+    {
+        var store = member.Store;
+        var before = store.ReadStats();
+        if (before.CompactRevision == revision && (store.Scrub(int.MaxValue / 2) || store.SizeBytes < before.SizeBytes))
+        {
+            fail(Law.MemoryFreed, $"{name} confirmed a physical compaction at {revision} before its memory was free.");
+        }
+    }
+}

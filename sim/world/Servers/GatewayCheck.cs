@@ -1,0 +1,121 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Text;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Vigil.Server.Hosting.Gateway;
+using Vigil.Server.Mapping;
+using Vigil.Sim.World.Oracle;
+
+namespace Vigil.Sim.World.Servers;
+
+/// <summary>
+/// Passes the messages of a server's calls through the JSON gateway's reader and writer, with Google's formatter and
+/// parser at the other end. Each message must come out as it went in.
+/// </summary>
+/// <remarks>HTTP itself is not simulated: <c>scenarios/gateway</c> tests it over real connections.</remarks>
+internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
+{
+    private static readonly HashSet<string> Methods = [.. Routes.All.Values];
+
+    /// <summary>Clients send either spelling of names and of enumerations.</summary>
+    private static readonly JsonFormatter[] Formatters =
+    [
+        JsonFormatter.Default,
+        new(JsonFormatter.Settings.Default.WithPreserveProtoFieldNames(true).WithFormatEnumsAsIntegers(true)),
+    ];
+
+    private int _requests;
+
+    /// <summary>Returns a binder that adds this check to the services that are bound to a server.</summary>
+    public ServiceBinderBase Before(ServiceBinderBase server) => new InterceptedBinder(server, this);
+
+    public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
+        TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
+    {
+        if (!Methods.Contains(context.Method))
+        {
+            return await continuation(request, context);
+        }
+
+        await CheckRequestAsync((IMessage)request);
+        var response = await continuation(request, context);
+        CheckResponse((IMessage)response);
+        return response;
+    }
+
+    public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
+        IAsyncStreamReader<TRequest> requestStream,
+        IServerStreamWriter<TResponse> responseStream,
+        ServerCallContext context,
+        DuplexStreamingServerMethod<TRequest, TResponse> continuation)
+    {
+        var both = new CheckedStream<TRequest, TResponse>(this, requestStream, responseStream);
+        return Methods.Contains(context.Method)
+            ? continuation(both, both, context)
+            : continuation(requestStream, responseStream, context);
+    }
+
+    private async Task CheckRequestAsync(IMessage request)
+    {
+        var json = Formatters[_requests++ % Formatters.Length].Format(request);
+        var body = PipeReader.Create(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(json)));
+        try
+        {
+            var read = await new JsonRequests(body, request.Descriptor, int.MaxValue)
+                .NextAsync(isAlone: true, CancellationToken.None);
+            if (!request.Equals(read))
+            {
+                fail(Law.Compatible, $"The gateway reads {json} as {read}.");
+            }
+        }
+        catch (RpcException refusal)
+        {
+            fail(Law.Compatible, $"The gateway refuses {json}: {refusal.Status.Detail}");
+        }
+    }
+
+    private void CheckResponse(IMessage response)
+    {
+        var json = Encoding.UTF8.GetString(JsonFormat.Build(writer => JsonFormat.Write(writer, response)).Span);
+        if (!response.Equals(JsonParser.Default.Parse(json, response.Descriptor)))
+        {
+            fail(Law.Compatible, $"The gateway writes {response} as {json}.");
+        }
+    }
+
+    private sealed class CheckedStream<TRequest, TResponse>(
+        GatewayCheck check, IAsyncStreamReader<TRequest> requests, IServerStreamWriter<TResponse> responses)
+        : IAsyncStreamReader<TRequest>, IServerStreamWriter<TResponse>
+        where TRequest : class
+        where TResponse : class
+    {
+        public TRequest Current => requests.Current;
+
+        public WriteOptions? WriteOptions
+        {
+            get => responses.WriteOptions;
+            set => responses.WriteOptions = value;
+        }
+
+        public async Task<bool> MoveNext(CancellationToken cancellationToken)
+        {
+            if (!await requests.MoveNext(cancellationToken))
+            {
+                return false;
+            }
+
+            await check.CheckRequestAsync((IMessage)Current);
+            return true;
+        }
+
+        public Task WriteAsync(TResponse message) => WriteAsync(message, CancellationToken.None);
+
+        public Task WriteAsync(TResponse message, CancellationToken cancellationToken)
+        {
+            check.CheckResponse((IMessage)message);
+            return responses.WriteAsync(message, cancellationToken);
+        }
+    }
+}

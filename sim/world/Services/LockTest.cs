@@ -1,0 +1,98 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.World.Services;
+
+/// <summary>
+/// Tests etcd's <c>Lock</c> and <c>Election</c> services, which share one queue: workers compete for one name while
+/// machines, disks and the network fail, and no two may own it at once.
+/// </summary>
+internal sealed class LockTest(SimWorld world, VigilCluster cluster)
+{
+    private static readonly ByteString Name = ByteString.CopyFromUtf8("lock");
+
+    private readonly Ownership _ownership = new(world, cluster);
+
+    /// <summary>Runs one execution.</summary>
+    public static async Task RunAsync(SimWorld world)
+    {
+        var cluster = await VigilCluster.StartAsync(world);
+        var test = new LockTest(world, cluster);
+        await cluster.RunClientsAsync(2 + world.Choose("workers", 2), (process, _) => test.WorkAsync(process));
+        await cluster.CheckAtRestAsync();
+        world.Check(
+            cluster.Stores.All(static store => store.Range(new Core.RangeOp(Core.KeyRange.All)).Value.Count == 0),
+            "All workers have ended, but a claim remains.");
+    }
+
+    private async Task WorkAsync(MachineProcess process)
+    {
+        var grant = new LeaseGrantRequest { TTL = (long)Ownership.Ttl.TotalSeconds };
+        for (var times = 1 + world.Choose("times", 3); times > 0; times--)
+        {
+            var caller = new RetryingCaller(world, cluster, process) { Until = cluster.Now + Ownership.Ttl };
+            var lease = await caller.CallAsync(
+                (member, to) => new Lease.LeaseClient(member).LeaseGrantAsync(grant, to).ResponseAsync);
+            if (lease is not null)
+            {
+                await (world.Choose("elects", 3) < 2
+                    ? LockAsync(process, caller, lease.ID)
+                    : LeadAsync(process, caller, lease.ID));
+            }
+        }
+    }
+
+    private async Task LockAsync(MachineProcess process, RetryingCaller caller, long lease)
+    {
+        var claim = await caller.CallAsync(async (member, to) =>
+        {
+            var locked = await new Api.Lock.LockClient(member).LockAsync(new() { Name = Name, Lease = lease }, to);
+            var found = await new KV.KVClient(member).RangeAsync(new RangeRequest { Key = locked.Key }, to);
+            return found.Kvs.FirstOrDefault(new KeyValue { Key = locked.Key });
+        });
+        if (claim is not null && await HoldAsync(process, claim.CreateRevision, caller.Until))
+        {
+            await caller.CallAsync((member, to) =>
+                new Api.Lock.LockClient(member).UnlockAsync(new() { Key = claim.Key }, to).ResponseAsync);
+        }
+    }
+
+    /// <summary>Leads twice with one lease, and so with one key. The first leadership must stay over.</summary>
+    private async Task LeadAsync(MachineProcess process, RetryingCaller caller, long lease)
+    {
+        LeaderKey? former = null;
+        for (var term = 0; term < 2; term++)
+        {
+            var won = await CallAsync((service, to) => service.CampaignAsync(new() { Name = Name, Lease = lease }, to));
+            if (former is not null)
+            {
+                await CallAsync((service, to) => service.ResignAsync(new() { Leader = former }, to));
+            }
+
+            if (won is null || !await HoldAsync(process, won.Leader.Rev, caller.Until))
+            {
+                return;
+            }
+
+            former = won.Leader;
+            await CallAsync((service, to) => service.ResignAsync(new() { Leader = former }, to));
+        }
+
+        Task<T?> CallAsync<T>(Func<Election.ElectionClient, CallOptions, AsyncUnaryCall<T>> call)
+            where T : class => caller.CallAsync((member, to) => call(new(member), to).ResponseAsync);
+    }
+
+    private async Task<bool> HoldAsync(MachineProcess process, long fence, TimeSpan until)
+    {
+        if (!_ownership.Take(process.Name, fence, until))
+        {
+            return false;
+        }
+
+        await process.Delay(TimeSpan.FromMilliseconds(500 * world.Choose("work", 8)));
+        _ownership.Leave(process.Name);
+        return true;
+    }
+}
