@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Globalization;
+using Vigil.Scenarios.Cluster;
 
 namespace Vigil.Durable;
 
@@ -12,7 +12,7 @@ namespace Vigil.Durable;
 internal sealed class Server(
     IReadOnlyList<string> command, string name, string folder, int port, IReadOnlyList<string> flags) : IDisposable
 {
-    private Process? _process;
+    private ServerProcess? _process;
 
     public string Name => name;
 
@@ -26,31 +26,17 @@ internal sealed class Server(
     public int Port => port;
 
     /// <summary>The processor time that its process has used.</summary>
-    public TimeSpan Used
-    {
-        get
-        {
-            _process?.Refresh();
-            return _process?.TotalProcessorTime ?? TimeSpan.Zero;
-        }
-    }
+    public TimeSpan Used => _process?.Used ?? TimeSpan.Zero;
 
     /// <summary>The memory that its process has in use, in MB.</summary>
-    public long Megabytes
-    {
-        get
-        {
-            _process?.Refresh();
-            return (_process?.WorkingSet64 ?? 0) / 1_000_000;
-        }
-    }
+    public long Megabytes => (_process?.Memory ?? 0) / 1_000_000;
 
     /// <summary>Starts a process with this directory.</summary>
     public void Start(string initialCluster)
     {
-        var info = new ProcessStartInfo(command[0],
+        _process = new ServerProcess(
         [
-            .. command.Skip(1),
+            .. command,
             "--name", name, "--data-dir", folder, "--initial-cluster", initialCluster,
             "--listen-client-urls", flags.Contains("--auto-tls") ? $"{Url},{SecureUrl}" : Url,
             "--advertise-client-urls", Url,
@@ -58,28 +44,14 @@ internal sealed class Server(
             "--heartbeat-interval", "100", "--election-timeout", "1000",
             "--quota-backend-bytes", "2147483648", "--log-level", "error",
             .. flags,
-        ])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        _process = Process.Start(info) ?? throw new InvalidOperationException($"{command[0]} can't be started.");
-        _process.OutputDataReceived += static (_, _) => { };
-        _process.ErrorDataReceived += static (_, _) => { };
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        ]);
     }
 
     /// <summary>Kills the process with SIGKILL.</summary>
     public void Kill()
     {
-        if (_process is { } process)
-        {
-            process.Kill();
-            process.WaitForExit();
-            process.Dispose();
-            _process = null;
-        }
+        _process?.Dispose();
+        _process = null;
     }
 
     public void Dispose() => Kill();

@@ -1,8 +1,6 @@
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Vigil.Scenarios.Cluster;
 
 namespace Vigil.Differential;
 
@@ -11,23 +9,17 @@ internal sealed class Server : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    private readonly Process _process;
+    private readonly ServerProcess _process;
     private readonly DirectoryInfo _directory;
     private readonly GrpcChannel _channel;
 
     private Server(string program, bool isEtcd)
     {
         _directory = Directory.CreateTempSubdirectory("differential-");
-        var (client, peer) = ($"http://127.0.0.1:{FreePort()}", $"http://127.0.0.1:{FreePort()}");
-        var isAssembly = program.EndsWith(".dll", StringComparison.Ordinal);
-        var start = new ProcessStartInfo(isAssembly ? "dotnet" : program)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        string[] arguments =
+        var (client, peer) = ($"http://127.0.0.1:{Ports.Next()}", $"http://127.0.0.1:{Ports.Next()}");
+        _process = new ServerProcess(
         [
-            .. isAssembly ? [program] : Array.Empty<string>(),
+            program,
             .. isEtcd ? Array.Empty<string>() : ["serve"],
             "--name", "one",
             "--data-dir", Path.Combine(_directory.FullName, "data"),
@@ -36,13 +28,7 @@ internal sealed class Server : IDisposable
             "--listen-peer-urls", peer,
             "--initial-advertise-peer-urls", peer,
             "--initial-cluster", $"one={peer}",
-        ];
-        Array.ForEach(arguments, start.ArgumentList.Add);
-        _process = Process.Start(start) ?? throw new InvalidOperationException($"{program} could not be started.");
-        _process.OutputDataReceived += static (_, _) => { };
-        _process.ErrorDataReceived += static (_, _) => { };
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        ]);
         _channel = GrpcChannel.ForAddress(
             client, new GrpcChannelOptions { HttpHandler = new SocketsHttpHandler { UseProxy = false } });
     }
@@ -81,16 +67,7 @@ internal sealed class Server : IDisposable
     public void Dispose()
     {
         _channel.Dispose();
-        _process.Kill(entireProcessTree: true);
-        _process.WaitForExit();
         _process.Dispose();
         _directory.Delete(recursive: true);
-    }
-
-    private static int FreePort()
-    {
-        using var probe = new TcpListener(IPAddress.Loopback, 0);
-        probe.Start();
-        return ((IPEndPoint)probe.LocalEndpoint).Port;
     }
 }

@@ -33,7 +33,7 @@ internal sealed class Checks(EtcdClient client)
     }
 
     /// <summary>A watch continues after its server was killed and replaced by another.</summary>
-    public async Task SurviveAsync(ServerProcess server)
+    public async Task SurviveAsync(Server server)
     {
         using var received = new BlockingCollection<string>();
         await client.WatchRangeAsync("interop/again/", (WatchResponse response) => Receive(response, received));

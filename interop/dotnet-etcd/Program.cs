@@ -5,7 +5,7 @@ using dotnet_etcd;
 using Grpc.Core;
 using Vigil.Interop.DotnetEtcd;
 
-ServerProcess? server = null;
+Server? server = null;
 if (args is not (["--server", _] or ["--endpoint", _]))
 {
     Console.Error.WriteLine("give --server <vigil or vigil.dll>, or --endpoint http://host:port");
@@ -14,7 +14,7 @@ if (args is not (["--server", _] or ["--endpoint", _]))
 
 try
 {
-    server = args[0] == "--server" ? ServerProcess.Start(args[1]) : null;
+    server = args[0] == "--server" ? Server.Start(args[1]) : null;
     var endpoint = server?.Url ?? args[1];
     using var client = new EtcdClient(
         endpoint, configureChannelOptions: channel => channel.Credentials = ChannelCredentials.Insecure);

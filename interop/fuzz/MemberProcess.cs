@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Grpc.Net.Client;
+using Vigil.Scenarios.Cluster;
 
 namespace Vigil.Fuzz;
 
@@ -14,7 +14,7 @@ internal sealed partial class MemberProcess : IDisposable
 
     private readonly object _gate = new();
     private readonly List<string> _complaints = [];
-    private readonly Process _process;
+    private readonly ServerProcess _process;
     private readonly GrpcChannel _channel;
     private int _lines;
 
@@ -29,15 +29,7 @@ internal sealed partial class MemberProcess : IDisposable
             // A flood of messages makes calls slow, which is not an error.
             "--warning-unary-request-duration", "1h",
         ];
-        var start = server.EndsWith(".dll", StringComparison.Ordinal)
-            ? new ProcessStartInfo("dotnet", [server, .. serve])
-            : new ProcessStartInfo(server, serve);
-        start.RedirectStandardOutput = start.RedirectStandardError = true;
-        _process = Process.Start(start) ?? throw new InvalidOperationException($"{server} could not be started.");
-        _process.OutputDataReceived += static (_, _) => { };
-        _process.ErrorDataReceived += (_, line) => Read(line.Data);
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        _process = new ServerProcess([server, .. serve], Read);
         _channel = GrpcChannel.ForAddress(
             Url(clientPort), new GrpcChannelOptions { HttpHandler = new SocketsHttpHandler { UseProxy = false } });
         Kv = new Api.KV.KVClient(_channel);
@@ -58,20 +50,13 @@ internal sealed partial class MemberProcess : IDisposable
     public Api.Cluster.ClusterClient Cluster { get; }
 
     /// <summary>Its exit code; null while it runs.</summary>
-    public int? Ended => _process.HasExited ? _process.ExitCode : null;
+    public int? Ended => _process.ExitCode;
 
     /// <summary>The number of lines on stderr at warning level or above; continuation lines count, too.</summary>
     public int Lines => Volatile.Read(ref _lines);
 
     /// <summary>Its current memory in bytes.</summary>
-    public long Memory
-    {
-        get
-        {
-            _process.Refresh();
-            return _process.HasExited ? 0 : _process.WorkingSet64;
-        }
-    }
+    public long Memory => _process.Memory;
 
     /// <summary>The highest value of <see cref="Memory"/> so far.</summary>
     public long MemoryMax { get; set; }
@@ -93,18 +78,11 @@ internal sealed partial class MemberProcess : IDisposable
     public void Dispose()
     {
         _channel.Dispose();
-        _process.Kill(entireProcessTree: true);
-        _process.WaitForExit();
         _process.Dispose();
     }
 
-    private void Read(string? line)
+    private void Read(string line)
     {
-        if (line is null)
-        {
-            return;
-        }
-
         Interlocked.Increment(ref _lines);
         lock (_gate)
         {

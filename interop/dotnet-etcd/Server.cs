@@ -1,0 +1,38 @@
+using Vigil.Scenarios.Cluster;
+
+namespace Vigil.Interop.DotnetEtcd;
+
+/// <summary>A server in a separate process, which can be killed and restarted at the same address.</summary>
+internal sealed class Server : IDisposable
+{
+    private readonly string _program;
+    private ServerProcess _process;
+
+    private Server(string program, string url)
+    {
+        (_program, Url) = (program, url);
+        _process = Launch();
+    }
+
+    public string Url { get; }
+
+    public static Server Start(string program) => new(program, $"http://127.0.0.1:{Ports.Next()}");
+
+    /// <summary>Kills the process with SIGKILL and starts another at the same address.</summary>
+    public void KillAndRestart()
+    {
+        _process.Dispose();
+        _process = Launch();
+    }
+
+    public void Dispose() => _process.Dispose();
+
+    /// <summary>Starts a server and returns once it serves.</summary>
+    private ServerProcess Launch()
+    {
+        var process = new ServerProcess([_program, "serve", "--listen-client-urls", Url], Console.Error.WriteLine);
+        return process.FirstLine.Result is { } line && line.Contains("serves", StringComparison.Ordinal)
+            ? process
+            : throw new InvalidOperationException($"{_program} did not begin to serve.");
+    }
+}
