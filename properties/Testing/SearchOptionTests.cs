@@ -81,6 +81,23 @@ public sealed class SearchOptionTests
     }
 
     [Fact]
+    public void A_large_number_is_shrunk_within_the_limit_of_executions()
+    {
+        var executions = 0;
+        var result = Search(Few with { ShrinkExecutionsMax = 200 }, world =>
+        {
+            executions++;
+            var number = world.Choose("number", 100_000);
+            if (number >= 12_345)
+            {
+                world.Fail("Large", $"{number}");
+            }
+        });
+        Assert.Equal("Large: 12345", result.Failure?.Message);
+        Assert.InRange(executions, 1, 220);
+    }
+
+    [Fact]
     public void The_chance_of_a_new_behavior_is_zero_only_when_there_are_few()
     {
         Assert.Equal(0, Search(Few, static _ => { }).NewBehaviorChance);

@@ -16,12 +16,19 @@ internal sealed class ChoiceShrinker<T>(T found, Func<IChooser, T?> fails, int e
     /// <summary>One in this many executions chooses mostly 0, independently of the original failure.</summary>
     private const int FreshShare = 4;
 
+    /// <summary>The number of choices up to which there are enough executions to try each choice by itself.</summary>
+    private const int ShortMax = 200;
+
     private T _smallest = found;
     private int _left = executionsMax;
 
     /// <summary>Returns the smallest failing execution that was found; at worst the original.</summary>
     public T Shrink()
     {
+        while (_smallest.Choices.Count > ShortMax && ShrinkBySite())
+        {
+        }
+
         var walks = _left / FreshShare;
         for (var walk = 1; walk <= walks && _left > 0; walk++)
         {
@@ -40,6 +47,30 @@ internal sealed class ChoiceShrinker<T>(T found, Func<IChooser, T?> fails, int e
         }
         while (isSmaller && _left > 0);
         return _smallest;
+    }
+
+    /// <summary>
+    /// Sets all choices of a site to 0, such as all latencies; then each single choice of the workload and the faults.
+    /// </summary>
+    private bool ShrinkBySite()
+    {
+        var before = _smallest;
+        foreach (var site in before.Choices.Where(static one => one.Value > 0).Select(one => one.Site).Distinct())
+        {
+            Try(_smallest.Choices.Where(choice => choice.Site != site));
+        }
+
+        for (var place = 0; place < _smallest.Choices.Count; place++)
+        {
+            if (_smallest.Choices[place] is { Kind: ChoiceKind.Workload or ChoiceKind.Fault, Value: > 0 })
+            {
+                Try(_smallest.Choices.Select((choice, i) => i == place ? choice with { Value = 0 } : choice));
+            }
+        }
+
+        return _smallest != before;
+
+        bool Try(IEnumerable<Choice> choices) => _left > 0 && IsSmaller(new SiteChooser(choices));
     }
 
     /// <summary>

@@ -5,7 +5,7 @@ namespace Vigil.Sim.Engine.Schedules;
 /// <summary>Simplifies the choices of a failing execution: 0 is the simplest value of each.</summary>
 internal static class SimplerChoices
 {
-    /// <summary>Sets runs of choices to 0, long runs first; then lowers single ones.</summary>
+    /// <summary>Sets runs of choices to 0, long runs first; then lowers single ones by bisection.</summary>
     /// <param name="smallest">The choices of the smallest failure so far.</param>
     /// <param name="fails">
     /// Runs an execution with these choices, adapted where they don't fit. If it fails the same way, it becomes the
@@ -31,12 +31,16 @@ internal static class SimplerChoices
 
         for (var place = 0; place < choices.Length && canContinue(); place++)
         {
-            while (place < choices.Length
-                && choices[place].Value > 1
-                && Try(choices, place, place + 1, static value => value - 1, fails))
+            for (var step = choices[place].Value / 2; step >= 1; step /= 2)
             {
-                choices = smallest();
-                isSmaller = true;
+                while (canContinue()
+                    && place < choices.Length
+                    && choices[place].Value > step
+                    && Try(choices, place, place + 1, value => value - step, fails))
+                {
+                    choices = smallest();
+                    isSmaller = true;
+                }
             }
         }
 
