@@ -164,6 +164,29 @@ public sealed class NetworkTests
 
     [Theory]
     [BothSides]
+    public Task Only_the_reader_is_sure_to_get_the_status_of_a_refused_call(Side side) => NetworkStage.RunAsync(
+        side,
+        new NetworkStage.Service
+        {
+            OnStream = static (_, _, _) => throw new RpcException(new Status(StatusCode.NotFound, "refused")),
+        },
+        static async stage =>
+        {
+            using var call = new Watch.WatchClient(stage.Client).Watch();
+            var outcome = "OK";
+            while (outcome == "OK")
+            {
+                outcome = await OutcomeAsync(() => call.RequestStream.WriteAsync(Request));
+            }
+
+            Assert.Matches("^RpcException (Cancelled|NotFound)", outcome);
+            Assert.Equal(
+                "RpcException NotFound refused",
+                await OutcomeAsync(() => call.ResponseStream.MoveNext(CancellationToken.None)));
+        });
+
+    [Theory]
+    [BothSides]
     public async Task A_reset_breaks_reads_and_writes_at_both_ends(Side side)
     {
         var atServer = new TaskCompletionSource<string>();
@@ -271,7 +294,8 @@ public sealed class NetworkTests
                     outcome = await OutcomeAsync(() => call.ResponseStream.MoveNext(CancellationToken.None));
                 }
 
-                Assert.StartsWith("RpcException Cancelled", outcome, StringComparison.Ordinal);
+                // Over real sockets, the stream may end inside the message whose write was canceled.
+                Assert.Matches("^RpcException (Cancelled|Internal Error reading next message)", outcome);
             });
     }
 

@@ -50,7 +50,7 @@ internal sealed class StreamConsumer(
         try
         {
             using var call = new Api.Watch.WatchClient(server).Watch(new CallOptions(cancellationToken: stop));
-            await CreateAsync(call.RequestStream, stop);
+            await WhileOpenAsync(CreateAsync(call.RequestStream, stop), stop);
             while (await call.ResponseStream.MoveNext(stop))
             {
                 if (_fragments.Join(call.ResponseStream.Current) is { } whole)
@@ -58,7 +58,7 @@ internal sealed class StreamConsumer(
                     Record(whole);
                 }
 
-                await RequestAsync(call.RequestStream, stop);
+                await WhileOpenAsync(RequestAsync(call.RequestStream, stop), stop);
                 await rest();
             }
 
@@ -105,6 +105,18 @@ internal sealed class StreamConsumer(
 
     private static bool IsCancellation(Exception failure) =>
         failure is OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled };
+
+    private static async Task WhileOpenAsync(Task writes, CancellationToken stop)
+    {
+        try
+        {
+            await writes;
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Cancelled && !stop.IsCancellationRequested)
+        {
+            // The server has ended the call. Its status is checked when it is read.
+        }
+    }
 
     private long IdOf(int place) => step.ChoosesIds ? 7 * (place + 1) : place;
 
