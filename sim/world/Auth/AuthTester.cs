@@ -75,6 +75,12 @@ internal sealed class AuthTester(
         _silent = refusal is not null && AuthCaller.HasUnknownOutcome(refusal) ? to : null;
         if (VerdictOf(refusal) is not { } verdict)
         {
+            if (_silent is null)
+            {
+                // A refusal for another reason, such as a missing lease, renews the token too.
+                clock.Used(caller.User, to);
+            }
+
             await Task.Delay(TimeSpan.FromMilliseconds(100), caller.Process.Clock);
             return;
         }
