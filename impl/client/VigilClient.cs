@@ -119,7 +119,7 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
         _headers = headers;
         _requests = new Requests(_endpoints, options, _headers, time, _backoff);
         _leases = new LeaseKeeper(_endpoints, options, _headers, time, _backoff);
-        UntilAnswered = new RetryForever(_requests, _leases);
+        RetryForever = new RetryForever(_requests, _leases);
         if (options.MergeWatches)
         {
             ArgumentNullException.ThrowIfNull(spawner);
@@ -242,7 +242,7 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
     internal TimeProvider Time => _time;
 
     /// <summary>Sends requests that are retried for as long as no server can be reached.</summary>
-    internal RetryForever UntilAnswered { get; }
+    internal RetryForever RetryForever { get; }
 
     /// <summary>Waits for the backoff after <paramref name="failures"/> consecutive failures; at least 1.</summary>
     internal Task PauseAsync(int failures, CancellationToken cancellationToken) =>
@@ -272,7 +272,7 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
             (request, token) =>
             {
                 observer?.Resyncing(request);
-                return UntilAnswered.GetAsync(request, token);
+                return RetryForever.GetAsync(request, token);
             });
         return new WatchHandle(feed, cancellationToken);
     }

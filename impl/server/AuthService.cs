@@ -30,7 +30,7 @@ internal sealed class AuthService(LocalMember member, Passwords passwords, IToke
     public override async Task<AuthStatusResponse> AuthStatus(AuthStatusRequest request, ServerCallContext context)
     {
         var (state, who) = await ReadAsync(context);
-        Accept(new AuthCheck(state, who, store: null).Admin());
+        ThrowIfRefused(new AuthCheck(state, who, store: null).Admin());
         return new AuthStatusResponse
         {
             Header = member.Header(),
@@ -78,7 +78,7 @@ internal sealed class AuthService(LocalMember member, Passwords passwords, IToke
         var (state, who) = await ReadAsync(context);
         if (request.Name != who?.User)
         {
-            Accept(new AuthCheck(state, who, store: null).Admin());
+            ThrowIfRefused(new AuthCheck(state, who, store: null).Admin());
         }
 
         var response = new AuthUserGetResponse { Header = member.Header() };
@@ -92,7 +92,7 @@ internal sealed class AuthService(LocalMember member, Passwords passwords, IToke
     public override async Task<AuthUserListResponse> UserList(AuthUserListRequest request, ServerCallContext context)
     {
         var (state, who) = await ReadAsync(context);
-        Accept(new AuthCheck(state, who, store: null).Admin());
+        ThrowIfRefused(new AuthCheck(state, who, store: null).Admin());
         var response = new AuthUserListResponse { Header = member.Header() };
         response.Users.Add(state.Users.Keys);
         return response;
@@ -149,7 +149,7 @@ internal sealed class AuthService(LocalMember member, Passwords passwords, IToke
         var (state, who) = await ReadAsync(context);
         if (who is null || !state.Users.TryGetValue(who.User, out var user) || !user.Roles.Contains(request.Role))
         {
-            Accept(new AuthCheck(state, who, store: null).Admin());
+            ThrowIfRefused(new AuthCheck(state, who, store: null).Admin());
         }
 
         var role = state.Roles.GetValueOrDefault(request.Role) ?? throw EtcdErrors.RoleNotFound.ToException();
@@ -164,7 +164,7 @@ internal sealed class AuthService(LocalMember member, Passwords passwords, IToke
     public override async Task<AuthRoleListResponse> RoleList(AuthRoleListRequest request, ServerCallContext context)
     {
         var (state, who) = await ReadAsync(context);
-        Accept(new AuthCheck(state, who, store: null).Admin());
+        ThrowIfRefused(new AuthCheck(state, who, store: null).Admin());
         var response = new AuthRoleListResponse { Header = member.Header() };
         response.Roles.Add(state.Roles.Keys);
         return response;
@@ -215,7 +215,7 @@ internal sealed class AuthService(LocalMember member, Passwords passwords, IToke
             : throw EtcdErrors.AuthFailed.ToException();
     }
 
-    private static void Accept(EtcdError? refusal)
+    private static void ThrowIfRefused(EtcdError? refusal)
     {
         if (refusal is not null)
         {

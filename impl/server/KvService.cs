@@ -30,7 +30,7 @@ internal sealed class KvService : KV.KVBase
             await _member.Cluster.ConfirmReadAsync(context.CancellationToken);
         }
 
-        var range = (await _member.ReadAsync(context, may => may.Op(op), () => _store.Range(op))).Accept();
+        var range = (await _member.ReadAsync(context, may => may.Op(op), () => _store.Range(op))).ValueOrThrow();
         return range.ToWire(_member.Header(range.Revision));
     }
 
@@ -48,7 +48,7 @@ internal sealed class KvService : KV.KVBase
         while (!parts.IsOver)
         {
             var op = parts.Next;
-            var part = (await _member.ReadAsync(context, may => may.Op(op), () => _store.Range(op))).Accept();
+            var part = (await _member.ReadAsync(context, may => may.Op(op), () => _store.Range(op))).ValueOrThrow();
             await responseStream.WriteAsync(
                 new RangeStreamResponse { RangeResponse = parts.Take(part, _member.Header) },
                 context.CancellationToken);
@@ -60,7 +60,7 @@ internal sealed class KvService : KV.KVBase
     {
         AdmitSize(request);
         _member.Admit(_member.CostOf(request));
-        var put = (await WriteAsync<PutResult>(request.ToOp(), context)).Accept();
+        var put = (await WriteAsync<PutResult>(request.ToOp(), context)).ValueOrThrow();
         return put.ToWire(_member.Header(put.Revision));
     }
 
@@ -69,7 +69,7 @@ internal sealed class KvService : KV.KVBase
     {
         AdmitSize(request);
         _member.Admit();
-        var delete = (await WriteAsync<DeleteRangeResult>(request.ToOp(), context)).Accept();
+        var delete = (await WriteAsync<DeleteRangeResult>(request.ToOp(), context)).ValueOrThrow();
         return delete.ToWire(_member.Header(delete.Revision));
     }
 
@@ -97,7 +97,7 @@ internal sealed class KvService : KV.KVBase
         var txn = (reading == TxnReading.None
             ? await WriteAsync<TxnResult>(op, context)
             : await _member.ReadAsync(
-                context, may => may.Op(op), () => _store.Apply(new WriteCommand(op)).As<TxnResult>())).Accept();
+                context, may => may.Op(op), () => _store.Apply(new WriteCommand(op)).As<TxnResult>())).ValueOrThrow();
         return txn.ToWire(_member.Header(txn.Revision));
     }
 
@@ -108,7 +108,7 @@ internal sealed class KvService : KV.KVBase
         var command = new CompactCommand(request.Revision);
         var result = await _member.WriteAsync<CompactResult>(command, context);
 
-        var compact = result.Accept();
+        var compact = result.ValueOrThrow();
         if (request.Physical)
         {
             await _member.ScrubAsync();

@@ -37,7 +37,7 @@ internal sealed class LeaseService : Api.Lease.LeaseBase
         }
         while (request.ID == 0 && result.Error == StoreError.LeaseExists);
 
-        var grant = result.Accept();
+        var grant = result.ValueOrThrow();
         return new LeaseGrantResponse
         {
             Header = _member.Header(grant.Revision),
@@ -51,7 +51,7 @@ internal sealed class LeaseService : Api.Lease.LeaseBase
     {
         _member.Admit();
         var command = new RevokeLeaseCommand(request.ID);
-        var revoke = (await _member.WriteAsync<LeaseRevokeResult>(command, context)).Accept();
+        var revoke = (await _member.WriteAsync<LeaseRevokeResult>(command, context)).ValueOrThrow();
         return new LeaseRevokeResponse { Header = _member.Header(revoke.Revision) };
     }
 

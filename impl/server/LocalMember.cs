@@ -144,7 +144,7 @@ internal sealed class LocalMember
             // An unauthenticated command would be refused when it is applied, but it would already be in every
             // member's log by then.
             await Cluster.ConfirmReadAsync(context.CancellationToken);
-            Accept(Auth.Check(who).Known());
+            ThrowIfRefused(Auth.Check(who).Known());
         }
 
         return (await Cluster.ProposeAsync(command, who, context.CancellationToken)).As<T>();
@@ -163,7 +163,7 @@ internal sealed class LocalMember
         while (true)
         {
             var state = Auth.State;
-            Accept(check(new AuthCheck(state, who, Store)));
+            ThrowIfRefused(check(new AuthCheck(state, who, Store)));
             var result = read();
             if (ReferenceEquals(state, Auth.State))
             {
@@ -175,9 +175,9 @@ internal sealed class LocalMember
     /// <summary>Checks a caller's permission.</summary>
     /// <exception cref="RpcException">The caller lacks the permission.</exception>
     internal async ValueTask AdmitAsync(ServerCallContext context, Func<AuthCheck, EtcdError?> check) =>
-        Accept(check(Auth.Check(await Authenticator.FindAsync(context), Store)));
+        ThrowIfRefused(check(Auth.Check(await Authenticator.FindAsync(context), Store)));
 
-    private static void Accept(EtcdError? refusal)
+    private static void ThrowIfRefused(EtcdError? refusal)
     {
         if (refusal is not null)
         {

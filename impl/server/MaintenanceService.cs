@@ -50,7 +50,7 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
     public override async Task<HashKVResponse> HashKV(HashKVRequest request, ServerCallContext context)
     {
         await _member.AdmitAsync(context, may => may.Admin());
-        var hash = _member.Store.Hash(request.Revision).Accept();
+        var hash = _member.Store.Hash(request.Revision).ValueOrThrow();
         return new HashKVResponse
         {
             Header = _member.Header(hash.Revision),
@@ -66,7 +66,7 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
     public override async Task<HashResponse> Hash(HashRequest request, ServerCallContext context)
     {
         await _member.AdmitAsync(context, may => may.Admin());
-        var hash = _member.Store.Hash().Accept();
+        var hash = _member.Store.Hash().ValueOrThrow();
         return new HashResponse { Header = _member.Header(hash.Revision), Hash = hash.Hash };
     }
 
@@ -104,7 +104,7 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
         // The users are read first. A user that is added between the two reads may have written keys of the snapshot
         // and is missing from it, which is harmless: keys do not refer to users.
         var auth = BackupFormat.WriteAuth(_member.Auth.Keep());
-        var snapshot = _member.Store.ReadSnapshot().Accept();
+        var snapshot = _member.Store.ReadSnapshot().ValueOrThrow();
         using var sha = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var remaining = SnapshotFormat.SizeOf(snapshot) + auth.Length;
         foreach (var chunk in SnapshotFormat.Write(snapshot).Concat(auth.Length > 0 ? [auth] : []))

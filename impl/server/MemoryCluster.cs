@@ -65,7 +65,7 @@ internal sealed class MemoryCluster(
     {
         lock (_gate)
         {
-            return ValueTask.FromResult(_commands.Apply(command, who).Accept().Store);
+            return ValueTask.FromResult(_commands.Apply(command, who).ValueOrThrow().Store);
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class MemoryCluster(
     {
         lock (_gate)
         {
-            return ValueTask.FromResult(auth.Apply(change, ++_authChanges, isOld: false).Accept().Token);
+            return ValueTask.FromResult(auth.Apply(change, ++_authChanges, isOld: false).ValueOrThrow().Token);
         }
     }
 

@@ -19,7 +19,7 @@ public sealed class BusyServerTests
         var busy = new Busy(refusals: 3);
         var options = new VigilClientOptions { BackoffMin = TimeSpan.FromMilliseconds(1) };
         await using var client = new VigilClient([busy], options, TimeProvider.System, new OsEntropy());
-        var answer = await client.UntilAnswered.TxnAsync(new TxnRequest(), patience.Token);
+        var answer = await client.RetryForever.TxnAsync(new TxnRequest(), patience.Token);
         Assert.Equal((true, 4), (answer.Succeeded, busy.Calls));
     }
 

@@ -17,7 +17,7 @@ internal sealed class ControlledThread(string name)
     private bool _hasTurn;
     private bool _sleeps;
 
-    /// <summary>The strand of the current thread; null when the thread is not controlled.</summary>
+    /// <summary>The controlled thread for the current thread; null when the thread is not controlled.</summary>
     public static ControlledThread? Current
     {
         get => s_current;
@@ -27,7 +27,7 @@ internal sealed class ControlledThread(string name)
     /// <summary>A description of what it runs.</summary>
     public string Name => name;
 
-    /// <summary>The .NET thread. Set before the strand has the turn.</summary>
+    /// <summary>The .NET thread. Set before it has the turn.</summary>
     public Thread? Thread { get; set; }
 
     /// <summary>The lane of the step in which it last began to wait; null if it never waited.</summary>

@@ -1,5 +1,5 @@
 using System.Runtime.ExceptionServices;
-using Vigil.Sim.Control.Touching;
+using Vigil.Sim.Control.Instrumentation;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control;
@@ -108,10 +108,10 @@ internal sealed class ControlledThreads : IThreads
     public bool Run(Scheduler scheduler, Task end, int stepsMax)
     {
         ThreadPoolInternals.Reset();
-        var nemesis = new FaultInjector(scheduler, Faults, OnFault);
-        var turns = new ThreadScheduler(scheduler, new Footprints(scheduler, FootprintDetail), nemesis, end, stepsMax);
+        var faults = new FaultInjector(scheduler, Faults, OnFault);
+        var turns = new ThreadScheduler(scheduler, new Footprints(scheduler, FootprintDetail), faults, end, stepsMax);
         _turns = turns;
-        Controller.Current = new Hooks(turns, new Chance(scheduler.Choices), nemesis, SwitchesAtLocks);
+        Controller.Current = new Hooks(turns, new Chance(scheduler.Choices), faults, SwitchesAtLocks);
         try
         {
             return turns.Run();

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using Vigil.Sim.Control.Instrumentation;
 using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Touching;
 
 namespace Vigil.Sim.Control;
 
@@ -11,10 +11,10 @@ namespace Vigil.Sim.Control;
 /// <remarks>Calls from uncontrolled threads, or from the controller's own code, are left to .NET.</remarks>
 /// <param name="turns">Passes the turn between threads.</param>
 /// <param name="chance">Random data and yield points.</param>
-/// <param name="nemesis">Injects faults.</param>
+/// <param name="faults">Injects faults.</param>
 /// <param name="switchesAtLocks">Whether threads may switch before a free lock is entered.</param>
 internal sealed class Hooks(
-    ThreadScheduler turns, Chance chance, FaultInjector nemesis, bool switchesAtLocks) : Controller
+    ThreadScheduler turns, Chance chance, FaultInjector faults, bool switchesAtLocks) : Controller
 {
     private readonly PoolWork _work = new(turns);
     private readonly Monitors _monitors = new(turns);
@@ -42,7 +42,7 @@ internal sealed class Hooks(
             return real;
         }
 
-        nemesis.BeforeLook(_clocks.Mine);
+        faults.BeforeLook(_clocks.Mine);
         return _clocks.Wall();
     }
 
@@ -221,7 +221,7 @@ internal sealed class Hooks(
     }
 
     /// <summary>Called before a client sends a request; returns null when the request has no fault.</summary>
-    public HttpFault? Sending(string request) => IsControlled(out _) ? nemesis.BeforeRequest(request) : null;
+    public HttpFault? Sending(string request) => IsControlled(out _) ? faults.BeforeRequest(request) : null;
 
     public override int Starting(object thread) => Do(_ => _threads.Starting((Thread)thread));
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
+using Vigil.Sim.Control.Instrumentation;
 using Vigil.Sim.Control.Tests;
-using Vigil.Sim.Control.Touching;
 using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Framework;
 using Vigil.Sim.Strategies;

@@ -23,7 +23,7 @@ internal static class SpareThreads
 
     private sealed class Spare
     {
-        private readonly ControlledThread _strand = new("spare");
+        private readonly ControlledThread _turn = new("spare");
         private readonly Thread _thread;
         private Action? _what;
 
@@ -37,13 +37,13 @@ internal static class SpareThreads
         public Thread Run(Action what)
         {
             _what = what;
-            _strand.Wake();
+            _turn.Wake();
             return _thread;
         }
 
         private void Wait()
         {
-            _strand.Park();
+            _turn.Park();
             _what?.Invoke();
         }
     }

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
-using Vigil.Sim.Control.Touching;
+using Vigil.Sim.Control.Instrumentation;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control;
@@ -13,7 +13,7 @@ namespace Vigil.Sim.Control;
 /// <see cref="FromOutside"/> and <see cref="WaitForEnd"/>.
 /// </remarks>
 internal sealed class ThreadScheduler(
-    Scheduler scheduler, Footprints footprints, FaultInjector nemesis, Task end, int stepsMax)
+    Scheduler scheduler, Footprints footprints, FaultInjector faults, Task end, int stepsMax)
 {
     /// <summary>How long a thread may take to unwind after the execution has ended.</summary>
     private static readonly TimeSpan UnwindTimeout = TimeSpan.FromSeconds(2);
@@ -41,7 +41,7 @@ internal sealed class ThreadScheduler(
     private static int s_fruitlessWaits;
 
     private readonly Stack<ControlledThread> _idle = new();
-    private readonly List<ControlledThread> _strands = [];
+    private readonly List<ControlledThread> _threads = [];
     private readonly List<(Wakeup Wakeup, Func<bool> IsFree)> _blocked = [];
     private readonly ConcurrentQueue<Action> _outside = new();
     private readonly SemaphoreSlim _over = new(0);
@@ -148,26 +148,26 @@ internal sealed class ThreadScheduler(
         }
     }
 
-    /// <summary>The strand of a .NET thread that has not ended; null when the thread is not controlled.</summary>
-    public ControlledThread? Find(Thread thread) => _strands.Find(strand => strand.Thread == thread);
+    /// <summary>The controlled thread for a .NET thread that has not ended; null for any other.</summary>
+    public ControlledThread? Find(Thread thread) => _threads.Find(controlled => controlled.Thread == thread);
 
     /// <summary>Adds a thread that the code under test starts. It begins to run when it is chosen.</summary>
     public ControlledThread Add(string name, Thread thread)
     {
-        var strand = new ControlledThread(name) { Thread = thread };
-        _strands.Add(strand);
+        var controlled = new ControlledThread(name) { Thread = thread };
+        _threads.Add(controlled);
         var process = scheduler.Current?.Process ?? throw new InvalidOperationException("Only a step starts threads.");
-        footprints.Made(strand);
+        footprints.Made(controlled);
         var lane = scheduler.NewLane(process, name, footprints.NewLane(process));
-        new Wakeup(strand, lane, "its start", footprints.Before(lane)).Fire();
-        return strand;
+        new Wakeup(controlled, lane, "its start", footprints.Before(lane)).Fire();
+        return controlled;
     }
 
     /// <summary>Removes a thread that has finished, and passes its turn on.</summary>
     public void Leave(ControlledThread me)
     {
         me.HasEnded = true;
-        _strands.Remove(me);
+        _threads.Remove(me);
         if (!IsOver)
         {
             PassOn(me, isLeaving: true);
@@ -182,7 +182,7 @@ internal sealed class ThreadScheduler(
     /// be a step, because it depends on real time. False when a controlled thread may be the one that holds it.
     /// </summary>
     public bool EnterAfterUncontrolled(ControlledThread me, object monitor) =>
-        !IsOver && _strands.TrueForAll(other => other == me || other.IsIdle)
+        !IsOver && _threads.TrueForAll(other => other == me || other.IsIdle)
         && WaitInRealTime(() => Monitor.TryEnter(monitor));
 
     /// <summary>Queues an action from an uncontrolled thread. It runs at the end of the current step.</summary>
@@ -237,7 +237,7 @@ internal sealed class ThreadScheduler(
             _outside.Clear();
         }
 
-        nemesis.BeforeStep();
+        faults.BeforeStep();
         WakeUnblocked();
         if ((_yields >= YieldsMax && scheduler.LetTimePass(static step => step.State is Wakeup { IsYield: true }))
             || (scheduler.StepsAtOneTime >= StepsAtOneTimeMax && scheduler.LetTimePass(static _ => true)))
@@ -342,10 +342,10 @@ internal sealed class ThreadScheduler(
 
     private ControlledThread NewWorker()
     {
-        var strand = new ControlledThread("worker");
-        _strands.Add(strand);
-        strand.Thread = SpareThreads.Run(() => Work(strand));
-        return strand;
+        var controlled = new ControlledThread("worker");
+        _threads.Add(controlled);
+        controlled.Thread = SpareThreads.Run(() => Work(controlled));
+        return controlled;
     }
 
     private void Work(ControlledThread me)
@@ -427,14 +427,14 @@ internal sealed class ThreadScheduler(
     /// </summary>
     private void Unwind()
     {
-        foreach (var strand in _strands.ToList())
+        foreach (var controlled in _threads.ToList())
         {
-            var isIdle = strand.IsIdle;
-            strand.Wake();
-            if (!isIdle && strand.Thread?.Join(UnwindTimeout) == false)
+            var isIdle = controlled.IsIdle;
+            controlled.Wake();
+            if (!isIdle && controlled.Thread?.Join(UnwindTimeout) == false)
             {
                 throw new UncontrolledException(
-                    $"The thread {strand.Name} did not end with the test, because it catches the exception "
+                    $"The thread {controlled.Name} did not end with the test, because it catches the exception "
                     + "that should end it. End it in the test.");
             }
         }

@@ -12,7 +12,7 @@ internal sealed class Threads(ThreadScheduler turns)
     /// </summary>
     private static readonly string[] UncontrolledAssemblies = ["System.IO.FileSystem.Watcher"];
 
-    private readonly ConditionalWeakTable<Thread, ControlledThread> _strands = [];
+    private readonly ConditionalWeakTable<Thread, ControlledThread> _threads = [];
     private readonly ConditionalWeakTable<Thread, string> _uncontrolled = [];
     private readonly List<(ControlledThread ControlledThread, Wakeup Wakeup)> _joining = [];
 
@@ -41,7 +41,7 @@ internal sealed class Threads(ThreadScheduler turns)
     /// <summary>Waits for another thread to end.</summary>
     public int Join(ControlledThread me, Thread thread, int milliseconds)
     {
-        if (!_strands.TryGetValue(thread, out var other))
+        if (!_threads.TryGetValue(thread, out var other))
         {
             return Controller.Passes;
         }
@@ -86,14 +86,14 @@ internal sealed class Threads(ThreadScheduler turns)
     /// </summary>
     public int StateOf(Thread thread)
     {
-        if (!_strands.TryGetValue(thread, out var strand))
+        if (!_threads.TryGetValue(thread, out var controlled))
         {
             return Controller.Passes;
         }
 
-        turns.Footprints.Touch(strand, writes: false);
-        return (int)(strand.HasEnded ? ThreadState.Stopped
-            : (strand.WaitsFor is null ? ThreadState.Running : ThreadState.WaitSleepJoin)
+        turns.Footprints.Touch(controlled, writes: false);
+        return (int)(controlled.HasEnded ? ThreadState.Stopped
+            : (controlled.WaitsFor is null ? ThreadState.Running : ThreadState.WaitSleepJoin)
                 | (thread.IsBackground ? ThreadState.Background : ThreadState.Running));
     }
 
@@ -110,7 +110,7 @@ internal sealed class Threads(ThreadScheduler turns)
         }
 
         var name = thread.Name ?? (start is null ? "thread" : CodeNames.Of(start));
-        _strands.Add(thread, turns.Add(name, thread));
+        _threads.Add(thread, turns.Add(name, thread));
         return Controller.Passes;
     }
 
@@ -122,7 +122,7 @@ internal sealed class Threads(ThreadScheduler turns)
             turns.WaitForEnd();
         }
 
-        if (!_strands.TryGetValue(thread, out var me))
+        if (!_threads.TryGetValue(thread, out var me))
         {
             return Controller.Passes;
         }
@@ -142,9 +142,9 @@ internal sealed class Threads(ThreadScheduler turns)
     public int Ended(ControlledThread me)
     {
         turns.Footprints.Touch(me);
-        foreach (var (strand, wakeup) in _joining)
+        foreach (var (controlled, wakeup) in _joining)
         {
-            if (strand == me)
+            if (controlled == me)
             {
                 wakeup.Fire();
             }

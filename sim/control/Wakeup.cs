@@ -3,11 +3,11 @@ using Vigil.Sim.Engine.Scheduling;
 namespace Vigil.Sim.Control;
 
 /// <summary>One wait of a thread. Whatever ends it first enables the thread's next step.</summary>
-/// <param name="strand">The waiting thread.</param>
+/// <param name="controlled">The waiting thread.</param>
 /// <param name="lane">The lane of the thread's next step.</param>
 /// <param name="what">A description of what ends the wait.</param>
 /// <param name="next">What the next step will touch, if that is known.</param>
-internal sealed class Wakeup(ControlledThread strand, Lane lane, string what, Footprint next)
+internal sealed class Wakeup(ControlledThread controlled, Lane lane, string what, Footprint next)
 {
     /// <summary>Does nothing: all that the step needs is that its thread gets the turn.</summary>
     private static readonly SendOrPostCallback Resume = static _ => { };
@@ -16,7 +16,7 @@ internal sealed class Wakeup(ControlledThread strand, Lane lane, string what, Fo
     private readonly StepId _id = lane.Process.Scheduler.NextId().Id;
 
     /// <summary>The waiting thread.</summary>
-    public ControlledThread ControlledThread => strand;
+    public ControlledThread ControlledThread => controlled;
 
     /// <summary>A description of what ends the wait.</summary>
     public string What => what;

@@ -41,7 +41,7 @@ internal sealed class Claims(Session session, ByteString prefix, KeySelector riv
         var txn = new TxnRequest { Compare = { Keys.IsAsMade(key, fence) }, Success = { Keys.Delete(key) } };
         try
         {
-            await session.Client.UntilAnswered.TxnAsync(txn, session.Lost);
+            await session.Client.RetryForever.TxnAsync(txn, session.Lost);
         }
         catch (OperationCanceledException)
         {
@@ -95,7 +95,7 @@ internal sealed class Claims(Session session, ByteString prefix, KeySelector riv
         };
         while (true)
         {
-            var found = await session.Client.UntilAnswered.TxnAsync(look, cancellationToken);
+            var found = await session.Client.RetryForever.TxnAsync(look, cancellationToken);
             if (!found.Succeeded)
             {
                 throw session.LostBy(cause: null);

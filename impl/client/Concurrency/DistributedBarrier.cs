@@ -49,7 +49,7 @@ public sealed class DistributedBarrier(Session session, string name)
         var closedAt = 0L;
         while (true)
         {
-            var found = await session.Client.UntilAnswered.GetAsync(
+            var found = await session.Client.RetryForever.GetAsync(
                 new RangeRequest { Key = _key }, cancellationToken);
 
             // If the barrier was opened and closed again in the meantime, that still releases its waiters.

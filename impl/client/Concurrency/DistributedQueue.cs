@@ -66,7 +66,7 @@ public sealed class DistributedQueue(Session session, string name)
     {
         while (true)
         {
-            var found = await session.Client.UntilAnswered.GetAsync(
+            var found = await session.Client.RetryForever.GetAsync(
                 Keys.ByAge(_items, newestFirst: false, limit: 1), cancellationToken);
             if (found.Kvs is [var oldest, ..])
             {

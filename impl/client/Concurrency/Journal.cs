@@ -37,7 +37,7 @@ internal sealed class Journal(Session session, string prefix)
 
         // The page of a rejected commit is not reused: an earlier attempt may still be in flight.
         page ??= new Page(ByteString.CopyFromUtf8(prefix + session.NewName()));
-        var answer = await session.Client.UntilAnswered.TxnAsync(Bind(request, page), session.Closed);
+        var answer = await session.Client.RetryForever.TxnAsync(Bind(request, page), session.Closed);
         var result = answer.Succeeded
             ? Read(answer.Responses[0].ResponseTxn, answer.Header.Revision)
             : answer.Responses[0].ResponseRange.Kvs is [var note]

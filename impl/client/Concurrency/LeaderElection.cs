@@ -53,12 +53,13 @@ public sealed class LeaderElection(Session session, ByteString name)
         new CallerStream<KeyValue>(FollowAllAsync, cancellationToken);
 
     private Task<RangeResponse> OldestAsync(CancellationToken cancellationToken) =>
-        session.Client.UntilAnswered.GetAsync(
+        session.Client.RetryForever.GetAsync(
             Keys.ByAge(_candidates, newestFirst: false, limit: 1), cancellationToken);
 
     private async IAsyncEnumerable<KeyValue> FollowAllAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        KeyValue? last = null;
         while (true)
         {
             var oldest = await OldestAsync(cancellationToken);
@@ -69,10 +70,15 @@ public sealed class LeaderElection(Session session, ByteString name)
                 continue;
             }
 
-            yield return leader;
+            // After a compaction, the leader may still have the value that was reported last.
+            if (!leader.Equals(last))
+            {
+                yield return last = leader;
+            }
+
             await foreach (var said in FollowAsync(leader.Key, next, cancellationToken))
             {
-                yield return said;
+                yield return last = said;
             }
         }
     }

@@ -266,7 +266,7 @@ public sealed class Session : IAsyncDisposable
 
     private async Task<bool> RenewOnceAsync(CancellationToken cancellationToken)
     {
-        var (renewal, sent) = await Client.UntilAnswered.RenewLeaseAsync(LeaseId, cancellationToken);
+        var (renewal, sent) = await Client.RetryForever.RenewLeaseAsync(LeaseId, cancellationToken);
         lock (_gate)
         {
             // Once a session has reported that it is lost, it must stay lost.
@@ -310,7 +310,7 @@ public sealed class Session : IAsyncDisposable
         using var patience = LongTimers.CancelAfter(_term, Client.Time);
         try
         {
-            await Client.UntilAnswered.RevokeLeaseAsync(LeaseId, patience.Token);
+            await Client.RetryForever.RevokeLeaseAsync(LeaseId, patience.Token);
         }
         catch (Exception e) when (IsOver(e))
         {

@@ -95,7 +95,7 @@ public sealed class StmTransaction
     private async Task<IReadOnlyList<KeyValue>> ReadAsync(KeySelector range)
     {
         var request = new RangeRequest { Key = range.Key, RangeEnd = range.RangeEnd, Revision = _revision };
-        var found = await _session.Client.UntilAnswered.GetAsync(request, _cancellationToken);
+        var found = await _session.Client.RetryForever.GetAsync(request, _cancellationToken);
         _revision = _revision > 0 ? _revision : found.Header.Revision;
         foreach (var kv in found.Kvs)
         {

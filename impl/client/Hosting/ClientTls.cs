@@ -28,7 +28,8 @@ internal sealed class ClientTls
             throw new ArgumentException("A client's certificate needs its key, and a key its certificate: give both.");
         }
 
-        (_options, _log) = (options, log);
+        _options = options;
+        _log = log;
         try
         {
             _files = new RenewedFiles<Certificates>(

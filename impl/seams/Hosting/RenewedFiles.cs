@@ -24,7 +24,8 @@ internal sealed class RenewedFiles<T>
     /// <exception cref="InvalidDataException">The files can't be used; the message says which one and why.</exception>
     public RenewedFiles(IReadOnlyList<string> paths, Func<T> read)
     {
-        (_paths, _read) = (paths, read);
+        _paths = paths;
+        _read = read;
         _value = read();
 
         // The first call to Read reads the files again, so a change during the constructor is not missed.

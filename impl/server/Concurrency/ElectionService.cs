@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
@@ -81,14 +80,20 @@ internal sealed class ElectionService(Claims claims) : Election.ElectionBase
         LeaderRequest request, IServerStreamWriter<LeaderResponse> responseStream, ServerCallContext context) =>
         claims.WhileServedAsync<bool>(context, async ending =>
         {
+            Api.KeyValue? last = null;
             while (true)
             {
                 var oldest = await claims.OldestAsync(request.Name, context);
                 if (oldest.Kvs is [var leader, ..])
                 {
-                    await responseStream.SendAsync(
-                        new LeaderResponse { Header = oldest.Header, Kv = leader }, ending);
-                    await FollowAsync(leader.Key, oldest.Header.Revision + 1, responseStream, ending);
+                    // After a compaction, the leader may still have the value that was sent last.
+                    if (!leader.Equals(last))
+                    {
+                        await responseStream.SendAsync(
+                            new LeaderResponse { Header = oldest.Header, Kv = leader }, ending);
+                    }
+
+                    last = await FollowAsync(leader, oldest.Header.Revision + 1, responseStream, ending);
                 }
                 else
                 {
@@ -98,23 +103,26 @@ internal sealed class ElectionService(Claims claims) : Election.ElectionBase
             }
         });
 
-    /// <summary>Sends the values of one leader until it does not lead any more.</summary>
-    private async Task FollowAsync(
-        ByteString key, long revision, IServerStreamWriter<LeaderResponse> responses, CancellationToken ending)
+    /// <summary>Sends the values of one leader until it resigns or they are compacted; returns the last.</summary>
+    private async Task<Api.KeyValue> FollowAsync(
+        Api.KeyValue leader, long revision, IServerStreamWriter<LeaderResponse> responses, CancellationToken ending)
     {
-        using var changes = claims.Watch(revision, KeyRange.Exact(key.ToStore()));
+        using var changes = claims.Watch(revision, KeyRange.Exact(leader.Key.ToStore()));
         while (await changes.NextAsync(ending) is { } next)
         {
             foreach (var change in next.Events)
             {
                 if (change.Type == Api.Event.Types.EventType.Delete)
                 {
-                    return;
+                    return leader;
                 }
 
-                await responses.SendAsync(new LeaderResponse { Header = next.Header, Kv = change.Kv }, ending);
+                leader = change.Kv;
+                await responses.SendAsync(new LeaderResponse { Header = next.Header, Kv = leader }, ending);
             }
         }
+
+        return leader;
     }
 
     private Task<TxnResponse> WhileLeadingAsync(LeaderKey leader, ServerCallContext context, RequestOp op)

@@ -126,7 +126,7 @@ internal sealed class Backup
     public static async Task<HashResult> HashAsync(string path, long revision, CancellationToken cancellationToken)
     {
         var store = (await ReadAsync(path, SumCheck.IfPresent, cancellationToken)).Snapshot;
-        var hash = new WatchableStore(store).Hash(revision).Accept();
+        var hash = new WatchableStore(store).Hash(revision).ValueOrThrow();
         using var file = File.OpenHandle(path);
         return BoltFile.Open(file) is { } bolt
             ? hash with { Hash = EtcdHash.Of(bolt, store, hash.HashRevision) }

@@ -98,7 +98,7 @@ internal sealed class FirstStart(VigilServerOptions options, IPeerConnector peer
             }
         }
 
-        var (hardState, snapshot) = initial.Founding(new WatchableStore().ReadSnapshot().Accept());
+        var (hardState, snapshot) = initial.Founding(new WatchableStore().ReadSnapshot().ValueOrThrow());
         return new FirstState(new StorageIdentity(initial.ClusterId, self.ID), hardState, snapshot, []);
     }
 

@@ -10,7 +10,7 @@ internal static class StoreErrors
 {
     /// <summary>Returns the store's result.</summary>
     /// <exception cref="RpcException">The store refused, with etcd's error.</exception>
-    public static T Accept<T>(this Result<T> result)
+    public static T ValueOrThrow<T>(this Result<T> result)
         where T : class => result.IsOk ? result.Value : throw result.Error.ToException();
 
     /// <exception cref="RpcException">etcd's error, if there is one.</exception>

@@ -54,7 +54,8 @@ internal sealed class ClusterNode : ICluster
     /// <exception cref="InvalidDataException">The recovered snapshot is damaged.</exception>
     public ClusterNode(NodeParts parts, Recovered recovered, NodeOptions options)
     {
-        (_parts, _options) = (parts, options);
+        _parts = parts;
+        _options = options;
         _machine = new ReplicatedState(
             parts.Store, parts.Lessor, parts.Alarms, parts.Auth, new Membership(), options.Version);
         if (recovered.Snapshot is { } snapshot)
@@ -211,13 +212,13 @@ internal sealed class ClusterNode : ICluster
     /// <inheritdoc/>
     public async ValueTask<CommandResult> ProposeAsync(
         StoreCommand command, AuthInfo? who, CancellationToken cancellationToken) =>
-        (await _proposals.ProposeAsync(command, term: 0, who, cancellationToken)).Accept().Store;
+        (await _proposals.ProposeAsync(command, term: 0, who, cancellationToken)).ValueOrThrow().Store;
 
     /// <inheritdoc/>
     public async ValueTask<string?> ChangeAuthAsync(AuthChange change, CancellationToken cancellationToken)
     {
         var proposal = new Proposal { Auth = change };
-        return (await _proposals.ProposeAsync(proposal, change: null, cancellationToken)).Accept().Token;
+        return (await _proposals.ProposeAsync(proposal, change: null, cancellationToken)).ValueOrThrow().Token;
     }
 
     /// <inheritdoc/>

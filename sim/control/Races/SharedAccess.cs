@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Vigil.Sim.Control.Touching;
+using Vigil.Sim.Control.Instrumentation;
 
 namespace Vigil.Sim.Control.Races;
 

@@ -3,7 +3,7 @@ using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 using dnlib.DotNet.Pdb;
 using dnlib.DotNet.Writer;
-using Vigil.Sim.Control.Touching;
+using Vigil.Sim.Control.Instrumentation;
 
 namespace Vigil.Sim.Control.Races;
 

@@ -1,8 +1,8 @@
 using System.Reflection;
 using System.Runtime.Loader;
 using System.Text.Json;
+using Vigil.Sim.Control.Instrumentation;
 using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Touching;
 
 namespace Vigil.Sim.Control.Tests;
 

@@ -18,7 +18,8 @@ internal sealed class Ed25519Key : AsymmetricSecurityKey
 
     private Ed25519Key(Ed25519PrivateKeyParameters? own, Ed25519PublicKeyParameters known)
     {
-        (_own, Known) = (own, known);
+        _own = own;
+        Known = known;
         CryptoProviderFactory = new CryptoProviderFactory { CustomCryptoProvider = new Provider() };
     }
 

@@ -21,7 +21,7 @@ internal sealed class Http1Listener(OpenStreams streams)
     private readonly Channel<ConnectionContext> _arrivals = Channel.CreateUnbounded<ConnectionContext>();
 
     /// <summary>The end point for Kestrel to listen on.</summary>
-    public EndPoint EndPoint { get; } = new Door();
+    public EndPoint EndPoint { get; } = new InProcessEndPoint();
 
     /// <summary>
     /// Serves a connection; returns when it is finished, or at once if the server has stopped listening.
@@ -35,7 +35,7 @@ internal sealed class Http1Listener(OpenStreams streams)
         }
     }
 
-    public bool CanBind(EndPoint endpoint) => endpoint is Door;
+    public bool CanBind(EndPoint endpoint) => endpoint is InProcessEndPoint;
 
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
@@ -57,7 +57,7 @@ internal sealed class Http1Listener(OpenStreams streams)
 
     public ValueTask DisposeAsync() => UnbindAsync();
 
-    private sealed class Door : EndPoint
+    private sealed class InProcessEndPoint : EndPoint
     {
         public override string ToString() => "client-port";
     }

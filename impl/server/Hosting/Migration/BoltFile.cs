@@ -27,7 +27,9 @@ internal sealed class BoltFile
 
     private BoltFile(SafeFileHandle file, BoltMeta meta, Action<double> onRead)
     {
-        (_file, _meta, _onRead) = (file, meta, onRead);
+        _file = file;
+        _meta = meta;
+        _onRead = onRead;
         _seen = new BitArray((int)meta.Pages);
     }
 

@@ -61,7 +61,7 @@ internal sealed class HealthChecks(LocalMember member, OutOfMemoryCalls memory)
         try
         {
             // One key, which need not exist: nobody has to log in for this, and all writes wait for the store.
-            member.Store.Range(new RangeOp(KeyRange.Exact(KeyRange.All.Key)) { CountOnly = true }).Accept();
+            member.Store.Range(new RangeOp(KeyRange.Exact(KeyRange.All.Key)) { CountOnly = true }).ValueOrThrow();
             return null;
         }
         catch (RpcException e)

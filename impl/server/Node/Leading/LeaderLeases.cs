@@ -83,7 +83,7 @@ internal sealed class LeaderLeases(
         try
         {
             (await proposals.ProposeAsync(command, term, AuthInfo.Root, CancellationToken.None))
-                .Accept();
+                .ValueOrThrow();
         }
         catch (RpcException)
         {

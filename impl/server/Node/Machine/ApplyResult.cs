@@ -19,5 +19,5 @@ internal readonly record struct ApplyResult(
 {
     /// <summary>Returns this result, or throws its refusal.</summary>
     /// <exception cref="Grpc.Core.RpcException">The proposal was refused.</exception>
-    public ApplyResult Accept() => Refusal is null ? this : throw Refusal.ToException();
+    public ApplyResult ValueOrThrow() => Refusal is null ? this : throw Refusal.ToException();
 }

@@ -48,7 +48,11 @@ internal sealed class Proposals
     public Proposals(
         ulong origin, RaftNode raft, NodeParts parts, NodeOptions options, Waiters waiters, Mailbox<INodeMail> mailbox)
     {
-        (_origin, _raft, _options, _waiters, _mailbox) = (origin, raft, options, waiters, mailbox);
+        _origin = origin;
+        _raft = raft;
+        _options = options;
+        _waiters = waiters;
+        _mailbox = mailbox;
         (_auth, _observer) = (parts.Auth, parts.Observer);
         _sequences = new BootUniqueIds(parts.Time, parts.Entropy, "node.sequence");
     }

@@ -43,7 +43,12 @@ internal sealed class Reads
         Mailbox<INodeMail> mailbox,
         LoopWatchdog watch)
     {
-        (_raft, _machine, _options, _waiters, _mailbox, _watch) = (raft, machine, options, waiters, mailbox, watch);
+        _raft = raft;
+        _machine = machine;
+        _options = options;
+        _waiters = waiters;
+        _mailbox = mailbox;
+        _watch = watch;
         _rounds = new BootUniqueIds(parts.Time, parts.Entropy, "node.read");
     }
 

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace Vigil.Sim.Control.Touching;
+namespace Vigil.Sim.Control.Instrumentation;
 
 /// <summary>Knows which code reports what it touches.</summary>
 /// <remarks>Called only by the thread that has the turn, and while assemblies are loaded.</remarks>

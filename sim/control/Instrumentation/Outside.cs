@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Touching;
+namespace Vigil.Sim.Control.Instrumentation;
 
 /// <summary>What an operation touches besides fields and what the hooks see.</summary>
 internal enum Outside

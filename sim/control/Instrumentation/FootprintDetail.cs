@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Touching;
+namespace Vigil.Sim.Control.Instrumentation;
 
 /// <summary>How much is recorded about what steps touch.</summary>
 internal enum FootprintDetail

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Control.Touching;
+namespace Vigil.Sim.Control.Instrumentation;
 
 /// <summary>
 /// Names objects by the steps that created them, so that each has the same name in all executions that contain it.

@@ -1,6 +1,6 @@
 using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Control.Touching;
+namespace Vigil.Sim.Control.Instrumentation;
 
 /// <summary>Records what the steps of one execution touch.</summary>
 /// <remarks>
