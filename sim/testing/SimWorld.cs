@@ -22,7 +22,8 @@ public sealed class SimWorld
     private readonly StoryRecorder? _story;
     private readonly Action<Broken> _onBroken;
 
-    internal SimWorld(Scheduler scheduler, LinkOptions link, StoryRecorder? story, Action<Broken> onBroken)
+    internal SimWorld(
+        Scheduler scheduler, string test, LinkOptions link, StoryRecorder? story, Action<Broken> onBroken)
     {
         _scheduler = scheduler;
         _story = story;
@@ -30,7 +31,7 @@ public sealed class SimWorld
         story?.Messages.Begin(scheduler);
         Network = new SimNetwork(scheduler, link) { Log = story?.Messages };
         _observed = scheduler.Causality.NewObject();
-        _test = scheduler.NewProcess(TestExecution.Name);
+        _test = scheduler.NewProcess(test);
         _test.OnFailure = (task, failure) => Threw(TestExecution.Name, task, failure);
     }
 

@@ -8,7 +8,7 @@ internal sealed class StoryRecorder
 {
     private readonly List<(LogPlace Place, string Who, string Text)> _added = [];
 
-    public MessageLog Messages { get; } = new();
+    public MessageLog Messages { get; init; } = new();
 
     /// <summary>The beginning of the names of methods whose messages are left out; null for none.</summary>
     public string? OmittedMethods { get; set; }

@@ -27,7 +27,7 @@ internal sealed class TestExecution
         _chooser = new WatchingChooser(chooser, AfterStep);
         _choices = new ChoiceStream(_chooser);
         _scheduler = new Scheduler(_choices) { StepsAtOneTimeMax = bounds.StepsAtOneTimeMax };
-        _world = new SimWorld(_scheduler, bounds.Link, story, Break);
+        _world = new SimWorld(_scheduler, Name, bounds.Link, story, Break);
         if (Scheduler.Threads is not { } threads)
         {
             return;

@@ -3,6 +3,7 @@ using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Testing;
 using Vigil.Sim.World.Clients;
 using Vigil.Sim.World.Faults;
 using Vigil.Sim.World.History;
@@ -46,28 +47,26 @@ internal sealed class Execution
     private TimeSpan _busy;
     private ulong? _class;
 
-    private Execution(Workload workload, ChoiceStream choices, Mutants mutants, MessageLog? log, StepTrace? trace)
+    private Execution(SimWorld world, Workload workload, Mutants mutants, MessageLog? log, StepTrace? trace)
     {
         _workload = workload;
         _times = PhaseTimes.Of(workload);
-        _choices = choices;
-        _scheduler = new Scheduler(choices);
-        log?.Begin(_scheduler);
-        _network = new SimNetwork(_scheduler, new LinkOptions
+        _scheduler = world.Scheduler;
+        _choices = _scheduler.Choices;
+        _network = world.Network;
+        _network.Options = new LinkOptions
         {
             LatencyMin = TimeSpan.FromMilliseconds(workload.World.Latencies > 1 ? 1 : 0),
             Latencies = workload.World.Latencies,
             WindowBytes = workload.World.WindowBytes,
-        })
-        {
-            Log = log,
         };
         if (workload.Faults.Any(fault => fault.Kind == FaultKind.HostilePeer))
         {
             _network.Tap = new Wiretap(_network, "/vigil.peerpb.");
         }
 
-        _driver = NewProcess("driver");
+        _driver = world.Test;
+        _driver.OnFailure = Failed;
         _history = new HistoryRecorder(_driver.Clock, workload.World.FastestDrift)
         {
             OnRecorded = log is null ? null : log.Recorded,
@@ -113,19 +112,37 @@ internal sealed class Execution
         Workload workload, ChoiceStream choices, Mutants mutants, MessageLog? log = null, StepTrace? trace = null)
     {
         using var bug = mutants.SwitchOn();
-        var execution = new Execution(workload, choices, mutants, log, trace);
-        return execution.Run();
-    }
 
-    private ExecutionReport Run()
-    {
-        var end = _driver.Spawn("driver", DriveAsync);
-        var hasEnded = _scheduler.Run(end, _times.StepsMax);
-        if (!hasEnded)
+        // The history is judged as a whole, so nothing ends the execution early. Saved schedules name the driver.
+        var story = log is null ? null : new StoryRecorder { Messages = log };
+        var world = new SimWorld(new Scheduler(choices), "driver", new LinkOptions(), story, static _ => { });
+        var execution = new Execution(world, workload, mutants, log, trace);
+        if (!world.Scheduler.Run(world.Test.Spawn("driver", execution.DriveAsync), execution._times.StepsMax))
         {
-            Fail(Law.Convergence, $"The execution did not end. Still waiting: {DescribeWaiting()}.");
+            var waiting = execution.DescribeWaiting();
+            execution.Fail(Law.Convergence, $"The execution did not end. Still waiting: {waiting}.");
         }
 
+        return execution.Judge();
+    }
+
+    /// <summary>
+    /// Draws a workload and runs it as a test of <see cref="Simulation"/>, which also notices exceptions that nobody
+    /// awaits, and code that leaves the simulation.
+    /// </summary>
+    public static async Task RunAsync(SimWorld world, WorkloadScope scope)
+    {
+        var workload = WorkloadGenerator.Draw(world.Scheduler.Choices, scope);
+        var execution = new Execution(world, workload, mutants: default, log: null, trace: null);
+        await execution.DriveAsync();
+        if (execution.Judge().Violations is [var first, ..])
+        {
+            world.Fail(first.Law.Name, first.Message);
+        }
+    }
+
+    private ExecutionReport Judge()
+    {
         var history = _history.Finish(_finalRevision, _hasConverged);
         var verdict = (_workload.World.Members == 0 ? Oracle : ClusterOracle).Judge(history);
         HashCheck.Check(history.Hashes, verdict.AppliedUnknownWrites == 0 ? verdict.Order : null, Fail);

@@ -26,6 +26,15 @@ internal static class CSharpLiteral
         _ => WriteRecord(value, indent),
     };
 
+    /// <summary>The assignments that make one record out of another.</summary>
+    public static string[] Changes(object value, object plain, int indent = 0) =>
+    [
+        .. value.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance)
+            .Where(property => property.CanWrite && !Equals(property.GetValue(value), property.GetValue(plain)))
+            .Where(property => Write(property.GetValue(value), indent) != Write(property.GetValue(plain), indent))
+            .Select(property => $"{property.Name} = {Write(property.GetValue(value), indent)}"),
+    ];
+
     /// <summary>The type's name, qualified unless generated tests import its namespace.</summary>
     private static string NameOf(Type type) =>
         type.Namespace == typeof(Workload).Namespace ? type.Name : type.FullName ?? type.Name;
@@ -62,11 +71,7 @@ internal static class CSharpLiteral
                 candidate.GetParameters().All(parameter => type.GetProperty(parameter.Name ?? "") is not null));
         var arguments = constructor.GetParameters()
             .Select(parameter => type.GetProperty(parameter.Name ?? "")?.GetValue(value)).ToArray();
-        var plain = constructor.Invoke(arguments);
-        var set = type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
-            .Where(property => property.CanWrite && !Equals(property.GetValue(value), property.GetValue(plain)))
-            .Select(property => $"{property.Name} = {Write(property.GetValue(value), indent)}")
-            .ToArray();
+        var set = Changes(value, constructor.Invoke(arguments), indent);
         var made = $"new {type.Name}({string.Join(", ", arguments.Select(argument => Write(argument, indent)))})";
         return set.Length == 0 ? made : $"{made} {{ {string.Join(", ", set)} }}";
     }

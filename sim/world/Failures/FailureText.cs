@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Vigil.Sim.World.Workloads;
 
 namespace Vigil.Sim.World.Failures;
 
@@ -40,6 +41,13 @@ internal static class FailureText
         text.AppendLine(
             CultureInfo.InvariantCulture,
             $"shrunk    from {from} steps to {report.Workload.Size}, {schedule.Choices.Count} choices");
+
+        // Shrinking resets the settings that the failure does not need, so those that are left often are its cause.
+        if (CSharpLiteral.Changes(report.Workload.World, new WorldOptions()) is [_, ..] settings)
+        {
+            text.AppendLine(CultureInfo.InvariantCulture, $"settings  {string.Join(", ", settings)}");
+        }
+
         text.AppendLine("story");
         var story = Story.Write(report);
         foreach (var line in story.Take(LinesMax))

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vigil.Model;
 using Vigil.Sim.World.History;
 using Vigil.Sim.World.Oracle;
 
@@ -25,13 +26,14 @@ internal static class Story
             seen.Add(!operation.IsOfClient
                 ? (operation.Invoked, isMarked, "store", operation.ByItself)
                 : (operation.Invoked, isMarked, $"client {operation.Client}",
-                    $"{operation.Request} … {operation.Outcome}"));
+                    $"{operation.Request}{OptionsOf(operation.Request)} … {operation.Outcome}"));
         }
 
         foreach (var watch in history.Watches)
         {
             var who = $"client {watch.Client}";
-            seen.Add((watch.Invoked, false, who, $"watch {watch.Id} starts: {watch.Request}"));
+            var options = OptionsOf(watch.Request);
+            seen.Add((watch.Invoked, false, who, $"watch {watch.Id} starts: {watch.Request}{options}"));
             foreach (var item in watch.Items)
             {
                 var isMarked = IsAbout(violations, watch, item);
@@ -78,4 +80,18 @@ internal static class Story
         WatchReconnected => "resumes on a new stream",
         _ => item.ToString(),
     };
+
+    /// <summary>The options that a request's own text leaves out, in braces; empty when none is set.</summary>
+    private static string OptionsOf(object request)
+    {
+        var plain = request switch
+        {
+            PutRequest put => new PutRequest(put.Key, put.Value) { IgnoreValue = put.IgnoreValue },
+            RangeRequest get => new RangeRequest(get.Range) { Revision = get.Revision },
+            DeleteRangeRequest delete => new DeleteRangeRequest(delete.Range),
+            WatchRequest watch => new WatchRequest(watch.Range) { StartRevision = watch.StartRevision },
+            _ => request,
+        };
+        return CSharpLiteral.Changes(request, plain) is [_, ..] set ? $" {{ {string.Join(", ", set)} }}" : "";
+    }
 }

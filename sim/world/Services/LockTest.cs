@@ -77,11 +77,34 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
             }
 
             former = won.Leader;
+            await caller.CallAsync((member, to) => ProclaimAsync(new(member), won.Leader, caller.Until, to));
             await CallAsync((service, to) => service.ResignAsync(new() { Leader = former }, to));
         }
 
         Task<T?> CallAsync<T>(Func<Election.ElectionClient, CallOptions, AsyncUnaryCall<T>> call)
             where T : class => caller.CallAsync((member, to) => call(new(member), to).ResponseAsync);
+    }
+
+    /// <summary>Publishes a value, which an observer and a reader must both see while the lease lasts.</summary>
+    private async Task<LeaderResponse> ProclaimAsync(
+        Election.ElectionClient service, LeaderKey leader, TimeSpan until, CallOptions to)
+    {
+        using var observer = service.Observe(new() { Name = Name }, to);
+        await observer.ResponseStream.MoveNext();
+        var said = await service.ProclaimAsync(new() { Leader = leader, Value = leader.Key }, to);
+        while (observer.ResponseStream.Current.Kv.ModRevision < said.Header.Revision)
+        {
+            await observer.ResponseStream.MoveNext();
+        }
+
+        var seen = observer.ResponseStream.Current.Kv;
+        var read = await service.LeaderAsync(new() { Name = Name }, to);
+        if (cluster.Now < until && (seen.Value != leader.Key || read.Kv.Key != leader.Key))
+        {
+            world.Fail("Observed", $"{leader} has published its key, but an observer sees {seen}, a reader {read.Kv}");
+        }
+
+        return read;
     }
 
     private async Task<bool> HoldAsync(MachineProcess process, long fence, TimeSpan until)
