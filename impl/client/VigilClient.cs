@@ -21,7 +21,7 @@ namespace Vigil.Client;
 /// write was applied.
 /// </para>
 /// </remarks>
-public sealed partial class VigilClient : IAsyncDisposable, IDisposable
+public sealed class VigilClient : IAsyncDisposable, IDisposable
 {
     private readonly VigilClientOptions _options;
     private readonly TimeProvider _time;
@@ -333,4 +333,513 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
 
     private Task<PutResponse> PutAsync(ByteString key, ByteString value, CancellationToken cancellationToken) =>
         PutAsync(new PutRequest { Key = key, Value = value }, cancellationToken);
+
+    // --- Leases: keys that are deleted unless their lease is kept alive.
+
+    /// <summary>Grants a lease. Keys attached to it are deleted when the lease expires.</summary>
+    /// <param name="timeToLive">
+    /// Rounded up to whole seconds; the server may grant more, and returns the granted time.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the call; the lease may still be granted, and then expires.</param>
+    public Task<LeaseGrantResponse> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken) =>
+        GrantLeaseAsync(
+            new LeaseGrantRequest { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds) },
+            cancellationToken);
+
+    /// <summary>Grants a lease, with all options of the request. With an ID of 0 the server chooses one.</summary>
+    public Task<LeaseGrantResponse> GrantLeaseAsync(LeaseGrantRequest request, CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            request,
+            isRead: false,
+            static (endpoint, grant, options) => endpoint.Lease.LeaseGrantAsync(grant, options),
+            cancellationToken);
+
+    /// <summary>Revokes a lease; its keys are deleted at a single revision.</summary>
+    public Task<LeaseRevokeResponse> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            new LeaseRevokeRequest { ID = leaseId },
+            isRead: false,
+            static (endpoint, revoke, options) => endpoint.Lease.LeaseRevokeAsync(revoke, options),
+            cancellationToken);
+
+    /// <summary>
+    /// Gets the remaining time of a lease, and optionally its keys. A time to live of -1 means that the lease does
+    /// not exist.
+    /// </summary>
+    public Task<LeaseTimeToLiveResponse> GetLeaseAsync(
+        long leaseId,
+        bool withKeys,
+        CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            new LeaseTimeToLiveRequest { ID = leaseId, Keys = withKeys },
+            isRead: true,
+            static (endpoint, query, options) => endpoint.Lease.LeaseTimeToLiveAsync(query, options),
+            cancellationToken);
+
+    /// <summary>Lists the IDs of all leases.</summary>
+    public Task<LeaseLeasesResponse> ListLeasesAsync(CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            new LeaseLeasesRequest(),
+            isRead: true,
+            static (endpoint, list, options) => endpoint.Lease.LeaseLeasesAsync(list, options),
+            cancellationToken);
+
+    /// <summary>Renews a lease once, for its full time to live.</summary>
+    /// <returns>The server's response; a time to live of 0 means that the lease no longer exists.</returns>
+    /// <remarks>All renewals of a client share one stream to the server.</remarks>
+    public Task<LeaseKeepAliveResponse> KeepLeaseAliveOnceAsync(long leaseId, CancellationToken cancellationToken)
+    {
+        using (CallerContext.Leave())
+        {
+            return _leases.RenewAsync(leaseId, cancellationToken);
+        }
+    }
+
+    /// <summary>
+    /// Renews a lease whenever a third of its time to live has passed, for as long as the result is enumerated. All
+    /// leases of a client share one stream; if it breaks, it is replaced by one to the next server.
+    /// </summary>
+    /// <returns>
+    /// Every renewal. The sequence ends after a response with a time to live of 0: the lease has ended.
+    /// </returns>
+    /// <exception cref="OperationCanceledException">
+    /// <paramref name="cancellationToken"/> was canceled. The lease lasts until it expires.
+    /// </exception>
+    public IAsyncEnumerable<LeaseKeepAliveResponse> KeepLeaseAliveAsync(
+        long leaseId,
+        CancellationToken cancellationToken) =>
+        new CallerStream<LeaseKeepAliveResponse>(
+            token => _leases.KeepAsync(leaseId, token), cancellationToken);
+
+    // --- Cluster membership and leadership.
+
+    /// <summary>Lists the members of the cluster, as known to the server in use.</summary>
+    public Task<MemberListResponse> ListMembersAsync(CancellationToken cancellationToken) =>
+        ListMembersAsync(new MemberListRequest(), cancellationToken);
+
+    /// <summary>Lists the members of the cluster; with a linearizable request, the result is up to date.</summary>
+    public Task<MemberListResponse> ListMembersAsync(
+        MemberListRequest request, CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            request,
+            isRead: true,
+            static (endpoint, query, options) => endpoint.Cluster.MemberListAsync(query, options),
+            cancellationToken);
+
+    /// <summary>
+    /// Replaces the client's endpoints by the client URLs of the current members. Learners and members that were
+    /// never started are left out. Calls that are under way on other endpoints continue. etcd's <c>Sync</c>.
+    /// </summary>
+    /// <returns>The new endpoints; if empty, the client keeps those it has.</returns>
+    /// <exception cref="InvalidOperationException">
+    /// The client was created with connections that the caller owns.
+    /// </exception>
+    public Task<IReadOnlyList<string>> SyncEndpointsAsync(CancellationToken cancellationToken)
+    {
+        using (CallerContext.Leave())
+        {
+            return SyncAsync(cancellationToken);
+        }
+    }
+
+    private async Task<IReadOnlyList<string>> SyncAsync(CancellationToken cancellationToken)
+    {
+        var (ring, connections) = _ownServers ?? throw new InvalidOperationException(
+            "This client was created with given connections and can't open others. Create it with VigilChannel.Connect."
+            + " A client that WithNamespace returned has the connections of the one that it came from.");
+        var members = await ListMembersAsync(cancellationToken);
+        string[] addresses =
+        [
+            .. members.Members.Where(member => member is { Name.Length: > 0, IsLearner: false })
+                .SelectMany(member => member.ClientURLs),
+        ];
+        if (addresses.Length > 0)
+        {
+            ring.Replace([.. addresses.Select(connections.To)]);
+        }
+
+        return addresses;
+    }
+
+    /// <summary>Synchronizes the endpoints periodically until the client is disposed.</summary>
+    /// <param name="interval">The time between two updates; zero to never update.</param>
+    internal void KeepSynced(TimeSpan interval)
+    {
+        if (interval > TimeSpan.Zero)
+        {
+            _spawner?.Spawn("client.sync", () => KeepSyncedAsync(interval));
+        }
+    }
+
+    private async Task KeepSyncedAsync(TimeSpan interval)
+    {
+        while (!_ending.IsCancellationRequested)
+        {
+            try
+            {
+                await LongTimers.DelayAsync(interval, _time, _ending.Token);
+                await SyncAsync(_ending.Token);
+            }
+            catch (Exception e) when (e is RpcException or OperationCanceledException)
+            {
+                // The member list is unavailable at the moment, so the known endpoints stay in use until the next
+                // attempt.
+            }
+        }
+    }
+
+    /// <summary>Adds a member to the cluster; start it afterwards.</summary>
+    /// <param name="peerUrls">The URLs at which the other members will reach it. At least one.</param>
+    /// <param name="isLearner">Whether it joins as a learner, without a vote, until it is promoted.</param>
+    /// <param name="cancellationToken">Cancels the call; the member may still be added.</param>
+    public Task<MemberAddResponse> AddMemberAsync(
+        IEnumerable<string> peerUrls, bool isLearner, CancellationToken cancellationToken)
+    {
+        var request = new MemberAddRequest { IsLearner = isLearner };
+        request.PeerURLs.Add(peerUrls);
+        return _requests.SendAsync(
+            request,
+            isRead: false,
+            static (endpoint, add, options) => endpoint.Cluster.MemberAddAsync(add, options),
+            cancellationToken);
+    }
+
+    /// <summary>Removes a member permanently.</summary>
+    public Task<MemberRemoveResponse> RemoveMemberAsync(ulong id, CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            new MemberRemoveRequest { ID = id },
+            isRead: false,
+            static (endpoint, remove, options) => endpoint.Cluster.MemberRemoveAsync(remove, options),
+            cancellationToken);
+
+    /// <summary>Changes the peer URLs of a member.</summary>
+    public Task<MemberUpdateResponse> UpdateMemberAsync(
+        ulong id, IEnumerable<string> peerUrls, CancellationToken cancellationToken)
+    {
+        var request = new MemberUpdateRequest { ID = id };
+        request.PeerURLs.Add(peerUrls);
+        return _requests.SendAsync(
+            request,
+            isRead: false,
+            static (endpoint, update, options) => endpoint.Cluster.MemberUpdateAsync(update, options),
+            cancellationToken);
+    }
+
+    /// <summary>Promotes a learner to a voting member; rejected until it has caught up with the leader.</summary>
+    public Task<MemberPromoteResponse> PromoteMemberAsync(ulong id, CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            new MemberPromoteRequest { ID = id },
+            isRead: false,
+            static (endpoint, promote, options) => endpoint.Cluster.MemberPromoteAsync(promote, options),
+            cancellationToken);
+
+    /// <summary>
+    /// Transfers leadership to another member. Only the leader accepts this: use a client for it alone.
+    /// </summary>
+    /// <param name="id">The member that is to become leader.</param>
+    /// <param name="cancellationToken">Cancels the call; leadership may still be transferred.</param>
+    public Task<MoveLeaderResponse> MoveLeaderAsync(ulong id, CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            new MoveLeaderRequest { TargetID = id },
+            isRead: false,
+            static (endpoint, move, options) => endpoint.Maintenance.MoveLeaderAsync(move, options),
+            cancellationToken);
+
+    // --- Maintenance of the server in use. To address a particular server, create a client for it alone.
+
+    /// <summary>Gets the server's status: its version, its database size and the current leader.</summary>
+    public Task<StatusResponse> GetStatusAsync(CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            new StatusRequest(),
+            isRead: true,
+            static (endpoint, query, options) => endpoint.Maintenance.StatusAsync(query, options),
+            cancellationToken);
+
+    /// <summary>Releases unused space of the server's database; the server may be slow meanwhile.</summary>
+    public Task<DefragmentResponse> DefragmentAsync(CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            new DefragmentRequest(),
+            isRead: true,
+            static (endpoint, query, options) => endpoint.Maintenance.DefragmentAsync(query, options),
+            cancellationToken);
+
+    /// <summary>
+    /// Hashes all keys and their history up to a revision. Members with the same data return the same hash.
+    /// </summary>
+    /// <param name="revision">Inclusive; 0 for the current one.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<HashKVResponse> HashKvAsync(long revision, CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            new HashKVRequest { Revision = revision },
+            isRead: true,
+            static (endpoint, query, options) => endpoint.Maintenance.HashKVAsync(query, options),
+            cancellationToken);
+
+    /// <summary>Lists, activates or deactivates alarms. Idempotent.</summary>
+    public Task<AlarmResponse> AlarmAsync(AlarmRequest request, CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            request,
+            isRead: true,
+            static (endpoint, alarm, options) => endpoint.Maintenance.AlarmAsync(alarm, options),
+            cancellationToken);
+
+    /// <summary>
+    /// Validates, starts or cancels the downgrade of a cluster of etcd 3.5 or later. Vigil does not support
+    /// downgrades.
+    /// </summary>
+    public Task<DowngradeResponse> DowngradeAsync(DowngradeRequest request, CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            request,
+            isRead: request?.Action == DowngradeRequest.Types.DowngradeAction.Validate,
+            static (endpoint, downgrade, options) => endpoint.Maintenance.DowngradeAsync(downgrade, options),
+            cancellationToken);
+
+    /// <summary>
+    /// Streams a snapshot of the server's whole state. The last 32 bytes are the SHA-256 hash of everything before
+    /// them.
+    /// </summary>
+    /// <exception cref="RpcException">
+    /// The server rejected the request; or, with <see cref="StatusCode.Unavailable"/>, the stream broke: start again.
+    /// </exception>
+    /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was canceled.</exception>
+    public IAsyncEnumerable<SnapshotResponse> SnapshotAsync(CancellationToken cancellationToken)
+    {
+        var endpoint = _endpoints.Take();
+        return new CallerStream<SnapshotResponse>(
+            token => SnapshotsAsync(endpoint, token), cancellationToken);
+    }
+
+    private async IAsyncEnumerable<SnapshotResponse> SnapshotsAsync(
+        Endpoint endpoint,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var metadata = await SwitchOnFailureAsync(endpoint, _headers.GetAsync(endpoint, cancellationToken));
+            using var call = endpoint.Maintenance.Snapshot(
+                new SnapshotRequest(), new CallOptions(metadata, cancellationToken: cancellationToken));
+            bool hasNext;
+            try
+            {
+                hasNext = await SwitchOnFailureAsync(endpoint, HasNextAsync(call, cancellationToken));
+            }
+            catch (RpcException e) when (attempt < _options.AttemptsMax && _headers.HasExpired(e))
+            {
+                continue;
+            }
+
+            for (; hasNext; hasNext = await SwitchOnFailureAsync(endpoint, HasNextAsync(call, cancellationToken)))
+            {
+                yield return call.ResponseStream.Current;
+            }
+
+            yield break;
+        }
+    }
+
+    private static async ValueTask<bool> HasNextAsync(
+        AsyncServerStreamingCall<SnapshotResponse> call, CancellationToken cancellationToken) =>
+        await call.ResponseStream.MoveNext(cancellationToken);
+
+    /// <summary>
+    /// Switches to the next server if the connection breaks, so that the caller's next attempt uses that one.
+    /// </summary>
+    private async ValueTask<T> SwitchOnFailureAsync<T>(Endpoint endpoint, ValueTask<T> work)
+    {
+        try
+        {
+            return await work;
+        }
+        catch (Exception e) when (BrokenConnection.Ended(e))
+        {
+            _endpoints.Leave(endpoint);
+            throw BrokenConnection.ToUnavailable(e);
+        }
+    }
+
+    // --- Users, roles and permissions.
+
+    /// <summary>
+    /// Enables authentication: from then on, every request needs a user with permission for it. The user <c>root</c>
+    /// must exist and have the role <c>root</c>.
+    /// </summary>
+    public Task<AuthEnableResponse> EnableAuthAsync(CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthEnableRequest(),
+            isRead: false,
+            static (auth, request, options) => auth.AuthEnableAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Disables authentication: every client may then do everything.</summary>
+    public Task<AuthDisableResponse> DisableAuthAsync(CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthDisableRequest(),
+            isRead: false,
+            static (auth, request, options) => auth.AuthDisableAsync(request, options),
+            cancellationToken);
+
+    /// <summary>
+    /// Gets whether authentication is enabled, and the revision of the auth store, which counts changes.
+    /// </summary>
+    public Task<AuthStatusResponse> GetAuthStatusAsync(CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthStatusRequest(),
+            isRead: true,
+            static (auth, request, options) => auth.AuthStatusAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Adds a user.</summary>
+    /// <param name="name">Not empty.</param>
+    /// <param name="password">Null for a user who authenticates by a client certificate with this common name.</param>
+    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    public Task<AuthUserAddResponse> AddUserAsync(string name, string? password, CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthUserAddRequest
+            {
+                Name = name,
+                Password = password ?? "",
+                Options = new UserAddOptions { NoPassword = password is null },
+            },
+            isRead: false,
+            static (auth, request, options) => auth.UserAddAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Changes a user's password; tokens that were issued for the old one become invalid.</summary>
+    /// <param name="name">The user.</param>
+    /// <param name="password">The new password.</param>
+    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    public Task<AuthUserChangePasswordResponse> ChangePasswordAsync(
+        string name, string password, CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthUserChangePasswordRequest { Name = name, Password = password },
+            isRead: false,
+            static (auth, request, options) => auth.UserChangePasswordAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Deletes a user.</summary>
+    /// <param name="name">The user.</param>
+    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    public Task<AuthUserDeleteResponse> DeleteUserAsync(string name, CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthUserDeleteRequest { Name = name },
+            isRead: false,
+            static (auth, request, options) => auth.UserDeleteAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Gets the roles of a user.</summary>
+    /// <param name="name">The user.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<AuthUserGetResponse> GetUserAsync(string name, CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthUserGetRequest { Name = name },
+            isRead: true,
+            static (auth, request, options) => auth.UserGetAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Lists the names of all users.</summary>
+    public Task<AuthUserListResponse> ListUsersAsync(CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthUserListRequest(),
+            isRead: true,
+            static (auth, request, options) => auth.UserListAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Grants a role to a user.</summary>
+    /// <param name="user">The user.</param>
+    /// <param name="role">The role.</param>
+    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    public Task<AuthUserGrantRoleResponse> GrantRoleAsync(
+        string user, string role, CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthUserGrantRoleRequest { User = user, Role = role },
+            isRead: false,
+            static (auth, request, options) => auth.UserGrantRoleAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Revokes a role from a user.</summary>
+    /// <param name="user">The user.</param>
+    /// <param name="role">The role.</param>
+    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    public Task<AuthUserRevokeRoleResponse> RevokeRoleAsync(
+        string user, string role, CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthUserRevokeRoleRequest { Name = user, Role = role },
+            isRead: false,
+            static (auth, request, options) => auth.UserRevokeRoleAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Adds a role without any permissions.</summary>
+    /// <param name="role">Not empty.</param>
+    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    public Task<AuthRoleAddResponse> AddRoleAsync(string role, CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthRoleAddRequest { Name = role },
+            isRead: false,
+            static (auth, request, options) => auth.RoleAddAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Deletes a role and revokes it from all users.</summary>
+    /// <param name="role">The role.</param>
+    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    public Task<AuthRoleDeleteResponse> DeleteRoleAsync(string role, CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthRoleDeleteRequest { Role = role },
+            isRead: false,
+            static (auth, request, options) => auth.RoleDeleteAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Gets the permissions of a role.</summary>
+    /// <param name="role">The role.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task<AuthRoleGetResponse> GetRoleAsync(string role, CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthRoleGetRequest { Role = role },
+            isRead: true,
+            static (auth, request, options) => auth.RoleGetAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Lists the names of all roles.</summary>
+    public Task<AuthRoleListResponse> ListRolesAsync(CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthRoleListRequest(),
+            isRead: true,
+            static (auth, request, options) => auth.RoleListAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Grants a role permission to read a range of keys, to write it, or both.</summary>
+    /// <param name="role">The role.</param>
+    /// <param name="type">The permission; replaces the role's existing permission for the same range.</param>
+    /// <param name="range">The keys.</param>
+    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    public Task<AuthRoleGrantPermissionResponse> GrantPermissionAsync(
+        string role, Permission.Types.Type type, KeySelector range, CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthRoleGrantPermissionRequest
+            {
+                Name = role,
+                Perm = new Permission { PermType = type, Key = range.Key, RangeEnd = range.RangeEnd },
+            },
+            isRead: false,
+            static (auth, request, options) => auth.RoleGrantPermissionAsync(request, options),
+            cancellationToken);
+
+    /// <summary>Revokes a role's permission for a range of keys.</summary>
+    /// <param name="role">The role.</param>
+    /// <param name="range">Exactly the range that was granted.</param>
+    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    public Task<AuthRoleRevokePermissionResponse> RevokePermissionAsync(
+        string role, KeySelector range, CancellationToken cancellationToken) =>
+        SendAsync(
+            new AuthRoleRevokePermissionRequest { Role = role, Key = range.Key, RangeEnd = range.RangeEnd },
+            isRead: false,
+            static (auth, request, options) => auth.RoleRevokePermissionAsync(request, options),
+            cancellationToken);
+
+    private Task<TResponse> SendAsync<TRequest, TResponse>(
+        TRequest request,
+        bool isRead,
+        Func<Auth.AuthClient, TRequest, CallOptions, AsyncUnaryCall<TResponse>> send,
+        CancellationToken cancellationToken) =>
+        _requests.SendAsync(
+            request, isRead, (endpoint, change, options) => send(endpoint.Auth, change, options), cancellationToken);
 }

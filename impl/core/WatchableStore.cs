@@ -1,3 +1,5 @@
+using Vigil.Seams;
+
 namespace Vigil.Core;
 
 /// <summary>An in-process etcd store: keys with their full history, and watchers that receive every change.</summary>
@@ -9,7 +11,7 @@ namespace Vigil.Core;
 /// </para>
 /// <para>Nothing runs in the background. Source: etcd <c>server/storage/mvcc/watchable_store.go</c>.</para>
 /// </remarks>
-public sealed partial class WatchableStore
+public sealed class WatchableStore
 {
     /// <summary>The store's only lock. It guards all fields below, the store's parts and its streams.</summary>
     private readonly object _gate = new();
@@ -21,6 +23,12 @@ public sealed partial class WatchableStore
     private readonly BufferCeiling _ceiling;
     private int _watchers;
     private WakeList _wakes;
+
+    private long _streamsOpened;
+    private long _caughtUpTotal;
+    private long _blockedTotal;
+    private long _passedTotal;
+    private long _starvedTotal;
 
     /// <summary>Creates an empty store, at revision 1.</summary>
     /// <param name="options">The store's limits; null for the defaults.</param>
@@ -216,5 +224,753 @@ public sealed partial class WatchableStore
         var wakes = _wakes;
         _wakes = default;
         return wakes;
+    }
+
+    // --- Applies commands from a replicated log.
+
+    /// <summary>Applies a command. Deterministic: the same commands in the same order create the same store.</summary>
+    /// <exception cref="ArgumentException">The command's operation is not a write.</exception>
+    public CommandResult Apply(StoreCommand command) => command switch
+    {
+        WriteCommand { Op: PutOp put } => CommandResult.Of(Put(put)),
+        WriteCommand { Op: DeleteRangeOp delete } => CommandResult.Of(DeleteRange(delete)),
+        WriteCommand { Op: TxnOp txn } => CommandResult.Of(Txn(txn)),
+        WriteCommand { Op: var other } => throw new ArgumentException($"{other} is not a write.", nameof(command)),
+        CompactCommand compact => CommandResult.Of(Compact(compact.Revision)),
+        GrantLeaseCommand grant => CommandResult.Of(GrantLease(grant.Id, grant.Seconds)),
+        RevokeLeaseCommand revoke => CommandResult.Of(RevokeLease(revoke.Id, revoke.Grant)),
+        _ => throw Invariant.Unreachable("Every command is covered."),
+    };
+
+    // --- Leases. The store has no clock; a Lessor decides when they expire.
+
+    /// <summary>Grants a lease; this does not create a revision.</summary>
+    /// <param name="id">Not 0, and not in use.</param>
+    /// <param name="seconds">
+    /// The time to live. Values below 2 are raised to 2; values above 9,000,000,000 are rejected.
+    /// </param>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="id"/> is 0.</exception>
+    public Result<LeaseGrantResult> GrantLease(long id, long seconds)
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(id);
+        lock (_gate)
+        {
+            return _mvcc.GrantLease(id, seconds);
+        }
+    }
+
+    /// <summary>Revokes a lease and deletes its keys, in key order, at a single revision.</summary>
+    /// <param name="id">The ID of the lease.</param>
+    /// <param name="grant">
+    /// The grant to revoke, see <see cref="LeaseInfo.Grant"/>; if the ID was granted again since, the lease is not
+    /// found. 0 for the current grant.
+    /// </param>
+    public Result<LeaseRevokeResult> RevokeLease(long id, long grant = 0) =>
+        Write((id, grant), static (mvcc, lease) => mvcc.RevokeLease(lease.id, lease.grant));
+
+    /// <summary>Gets a lease with its keys; null if it does not exist.</summary>
+    public LeaseInfo? FindLease(long id)
+    {
+        lock (_gate)
+        {
+            return _mvcc.Leases.Find(id) is { } lease
+                ? lease.Info with { Keys = [.. lease.Keys] }
+                : null;
+        }
+    }
+
+    /// <summary>Gets a lease without its keys, which may be many; null if it does not exist.</summary>
+    internal LeaseInfo? FindGrant(long id)
+    {
+        lock (_gate)
+        {
+            return _mvcc.Leases.Find(id)?.Info;
+        }
+    }
+
+    /// <summary>
+    /// Whether all keys that are attached to a lease are in one of the ranges; true if the lease does not exist.
+    /// </summary>
+    internal bool IsLeaseWithin(long id, IReadOnlyList<KeyRange> ranges)
+    {
+        lock (_gate)
+        {
+            return _mvcc.Leases.Find(id)?.IsWithin(ranges) ?? true;
+        }
+    }
+
+    /// <summary>Lists all leases by ID, without their keys.</summary>
+    public IReadOnlyList<LeaseInfo> ListLeases()
+    {
+        lock (_gate)
+        {
+            return [.. _mvcc.Leases.All.Select(lease => lease.Info)];
+        }
+    }
+
+    // --- Exports and restores the whole retained history, for hashes, backups and new members.
+
+    /// <summary>Creates a store from a snapshot.</summary>
+    /// <param name="snapshot">Shared with the new store, not copied.</param>
+    /// <param name="options">The store's limits; null for the defaults.</param>
+    /// <exception cref="InvalidDataException">A revision is missing in the snapshot.</exception>
+    public WatchableStore(StoreSnapshot snapshot, StoreOptions? options = null)
+        : this(options) => _mvcc.Restore(snapshot);
+
+    /// <summary>
+    /// Replaces the store's content with a snapshot. Existing watchers stay: they receive what they missed from the
+    /// snapshot's history, or are canceled if it was compacted.
+    /// </summary>
+    /// <param name="snapshot">From the same history, and not older than this store. Shared, not copied.</param>
+    /// <param name="built">What <see cref="Build"/> returned for it; null to build it now.</param>
+    /// <exception cref="InvalidDataException">A revision is missing in the snapshot; nothing was changed.</exception>
+    internal void Install(StoreSnapshot snapshot, MvccStore? built = null)
+    {
+        var mvcc = built ?? Build(snapshot);
+        WakeList wakes;
+        lock (_gate)
+        {
+            var before = _mvcc.CurrentRevision;
+            Invariant.Holds(snapshot.Revision >= before, "A store is not replaced by an older one.");
+            _mvcc = mvcc;
+            FallBehind(before + 1);
+            wakes = TakeWakes();
+        }
+
+        wakes.Wake();
+    }
+
+    /// <summary>
+    /// Builds the content that <see cref="Install"/> replaces the store's with. Takes time and changes nothing, so it
+    /// is done in advance where others would wait. Thread-safe.
+    /// </summary>
+    /// <exception cref="InvalidDataException">A revision is missing in the snapshot.</exception>
+    internal MvccStore Build(StoreSnapshot snapshot)
+    {
+        var mvcc = new MvccStore(_options, _mvcc.Counts);
+        mvcc.Restore(snapshot);
+        return mvcc;
+    }
+
+    private void FallBehind(long next)
+    {
+        foreach (var stream in _streams)
+        {
+            foreach (var watcher in stream.Watchers.Values)
+            {
+                var from = Math.Max(watcher.NextRevision, next);
+                if (watcher.State == WatcherState.Synced && from <= _mvcc.CurrentRevision)
+                {
+                    _synced.Remove(watcher);
+                    watcher.FallBehind(from);
+                    WithdrawProgress(watcher);
+                    stream.Enqueue(watcher);
+                    Signal(stream);
+                }
+
+                CancelIfPassed(watcher);
+            }
+        }
+    }
+
+    /// <summary>Reads a snapshot: everything that the store retains, up to a revision.</summary>
+    /// <param name="revision">Inclusive; 0 or below for the current one.</param>
+    /// <remarks>
+    /// The store serves other requests meanwhile. Visits every key, and starts again if history is compacted
+    /// meanwhile.
+    /// </remarks>
+    public Result<StoreSnapshot> ReadSnapshot(long revision = 0)
+    {
+        while (true)
+        {
+            SnapshotMark mark;
+            lock (_gate)
+            {
+                var error = _mvcc.CheckRevision(revision);
+                if (error != StoreError.None)
+                {
+                    return error;
+                }
+
+                mark = MarkSnapshot();
+            }
+
+            if (ReadSnapshot(revision > 0 ? mark with { Revision = revision } : mark) is { } snapshot)
+            {
+                return snapshot;
+            }
+        }
+    }
+
+    /// <summary>Marks the current state, so that a snapshot of it can be read later. Cheap.</summary>
+    internal SnapshotMark MarkSnapshot()
+    {
+        lock (_gate)
+        {
+            return new SnapshotMark(
+                _mvcc.CurrentRevision, _mvcc.CompactRevision, ListLeases(), _mvcc.Leases.Grants);
+        }
+    }
+
+    /// <summary>Reads the snapshot of a marked state, regardless of later writes.</summary>
+    /// <returns>Null if history was compacted since.</returns>
+    internal StoreSnapshot? ReadSnapshot(SnapshotMark mark) =>
+        Collect(mark.Revision, mark.CompactRevision) is { } events
+        ? new StoreSnapshot(mark.Revision, mark.CompactRevision, events, mark.Leases, mark.Grants)
+        : null;
+
+    /// <summary>Hashes the history up to a revision. Stores with the same history return the same hash.</summary>
+    /// <param name="revision">Inclusive; 0 or below for the current one.</param>
+    public Result<HashResult> Hash(long revision = 0)
+    {
+        var snapshot = ReadSnapshot(revision);
+        return snapshot.IsOk
+            ? new HashResult(
+                CurrentRevision,
+                StoreHash.Of(snapshot.Value),
+                snapshot.Value.CompactRevision,
+                snapshot.Value.Revision)
+            : snapshot.Error;
+    }
+
+    /// <summary>Returns null if history was compacted meanwhile.</summary>
+    private List<Event>? Collect(long revision, long compacted)
+    {
+        var events = new List<Event>();
+        for (Bytes? from = Bytes.Empty; from is not null;)
+        {
+            lock (_gate)
+            {
+                if (_mvcc.CompactRevision != compacted)
+                {
+                    return null;
+                }
+
+                // History up to the revision is immutable, so the parts are consistent with each other.
+                from = _mvcc.Collect(from.Value, revision, _options.Scale.CollectedAtOnce, events);
+            }
+        }
+
+        return events;
+    }
+
+    // --- Watch streams and watchers: creation, cancellation, progress, and waiting for responses.
+
+    /// <summary>Opens a stream for watchers. The caller must dispose it.</summary>
+    public WatchStream OpenStream() => OpenStream(int.MaxValue);
+
+    /// <summary>
+    /// Opens a stream for up to <paramref name="watchersMax"/> watchers at a time; further ones are rejected.
+    /// </summary>
+    internal WatchStream OpenStream(int watchersMax)
+    {
+        lock (_gate)
+        {
+            var stream = new WatchStream(this, ++_streamsOpened, watchersMax);
+            _streams.Add(stream);
+            return stream;
+        }
+    }
+
+    internal long? CreateWatcher(WatchStream stream, WatchOptions options)
+    {
+        long? id;
+        WakeList wakes;
+
+        lock (_gate)
+        {
+            ObjectDisposedException.ThrowIf(stream.IsClosed, stream);
+            var refusal = GetRejectionReason(stream, options);
+            id = refusal is null ? Register(stream, options) : null;
+            if (refusal is not null)
+            {
+                Refuse(stream, refusal);
+            }
+
+            Signal(stream);
+            wakes = TakeWakes();
+        }
+
+        wakes.Wake();
+        return id;
+    }
+
+    internal void RefuseWatcher(WatchStream stream, string reason)
+    {
+        WakeList wakes;
+        lock (_gate)
+        {
+            ObjectDisposedException.ThrowIf(stream.IsClosed, stream);
+            Refuse(stream, reason);
+            Signal(stream);
+            wakes = TakeWakes();
+        }
+
+        wakes.Wake();
+    }
+
+    internal int CountUnread(WatchStream stream)
+    {
+        lock (_gate)
+        {
+            return stream.Answers.Unread;
+        }
+    }
+
+    internal bool CancelWatcher(WatchStream stream, long id)
+    {
+        WakeList wakes;
+        lock (_gate)
+        {
+            if (!stream.Watchers.TryGetValue(id, out var watcher))
+            {
+                return false;
+            }
+
+            _synced.Remove(watcher);
+
+            if (watcher.OwedFrom <= _mvcc.CurrentRevision)
+            {
+                stream.Answers.DeferProgress();
+            }
+
+            stream.Forget(watcher);
+            _watchers--;
+            stream.Answers.Add(new WatchResponse(WatchResponseKind.Canceled, id, _mvcc.CurrentRevision));
+            PromiseDeferredProgress(stream);
+            Signal(stream);
+            wakes = TakeWakes();
+        }
+
+        wakes.Wake();
+        return true;
+    }
+
+    internal void RequestProgress(WatchStream stream)
+    {
+        WakeList wakes;
+        lock (_gate)
+        {
+            var current = _mvcc.CurrentRevision;
+            if (stream.LatestStart > current + 1
+                && stream.Watchers.Values.Any(watcher => watcher.NextRevision > current + 1))
+            {
+                return;
+            }
+
+            if (stream.IsIdle && stream.Answers.IsProgressFree)
+            {
+                stream.Answers.Add(new WatchResponse(WatchResponseKind.Progress, WatchResponse.NoWatchId, current));
+            }
+            else
+            {
+                stream.Answers.AddProgress(current);
+            }
+
+            Signal(stream);
+            wakes = TakeWakes();
+        }
+
+        wakes.Wake();
+    }
+
+    internal void NotifyProgress(WatchStream stream)
+    {
+        WakeList wakes;
+        lock (_gate)
+        {
+            var current = _mvcc.CurrentRevision;
+
+            // While progress of the stream is pending, its revision may be lower, and no higher one may be sent
+            // before it.
+            foreach (var watcher in stream.Watchers.Values.Where(watcher => watcher.Options.ProgressNotify))
+            {
+                var isUpToDate = !watcher.HasWork && !watcher.IsBehind
+                    && (watcher.NextRevision <= current + 1);
+                if (watcher.IsQuiet && isUpToDate && !watcher.IsNotified && stream.Answers.IsProgressFree)
+                {
+                    watcher.IsNotified = true;
+                    stream.Answers.Add(new WatchResponse(WatchResponseKind.Progress, watcher.Id, current));
+                }
+
+                watcher.IsQuiet = true;
+            }
+
+            Signal(stream);
+            wakes = TakeWakes();
+        }
+
+        wakes.Wake();
+    }
+
+    internal void Close(WatchStream stream)
+    {
+        WaitingReader? reader;
+        lock (_gate)
+        {
+            if (stream.IsClosed)
+            {
+                return;
+            }
+
+            stream.IsClosed = true;
+            foreach (var watcher in stream.Watchers.Values)
+            {
+                _synced.Remove(watcher);
+            }
+
+            _watchers -= stream.Watchers.Count;
+            stream.DropAll();
+            _streams.Remove(stream);
+            reader = stream.Reader;
+            stream.Reader = null;
+        }
+
+        reader?.Wake(hasMore: false);
+    }
+
+    /// <summary>The completion that the reader must wait for; null if it need not wait.</summary>
+    internal WaitingReader? Await(WatchStream stream)
+    {
+        lock (_gate)
+        {
+            if (stream.IsClosed || stream.HasWork)
+            {
+                return null;
+            }
+
+            Invariant.Holds(stream.Reader is null or { Task.IsCompleted: true }, "A stream has one reader at a time.");
+            return stream.Reader = new WaitingReader();
+        }
+    }
+
+    private void Refuse(WatchStream stream, string reason)
+    {
+        var refusal = new WatchResponse(WatchResponseKind.Refused, WatchResponse.NoWatchId, _mvcc.CurrentRevision)
+        {
+            CancelReason = reason,
+        };
+        stream.Answers.Add(refusal);
+    }
+
+    private string? GetRejectionReason(WatchStream stream, WatchOptions options)
+    {
+        if (stream.Watchers.Count >= stream.WatchersMax)
+        {
+            return $"vigil: a stream has {stream.WatchersMax} watches at most; open another";
+        }
+
+        if (options.StartRevision < 0)
+        {
+            return "etcdserver: mvcc: required revision has been compacted";
+        }
+
+        if (options.Range.IsEmpty)
+        {
+            return "mvcc: watcher range is empty";
+        }
+
+        return options.WatchId != 0 && stream.Watchers.ContainsKey(options.WatchId)
+            ? "mvcc: duplicate watch ID provided on the WatchStream"
+            : null;
+    }
+
+    private long Register(WatchStream stream, WatchOptions options)
+    {
+        var id = options.WatchId;
+        while (id == 0 && stream.Watchers.ContainsKey(stream.NextWatchId))
+        {
+            stream.NextWatchId++;
+        }
+
+        id = id == 0 ? stream.NextWatchId++ : id;
+        var compacted = _mvcc.CompactRevision;
+        var start = options.StartRevision == 0 ? _mvcc.CurrentRevision + 1 : options.StartRevision;
+        if (start < 0)
+        {
+            start = Math.Max(start, compacted);
+        }
+
+        var buffer = new EventBuffer(_options.BufferEventsMax, _options.BufferBytesMax, _ceiling);
+        var watcher = new Watcher(stream, id, options, buffer, start);
+        stream.Watchers.Add(id, watcher);
+        stream.LatestStart = Math.Max(stream.LatestStart, start);
+        _watchers++;
+        stream.WatchersPeak = Math.Max(stream.WatchersPeak, stream.Watchers.Count);
+        if (start < compacted)
+        {
+            // Compacted already. For watchers that fall below a later compaction, see CancelIfPassed.
+            watcher.BecomeCanceled(compacted);
+        }
+        else if (start > _mvcc.CurrentRevision)
+        {
+            // Also if it starts in the future: Notify skips events below the watcher's next revision.
+            watcher.BecomeSynced(start);
+            _synced.Add(watcher);
+        }
+
+        if (watcher.HasWork)
+        {
+            stream.Answers.DeferProgress();
+            stream.Enqueue(watcher);
+        }
+
+        // The revision at creation, even if the response is read later: a watcher from the current revision starts
+        // after it, and a client that reconnects before the first event resumes from it.
+        stream.Answers.Add(new WatchResponse(WatchResponseKind.Created, id, _mvcc.CurrentRevision));
+        WithdrawProgress(watcher);
+        return id;
+    }
+
+    /// <summary>
+    /// Sets the revision of deferred progress responses once no watcher is behind. From then on, no event above it is
+    /// read before them.
+    /// </summary>
+    private void PromiseDeferredProgress(WatchStream stream)
+    {
+        if (stream.BehindCount == 0)
+        {
+            stream.Answers.PromiseDeferred(_mvcc.CurrentRevision);
+        }
+    }
+
+    /// <summary>
+    /// Withdraws the revision of a progress response if a watcher has just fallen behind it. It is set again when
+    /// that watcher has caught up.
+    /// </summary>
+    private static void WithdrawProgress(Watcher watcher)
+    {
+        if (watcher.IsBehind)
+        {
+            watcher.Stream.Answers.TakeBack(watcher.NextRevision);
+        }
+    }
+
+    private void Signal(WatchStream stream)
+    {
+        if (stream.Reader is { } reader && stream.HasWork)
+        {
+            stream.Reader = null;
+            _wakes.Add(reader);
+        }
+    }
+
+    // --- Delivers events to watchers: from new writes and from history. Cancels watchers that need compacted history.
+
+    internal bool Read(WatchStream stream, out WatchResponse response)
+    {
+        bool isRead;
+        WakeList wakes;
+        lock (_gate)
+        {
+            isRead = ReadNext(stream, out response);
+
+            // To make room for events, watchers of other streams may have released theirs.
+            wakes = TakeWakes();
+        }
+
+        wakes.Wake();
+        return isRead;
+    }
+
+    private bool ReadNext(WatchStream stream, out WatchResponse response)
+    {
+        if (stream.Answers.TryTake(stream.BehindCount, out response))
+        {
+            AllowNextNotification(stream, response);
+            return true;
+        }
+
+        if (stream.Dequeue() is { } watcher)
+        {
+            CountStarvation(stream, watcher);
+            var isRead = ReadFrom(watcher, out response);
+            UnsyncReleasedWatchers();
+            if (watcher.HasWork && !watcher.IsReady && stream.Watchers.ContainsKey(watcher.Id))
+            {
+                stream.Enqueue(watcher);
+            }
+
+            PromiseDeferredProgress(stream);
+            return isRead;
+        }
+
+        return stream.Answers.TryTakeProgress(out response);
+    }
+
+    /// <summary>Once its own progress response was read, a watcher may get the next one.</summary>
+    private static void AllowNextNotification(WatchStream stream, WatchResponse answer)
+    {
+        if (answer.Kind == WatchResponseKind.Progress && stream.Watchers.TryGetValue(answer.WatchId, out var watcher))
+        {
+            watcher.IsNotified = false;
+        }
+    }
+
+    /// <summary>Passes the events of the last write to the matching watchers, which share the event objects.</summary>
+    private void Notify()
+    {
+        if (_synced.Count == 0)
+        {
+            return;
+        }
+
+        foreach (var change in _mvcc.LastChanges)
+        {
+            foreach (var watchers in _synced.Matching(change.Kv.Key))
+            {
+                for (var place = 0; place < watchers.Length; place++)
+                {
+                    if (watchers[place] is { } watcher)
+                    {
+                        Notify(watcher, change);
+                    }
+                }
+            }
+        }
+
+        foreach (var watcher in _blocked)
+        {
+            _synced.Remove(watcher);
+        }
+
+        _blocked.Clear();
+        UnsyncReleasedWatchers();
+    }
+
+    /// <summary>Removes the watchers that had to release their buffers from the synced group.</summary>
+    private void UnsyncReleasedWatchers()
+    {
+        foreach (var watcher in _ceiling.GivenUp)
+        {
+            _synced.Remove(watcher);
+            if (watcher.State == WatcherState.Unsynced)
+            {
+                WithdrawProgress(watcher);
+                CancelIfPassed(watcher);
+            }
+        }
+
+        _ceiling.GivenUp.Clear();
+    }
+
+    /// <summary>
+    /// Checks that synced watchers don't starve: between two turns of such a watcher, every other watcher gets at
+    /// most one turn to read history.
+    /// </summary>
+    private void CountStarvation(WatchStream stream, Watcher watcher)
+    {
+        if (watcher.State == WatcherState.Unsynced)
+        {
+            stream.HistoryTurns++;
+        }
+        else if (watcher.State == WatcherState.Synced
+            && stream.HistoryTurns - watcher.ReadySince > stream.WatchersPeak)
+        {
+            _starvedTotal++;
+        }
+    }
+
+    private void Notify(Watcher watcher, Event change)
+    {
+        var revision = change.Revision.Main;
+        if (watcher.State != WatcherState.Synced || revision < watcher.NextRevision || !watcher.Wants(change))
+        {
+            return;
+        }
+
+        if (watcher.Buffer.TryAdd(change))
+        {
+            watcher.Stream.Enqueue(watcher);
+            Signal(watcher.Stream);
+        }
+        else
+        {
+            watcher.BecomeBlocked(revision);
+            _blockedTotal++;
+            _blocked.Add(watcher);
+        }
+    }
+
+    private bool ReadFrom(Watcher watcher, out WatchResponse response)
+    {
+        if (watcher.State == WatcherState.Unsynced && watcher.Buffer.IsEmpty)
+        {
+            Sync(watcher);
+        }
+
+        if (!watcher.Buffer.IsEmpty)
+        {
+            response = new WatchResponse(WatchResponseKind.Events, watcher.Id, _mvcc.CurrentRevision)
+            {
+                Events = watcher.Stream.Drain(watcher, _options.BatchEventsMax),
+                Watch = watcher.Options,
+            };
+            watcher.IsQuiet = false;
+            if (watcher.State == WatcherState.Blocked && watcher.Buffer.IsEmpty)
+            {
+                watcher.BecomeUnsynced();
+            }
+
+            return true;
+        }
+
+        if (watcher.State == WatcherState.Canceled)
+        {
+            watcher.Stream.Forget(watcher);
+            _watchers--;
+            response = new WatchResponse(WatchResponseKind.Canceled, watcher.Id, revision: 0)
+            {
+                CompactRevision = watcher.CanceledByCompact,
+            };
+            return true;
+        }
+
+        response = default;
+        return false;
+    }
+
+    /// <summary>
+    /// Serves a watcher that is behind from history, in one bounded step. Once it has caught up, it is synced.
+    /// </summary>
+    private void Sync(Watcher watcher)
+    {
+        Invariant.Holds(
+            watcher.NextRevision >= _mvcc.CompactRevision, "Watchers that need compacted history were canceled.");
+        var next = _mvcc.ReadHistory(watcher, _options.SyncRevisionsMax);
+        if (next > _mvcc.CurrentRevision)
+        {
+            watcher.BecomeSynced(next);
+            _caughtUpTotal++;
+            _synced.Add(watcher);
+        }
+        else
+        {
+            watcher.Advance(next);
+        }
+    }
+
+    private void CancelLagging()
+    {
+        foreach (var stream in _streams)
+        {
+            foreach (var watcher in stream.Watchers.Values)
+            {
+                CancelIfPassed(watcher);
+            }
+        }
+    }
+
+    private void CancelIfPassed(Watcher watcher)
+    {
+        var compacted = _mvcc.CompactRevision;
+        if (watcher.IsBehind && watcher.NextRevision < compacted)
+        {
+            watcher.BecomeCanceled(compacted);
+            _passedTotal++;
+            watcher.Stream.Enqueue(watcher);
+            PromiseDeferredProgress(watcher.Stream);
+            Signal(watcher.Stream);
+        }
     }
 }

@@ -13,7 +13,7 @@ namespace Vigil.Raft;
 /// There must be no input between the two. Not thread-safe. Implements Ongaro and Ousterhout, "In Search of an
 /// Understandable Consensus Algorithm", and Ongaro's thesis for pre-votes, reads and leadership transfers.
 /// </remarks>
-internal sealed partial class RaftNode
+internal sealed class RaftNode
 {
     private readonly RaftOptions _options;
     private readonly IEntropy _entropy;
@@ -26,6 +26,33 @@ internal sealed partial class RaftNode
     private int _electionElapsed;
     private int _electionTimeout;
     private int _heartbeatElapsed;
+
+    /// <summary>The node's vote for itself, which counts once it is durable; null if none is pending.</summary>
+    private MessageKind? _selfVote;
+
+    /// <summary>
+    /// The index of the last membership change in the log. No other one is appended until it is applied.
+    /// </summary>
+    private long _changeIndex;
+
+    /// <summary>The target of a leadership transfer; 0 if there is none.</summary>
+    private ulong _transferee;
+
+    private readonly Queue<PendingRead> _pendingReads = new();
+    private readonly List<(ulong From, long Context)> _postponedReads = [];
+    private readonly List<ReadState> _reads = [];
+
+    /// <summary>Never reset, so that a reply to a heartbeat of an earlier term can't confirm a new read.</summary>
+    private long _readSequence;
+
+    private readonly List<Message> _messages = [];
+    private readonly List<Message> _messagesAfterSync = [];
+
+    /// <summary>The last hard state that was returned to be persisted.</summary>
+    private HardState _saved;
+
+    /// <summary>The <see cref="Raft.Ready"/> that the caller is processing; null if there is none.</summary>
+    private Ready? _pendingReady;
 
     /// <summary>Creates a node from its persisted state.</summary>
     /// <param name="options">The configuration.</param>
@@ -326,5 +353,938 @@ internal sealed partial class RaftNode
         Reset(term);
         Role = RaftRole.Follower;
         Leader = leader;
+    }
+
+    // --- Leader election: sections 5.2 and 5.4.1.
+
+    /// <summary>
+    /// Starts an election immediately, unless the node is the leader, can't vote, or must apply a membership change
+    /// first.
+    /// </summary>
+    public void Campaign()
+    {
+        EnsureNoPendingReady();
+        if (CanCampaign)
+        {
+            Campaign(_options.PreVote ? MessageKind.PreVote : MessageKind.Vote, transfer: false);
+        }
+    }
+
+    /// <remarks>
+    /// A committed membership change that the node has not applied may have changed the majority. Waiting for it
+    /// ensures that the node's configuration is never outdated by more than one change.
+    /// </remarks>
+    private bool CanCampaign => Role != RaftRole.Leader && IsPromotable && !HasUnappliedChange;
+
+    private bool HasUnappliedChange
+    {
+        get
+        {
+            for (var index = _log.Applied + 1; index <= _log.Committed; index++)
+            {
+                if (_log[index].Kind == EntryKind.ConfChange)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
+    }
+
+    private void Campaign(MessageKind kind, bool transfer)
+    {
+        Invariant.Holds(!HasUnappliedChange, "A node does not campaign with an unapplied membership change.");
+        if (kind == MessageKind.Vote)
+        {
+            Reset(_term + 1);
+            Role = RaftRole.Candidate;
+            _vote = Id;
+        }
+        else
+        {
+            Reset(_term);
+            Role = RaftRole.PreCandidate;
+        }
+
+        _selfVote = kind;
+        foreach (var node in Conf.Voters.Where(node => node != Id))
+        {
+            SendAfterSync(new Message
+            {
+                Kind = kind,
+                To = node,
+                Term = kind == MessageKind.Vote ? _term : _term + 1,
+                Index = _log.Last,
+                LogTerm = _log.LastTerm,
+                Transfer = transfer,
+            });
+        }
+    }
+
+    private void HandleVote(Message message)
+    {
+        var isFree = _vote == message.From
+            || (_vote == 0 && Leader == 0)
+            || (message.Kind == MessageKind.PreVote && message.Term > _term);
+        var isUpToDate = _log.IsUpToDate(message.Index, message.LogTerm);
+        var granted = isFree && isUpToDate && Role != RaftRole.Leader;
+        if (granted && message.Kind == MessageKind.Vote)
+        {
+            _electionElapsed = 0;
+            _vote = message.From;
+        }
+
+        var committed = _log.TermAt(_log.Committed);
+        SendAfterSync(new Message
+        {
+            Kind = message.Kind == MessageKind.Vote ? MessageKind.VoteReply : MessageKind.PreVoteReply,
+            To = message.From,
+            Term = granted ? message.Term : _term,
+            Index = committed is null ? 0 : _log.Committed,
+            LogTerm = committed ?? 0,
+            Reject = !granted,
+        });
+    }
+
+    private void HandleVoteReply(Message message)
+    {
+        LearnCommitted(message);
+        var waitsFor = Role switch
+        {
+            RaftRole.PreCandidate => MessageKind.PreVoteReply,
+            RaftRole.Candidate => MessageKind.VoteReply,
+            RaftRole.Follower or RaftRole.Leader => default,
+            _ => throw Invariant.Unreachable("Every role is covered."),
+        };
+        if (message.Kind == waitsFor)
+        {
+            Count(message.From, !message.Reject);
+        }
+    }
+
+    /// <summary>Adopts another node's commit index, if the logs match there.</summary>
+    /// <remarks>
+    /// For example, a leader that was one of two voters has removed itself, and is the only node that knows this to
+    /// be committed. Its log is longer, so the other node's candidacy is rejected, and would need that vote forever
+    /// if it didn't learn the commit index.
+    /// </remarks>
+    private void LearnCommitted(Message message)
+    {
+        if (message.LogTerm > 0
+            && message.Index > _log.Committed
+            && _log.Matches(message.Index, message.LogTerm))
+        {
+            _log.CommitTo(message.Index);
+            if (Role is RaftRole.PreCandidate or RaftRole.Candidate && HasUnappliedChange)
+            {
+                BecomeFollower(_term, leader: 0);
+            }
+        }
+    }
+
+    private void Count(ulong voter, bool granted)
+    {
+        _votes.TryAdd(voter, granted);
+        switch (Majority.Vote(Conf.Voters, _votes))
+        {
+            case VoteResult.Won when Role == RaftRole.PreCandidate:
+                Campaign(MessageKind.Vote, transfer: false);
+                break;
+            case VoteResult.Won:
+                BecomeLeader();
+                break;
+            case VoteResult.Lost:
+                BecomeFollower(_term, leader: 0);
+                break;
+            case VoteResult.Pending:
+                break;
+            default:
+                throw Invariant.Unreachable("Every result is covered.");
+        }
+    }
+
+    private void BecomeLeader()
+    {
+        Invariant.Holds(Role == RaftRole.Candidate, "Only a candidate is elected.");
+        Reset(_term);
+        Role = RaftRole.Leader;
+        Leader = Id;
+
+        // The log may have a membership change of an earlier term, so accept no new one until all entries are
+        // applied.
+        _changeIndex = _log.Last;
+
+        // Section 8: a leader knows the commit index only once an entry of its own term is committed.
+        AppendAsLeader([new Entry(_term, 0, EntryKind.Normal, default)]);
+        SendAppends();
+    }
+
+    /// <summary>
+    /// Starts an election at the request of a leader that transfers its leadership. The log is known to be up to
+    /// date, so no pre-vote is needed.
+    /// </summary>
+    private void HandleTimeoutNow()
+    {
+        if (CanCampaign)
+        {
+            Campaign(MessageKind.Vote, transfer: true);
+        }
+    }
+
+    /// <summary>Counts the node's vote for itself, now that it is durable.</summary>
+    private void CountSelfVote()
+    {
+        if (_selfVote is not { } kind)
+        {
+            return;
+        }
+
+        Invariant.Holds(
+            Role == (kind == MessageKind.Vote ? RaftRole.Candidate : RaftRole.PreCandidate),
+            "Only a candidate has a pending vote for itself.");
+        _selfVote = null;
+        Count(Id, granted: true);
+    }
+
+    // --- Handles messages from the leader.
+
+    private void HandleAppend(Message message)
+    {
+        if (message.Index < _log.Committed)
+        {
+            // Committed entries are the same on all nodes: report the commit index, so that the leader continues from
+            // there.
+            AckAppend(message.From, _log.Committed);
+            return;
+        }
+
+        if (!_log.Matches(message.Index, message.LogTerm))
+        {
+            var (hint, hintTerm) = _log.FindByTerm(Math.Min(message.Index, _log.Last), message.LogTerm);
+            SendAfterSync(new Message
+            {
+                Kind = MessageKind.AppendReply,
+                To = message.From,
+                Index = message.Index,
+                Reject = true,
+                RejectHint = hint,
+                LogTerm = hintTerm,
+            });
+            return;
+        }
+
+        _log.Merge(message.Entries);
+        var last = message.Index + message.Entries.Count;
+
+        // Beyond the entries of this message, the log may still have conflicting entries from an earlier leader.
+        _log.CommitTo(Math.Min(message.Commit, last));
+        AckAppend(message.From, last);
+    }
+
+    private void AckAppend(ulong leader, long index)
+    {
+        var ack = new Message { Kind = MessageKind.AppendReply, To = leader, Index = index };
+        SendAfterSync(ack);
+    }
+
+    /// <remarks>The leader has limited the commit index to what this follower has acknowledged.</remarks>
+    private void HandleHeartbeat(Message message)
+    {
+        _log.CommitTo(Math.Min(message.Commit, _log.Last));
+        Send(new Message { Kind = MessageKind.HeartbeatReply, To = message.From, Context = message.Context });
+    }
+
+    private void HandleSnapshot(Message message)
+    {
+        var snapshot = message.Snapshot ?? throw new InvalidDataException("A snapshot message has none.");
+        if (snapshot.Index <= _log.Committed)
+        {
+            AckAppend(message.From, _log.Committed);
+            return;
+        }
+
+        if (_log.Matches(snapshot.Index, snapshot.Term) && _log.Pending is null)
+        {
+            // The log already has all of these entries; only the commit index is new.
+            _log.CommitTo(snapshot.Index);
+            AckAppend(message.From, snapshot.Index);
+            return;
+        }
+
+        _log.Restore(snapshot);
+        UseConf(snapshot.Conf);
+        AckAppend(message.From, snapshot.Index);
+    }
+
+    // --- Log replication by the leader: section 5.3.
+
+    /// <summary>Proposes a command.</summary>
+    /// <returns>
+    /// False if the proposal was dropped, because there is no leader or it is transferring its leadership. True does
+    /// not guarantee success: the proposal may still be lost silently. It has succeeded once it is in
+    /// <see cref="Raft.Ready.Committed"/>.
+    /// </returns>
+    public bool Propose(ReadOnlyMemory<byte> data) => Propose([new Entry(0, 0, EntryKind.Normal, data)]);
+
+    /// <summary>
+    /// Proposes several commands in this order, in as few messages as their size allows; see the other overload.
+    /// </summary>
+    public bool Propose(IReadOnlyList<ReadOnlyMemory<byte>> commands) =>
+        Propose([.. commands.Select(data => new Entry(0, 0, EntryKind.Normal, data))]);
+
+    /// <summary>Proposes a membership change.</summary>
+    /// <returns>
+    /// See <see cref="Propose(ReadOnlyMemory{byte})"/>; also false if this node is the leader and has not applied the
+    /// previous change.
+    /// </returns>
+    public bool ProposeConfChange(ConfChange change) =>
+        Propose([new Entry(0, 0, EntryKind.ConfChange, change.Write())]);
+
+    private bool Propose(IReadOnlyList<Entry> entries)
+    {
+        EnsureNoPendingReady();
+        if (Role == RaftRole.Leader)
+        {
+            return TryAppendAsLeader(entries);
+        }
+
+        if (Leader == 0)
+        {
+            return false;
+        }
+
+        foreach (var part in Parts(entries, _options.MessageBytesMax))
+        {
+            Send(new Message { Kind = MessageKind.Propose, To = Leader, Entries = part });
+        }
+
+        return true;
+    }
+
+    /// <summary>Splits the entries into parts up to the size limit, each with at least one entry.</summary>
+    private static IEnumerable<IReadOnlyList<Entry>> Parts(IReadOnlyList<Entry> entries, long sizeMax)
+    {
+        List<Entry> part = [];
+        var size = 0L;
+        foreach (var entry in entries)
+        {
+            size += entry.Size;
+            if (size > sizeMax && part.Count > 0)
+            {
+                yield return part;
+                (part, size) = ([], entry.Size);
+            }
+
+            part.Add(entry);
+        }
+
+        yield return part;
+    }
+
+    /// <summary>
+    /// Handles a follower's proposal. It is never forwarded again, so it is lost if the leader has changed.
+    /// </summary>
+    private void HandlePropose(Message message)
+    {
+        if (Role == RaftRole.Leader)
+        {
+            TryAppendAsLeader(message.Entries);
+        }
+    }
+
+    private bool TryAppendAsLeader(IReadOnlyList<Entry> entries)
+    {
+        var hasChange = entries.Any(entry => entry.Kind == EntryKind.ConfChange);
+        if (_transferee != 0
+            || !_progress.ContainsKey(Id)
+            || (hasChange && _changeIndex > _log.Applied))
+        {
+            return false;
+        }
+
+        AppendAsLeader(entries);
+        SendAppends();
+        return true;
+    }
+
+    private void AppendAsLeader(IReadOnlyList<Entry> entries)
+    {
+        foreach (var entry in entries)
+        {
+            var appended = entry with { Term = _term, Index = _log.Last + 1 };
+            _log.Append(appended);
+            if (entry.Kind == EntryKind.ConfChange)
+            {
+                _changeIndex = appended.Index;
+            }
+        }
+    }
+
+    /// <summary>Counts the leader's own log, up to the last durable entry.</summary>
+    private void CountSelf(long persisted)
+    {
+        if (Role == RaftRole.Leader
+            && _progress.TryGetValue(Id, out var self) && self.TryMatch(persisted) && TryCommit())
+        {
+            SendAppends();
+        }
+    }
+
+    /// <summary>Section 5.4.2: a leader commits only entries of its own term by counting replicas.</summary>
+    private bool TryCommit()
+    {
+        var index = Majority.Reached(Conf.Voters, node => _progress[node].Match);
+        if (index <= _log.Committed || (_log.TermAt(index) != _term))
+        {
+            return false;
+        }
+
+        _log.CommitTo(index);
+        ReleasePostponedReads();
+        return true;
+    }
+
+    private void SendAppends()
+    {
+        foreach (var (node, progress) in _progress)
+        {
+            if (node != Id)
+            {
+                TrySendAppend(node, progress, evenIfEmpty: true);
+            }
+        }
+    }
+
+    /// <summary>Sends a follower the next entries, or a snapshot if they were compacted.</summary>
+    /// <returns>Whether a message was sent.</returns>
+    private bool TrySendAppend(ulong node, Progress progress, bool evenIfEmpty)
+    {
+        if (progress.IsPaused)
+        {
+            return false;
+        }
+
+        var before = progress.Next - 1;
+        if (_log.TermAt(before) is not { } term || progress.Next < _log.First)
+        {
+            return TrySendSnapshot(node, progress);
+        }
+
+        var entries = progress.Next > _log.Last ? [] : _log.Slice(progress.Next, _log.Last, _options.MessageBytesMax);
+        if (entries.Count == 0 && !evenIfEmpty)
+        {
+            return false;
+        }
+
+        Send(new Message
+        {
+            Kind = MessageKind.Append,
+            To = node,
+            Index = before,
+            LogTerm = term,
+            Entries = entries,
+            Commit = _log.Committed,
+        });
+        progress.Sent(entries.Count, before + entries.Count);
+        return true;
+    }
+
+    private bool TrySendSnapshot(ulong node, Progress progress)
+    {
+        if (!progress.RecentActive || _log.Snapshot is not { } snapshot)
+        {
+            return false;
+        }
+
+        progress.BecomeSnapshot(snapshot.Index);
+        Send(new Message { Kind = MessageKind.InstallSnapshot, To = node, Snapshot = snapshot });
+        return true;
+    }
+
+    private void HandleAppendReply(Message message)
+    {
+        if (Role != RaftRole.Leader || !_progress.TryGetValue(message.From, out var progress))
+        {
+            return;
+        }
+
+        progress.RecentActive = true;
+        if (message.Reject)
+        {
+            var hint = message.LogTerm > 0
+                ? _log.FindByTerm(Math.Min(message.RejectHint, _log.Last), message.LogTerm).Index
+                : message.RejectHint;
+            if (progress.TryBack(message.Index, hint))
+            {
+                if (progress.State == ProgressState.Replicate)
+                {
+                    progress.BecomeProbe();
+                }
+
+                TrySendAppend(message.From, progress, evenIfEmpty: true);
+            }
+
+            return;
+        }
+
+        Invariant.Holds(message.Index <= _log.Last, "A follower's matching log is not longer than its leader's.");
+        var wasPaused = progress.IsPaused;
+        if (!progress.TryMatch(message.Index)
+            && !(progress.Match == message.Index && progress.State == ProgressState.Probe))
+        {
+            return;
+        }
+
+        switch (progress.State)
+        {
+            case ProgressState.Probe:
+                progress.BecomeReplicate();
+                break;
+            case ProgressState.Snapshot when progress.Match + 1 >= _log.First:
+                progress.BecomeProbe();
+                progress.BecomeReplicate();
+                break;
+            case ProgressState.Replicate:
+                progress.Inflights.FreeTo(message.Index);
+                break;
+            case ProgressState.Snapshot:
+                break;
+            default:
+                throw Invariant.Unreachable("Every state is covered.");
+        }
+
+        if (TryCommit())
+        {
+            SendAppends();
+        }
+        else if (wasPaused)
+        {
+            TrySendAppend(message.From, progress, evenIfEmpty: true);
+        }
+
+        while (TrySendAppend(message.From, progress, evenIfEmpty: false))
+        {
+            // Each iteration fills one message; the limit of unacknowledged messages ends the loop.
+        }
+
+        FinishTransfer(message.From, progress);
+    }
+
+    private void SendHeartbeats()
+    {
+        foreach (var (node, progress) in _progress)
+        {
+            if (node != Id)
+            {
+                Send(new Message
+                {
+                    Kind = MessageKind.Heartbeat,
+                    To = node,
+                    Commit = Math.Min(progress.Match, _log.Committed),
+                    Context = LastRead,
+                });
+            }
+        }
+    }
+
+    private void HandleHeartbeatReply(Message message)
+    {
+        if (Role != RaftRole.Leader || !_progress.TryGetValue(message.From, out var progress))
+        {
+            return;
+        }
+
+        progress.RecentActive = true;
+        progress.ProbeSent = false;
+        if (progress.State == ProgressState.Replicate && progress.Inflights.IsFull)
+        {
+            // The replies to all messages in the window may have been lost, so allow one more.
+            progress.Inflights.FreeFirst();
+        }
+
+        if (progress.Match < _log.Last)
+        {
+            TrySendAppend(message.From, progress, evenIfEmpty: true);
+        }
+
+        progress.ReadAck = Math.Max(progress.ReadAck, message.Context);
+        ReleaseReads();
+    }
+
+    /// <summary>
+    /// Reports that the transport failed to deliver a message to <paramref name="node"/>: everything unacknowledged
+    /// counts as lost.
+    /// </summary>
+    public void ReportUnreachable(ulong node)
+    {
+        EnsureNoPendingReady();
+        if (ProgressOf(node) is { State: ProgressState.Replicate } progress)
+        {
+            progress.BecomeProbe();
+        }
+    }
+
+    /// <summary>Reports the outcome of sending a snapshot.</summary>
+    /// <param name="node">The receiver.</param>
+    /// <param name="arrived">False if it failed; the snapshot is sent again as soon as the follower responds.</param>
+    public void ReportSnapshot(ulong node, bool arrived)
+    {
+        EnsureNoPendingReady();
+        if (ProgressOf(node) is not { State: ProgressState.Snapshot } progress)
+        {
+            return;
+        }
+
+        if (!arrived)
+        {
+            progress.SnapshotFailed();
+        }
+
+        progress.BecomeProbe();
+
+        // Either way, wait for the follower: its reply, or that to the next heartbeat, continues the replication.
+        progress.ProbeSent = true;
+    }
+
+    // --- Membership changes and leadership transfers.
+    //
+    // In the paper, a membership change takes effect as soon as it is in the log; here, as in etcd, when it is applied.
+    // That needs two rules: a leader does not append a change before it has applied the previous one, and a node does
+    // not campaign before it has applied all committed changes.
+    //
+    // For example, change C2 follows C1. The leader that appends C2 has applied C1, so C1 is committed, and every
+    // message with C2 says so. Before C2 is committed, a majority has it; all of these nodes know that C1 is committed,
+    // and apply it before they campaign. So majorities that are in use at the same time differ by at most one change,
+    // and overlap.
+
+    /// <summary>
+    /// Applies a committed membership change. Must be called for each one, in order, before <see cref="Advance"/>.
+    /// </summary>
+    /// <returns>The new members.</returns>
+    public ConfState ApplyConfChange(ConfChange change)
+    {
+        UseConf(Conf.With(change));
+        if (Role != RaftRole.Leader)
+        {
+            return Conf;
+        }
+
+        if (!Conf.IsVoter(Id))
+        {
+            // The node led until its own removal was committed, and is no longer a member.
+            BecomeFollower(_term, leader: 0);
+            return Conf;
+        }
+
+        if (TryCommit())
+        {
+            SendAppends();
+        }
+        else
+        {
+            foreach (var (node, progress) in _progress.Where(pair => pair.Key != Id))
+            {
+                TrySendAppend(node, progress, evenIfEmpty: false);
+            }
+        }
+
+        if (_transferee != 0 && !Conf.IsVoter(_transferee))
+        {
+            AbortTransfer();
+        }
+
+        ReleaseReads();
+        return Conf;
+    }
+
+    private void UseConf(ConfState conf)
+    {
+        Conf = conf;
+        foreach (var node in _progress.Keys.Where(node => !conf.Contains(node)).ToList())
+        {
+            _progress.Remove(node);
+        }
+
+        foreach (var node in conf.Voters.Concat(conf.Learners).Where(node => !_progress.ContainsKey(node)))
+        {
+            // Marked as active, so that the leader does not step down before the new member could respond.
+            _progress[node] = new Progress(Math.Max(_log.Last, 1), _options.InflightMax) { RecentActive = true };
+        }
+    }
+
+    /// <summary>Starts a leadership transfer to <paramref name="node"/> (section 3.10 of the thesis).</summary>
+    /// <remarks>
+    /// Proposals are dropped meanwhile. If it does not succeed within an election timeout, the leader continues.
+    /// </remarks>
+    /// <returns>False if the request was dropped, because there is no leader.</returns>
+    public bool TransferLeader(ulong node)
+    {
+        EnsureNoPendingReady();
+        var message =
+            new Message { Kind = MessageKind.TransferLeader, To = Role == RaftRole.Leader ? Id : Leader, Node = node };
+        if (Role == RaftRole.Leader)
+        {
+            HandleTransfer(message);
+        }
+        else if (Leader != 0)
+        {
+            Send(message);
+        }
+
+        return Leader != 0;
+    }
+
+    private void HandleTransfer(Message message)
+    {
+        if (Role != RaftRole.Leader || message.Node == Id || message.Node == _transferee || !Conf.IsVoter(message.Node))
+        {
+            return;
+        }
+
+        _transferee = message.Node;
+        _electionElapsed = 0;
+        var progress = _progress[message.Node];
+        if (progress.Match == _log.Last)
+        {
+            FinishTransfer(message.Node, progress);
+        }
+        else
+        {
+            TrySendAppend(message.Node, progress, evenIfEmpty: true);
+        }
+    }
+
+    private void FinishTransfer(ulong node, Progress progress)
+    {
+        if (_transferee == node && progress.Match == _log.Last)
+        {
+            Send(new Message { Kind = MessageKind.TimeoutNow, To = node });
+        }
+    }
+
+    private void AbortTransfer() => _transferee = 0;
+
+    // --- Linearizable reads without a log entry: section 6.4 of Ongaro's thesis.
+
+    /// <summary>
+    /// A read that waits until a majority has confirmed that this node was still the leader when it arrived.
+    /// </summary>
+    private readonly record struct PendingRead(long Sequence, ulong From, long Context, long Index);
+
+    /// <summary>The number of the last read for which heartbeats were sent; 0 if there was none.</summary>
+    public long LastReadSequence => _readSequence;
+
+    private long LastRead => _pendingReads.Count > 0 ? _readSequence : 0;
+
+    /// <summary>
+    /// Requests the read index: the index that must be applied before a linearizable read that starts now.
+    /// </summary>
+    /// <param name="context">
+    /// The caller's number for the read, not 0. The result with this number is in <see cref="Ready.Reads"/>. There
+    /// may be none, if the leader changes or a message is lost: retry then.
+    /// </param>
+    /// <returns>False if the request was dropped, because there is no leader.</returns>
+    public bool ReadIndex(long context)
+    {
+        EnsureNoPendingReady();
+        if (Role == RaftRole.Leader)
+        {
+            HandleReadIndex(new Message { Kind = MessageKind.ReadIndex, To = Id, From = Id, Context = context });
+            return true;
+        }
+
+        if (Leader == 0)
+        {
+            return false;
+        }
+
+        Send(new Message { Kind = MessageKind.ReadIndex, To = Leader, Context = context });
+        return true;
+    }
+
+    private void HandleReadIndex(Message message)
+    {
+        if (Role != RaftRole.Leader)
+        {
+            return;
+        }
+
+        if (_log.TermAt(_log.Committed) != _term)
+        {
+            // Section 8: the commit index is not known before an entry of this term is committed.
+            _postponedReads.Add((message.From, message.Context));
+            return;
+        }
+
+        BeginRead(message.From, message.Context);
+    }
+
+    private void BeginRead(ulong from, long context)
+    {
+        if (_options.ReadMode == ReadMode.Lease
+            || (Conf.Voters.Count == 1 && Conf.IsVoter(Id)))
+        {
+            Answer(from, context, _log.Committed);
+            return;
+        }
+
+        _readSequence++;
+        _pendingReads.Enqueue(new PendingRead(_readSequence, from, context, _log.Committed));
+        SendHeartbeats();
+    }
+
+    private void ReleasePostponedReads()
+    {
+        if (_postponedReads.Count == 0 || _log.TermAt(_log.Committed) != _term)
+        {
+            return;
+        }
+
+        foreach (var (from, context) in _postponedReads)
+        {
+            BeginRead(from, context);
+        }
+
+        _postponedReads.Clear();
+    }
+
+    private void ReleaseReads()
+    {
+        if (_pendingReads.Count == 0)
+        {
+            return;
+        }
+
+        var confirmed = Majority.Reached(Conf.Voters, node => node == Id ? long.MaxValue : _progress[node].ReadAck);
+        while (_pendingReads.TryPeek(out var read) && read.Sequence <= confirmed)
+        {
+            _pendingReads.Dequeue();
+            Answer(read.From, read.Context, read.Index);
+        }
+    }
+
+    private void Answer(ulong from, long context, long index)
+    {
+        if (from == Id)
+        {
+            _reads.Add(new ReadState(context, index));
+        }
+        else
+        {
+            Send(new Message { Kind = MessageKind.ReadIndexReply, To = from, Context = context, Index = index });
+        }
+    }
+
+    private void ForgetReads()
+    {
+        _pendingReads.Clear();
+        _postponedReads.Clear();
+    }
+
+    // --- The node's output: messages to send, state to persist, and entries to apply.
+
+    private HardState Hard => new(_term, _vote, DurableCommit);
+
+    /// <summary>The commit index, limited to durable entries.</summary>
+    /// <remarks>
+    /// After a crash during a write, the hard state may be persisted without the entries. If its commit index covered
+    /// them, the entries that they should have replaced would count as committed.
+    /// </remarks>
+    private long DurableCommit => _log.Pending is null ? Math.Min(_log.Committed, _log.Persisted) : _saved.Commit;
+
+    /// <summary>Whether there is output to process.</summary>
+    public bool HasReady => _pendingReady is null
+        && (_messages.Count > 0
+            || _messagesAfterSync.Count > 0
+            || _reads.Count > 0
+            || _selfVote is not null
+            || Hard != _saved
+            || _log.Pending is not null
+            || _log.Persisted < _log.Last
+            || ApplyTo > _log.Applied);
+
+    /// <summary>
+    /// The last index to apply. Only entries that are durable on this node are applied, so that this can happen while
+    /// later entries are written.
+    /// </summary>
+    private long ApplyTo => _log.Pending is null ? Math.Min(_log.Committed, _log.Persisted) : _log.Applied;
+
+    /// <summary>Gets the output to process. No other method may be called before <see cref="Advance"/>.</summary>
+    public Ready Ready()
+    {
+        EnsureNoPendingReady();
+        var hard = Hard;
+        var persisted = _log.Persisted;
+        var isNewTerm = hard.Term != _saved.Term || hard.Vote != _saved.Vote;
+        var mustSync = isNewTerm || persisted < _log.Last || _log.Pending is not null;
+        var ready = new Ready
+        {
+            Messages = [.. _messages],
+            HardState = hard == _saved && !mustSync ? null : hard,
+            Snapshot = _log.Pending,
+            Entries = persisted < _log.Last ? _log.Slice(persisted + 1, _log.Last) : [],
+            MustSync = mustSync,
+            MessagesAfterSync = [.. _messagesAfterSync],
+            Committed = ApplyTo > _log.Applied ? _log.Slice(_log.Applied + 1, ApplyTo, _options.CommittedBytesMax) : [],
+            Reads = [.. _reads],
+        };
+        _messages.Clear();
+        _messagesAfterSync.Clear();
+        _reads.Clear();
+        _saved = hard;
+        _pendingReady = ready;
+        return ready;
+    }
+
+    /// <summary>Reports that the last <see cref="Ready"/> was processed: persisted, sent and applied.</summary>
+    public void Advance()
+    {
+        var done = _pendingReady ?? throw Invariant.Unreachable("Advance follows a call to Ready.");
+        _pendingReady = null;
+        if (done.Snapshot is { } snapshot)
+        {
+            _log.RestoreDone(snapshot);
+        }
+
+        if (done.Committed.Count > 0)
+        {
+            _log.AppliedTo(done.Committed[^1].Index);
+        }
+
+        if (done.Entries.Count > 0)
+        {
+            _log.PersistedTo(done.Entries[^1].Index);
+        }
+
+        CountSelfVote();
+        CountSelf(_log.Persisted);
+    }
+
+    /// <summary>
+    /// Reports that storage has a new snapshot of the application, so that entries in the log can be removed.
+    /// </summary>
+    /// <param name="snapshot">At an applied index. Its data are not kept here.</param>
+    /// <param name="keepFrom">
+    /// The first entry to keep, for followers that are slightly behind; limited to the snapshot's index + 1.
+    /// </param>
+    public void Compact(Snapshot snapshot, long keepFrom)
+    {
+        EnsureNoPendingReady();
+        _log.Compact(snapshot, keepFrom);
+    }
+
+    private void EnsureNoPendingReady() =>
+        Invariant.Holds(_pendingReady is null, "A node takes no input between Ready and Advance.");
+
+    private void Send(Message message) => _messages.Add(Stamp(message));
+
+    private void SendAfterSync(Message message) => _messagesAfterSync.Add(Stamp(message));
+
+    private Message Stamp(Message message)
+    {
+        Invariant.Holds(message.To != Id && message.To != 0, "A message must go to another member.");
+        var isPassedOn = message.Kind is MessageKind.Propose or MessageKind.ReadIndex or MessageKind.TransferLeader;
+        return message with { From = Id, Term = message.Term != 0 || isPassedOn ? message.Term : _term };
     }
 }

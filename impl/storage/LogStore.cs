@@ -16,8 +16,11 @@ namespace Vigil.Storage;
 /// Opening the directory again recovers everything that was acknowledged.
 /// </para>
 /// </remarks>
-internal sealed partial class LogStore : IDisposable
+internal sealed class LogStore : IDisposable
 {
+    /// <summary>The maximum size of a snapshot's data in bytes, since a backup is read into a single array.</summary>
+    public const long SnapshotBytesMax = 2_147_400_000;
+
     private readonly IDisk _disk;
     private readonly StorageOptions _options;
     private readonly IDisposable _lock;
@@ -103,5 +106,424 @@ internal sealed partial class LogStore : IDisposable
             $"{_disk.Name}: {what} failed: {cause.Message}. Nothing that was acknowledged is lost. Check the disk,"
             + " which may be full or broken, and start again.",
             cause);
+    }
+
+    // --- Creates and opens stores.
+
+    /// <summary>Gets the identity of the store on a disk. Read-only, and needs no lock.</summary>
+    /// <returns>
+    /// Null if there is no store: the disk is empty, or has the remains of an unfinished creation, in which nothing
+    /// was acknowledged yet. <see cref="CreateAsync"/> may be called then.
+    /// </returns>
+    /// <exception cref="StorageException">
+    /// The disk has other files, or the store is corrupt or has a newer format.
+    /// </exception>
+    /// <exception cref="IOException">The disk can't be read.</exception>
+    public static async ValueTask<StorageIdentity?> IdentityAsync(IDisk disk)
+    {
+        var names = await disk.ListAsync();
+        if (names.Contains(FileNames.Identity))
+        {
+            return await IdentityFile.ReadAsync(disk);
+        }
+
+        if (names.FirstOrDefault(name => !FileNames.IsOurs(name)) is { } foreign)
+        {
+            throw Refusals.Foreign(disk, foreign);
+        }
+
+        // An unfinished creation leaves at most one segment without batches; anything else was written by a running
+        // member.
+        foreach (var name in names.Where(name => FileNames.ReadSegment(name) is not null))
+        {
+            using var file = new FileWindow(await disk.OpenAsync(name, create: false), StorageScale.Default);
+            if (FileNames.ReadSegment(name) > 1 || !await file.IsBlankFromAsync(SegmentHeader.SectorBytes))
+            {
+                throw Refusals.WithoutIdentity(disk, name);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Creates a store on a disk without one. It exists, durably, only once this returns.</summary>
+    /// <param name="disk">Empty, or with the remains of an unfinished creation.</param>
+    /// <param name="identity">The identity of the store's owner.</param>
+    /// <param name="hardState">The initial hard state.</param>
+    /// <param name="founding">The snapshot that the log follows; null if the log starts at entry 1.</param>
+    /// <param name="options">The configuration.</param>
+    /// <exception cref="StorageException">The disk is not empty, or another process uses it.</exception>
+    /// <exception cref="IOException">The disk failed, and has no store.</exception>
+    public static async ValueTask<LogStore> CreateAsync(
+        IDisk disk, StorageIdentity identity, HardState hardState, Snapshot? founding, StorageOptions options)
+    {
+        Invariant.Holds(identity is { ClusterId: not 0, MemberId: not 0 }, "A store has an owner.");
+        var held = await LockAsync(disk);
+        try
+        {
+            if (await IdentityAsync(disk) is not null)
+            {
+                throw Refusals.Used(disk);
+            }
+
+            foreach (var name in await disk.ListAsync())
+            {
+                await disk.DeleteAsync(name);
+            }
+
+            var atomicWriter = new AtomicFileWriter(disk, options);
+            await atomicWriter.SyncNamesAsync();
+            if (founding is not null)
+            {
+                await SnapshotFile.WriteAsync(atomicWriter, identity.ClusterId, founding);
+            }
+
+            var header = new SegmentHeader
+            {
+                Identity = identity,
+                Sequence = 1,
+                Restarts = true,
+                FirstIndex = (founding?.Index ?? 0) + 1,
+                PreviousTerm = founding?.Term ?? 0,
+                HardState = hardState,
+            };
+            (await SegmentWriter.CreateAsync(disk, atomicWriter, header, options)).Dispose();
+
+            // Must be last: it marks the directory as a member's, whose content is never deleted.
+            await IdentityFile.WriteAsync(atomicWriter, identity);
+            return (await OpenLockedAsync(disk, identity, options, held)).Store;
+        }
+        catch
+        {
+            held.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Opens a store: recovers everything that was acknowledged, and removes unfinished writes. The recovered data
+    /// are durable when this returns.
+    /// </summary>
+    /// <param name="disk">The store's disk. The store uses it until it is disposed.</param>
+    /// <param name="identity">The expected identity.</param>
+    /// <param name="options">The configuration.</param>
+    /// <exception cref="StorageException">
+    /// There is no store; or it is corrupt, has a newer format, or belongs to another member; or another process uses
+    /// it.
+    /// </exception>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static async ValueTask<(LogStore Store, Recovered Recovered)> OpenAsync(
+        IDisk disk, StorageIdentity identity, StorageOptions options)
+    {
+        var held = await LockAsync(disk);
+        try
+        {
+            var found = await IdentityAsync(disk)
+                ?? throw new StorageException($"{disk.Name} holds no member's data. Create a member there first.");
+            if (found != identity)
+            {
+                throw Refusals.OtherIdentity(disk, FileNames.Identity, found, identity);
+            }
+
+            return await OpenLockedAsync(disk, identity, options, held);
+        }
+        catch
+        {
+            held.Dispose();
+            throw;
+        }
+    }
+
+    private static async ValueTask<(LogStore Store, Recovered Recovered)> OpenLockedAsync(
+        IDisk disk, StorageIdentity identity, StorageOptions options, IDisposable held)
+    {
+        var recovery = new LogRecovery(disk, identity, options);
+        var recovered = await recovery.ReadAsync();
+        var atomicWriter = new AtomicFileWriter(disk, options);
+        var writer = await recovery.RepairAsync(atomicWriter);
+        return (new LogStore(disk, identity, options, held, atomicWriter, recovery, writer), recovered);
+    }
+
+    private static async ValueTask<IDisposable> LockAsync(IDisk disk) =>
+        await disk.LockAsync() ?? throw Refusals.InUse(disk);
+
+    // --- Appends to the log.
+
+    /// <summary>
+    /// Appends atomically: after a crash, either all of it exists or nothing. Only very large appends are split into
+    /// several batches.
+    /// </summary>
+    /// <param name="hardState">The new hard state; null if it is unchanged.</param>
+    /// <param name="entries">
+    /// Entries without gaps that continue the log. If they overlap with existing ones, those are replaced from the
+    /// first index on.
+    /// </param>
+    /// <param name="sync">Whether this append and all previous ones are durable when the call returns.</param>
+    /// <exception cref="IOException">The disk failed, now or earlier. The append must be treated as failed.</exception>
+    public async ValueTask AppendAsync(HardState? hardState, IReadOnlyList<Entry> entries, bool sync)
+    {
+        Begin();
+        try
+        {
+            Invariant.Holds(entries.Count == 0 || entries[0].Index <= _last + 1, "A log has no gaps.");
+            if (_writer.Offset >= _options.SegmentBytes)
+            {
+                await RollAsync();
+            }
+
+            var added = 0;
+            if (hardState is { } state)
+            {
+                _batch.Add(state);
+            }
+
+            foreach (var entry in entries)
+            {
+                Invariant.Holds(entry.Index == entries[0].Index + added++, "Appended entries have no gaps.");
+                if (_batch.IsFull)
+                {
+                    await WriteBatchAsync();
+                }
+
+                _batch.Add(entry);
+            }
+
+            if (_batch.Frames > 0)
+            {
+                await WriteBatchAsync();
+            }
+
+            _hardState = hardState ?? _hardState;
+            if (entries.Count > 0)
+            {
+                (_last, _lastTerm) = (entries[^1].Index, entries[^1].Term);
+            }
+
+            if (sync)
+            {
+                await _writer.SyncAsync();
+            }
+        }
+        catch (IOException e)
+        {
+            throw Fail($"appending to {_writer.Name}", e);
+        }
+        finally
+        {
+            _batch.Reset();
+            _isBusy = false;
+        }
+    }
+
+    private async ValueTask WriteBatchAsync() => Interlocked.Add(ref _appended, await _writer.WriteAsync(_batch));
+
+    /// <summary>
+    /// Continues in a new segment. The old one is synced first, so an invalid batch in any segment but the last is
+    /// always corruption, never an unfinished write.
+    /// </summary>
+    private async ValueTask RollAsync()
+    {
+        await _writer.SyncAsync();
+        await BeginSegmentAsync(new SegmentHeader
+        {
+            Identity = Identity,
+            Sequence = _writer.Sequence + 1,
+            FirstIndex = _last + 1,
+            PreviousTerm = _lastTerm,
+            FirstBatch = _writer.NextBatch,
+            PreviousSum = _writer.LastSum,
+            HardState = _hardState,
+        });
+    }
+
+    private async ValueTask BeginSegmentAsync(SegmentHeader header)
+    {
+        var next = await SegmentWriter.CreateAsync(_disk, _atomicWriter, header, _options);
+        _writer.Dispose();
+        _writer = next;
+        _segments.Add(new SegmentPlace(header.Sequence, header.FirstIndex));
+    }
+
+    // --- Saves and installs snapshots, and deletes what they make obsolete.
+
+    /// <summary>
+    /// Saves a snapshot of the applied state. This does not change the log; <see cref="CompactAsync"/> does.
+    /// </summary>
+    /// <param name="snapshot">
+    /// At an index that is durable in the log. If it already exists, it is not written again.
+    /// </param>
+    /// <exception cref="IOException">The disk failed, now or earlier.</exception>
+    public async ValueTask SaveSnapshotAsync(Snapshot snapshot)
+    {
+        ThrowIfFailed();
+        var appended = Interlocked.Read(ref _appended);
+        await WriteSnapshotAsync(snapshot);
+        if (_files.Latest is { } latest && latest.Index == snapshot.Index)
+        {
+            // Otherwise a newer snapshot from the leader was installed meanwhile, and has already reset the count.
+            Interlocked.Exchange(ref _appendedAtSnapshot, appended);
+        }
+    }
+
+    /// <summary>
+    /// Replaces the whole log with a leader's snapshot. After a crash, either the old or the new state exists.
+    /// </summary>
+    /// <param name="snapshot">The snapshot with its data.</param>
+    /// <param name="hardState">The new hard state; <c>default</c> to keep the current one.</param>
+    /// <exception cref="IOException">The disk failed, now or earlier.</exception>
+    public async ValueTask InstallSnapshotAsync(Snapshot snapshot, HardState hardState)
+    {
+        Begin();
+        try
+        {
+            var state = hardState == default ? _hardState : hardState;
+            await WriteSnapshotAsync(snapshot);
+
+            // The commit point: once this segment exists, the older ones are invalid.
+            await BeginSegmentAsync(new SegmentHeader
+            {
+                Identity = Identity,
+                Sequence = _writer.Sequence + 1,
+                Restarts = true,
+                FirstIndex = snapshot.Index + 1,
+                PreviousTerm = snapshot.Term,
+                FirstBatch = _writer.NextBatch,
+                PreviousSum = _writer.LastSum,
+                HardState = state,
+            });
+            (_hardState, _last, _lastTerm) = (state, snapshot.Index, snapshot.Term);
+            Interlocked.Exchange(ref _appendedAtSnapshot, Interlocked.Read(ref _appended));
+            await DeleteBeforeAsync(_segments.Count - 1, areObsolete: true);
+            await DeleteOlderSnapshotsAsync();
+        }
+        catch (IOException e)
+        {
+            throw Fail($"installing the snapshot at {snapshot.Index}", e);
+        }
+        finally
+        {
+            _isBusy = false;
+        }
+    }
+
+    /// <summary>
+    /// Deletes segments that only have entries before <paramref name="keepFrom"/>, and all snapshots except the
+    /// latest.
+    /// </summary>
+    /// <param name="keepFrom">The first entry to keep. Entries after the latest snapshot are always kept.</param>
+    /// <remarks>Snapshots that are being read are deleted the next time.</remarks>
+    /// <exception cref="IOException">The disk failed, now or earlier.</exception>
+    public async ValueTask CompactAsync(long keepFrom)
+    {
+        Begin();
+        try
+        {
+            if (_files.Latest is not { } latest)
+            {
+                return;
+            }
+
+            var limit = Math.Min(keepFrom, latest.Index + 1);
+            await DeleteBeforeAsync(
+                _segments.Skip(1).TakeWhile(segment => segment.FirstIndex <= limit).Count(),
+                areObsolete: false);
+            await DeleteOlderSnapshotsAsync();
+        }
+        catch (IOException e)
+        {
+            throw Fail("deleting what is not needed any more", e);
+        }
+        finally
+        {
+            _isBusy = false;
+        }
+    }
+
+    /// <summary>Opens a snapshot to read it. It is not deleted before the reader is disposed.</summary>
+    /// <returns>Null if it no longer exists.</returns>
+    /// <exception cref="IOException">The disk can't be read.</exception>
+    public async ValueTask<SnapshotFileReader?> OpenSnapshotAsync(long index, long term)
+    {
+        if (!_files.Borrow(index, term))
+        {
+            return null;
+        }
+
+        try
+        {
+            return await SnapshotFileReader.OpenAsync(
+                _disk, Identity.ClusterId, index, term, _options.Scale, () => _files.Return(index, term));
+        }
+        catch (Exception e)
+        {
+            _files.Return(index, term);
+            if (e is FileNotFoundException)
+            {
+                return null;
+            }
+
+            throw;
+        }
+    }
+
+    private async ValueTask WriteSnapshotAsync(Snapshot snapshot)
+    {
+        Invariant.Holds(snapshot is { Index: > 0, Term: > 0 }, "A snapshot has the index and the term of an entry.");
+        // An existing file may be in use, and has the same content: a state is identified by its index and its term.
+        if (_files.Contains(snapshot.Index, snapshot.Term))
+        {
+            return;
+        }
+
+        try
+        {
+            await SnapshotFile.WriteAsync(_atomicWriter, Identity.ClusterId, snapshot);
+        }
+        catch (IOException e)
+        {
+            throw Fail($"writing the snapshot at {snapshot.Index}", e);
+        }
+
+        // Only now: the log may only be compacted up to a snapshot that is durable.
+        _files.Add(snapshot.Index, snapshot.Term);
+    }
+
+    /// <summary>Deletes the oldest segments.</summary>
+    /// <param name="count">The number of segments to delete.</param>
+    /// <param name="areObsolete">
+    /// Whether these segments are already invalid, so that it doesn't matter if a crash restores some of them.
+    /// Otherwise each deletion is made durable before the next one, because the remaining segments must not have
+    /// gaps.
+    /// </param>
+    private async ValueTask DeleteBeforeAsync(int count, bool areObsolete)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            await _disk.DeleteAsync(FileNames.Segment(_segments[0].Sequence));
+            _segments.RemoveAt(0);
+            if (!areObsolete)
+            {
+                await _atomicWriter.SyncNamesAsync();
+            }
+        }
+
+        if (areObsolete && count > 0)
+        {
+            await _atomicWriter.SyncNamesAsync();
+        }
+    }
+
+    private async ValueTask DeleteOlderSnapshotsAsync()
+    {
+        var older = _files.TakeOlder();
+        foreach (var (index, term) in older)
+        {
+            await _disk.DeleteAsync(FileNames.Snapshot(index, term));
+        }
+
+        if (older.Count > 0)
+        {
+            await _atomicWriter.SyncNamesAsync();
+        }
     }
 }

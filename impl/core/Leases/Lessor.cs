@@ -11,7 +11,7 @@ namespace Vigil.Core;
 /// </para>
 /// <para>
 /// The store ensures that every lease has at least <see cref="MvccStore.LeaseSecondsMin"/>
-/// (<c>MvccStore.Leases.cs</c>).
+/// (<see cref="MvccStore"/>).
 /// </para>
 /// <para>
 /// Nothing runs in the background. Call <see cref="ExpireDue"/> after the time that <see cref="UntilDue"/> returns,
