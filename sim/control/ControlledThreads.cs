@@ -13,7 +13,7 @@ internal sealed class ControlledThreads : IThreads
     private static readonly SortedSet<string> Others = new(StringComparer.Ordinal);
     private static readonly SortedSet<string> Raced = new(StringComparer.Ordinal);
 
-    private ThreadScheduler? _turns;
+    private ThreadScheduler? _threads;
 
     private ControlledThreads()
     {
@@ -109,18 +109,19 @@ internal sealed class ControlledThreads : IThreads
     {
         ThreadPoolInternals.Reset();
         var faults = new FaultInjector(scheduler, Faults, OnFault);
-        var turns = new ThreadScheduler(scheduler, new Footprints(scheduler, FootprintDetail), faults, end, stepsMax);
-        _turns = turns;
-        Controller.Current = new Hooks(turns, new Chance(scheduler.Choices), faults, SwitchesAtLocks);
+        var footprints = new Footprints(scheduler, FootprintDetail);
+        var threads = new ThreadScheduler(scheduler, footprints, faults, end, stepsMax);
+        _threads = threads;
+        Controller.Current = new Hooks(threads, new Chance(scheduler.Choices), faults, SwitchesAtLocks);
         try
         {
-            return turns.Run();
+            return threads.Run();
         }
         finally
         {
             Controller.Current = null;
-            _turns = null;
-            Waiting = turns.Waiting;
+            _threads = null;
+            Waiting = threads.Waiting;
         }
     }
 
@@ -130,14 +131,14 @@ internal sealed class ControlledThreads : IThreads
     /// </summary>
     private bool Handle(Exception failure)
     {
-        if (ControlledThread.Current is null || _turns is not { } turns)
+        if (ControlledThread.Current is null || _threads is not { } threads)
         {
             return false;
         }
 
-        if (!turns.IsOver)
+        if (!threads.IsOver)
         {
-            turns.Fail(failure);
+            threads.Fail(failure);
         }
 
         // The thread ends here, so it must pass its turn on.

@@ -8,7 +8,7 @@ namespace Vigil.Sim.Control;
 /// that resets it or waits for it afterwards comes too late. Only the waiting thread itself can acquire a mutex, or
 /// several handles at once, so it tries again when it resumes.
 /// </remarks>
-internal sealed class Handles(ThreadScheduler turns)
+internal sealed class Handles(ThreadScheduler scheduler)
 {
     /// <summary>What .NET returns for a timeout.</summary>
     private const int TimedOut = 258;
@@ -53,14 +53,14 @@ internal sealed class Handles(ThreadScheduler turns)
     /// <summary>Wakes all waiting threads to check whether the signal was for them.</summary>
     public void LookAgain()
     {
-        turns.Footprints.Touch(owner: null, All);
+        scheduler.Footprints.Touch(owner: null, All);
         _waiting.ForEach(static waiter => waiter.Wakeup?.Fire());
     }
 
     private int Wait(ControlledThread me, string what, int milliseconds, Waiter waiter)
     {
-        var begin = turns.Scheduler.Now;
-        turns.Footprints.Touch(owner: null, All);
+        var begin = scheduler.Scheduler.Now;
+        scheduler.Footprints.Touch(owner: null, All);
         var answer = waiter.Look();
         if (answer != TimedOut)
         {
@@ -70,10 +70,10 @@ internal sealed class Handles(ThreadScheduler turns)
         _waiting.Add(waiter);
         try
         {
-            while (answer == TimedOut && turns.Left(milliseconds, begin) is var left and not 0)
+            while (answer == TimedOut && scheduler.Left(milliseconds, begin) is var left and not 0)
             {
-                turns.Wait(me, what, left, null, wakeup => waiter.Wakeup = wakeup);
-                turns.Footprints.Touch(owner: null, All);
+                scheduler.Wait(me, what, left, null, wakeup => waiter.Wakeup = wakeup);
+                scheduler.Footprints.Touch(owner: null, All);
                 answer = waiter.Taken ?? waiter.Look();
             }
 

@@ -9,20 +9,20 @@ namespace Vigil.Sim.Control;
 /// own.
 /// </summary>
 /// <remarks>Calls from uncontrolled threads, or from the controller's own code, are left to .NET.</remarks>
-/// <param name="turns">Passes the turn between threads.</param>
+/// <param name="scheduler">Passes the turn between threads.</param>
 /// <param name="chance">Random data and yield points.</param>
 /// <param name="faults">Injects faults.</param>
 /// <param name="switchesAtLocks">Whether threads may switch before a free lock is entered.</param>
 internal sealed class Hooks(
-    ThreadScheduler turns, Chance chance, FaultInjector faults, bool switchesAtLocks) : Controller
+    ThreadScheduler scheduler, Chance chance, FaultInjector faults, bool switchesAtLocks) : Controller
 {
-    private readonly PoolWork _work = new(turns);
-    private readonly Monitors _monitors = new(turns);
-    private readonly Handles _handles = new(turns);
-    private readonly Threads _threads = new(turns);
-    private readonly TypeInitializers _typeInitializers = new(turns);
+    private readonly PoolWork _work = new(scheduler);
+    private readonly Monitors _monitors = new(scheduler);
+    private readonly Handles _handles = new(scheduler);
+    private readonly Threads _threads = new(scheduler);
+    private readonly TypeInitializers _typeInitializers = new(scheduler);
     private readonly RaceDetector _races = new() { OnRace = ControlledThreads.NoteRace };
-    private readonly Clocks _clocks = new(turns.Scheduler);
+    private readonly Clocks _clocks = new(scheduler.Scheduler);
     private readonly HashCodes _hashCodes = new();
 
     public override int Enqueue(object item) =>
@@ -58,7 +58,7 @@ internal sealed class Hooks(
         }
 
         // The order of draws decides which thread gets which number.
-        turns.Footprints.Touch(owner: null, "random");
+        scheduler.Footprints.Touch(owner: null, "random");
         chance.Fill(buffer, length);
         return 1;
     }
@@ -89,10 +89,10 @@ internal sealed class Hooks(
                 {
                     if (chance.Switches(Chance.LockSite))
                     {
-                        _threads.Yield(me, next: lane => turns.Footprints.Before(lane, monitor));
+                        _threads.Yield(me, next: lane => scheduler.Footprints.Before(lane, monitor));
                     }
 
-                    turns.Footprints.Enter(me, monitor);
+                    scheduler.Footprints.Enter(me, monitor);
                 }
 
                 return Passes;
@@ -118,32 +118,32 @@ internal sealed class Hooks(
             _threads.Yield(
                 me,
                 $"a pause before {use}",
-                lane => turns.Footprints.Before(lane, owner, use.What, use.Kind != UseKind.Read));
+                lane => scheduler.Footprints.Before(lane, owner, use.What, use.Kind != UseKind.Read));
             _races.Remove(stopped);
         }
 
-        turns.Footprints.Touch(owner, use.What, use.Kind != UseKind.Read);
+        scheduler.Footprints.Touch(owner, use.What, use.Kind != UseKind.Read);
         return Passes;
     });
 
     /// <summary>Called by instrumented code before an operation that does not report what it touches.</summary>
     public void Leaving(Outside what) => Do(me =>
     {
-        turns.Footprints.Leave(me, what);
+        scheduler.Footprints.Leave(me, what);
         return Passes;
     });
 
     /// <summary>Called after such an operation.</summary>
     public void Returned(Outside what) => Do(me =>
     {
-        turns.Footprints.Return(me, what);
+        scheduler.Footprints.Return(me, what);
         return Passes;
     });
 
     /// <summary>Called by instrumented code when it has created an object.</summary>
     public void Made(object made) => Do(_ =>
     {
-        turns.Footprints.Made(made);
+        scheduler.Footprints.Made(made);
         return Passes;
     });
 
@@ -168,7 +168,7 @@ internal sealed class Hooks(
     {
         if (ControlledThread.Current is null)
         {
-            turns.FromOutside(_handles.LookAgain);
+            scheduler.FromOutside(_handles.LookAgain);
             return Passes;
         }
 
@@ -201,9 +201,9 @@ internal sealed class Hooks(
         return other.WaitOne(milliseconds) ? 1 : 0;
     }
 
-    public override int StartingProcess() => Do(_ => throw turns.Refuse("starts another process"));
+    public override int StartingProcess() => Do(_ => throw scheduler.Refuse("starts another process"));
 
-    public override int OpeningSocket() => Do(_ => throw turns.Refuse("opens a socket"));
+    public override int OpeningSocket() => Do(_ => throw scheduler.Refuse("opens a socket"));
 
     public override object? HttpHandler(object? handler)
     {

@@ -1,16 +1,17 @@
 namespace Vigil.Sim.Control;
 
 /// <summary>Waits for locks that are held, and for pulses. Entering a free lock does not call this class.</summary>
-internal sealed class Monitors(ThreadScheduler turns)
+internal sealed class Monitors(ThreadScheduler scheduler)
 {
     private readonly List<(object Monitor, Wakeup Wakeup)> _waiting = [];
 
     /// <summary>Waits until a lock is free, and enters it.</summary>
     public int Enter(ControlledThread me, object monitor)
     {
-        while (!Monitor.TryEnter(monitor) && !turns.EnterAfterUncontrolled(me, monitor))
+        while (!Monitor.TryEnter(monitor) && !scheduler.EnterAfterUncontrolled(me, monitor))
         {
-            turns.Wait(me, $"the lock of a {Name(monitor)}", Timeout.Infinite, () => IsFree(monitor), next: monitor);
+            scheduler.Wait(
+                me, $"the lock of a {Name(monitor)}", Timeout.Infinite, () => IsFree(monitor), next: monitor);
         }
 
         return 1;
@@ -24,11 +25,11 @@ internal sealed class Monitors(ThreadScheduler turns)
             return Monitor.TryEnter(monitor) ? 1 : 0;
         }
 
-        var begin = turns.Scheduler.Now;
-        while (!Monitor.TryEnter(monitor) && !turns.EnterAfterUncontrolled(me, monitor))
+        var begin = scheduler.Scheduler.Now;
+        while (!Monitor.TryEnter(monitor) && !scheduler.EnterAfterUncontrolled(me, monitor))
         {
-            if (turns.Left(milliseconds, begin) is not (var left and not 0)
-                || !turns.Wait(me, $"the lock of a {Name(monitor)}", left, () => IsFree(monitor), next: monitor))
+            if (scheduler.Left(milliseconds, begin) is not (var left and not 0)
+                || !scheduler.Wait(me, $"the lock of a {Name(monitor)}", left, () => IsFree(monitor), next: monitor))
             {
                 return 0;
             }
@@ -54,7 +55,7 @@ internal sealed class Monitors(ThreadScheduler turns)
         var isPulsed = false;
         try
         {
-            isPulsed = turns.Wait(
+            isPulsed = scheduler.Wait(
                 me,
                 $"a pulse of a {Name(monitor)}",
                 milliseconds,
@@ -65,7 +66,7 @@ internal sealed class Monitors(ThreadScheduler turns)
         finally
         {
             _waiting.RemoveAll(one => one.Wakeup.ControlledThread == me);
-            if (turns.IsOver)
+            if (scheduler.IsOver)
             {
                 // The unwinding code will release the lock, so it should hold it. Other threads that wait for it are
                 // unwound too.

@@ -9,13 +9,13 @@ namespace Vigil.Sim.Control;
 /// </summary>
 internal sealed class PoolWork
 {
-    private readonly ThreadScheduler _turns;
+    private readonly ThreadScheduler _scheduler;
     private readonly SendOrPostCallback _run;
     private readonly ConditionalWeakTable<object, Lane> _lanes = [];
     private readonly ConditionalWeakTable<object, Queued> _queued = [];
     private readonly Dictionary<object, ITimer> _timers = new(ReferenceEqualityComparer.Instance);
 
-    public PoolWork(ThreadScheduler turns) => (_turns, _run) = (turns, Run);
+    public PoolWork(ThreadScheduler scheduler) => (_scheduler, _run) = (scheduler, Run);
 
     /// <summary>Queues an item from a controlled thread.</summary>
     public int Enqueue(ControlledThread me, object item)
@@ -30,10 +30,10 @@ internal sealed class PoolWork
 
     private int Enqueue(object item)
     {
-        if (!_turns.IsOver)
+        if (!_scheduler.IsOver)
         {
             var lane = LaneOf(item);
-            lane.Post(_run, item, _turns.Footprints.Before(lane));
+            lane.Post(_run, item, _scheduler.Footprints.Before(lane));
         }
 
         return 1;
@@ -43,7 +43,7 @@ internal sealed class PoolWork
     public int EnqueueFromOutside(object item)
     {
         ControlledThreads.Note($"work that came from another thread: {WorkNames.Of(item)}");
-        _turns.FromOutside(() => Enqueue(item));
+        _scheduler.FromOutside(() => Enqueue(item));
         return 1;
     }
 
@@ -55,21 +55,21 @@ internal sealed class PoolWork
     /// </remarks>
     public int TryPop(ControlledThread me, object item) =>
         me.Items > 0 && _queued.TryGetValue(item, out var queued) && (queued.By == me || queued.IsDone)
-        && _turns.Scheduler.Has(item)
-        && _turns.Scheduler.Choices.Next(ChoiceKind.Step, "inline", 2) == 1
-        && _turns.Scheduler.TryTake(item)
+        && _scheduler.Scheduler.Has(item)
+        && _scheduler.Scheduler.Choices.Next(ChoiceKind.Step, "inline", 2) == 1
+        && _scheduler.Scheduler.TryTake(item)
             ? 1
             : 0;
 
     /// <summary>Sets the time at which a timer queue is processed; a later call replaces an earlier one.</summary>
     public int SetTimer(object queue, uint milliseconds)
     {
-        if (_turns.IsOver)
+        if (_scheduler.IsOver)
         {
             return 1;
         }
 
-        _turns.Footprints.TouchTasks();
+        _scheduler.Footprints.TouchTasks();
         var due = TimeSpan.FromMilliseconds(milliseconds);
         if (_timers.TryGetValue(queue, out var timer))
         {
@@ -96,14 +96,14 @@ internal sealed class PoolWork
         SynchronizationContext.SetSynchronizationContext(null);
         me.IsInside = true;
         me.Items++;
-        _turns.Footprints.BeginWork(me, item);
+        _scheduler.Footprints.BeginWork(me, item);
         me.IsInside = false;
         ThreadPoolInternals.Execute(item, Thread.CurrentThread);
-        _turns.Footprints.EndWork();
+        _scheduler.Footprints.EndWork();
     }
 
     private SimProcess Process =>
-        _turns.Scheduler.Current?.Process ?? throw new InvalidOperationException("Only a step queues work.");
+        _scheduler.Scheduler.Current?.Process ?? throw new InvalidOperationException("Only a step queues work.");
 
     /// <summary>An async method is queued as the same object each time, and so has one lane.</summary>
     private Lane LaneOf(object item)
@@ -111,8 +111,8 @@ internal sealed class PoolWork
         if (!_lanes.TryGetValue(item, out var lane))
         {
             var process = Process;
-            _lanes.Add(item, lane = _turns.Scheduler.NewLane(
-                process, WorkNames.Of(item), _turns.Footprints.NewLane(process)));
+            _lanes.Add(item, lane = _scheduler.Scheduler.NewLane(
+                process, WorkNames.Of(item), _scheduler.Footprints.NewLane(process)));
         }
 
         return lane;

@@ -4,7 +4,7 @@ using Vigil.Sim.Engine.Scheduling;
 namespace Vigil.Sim.Control;
 
 /// <summary>The thread operations of the code under test: start, sleep, yield, join and interrupt.</summary>
-internal sealed class Threads(ThreadScheduler turns)
+internal sealed class Threads(ThreadScheduler scheduler)
 {
     /// <summary>
     /// Assemblies whose threads are not controlled: they block in the operating system, and hardly any test depends
@@ -24,7 +24,7 @@ internal sealed class Threads(ThreadScheduler turns)
             return Yield(me);
         }
 
-        turns.Wait(me, "the end of a sleep", milliseconds);
+        scheduler.Wait(me, "the end of a sleep", milliseconds);
         return 1;
     }
 
@@ -34,7 +34,7 @@ internal sealed class Threads(ThreadScheduler turns)
     /// <param name="next">Returns what the thread will touch when it resumes; null for anything.</param>
     public int Yield(ControlledThread me, string what = "", Func<Lane, Footprint>? next = null)
     {
-        turns.Yield(me, what, next);
+        scheduler.Yield(me, what, next);
         return 1;
     }
 
@@ -46,9 +46,9 @@ internal sealed class Threads(ThreadScheduler turns)
             return Controller.Passes;
         }
 
-        turns.Footprints.Touch(other, writes: false);
+        scheduler.Footprints.Touch(other, writes: false);
         return other.HasEnded
-            || turns.Wait(
+            || scheduler.Wait(
                 me,
                 $"the end of the thread {other.Name}",
                 milliseconds,
@@ -62,12 +62,12 @@ internal sealed class Threads(ThreadScheduler turns)
     /// <summary>Interrupts the current wait of a thread, or its next one if it is not waiting.</summary>
     public int Interrupt(Thread thread)
     {
-        if (turns.Find(thread) is not { } other)
+        if (scheduler.Find(thread) is not { } other)
         {
             return Controller.Passes;
         }
 
-        turns.Footprints.TouchAnything();
+        scheduler.Footprints.TouchAnything();
         if (other.Wakeup is { IsDue: false } wakeup)
         {
             wakeup.Fire(isInterrupt: true);
@@ -91,7 +91,7 @@ internal sealed class Threads(ThreadScheduler turns)
             return Controller.Passes;
         }
 
-        turns.Footprints.Touch(controlled, writes: false);
+        scheduler.Footprints.Touch(controlled, writes: false);
         return (int)(controlled.HasEnded ? ThreadState.Stopped
             : (controlled.WaitsFor is null ? ThreadState.Running : ThreadState.WaitSleepJoin)
                 | (thread.IsBackground ? ThreadState.Background : ThreadState.Running));
@@ -110,7 +110,7 @@ internal sealed class Threads(ThreadScheduler turns)
         }
 
         var name = thread.Name ?? (start is null ? "thread" : CodeNames.Of(start));
-        _threads.Add(thread, turns.Add(name, thread));
+        _threads.Add(thread, scheduler.Add(name, thread));
         return Controller.Passes;
     }
 
@@ -119,7 +119,7 @@ internal sealed class Threads(ThreadScheduler turns)
     {
         if (_uncontrolled.TryGetValue(thread, out _))
         {
-            turns.WaitForEnd();
+            scheduler.WaitForEnd();
         }
 
         if (!_threads.TryGetValue(thread, out var me))
@@ -129,7 +129,7 @@ internal sealed class Threads(ThreadScheduler turns)
 
         ControlledThread.Current = me;
         me.Park();
-        if (turns.IsOver)
+        if (scheduler.IsOver)
         {
             return 1;
         }
@@ -141,7 +141,7 @@ internal sealed class Threads(ThreadScheduler turns)
     /// <summary>Called on a thread that has finished.</summary>
     public int Ended(ControlledThread me)
     {
-        turns.Footprints.Touch(me);
+        scheduler.Footprints.Touch(me);
         foreach (var (controlled, wakeup) in _joining)
         {
             if (controlled == me)
@@ -152,7 +152,7 @@ internal sealed class Threads(ThreadScheduler turns)
 
         _joining.RemoveAll(one => one.ControlledThread == me);
         ControlledThread.Current = null;
-        turns.Leave(me);
+        scheduler.Leave(me);
         return 1;
     }
 }

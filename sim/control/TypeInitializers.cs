@@ -4,7 +4,7 @@ namespace Vigil.Sim.Control;
 /// The class constructors that are running. The runtime blocks every other thread that needs such a class, and no
 /// hook sees that, so these threads wait here first.
 /// </summary>
-internal sealed class TypeInitializers(ThreadScheduler turns)
+internal sealed class TypeInitializers(ThreadScheduler scheduler)
 {
     /// <summary>
     /// The classes that are initialized. The hook is called again when .NET recompiles code, but nothing runs then.
@@ -29,13 +29,13 @@ internal sealed class TypeInitializers(ThreadScheduler turns)
     {
         while (_running.TryGetValue(methodTable, out var running) && running.Owner != me)
         {
-            turns.Wait(me, "a class constructor", Timeout.Infinite, () => !_running.ContainsKey(methodTable));
+            scheduler.Wait(me, "a class constructor", Timeout.Infinite, () => !_running.ContainsKey(methodTable));
         }
 
         me.Unseen++;
         if (!Done.Contains(methodTable))
         {
-            turns.Footprints.TouchAnything();
+            scheduler.Footprints.TouchAnything();
         }
 
         _running[methodTable] = (me, _running.GetValueOrDefault(methodTable).Depth + 1);
