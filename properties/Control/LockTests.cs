@@ -7,6 +7,7 @@ namespace Vigil.Properties.Control;
 /// What code may assume of locks holds under the simulated scheduler as on .NET, where <c>dotnet test</c> runs the same
 /// tests.
 /// </summary>
+[Trait("Category", "Long")]
 public sealed class LockTests
 {
     private const string Tests = "Vigil.Properties.Threads";

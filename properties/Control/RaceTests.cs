@@ -4,6 +4,7 @@ using Xunit;
 namespace Vigil.Properties.Control;
 
 /// <summary>Race detection: which concurrent accesses are data races and which are not.</summary>
+[Trait("Category", "Long")]
 public sealed class RaceTests
 {
     private static readonly ScheduleOptions Options = new() { Executions = 200, FindsRaces = true };

@@ -6,6 +6,7 @@ using Xunit;
 namespace Vigil.Properties.Control;
 
 /// <summary>Tests of xunit 3, which are executables, are searched like those of xunit 2.</summary>
+[Trait("Category", "Long")]
 public sealed class Xunit3Tests
 {
     private const string Tests = "Vigil.Properties.Xunit3";

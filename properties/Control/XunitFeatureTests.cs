@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Properties.Control;
 
 /// <summary>Every kind of test that xunit supports has the same result under simulation.</summary>
+[Trait("Category", "Long")]
 public sealed class XunitFeatureTests
 {
     private const string Tests = "Vigil.Properties.Kinds";

@@ -6,6 +6,7 @@ using Xunit;
 namespace Vigil.Properties.Museum;
 
 /// <summary>The command <c>sim museum</c>: its table, its pages, and the folder from which it continues.</summary>
+[Trait("Category", "Long")]
 public sealed class MuseumCommandTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("museum");

@@ -9,6 +9,7 @@ namespace Vigil.Properties.Sweeps;
 /// <summary>
 /// Invalid sweeps are refused with the cause and its location, and existing files are left unchanged.
 /// </summary>
+[Trait("Category", "Long")]
 public sealed class SweepRefusals : IDisposable
 {
     private static readonly string[] What = ["-n", "6"];

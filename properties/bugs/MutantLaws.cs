@@ -1,4 +1,5 @@
 using Vigil.Sim.World;
+using Vigil.Sim.World.Failures;
 using Vigil.Sim.World.Search;
 using Xunit;
 using Xunit.Abstractions;
@@ -12,6 +13,7 @@ public sealed class MutantLaws(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Category", "Long")]
     public void Every_mutant_breaks_its_law_within_a_thousand_executions(string mutant)
     {
         var law = Mutants.LawFor(mutant);
@@ -26,6 +28,15 @@ public sealed class MutantLaws(ITestOutputHelper output)
         Assert.True(
             result.Failure is not null, $"{law.Name} did not notice {mutant} in {result.Executions} executions.");
         output.WriteLine($"{mutant}: {law.Name} after {result.Executions} executions");
+    }
+
+    [Fact]
+    public void A_failure_names_the_settings_that_it_needs()
+    {
+        var schedule = Explained.Find("RepeatAfterSync", "Unique");
+        var text = FailureText.Write(schedule.Run(isStrict: true), schedule, schedule.Workload.Size, null);
+        Assert.Matches("\nsettings  .*BufferEventsMax = ", text);
+        Assert.DoesNotContain("Members = ", text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -9,6 +9,7 @@ namespace Vigil.Properties.Bugs;
 /// A recorded failure can be reproduced in a build that makes other choices, by the order of events instead of the
 /// recorded choices.
 /// </summary>
+[Trait("Category", "Long")]
 public sealed class ReplayResultTests
 {
     private static readonly IReadOnlyList<Schedule> Recorded =
