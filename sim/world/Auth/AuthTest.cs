@@ -73,6 +73,11 @@ internal sealed class AuthTest
         await _cluster.CheckAtRestAsync(leases: 1);
         await Task.WhenAll(callers.Zip(
             actions, static (caller, action) => caller.Process.Spawn("healed", () => RepeatAsync(action, 4))));
+        if (_cluster.IsCalm)
+        {
+            await callers[0].Process.Spawn("probe", root.ProbeAsync);
+        }
+
         await _cluster.CheckAtRestAsync(leases: 1);
     }
 
