@@ -1,18 +1,27 @@
 using Vigil.Bench;
+using Vigil.Bench.Durable;
+using Vigil.Bench.Versus;
 
-// Measures the embedded store on this machine: every figure is a median, and the last column compares within the run.
-//   dotnet run -c Release --project bench            everything
-//   dotnet run -c Release --project bench -- sync    one of: deliver, put, fanout, sync, memory
-var names = args.Length > 0 ? args : [.. Benchmarks.All.Keys];
-foreach (var name in names)
+switch (args)
 {
-    if (!Benchmarks.All.TryGetValue(name, out var run))
-    {
-        Console.Error.WriteLine($"there is no measurement {name}: {string.Join(", ", Benchmarks.All.Keys)}");
+    case ["versus", .. var rest]:
+        return await VersusCommand.RunAsync(rest);
+    case ["durable", .. var rest]:
+        return await DurableCommand.RunAsync(rest);
+    case var names when names.All(Benchmarks.All.ContainsKey):
+        foreach (var name in names.Length > 0 ? names : [.. Benchmarks.All.Keys])
+        {
+            Benchmarks.All[name]();
+        }
+
+        return 0;
+    default:
+        Console.Error.WriteLine(
+            $"""
+            usage: dotnet run -c Release --project bench -- [command]
+              none, or any of {string.Join(", ", Benchmarks.All.Keys)}: measures the embedded store
+              versus <vigil.dll> [rounds] [part of a name]: compares a server in memory with etcd
+              durable <vigil.dll> [rounds] [part] [members]: compares durable members with etcd's
+            """);
         return 1;
-    }
-
-    run();
 }
-
-return 0;

@@ -7,7 +7,7 @@ using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 
-namespace Vigil.Durable;
+namespace Vigil.Bench.Durable;
 
 /// <summary>One or three members of the same kind, with a folder that is deleted when they are disposed.</summary>
 internal sealed class Cluster : IDisposable

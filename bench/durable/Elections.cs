@@ -4,7 +4,7 @@ using Grpc.Core;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 
-namespace Vigil.Durable;
+namespace Vigil.Bench.Durable;
 
 /// <summary>Measures how long no client can write after the leader was killed with SIGKILL.</summary>
 internal static class Elections

@@ -4,7 +4,7 @@ using Google.Protobuf;
 using Grpc.Net.Client;
 using Vigil.Api;
 
-namespace Vigil.Durable;
+namespace Vigil.Bench.Durable;
 
 /// <summary>Measures how long a new process takes until it listens, and how long its first calls take.</summary>
 internal static class FirstCalls

@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Vigil.Api;
 
-namespace Vigil.Durable;
+namespace Vigil.Bench.Durable;
 
 /// <summary>
 /// Puts with <c>h2load</c> (Debian's nghttp2-client), a client that leaves most of the processor time to the members.

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Vigil.Client;
 
-namespace Vigil.Durable;
+namespace Vigil.Bench.Durable;
 
 /// <summary>
 /// Measures a member's memory under the load of Kubernetes, objects that are updated and compacted again and again,

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Durable;
+namespace Vigil.Bench.Durable;
 
 /// <summary>Measures what metrics, logs and traces cost a member.</summary>
 internal static class Observing

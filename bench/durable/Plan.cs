@@ -1,4 +1,4 @@
-namespace Vigil.Durable;
+namespace Vigil.Bench.Durable;
 
 /// <summary>What to compare, and where.</summary>
 /// <param name="Vigil">The path of <c>vigil.dll</c>.</param>

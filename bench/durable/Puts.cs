@@ -2,7 +2,7 @@ using System.Globalization;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 
-namespace Vigil.Durable;
+namespace Vigil.Bench.Durable;
 
 /// <summary>Measures puts per second, each durable before it is answered.</summary>
 internal static class Puts

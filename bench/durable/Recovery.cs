@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 
-namespace Vigil.Durable;
+namespace Vigil.Bench.Durable;
 
 /// <summary>Measures how long a killed member takes to serve again, depending on the size of its log.</summary>
 internal static class Recovery

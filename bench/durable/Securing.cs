@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Durable;
+namespace Vigil.Bench.Durable;
 
 /// <summary>Measures what TLS and authentication cost a member, for Vigil and for etcd.</summary>
 internal static class Securing

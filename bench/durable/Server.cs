@@ -1,7 +1,7 @@
 using System.Globalization;
 using Vigil.Scenarios.Cluster;
 
-namespace Vigil.Durable;
+namespace Vigil.Bench.Durable;
 
 /// <summary>One Vigil or etcd member, started with the same flags. Its directory outlives its processes.</summary>
 /// <param name="command">The executable and its first arguments.</param>

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 
-namespace Vigil.Versus;
+namespace Vigil.Bench.Versus;
 
 /// <summary>The amount of work done, and the time it took.</summary>
 internal readonly record struct Load(double Count, TimeSpan Elapsed)

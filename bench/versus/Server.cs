@@ -2,7 +2,7 @@ using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Scenarios.Cluster;
 
-namespace Vigil.Versus;
+namespace Vigil.Bench.Versus;
 
 /// <summary>A server in a separate process, with an in-memory folder that is deleted when it is disposed.</summary>
 internal sealed class Server : IDisposable

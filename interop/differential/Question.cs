@@ -6,7 +6,7 @@ using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
 
-namespace Vigil.Differential;
+namespace Vigil.Interop.Differential;
 
 /// <summary>
 /// One line of the questions file: a call with its requests, and the parts of the response that aren't compared.

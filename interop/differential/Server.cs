@@ -2,7 +2,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Vigil.Scenarios.Cluster;
 
-namespace Vigil.Differential;
+namespace Vigil.Interop.Differential;
 
 /// <summary>One member in a separate process, with its own directory.</summary>
 internal sealed class Server : IDisposable

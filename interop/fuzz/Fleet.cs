@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Vigil.Fuzz;
+namespace Vigil.Interop.Fuzz;
 
 /// <summary>The members that messages are sent to: a single one, and a cluster of three.</summary>
 internal sealed class Fleet : IDisposable

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Vigil.Fuzz;
+namespace Vigil.Interop.Fuzz;
 
 /// <summary>The options of one run.</summary>
 /// <param name="Server">The server: <c>vigil.dll</c>, or an executable.</param>

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
-using Vigil.Fuzz.Messages;
+using Vigil.Interop.Fuzz.Messages;
 
-namespace Vigil.Fuzz;
+namespace Vigil.Interop.Fuzz;
 
 /// <summary>One run: sends messages in batches, and checks the members after each.</summary>
 internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
@@ -96,7 +96,7 @@ internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
             : $"no half of {count} messages alone does it; the first is");
         output.WriteLine($"  {Convert.ToBase64String(first.Bytes)}");
         output.WriteLine(
-            "again:  dotnet run -c Release --project interop/fuzz --"
+            "again:  dotnet run -c Release --project interop -- fuzz"
             + $" {options.Server} --seed {options.Seed} --from {at} -n {count}");
     }
 

@@ -1,8 +1,8 @@
 using System.Globalization;
-using Vigil.Fuzz.Messages;
-using Vigil.Fuzz.Wire;
+using Vigil.Interop.Fuzz.Messages;
+using Vigil.Interop.Fuzz.Wire;
 
-namespace Vigil.Fuzz;
+namespace Vigil.Interop.Fuzz;
 
 /// <summary>Counts the outcomes of messages. Thread-safe.</summary>
 internal sealed class FuzzTable

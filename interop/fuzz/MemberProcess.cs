@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using Grpc.Net.Client;
 using Vigil.Scenarios.Cluster;
 
-namespace Vigil.Fuzz;
+namespace Vigil.Interop.Fuzz;
 
 /// <summary>One durable member in a separate process, and what can be observed from outside.</summary>
 internal sealed partial class MemberProcess : IDisposable

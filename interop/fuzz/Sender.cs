@@ -1,8 +1,8 @@
 using System.Net.Sockets;
-using Vigil.Fuzz.Messages;
-using Vigil.Fuzz.Wire;
+using Vigil.Interop.Fuzz.Messages;
+using Vigil.Interop.Fuzz.Wire;
 
-namespace Vigil.Fuzz;
+namespace Vigil.Interop.Fuzz;
 
 /// <summary>
 /// Sends many messages concurrently: valid calls share connections, and each invalid connection is separate.

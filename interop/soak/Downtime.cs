@@ -1,7 +1,7 @@
 using Vigil.Model;
 using Vigil.Sim.World.History;
 
-namespace Vigil.Soak;
+namespace Vigil.Interop.Soak;
 
 /// <summary>Measures for how long no client could write.</summary>
 internal static class Downtime

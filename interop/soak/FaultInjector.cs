@@ -2,7 +2,7 @@ using Vigil.Sim.Audit.Stories;
 using Vigil.Sim.Audit.Servers;
 using Vigil.Sim.World.History;
 
-namespace Vigil.Soak;
+namespace Vigil.Interop.Soak;
 
 /// <summary>Applies the fault of each round, and waits for the members to recover before the next.</summary>
 internal sealed class FaultInjector(

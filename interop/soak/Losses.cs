@@ -1,7 +1,7 @@
 using Vigil.Model;
 using Vigil.Sim.World.History;
 
-namespace Vigil.Soak;
+namespace Vigil.Interop.Soak;
 
 /// <summary>
 /// The simplest check, independent of the oracle: a watch from the first revision must deliver every acknowledged

@@ -4,7 +4,7 @@ using Vigil.Sim.Audit.Stories;
 using Vigil.Sim.World.History;
 using Vigil.Sim.World.Oracle;
 
-namespace Vigil.Soak;
+namespace Vigil.Interop.Soak;
 
 /// <summary>One run: members, clients, rounds and the verdict.</summary>
 internal sealed class Soak

@@ -11,7 +11,7 @@ using Vigil.Sim.World.History;
 using Vigil.Sim.World.Oracle;
 using Vigil.Sim.World.Workloads;
 
-namespace Vigil.Soak;
+namespace Vigil.Interop.Soak;
 
 /// <summary>The simulator's clients over real connections, each working until it is stopped.</summary>
 internal sealed class SoakClients : IAsyncDisposable

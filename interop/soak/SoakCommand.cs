@@ -3,7 +3,7 @@ using Vigil.Sim.Audit.Files;
 using Vigil.Sim.Audit.Hosting;
 using Vigil.Sim.World.Failures;
 
-namespace Vigil.Soak;
+namespace Vigil.Interop.Soak;
 
 /// <summary>The command line.</summary>
 internal static class SoakCommand

@@ -1,4 +1,4 @@
-namespace Vigil.Soak;
+namespace Vigil.Interop.Soak;
 
 /// <summary>The options of one run.</summary>
 internal sealed record SoakOptions

@@ -1,7 +1,7 @@
 using Vigil.Sim.World.History;
 using Vigil.Sim.World.Oracle;
 
-namespace Vigil.Soak;
+namespace Vigil.Interop.Soak;
 
 /// <summary>The result of a run.</summary>
 internal sealed record SoakResult

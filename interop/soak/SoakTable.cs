@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Vigil.Sim.World.History;
 
-namespace Vigil.Soak;
+namespace Vigil.Interop.Soak;
 
 /// <summary>Formats a result for people and for programs.</summary>
 internal static class SoakTable

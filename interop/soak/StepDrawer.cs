@@ -1,7 +1,7 @@
 using Vigil.Sim.Audit.Stories;
 using Vigil.Sim.World.Workloads;
 
-namespace Vigil.Soak;
+namespace Vigil.Interop.Soak;
 
 /// <summary>Generates the next step of a client, for any number of steps.</summary>
 /// <param name="random">The client's random number generator.</param>

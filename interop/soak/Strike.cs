@@ -1,4 +1,4 @@
-namespace Vigil.Soak;
+namespace Vigil.Interop.Soak;
 
 /// <summary>The fault in one round.</summary>
 internal enum Strike

@@ -174,7 +174,7 @@ internal static partial class CommandLine
         var path = Path.Combine(Repository.Root, place);
         var text = File.Exists(path)
             ? File.ReadAllText(path)
-            : string.Join('\n', Directory.GetFiles(path, "*.cs").Select(File.ReadAllText));
+            : string.Join('\n', Directory.GetFiles(path, "*.cs", SearchOption.AllDirectories).Select(File.ReadAllText));
         return words.TakeWhile(word => word != "--").Where(word => word.StartsWith('-'))
             .Select(word => word.Split('=')[0])
             .FirstOrDefault(flag => !Regex.IsMatch(text, $@"(?<![\w-]){Regex.Escape(flag)}(?![\w-])")) is { } unknown

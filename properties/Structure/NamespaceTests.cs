@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using System.Xml.Linq;
 using Xunit;
 
 namespace Vigil.Properties.Structure;
@@ -23,8 +24,8 @@ public sealed partial class NamespaceTests
     }
 
     [Theory]
-    [InlineData("sim/engine/Network/Grpc/Codec.cs", "Vigil.Sim.Engine.Network.Grpc")]
-    [InlineData("sim/testing/Simulation.cs", "Vigil.Sim.Testing")]
+    [InlineData("sim/simulation/Engine/Network/Grpc/Codec.cs", "Vigil.Sim.Engine.Network.Grpc")]
+    [InlineData("sim/simulation/Testing/Simulation.cs", "Vigil.Sim.Testing")]
     [InlineData("sim/Cli/Program.cs", "Vigil.Sim.Cli")]
     [InlineData("impl/core/Watch/Watcher.cs", "Vigil.Core")]
     [InlineData("impl/client/Merging/WatchHub.cs", "Vigil.Client.Merging")]
@@ -54,7 +55,11 @@ public sealed partial class NamespaceTests
 
     private static readonly Lazy<Dictionary<string, string>> ProjectFolders = new(() => Sources.Paths()
         .Where(path => path.EndsWith(".csproj", StringComparison.Ordinal))
-        .ToDictionary(path => Path.GetDirectoryName(path) ?? "", path => Path.GetFileNameWithoutExtension(path)));
+        .ToDictionary(path => Path.GetDirectoryName(path) ?? "", RootNamespaceOf));
+
+    private static string RootNamespaceOf(string project) =>
+        XDocument.Load(Path.Combine(Repository.Root, project)).Descendants("RootNamespace").SingleOrDefault()?.Value
+        ?? Path.GetFileNameWithoutExtension(project);
 
     [GeneratedRegex(@"(?m)^namespace ([\w.]+);")]
     private static partial Regex Declared();

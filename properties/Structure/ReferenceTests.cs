@@ -1,4 +1,4 @@
-using System.Reflection;
+using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Xunit;
 
@@ -21,25 +21,16 @@ public sealed class ReferenceTests
         ["impl/storage"] = ["impl/raft", "impl/seams"],
         ["impl/server"] = ["impl/api", "impl/core", "impl/raft", "impl/seams", "impl/storage"],
         ["impl/cli"] = ["impl/client", "impl/server", "impl/storage"],
-        ["sim/engine"] = ["impl/seams"],
-        ["sim/strategies"] = ["sim/engine"],
-        ["sim/testing"] = ["sim/strategies"],
-        ["sim/coyote"] = ["sim/testing"],
-        ["sim/framework/hooks"] = [],
-        ["sim/framework"] = ["sim/framework/hooks"],
-        ["sim/control"] = ["sim/framework", "sim/framework/hooks", "sim/testing"],
-        ["sim/xunit"] = ["sim/control", "sim/package"],
-        ["sim/xunit3"] = ["sim/control", "sim/package"],
-        ["sim/world"] =
-            ["model", "impl/client", "impl/raft", "impl/server", "impl/storage", "sim/coyote", "sim/strategies"],
-        ["sim/package"] =
-            ["impl/seams", "sim/control", "sim/engine", "sim/framework", "sim/strategies", "sim/testing"],
-        ["sim/audit"] = ["sim/world"],
-        ["sim"] = ["sim/audit", "sim/control", "sim/world"],
+        ["sim/hooks"] = [],
+        ["sim/simulation"] = ["impl/seams", "sim/hooks"],
+        ["sim/xunit"] = ["sim/simulation"],
+        ["sim/xunit3"] = ["sim/simulation"],
+        ["sim/verification"] = ["model", "impl/client", "impl/raft", "impl/server", "impl/storage", "sim/simulation"],
+        ["sim"] = ["sim/verification"],
         ["sim/mutation"] = [],
         ["properties"] =
         [
-            "sim", "sim/mutation", "sim/testing", "impl/cli", "properties/kinds", "properties/threads",
+            "sim", "sim/mutation", "impl/cli", "properties/kinds", "properties/threads",
             "properties/xunit3", "samples/locks", "samples/unchanged", "samples/web",
         ],
         ["properties/bugs"] = ["properties"],
@@ -47,24 +38,20 @@ public sealed class ReferenceTests
         ["properties/kinds"] = [],
         ["properties/threads"] = ["impl/client", "impl/server"],
         ["properties/xunit3"] = ["sim/xunit3"],
-        ["scenarios"] = ["sim/world", "impl/cli"],
-        ["bench"] = ["impl/core"],
-        ["bench/versus"] = ["impl/client"],
-        ["bench/durable"] = ["impl/client"],
-        ["bench/coyote"] = ["bench/coyote/programs", "sim/control"],
+        ["scenarios"] = ["sim/verification", "impl/cli"],
+        ["bench"] = ["impl/client", "impl/core"],
+        ["bench/coyote"] = ["bench/coyote/programs", "sim/simulation"],
         ["bench/coyote/programs"] = [],
         ["samples/embedded"] = ["impl/core"],
         ["samples/client"] = ["impl/client"],
         ["samples/web"] = ["impl/server"],
-        ["samples/locks"] = ["sim/testing"],
+        ["samples/locks"] = ["sim/simulation"],
         ["samples/locks/xunit"] = ["samples/locks"],
         ["samples/packages"] = ["impl/server"],
         ["samples/unchanged"] = [],
         ["samples/simulated"] = ["sim/xunit"],
-        ["interop/differential"] = ["impl/api"],
+        ["interop"] = ["impl/cli", "sim/verification"],
         ["interop/dotnet-etcd"] = [],
-        ["interop/fuzz"] = ["impl/api"],
-        ["interop/soak"] = ["impl/cli", "sim/audit"],
     };
 
     /// <summary>
@@ -72,20 +59,19 @@ public sealed class ReferenceTests
     /// </summary>
     private static readonly Dictionary<string, string[]> Packages = new(StringComparer.Ordinal)
     {
-        ["sim/engine"] = ["Grpc.Core.Api"],
-        ["sim/strategies"] = [],
-        ["sim/testing"] = [],
-        ["sim/package"] = ["Grpc.Core.Api", "dnlib"],
-        ["sim/coyote"] = ["Microsoft.Coyote.Core", "Microsoft.Coyote.Test"],
-        ["sim/framework"] = ["dnlib"],
-        ["sim/control"] = [],
+        ["sim/simulation"] = ["Grpc.Core.Api", "dnlib"],
+        ["sim/verification"] = ["Microsoft.Coyote.Core", "Microsoft.Coyote.Test"],
         ["sim/xunit"] = ["xunit.extensibility.execution"],
         ["sim/xunit3"] = ["xunit.v3.extensibility.core"],
-        ["sim/world"] = [],
         ["sim"] = ["Spectre.Console", "System.CommandLine"],
     };
 
-    private static readonly string[] Framework = ["System.", "Microsoft.Win32.", "netstandard"];
+    /// <summary>The folders of the two large projects of the simulator; each may use only those before it.</summary>
+    private static readonly string[] Layers =
+    [
+        "simulation/Engine", "simulation/Strategies", "simulation/Testing", "simulation/Framework",
+        "simulation/Control", "verification/Coyote", "verification/World", "verification/Audit",
+    ];
 
     [Fact]
     public void Project_references_point_in_the_allowed_direction()
@@ -107,9 +93,8 @@ public sealed class ReferenceTests
     [InlineData("impl/core", "../../model/Vigil.Model.csproj", "model")]
     [InlineData("model", "../impl/core/Vigil.Core.csproj", "impl/core")]
     [InlineData("impl/client", "../server/Vigil.Server.csproj", "impl/server")]
-    [InlineData("sim/engine", "../../impl/server/Vigil.Server.csproj", "impl/server")]
-    [InlineData("sim/testing", "../world/Vigil.Sim.World.csproj", "sim/world")]
-    [InlineData("sim/strategies", "../coyote/Vigil.Sim.Coyote.csproj", "sim/coyote")]
+    [InlineData("sim/simulation", "../../impl/server/Vigil.Server.csproj", "impl/server")]
+    [InlineData("sim/simulation", "../verification/Vigil.Verification.csproj", "sim/verification")]
     [InlineData("samples/locks", "../../sim/Vigil.Sim.csproj", "sim")]
     [InlineData("nowhere", "../sim/Vigil.Sim.csproj", "sim")]
     public void A_reference_in_the_wrong_direction_is_detected(string folder, string reference, string target)
@@ -131,10 +116,10 @@ public sealed class ReferenceTests
     }
 
     [Theory]
-    [InlineData("sim/engine", "Grpc.Core.Testing")]
-    [InlineData("sim/strategies", "Microsoft.Coyote.Core")]
-    [InlineData("sim/testing", "Spectre.Console")]
-    [InlineData("sim/testing", "xunit")]
+    [InlineData("sim/simulation", "Grpc.Core.Testing")]
+    [InlineData("sim/simulation", "Microsoft.Coyote.Core")]
+    [InlineData("sim/simulation", "Spectre.Console")]
+    [InlineData("sim/simulation", "xunit")]
     public void A_package_that_is_not_allowed_is_detected(string folder, string package)
     {
         var project =
@@ -142,27 +127,13 @@ public sealed class ReferenceTests
         Assert.Equal([package], WrongPackages(folder, project));
     }
 
-    /// <summary>The assemblies that a user of the testing library gets, including transitive references.</summary>
     [Fact]
-    public void The_testing_library_depends_on_no_Vigil_assembly_except_its_seams()
-    {
-        var found = new SortedSet<string>(StringComparer.Ordinal);
-        Collect(typeof(Sim.Testing.Simulation).Assembly, found);
-        Assert.Equal(
-            ["Grpc.Core.Api", "Vigil.Seams", "Vigil.Sim.Engine", "Vigil.Sim.Strategies", "Vigil.Sim.Testing"],
-            found.Where(name => !Framework.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))));
-
-        static void Collect(Assembly assembly, SortedSet<string> found)
-        {
-            if (assembly.GetName().Name is { } name && found.Add(name))
-            {
-                foreach (var reference in assembly.GetReferencedAssemblies())
-                {
-                    Collect(Assembly.Load(reference), found);
-                }
-            }
-        }
-    }
+    public void A_folder_of_the_simulator_uses_only_those_before_it() => Assert.Empty(
+        from source in Sources.All()
+        from later in Layers.SkipWhile(layer => !source.Path.StartsWith($"sim/{layer}/", StringComparison.Ordinal))
+            .Skip(1).Select(Path.GetFileName)
+        where Regex.IsMatch(source.Text, $@"(?<![\w.])(Vigil\.Sim\.{later}[.;]|{later}\.[A-Z]\w+\.)")
+        select $"{source.Path} uses {later}");
 
     private static string[] WrongPackages(string folder, XDocument project) => project.Descendants("PackageReference")
         .Select(reference => reference.Attribute("Include")?.Value ?? "")

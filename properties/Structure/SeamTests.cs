@@ -11,16 +11,17 @@ public sealed partial class SeamTests
     private static readonly string[] Deterministic =
     [
         "model", "impl/seams", "impl/core", "impl/raft", "impl/storage", "impl/client", "impl/server",
-        "sim", "sim/engine", "sim/strategies", "sim/testing", "sim/coyote", "sim/world",
-        "sim/audit",
+        "sim", "sim/simulation", "sim/verification",
     ];
 
     private static readonly string[] Exempt =
     [
         "impl/server/Hosting", "impl/client/Hosting", "impl/storage/Hosting", "impl/seams/Hosting", "impl/cli",
         "sim/Cli",
-        "sim/audit/Files", "sim/audit/Hosting", "sim/audit/Rounds", "sim/audit/Servers", "sim/audit/Wires",
-        "sim/mutation", "sim/framework", "sim/control", "sim/xunit", "sim/testing/Hosting", "sim/engine/Network/Grpc",
+        "sim/verification/Audit/Files", "sim/verification/Audit/Hosting", "sim/verification/Audit/Rounds",
+        "sim/verification/Audit/Servers", "sim/verification/Audit/Wires",
+        "sim/mutation", "sim/simulation/Framework", "sim/simulation/Control", "sim/xunit",
+        "sim/simulation/Testing/Hosting", "sim/simulation/Engine/Network/Grpc",
     ];
 
     [Fact]

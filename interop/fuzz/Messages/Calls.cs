@@ -1,6 +1,6 @@
 using Google.Protobuf.Reflection;
 
-namespace Vigil.Fuzz.Messages;
+namespace Vigil.Interop.Fuzz.Messages;
 
 /// <summary>A method that can be called at a port.</summary>
 /// <param name="Path">The path of the HTTP/2 request.</param>

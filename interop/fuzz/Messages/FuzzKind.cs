@@ -1,4 +1,4 @@
-namespace Vigil.Fuzz.Messages;
+namespace Vigil.Interop.Fuzz.Messages;
 
 /// <summary>The layer at which a message is invalid.</summary>
 internal enum FuzzKind

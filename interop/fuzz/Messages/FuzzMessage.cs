@@ -1,7 +1,7 @@
 using Google.Protobuf;
-using Vigil.Fuzz.Wire;
+using Vigil.Interop.Fuzz.Wire;
 
-namespace Vigil.Fuzz.Messages;
+namespace Vigil.Interop.Fuzz.Messages;
 
 /// <summary>One message, which is determined by the seed, its number, and the ids of the members.</summary>
 /// <param name="Number">The number of the message.</param>

@@ -3,7 +3,7 @@ using Google.Protobuf.Reflection;
 using Vigil.Api;
 using Vigil.Api.Peers;
 
-namespace Vigil.Fuzz.Messages;
+namespace Vigil.Interop.Fuzz.Messages;
 
 /// <summary>
 /// Removes from requests what legitimately stops members, so that any member that stops reveals a bug: adding a

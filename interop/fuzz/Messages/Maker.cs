@@ -2,7 +2,7 @@ using System.Collections;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 
-namespace Vigil.Fuzz.Messages;
+namespace Vigil.Interop.Fuzz.Messages;
 
 /// <summary>Generates plausible requests of any type.</summary>
 /// <param name="random">The source of all choices.</param>

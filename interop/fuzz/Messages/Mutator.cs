@@ -1,4 +1,4 @@
-namespace Vigil.Fuzz.Messages;
+namespace Vigil.Interop.Fuzz.Messages;
 
 /// <summary>Turns valid bytes into almost valid ones.</summary>
 internal static class Mutator

@@ -1,4 +1,4 @@
-namespace Vigil.Fuzz.Messages;
+namespace Vigil.Interop.Fuzz.Messages;
 
 /// <summary>The location of one field within an encoded message.</summary>
 /// <param name="At">The start of its tag.</param>

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
 
-namespace Vigil.Fuzz.Wire;
+namespace Vigil.Interop.Fuzz.Wire;
 
 /// <summary>A connection to a server, for several calls or for arbitrary bytes.</summary>
 internal sealed class Connection : IDisposable

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace Vigil.Fuzz.Wire;
+namespace Vigil.Interop.Fuzz.Wire;
 
 /// <summary>The minimal HTTP/2 encoding that a gRPC client needs.</summary>
 internal static class Frames

@@ -1,4 +1,4 @@
-namespace Vigil.Fuzz.Wire;
+namespace Vigil.Interop.Fuzz.Wire;
 
 /// <summary>The outcome of a message.</summary>
 internal enum Outcome

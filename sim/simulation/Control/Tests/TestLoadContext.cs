@@ -19,10 +19,8 @@ internal sealed class TestLoadContext(
     string path, bool findsRaces, IReadOnlyList<string> racesIn, bool resetsStatics)
     : AssemblyLoadContext("tests", isCollectible: resetsStatics)
 {
-    /// <summary>
-    /// The prefix of assemblies that the tests share with the simulator, because both must use the same types.
-    /// </summary>
-    private const string Shared = "Vigil.Sim.";
+    /// <summary>The assembly that the tests share with the simulator, because both must use the same types.</summary>
+    private const string Shared = "Vigil.Simulation";
 
     /// <summary>
     /// Whether instrumented code also reports operations that don't report what they touch. Set before the first
@@ -42,15 +40,14 @@ internal sealed class TestLoadContext(
     {
         if (TellsAll)
         {
-            InstrumentedCode.Add(_rewritten.Where(static name => !name.StartsWith(Shared, StringComparison.Ordinal)));
+            InstrumentedCode.Add(_rewritten.Where(static name => name != Shared));
         }
 
         return LoadFile(path);
     }
 
     protected override Assembly? Load(AssemblyName assemblyName) =>
-        assemblyName.Name?.StartsWith(Shared, StringComparison.Ordinal) != true
-        && _resolver.ResolveAssemblyToPath(assemblyName) is { } file
+        assemblyName.Name != Shared && _resolver.ResolveAssemblyToPath(assemblyName) is { } file
             ? LoadFile(file)
             : null;
 

@@ -25,7 +25,7 @@ internal static class WaitDescription
         for (var depth = 0; depth < DepthMax && MachineOf(at) is { } machine; depth++)
         {
             var type = machine.GetType();
-            if (type.Assembly.GetName().Name is not ("Vigil.Sim.Engine" or "Vigil.Sim.Testing" or "Vigil.Sim.Control"))
+            if (type.Assembly != typeof(WaitDescription).Assembly)
             {
                 methods.Add(CodeNames.Of(type));
             }
