@@ -51,7 +51,7 @@ internal static class Judge
         output.WriteLine($"{result.Executions} executions, {result.Choices} choices, {scaled.Strategy}");
         if (result.Failure is { } failure)
         {
-            var smallest = Shrinker.Shrink(failure, default, executionsMax: shrinksMax);
+            var smallest = SweepFailures.Shrink(failure, default, executionsMax: shrinksMax);
             Assert.Fail(Explain(smallest, "", result.FailureSeed, scaled.Strategy));
         }
 
@@ -72,7 +72,7 @@ internal static class Judge
         var folder = Path.Combine(Repository.Root, "failures");
         Directory.CreateDirectory(folder);
         var path = Path.Combine(folder, $"{schedule.Law}-{seed:x}-{schedule.Hash:x16}.schedule.json");
-        File.WriteAllText(path, ScheduleFile.Write(schedule));
+        File.WriteAllText(path, schedule.Write());
         return FailureText.Write(failure, schedule, failure.Workload.Size, path);
     }
 

@@ -18,9 +18,9 @@ public sealed class BadInputLaws
         { "[1, 2]", "not a schedule file" },
         { """{"kind": "vigil-schedule", "format": 99}""", "Use the build that wrote it" },
         { """{"kind": "vigil-schedule", "format": 1}""", "something is missing" },
-        { """{"kind": "vigil-schedule", "format": "2"}""", "Its format is \"2\", and this build reads 1 to 2" },
-        { """{"kind": "vigil-schedule", "format": null}""", "Its format is null, and this build reads 1 to 2" },
-        { """{"kind": "vigil-schedule"}""", "Its format is missing, and this build reads 1 to 2" },
+        { """{"kind": "vigil-schedule", "format": "2"}""", "Its format is \"2\", and this build reads 1 to 3" },
+        { """{"kind": "vigil-schedule", "format": null}""", "Its format is null, and this build reads 1 to 3" },
+        { """{"kind": "vigil-schedule"}""", "Its format is missing, and this build reads 1 to 3" },
     };
 
     [Theory]
@@ -46,25 +46,25 @@ public sealed class BadInputLaws
     [Fact]
     public void A_truncated_schedule_file_is_refused()
     {
-        var text = ScheduleFile.Write(SomeSchedule());
-        Assert.Throws<ScheduleFormatException>(() => ScheduleFile.Read(text[..(text.Length / 2)]));
+        var text = SomeSchedule().Write();
+        Assert.Throws<ScheduleFormatException>(() => Schedule.Read(text[..(text.Length / 2)]));
     }
 
     /// <summary>Tools such as <c>jq -S</c> sort keys, which does not change what JSON means.</summary>
     [Fact]
     public void A_schedule_with_sorted_keys_is_the_same()
     {
-        var text = ScheduleFile.Write(SomeSchedule());
+        var text = SomeSchedule().Write();
         var sorted = Sort(JsonNode.Parse(text))?.ToJsonString() ?? "";
-        Assert.StartsWith("""{"build":""", sorted, StringComparison.Ordinal);
-        Assert.Equal(text, ScheduleFile.Write(ScheduleFile.Read(sorted)));
+        Assert.StartsWith("""{"choices":""", sorted, StringComparison.Ordinal);
+        Assert.Equal(text, Schedule.Read(sorted).Write());
     }
 
     /// <summary>Removes each value of a schedule in turn, and replaces it by null and by another type.</summary>
     [Fact]
     public void A_schedule_with_any_value_changed_is_read_or_refused()
     {
-        var text = ScheduleFile.Write(SomeSchedule());
+        var text = SomeSchedule().Write();
         var count = Nodes(JsonNode.Parse(text)).Count();
         var refused = 0;
         for (var place = 0; place < count; place++)
@@ -75,7 +75,7 @@ public sealed class BadInputLaws
                 Nodes(changed).ElementAt(place).ReplaceWith(change);
                 try
                 {
-                    ScheduleFile.Read(changed?.ToJsonString() ?? "");
+                    Schedule.Read(changed?.ToJsonString() ?? "");
                 }
                 catch (ScheduleFormatException)
                 {
@@ -92,7 +92,7 @@ public sealed class BadInputLaws
     {
         var schedule = SomeSchedule();
         using var file =
-            TemporaryFile.With(ScheduleFile.Write(schedule with { Choices = [.. schedule.Choices.Skip(1)] }));
+            TemporaryFile.With((schedule with { Choices = [.. schedule.Choices.Skip(1)] }).Write());
         var (exitCode, _, errors) = SimProcessRun.Run("replay", file.Path);
         Assert.Equal(3, exitCode);
         Assert.Contains("the recording has", errors, StringComparison.Ordinal);
@@ -103,7 +103,7 @@ public sealed class BadInputLaws
     [Fact]
     public void A_schedule_with_an_unknown_mutant_is_refused()
     {
-        using var file = TemporaryFile.With(ScheduleFile.Write(SomeSchedule() with { Mutant = "NoSuchMutant" }));
+        using var file = TemporaryFile.With((SomeSchedule() with { Mutant = "NoSuchMutant" }).Write());
         var (exitCode, _, errors) = SimProcessRun.Run("replay", file.Path);
         Assert.Equal(2, exitCode);
         Assert.Contains("NoSuchMutant", errors, StringComparison.Ordinal);

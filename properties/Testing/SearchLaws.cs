@@ -132,7 +132,9 @@ public sealed class SearchLaws
     [Theory]
     [InlineData("", "JSON")]
     [InlineData("[]", "vigil-simulation")]
-    [InlineData("{\"kind\": \"vigil-schedule\"}", "vigil-simulation")]
+    [InlineData("{\"kind\": \"vigil-sweep\"}", "vigil-simulation")]
+    [InlineData("{\"kind\": \"vigil-schedule\", \"format\": 2, \"workload\": {}}", "use vigil-sim replay")]
+    [InlineData("{\"kind\": \"vigil-simulation\", \"format\": 3, \"format\": 3}", "Duplicate")]
     [InlineData("{\"kind\": \"vigil-simulation\", \"format\": 1}", "something is missing")]
     public void An_invalid_schedule_is_refused_with_the_reason(string text, string reason) => Assert.Contains(
         reason, Assert.Throws<ScheduleFormatException>(() => SimulationSchedule.Read(text)).Message,
@@ -143,7 +145,7 @@ public sealed class SearchLaws
     {
         var failure = Simulation.Search(new SimulationOptions { ShrinkExecutionsMax = 0 }, Broken.RunAsync).Failure;
         Assert.NotNull(failure);
-        var later = failure.Schedule.Write().Replace("\"format\": 2", "\"format\": 9", StringComparison.Ordinal);
+        var later = failure.Schedule.Write().Replace("\"format\": 3", "\"format\": 9", StringComparison.Ordinal);
         var refused = Assert.Throws<ScheduleFormatException>(() => SimulationSchedule.Read(later));
         Assert.Contains("format is 9", refused.Message, StringComparison.Ordinal);
     }

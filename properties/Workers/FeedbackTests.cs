@@ -107,7 +107,7 @@ public sealed class FeedbackTests
     }
 
     private static ulong[] Hashes(Strategy strategy, IWorkers workers) =>
-        [.. Sweep.InOrder(Options(strategy), default, workers).Select(static report => report.Hash)];
+        Hashes(Searches.Create(strategy), workers);
 
     private static ulong[] Hashes(ISearch search, IWorkers workers)
     {
@@ -117,10 +117,12 @@ public sealed class FeedbackTests
             .. workers.InOrder(
                 search,
                 options.Executions,
-                place => options.SeedOf(place),
-                (place, chooser) => Sweep.Execute(chooser, options, default, options.SeedOf(place), place),
+                SeedOf,
+                (place, chooser) => Sweep.Execute(chooser, options, default, SeedOf(place), place),
                 static report => report.Choices).Select(static report => report.Hash),
         ];
+
+        ulong SeedOf(int place) => options.Seed + (ulong)place;
     }
 
     private static SweepOptions Options(Strategy strategy) =>

@@ -1,31 +1,32 @@
-using Vigil.Sim.Cli;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Hosting;
 using Xunit;
 
 namespace Vigil.Properties.Workers;
 
-/// <summary>The workers of the command line report exactly the execution whose step hangs, and only once.</summary>
+/// <summary>Of the executions on several workers, exactly the one whose step hangs is reported.</summary>
 public sealed class HangTests
 {
     [Fact]
-    public void A_hanging_step_is_reported_with_its_execution_and_task()
+    public async Task A_hanging_step_is_reported_with_its_execution_and_task()
     {
-        using var released = new ManualResetEventSlim();
-        var reports = new List<(int, string)>();
-        var workers = new WatchedWorkers(OneWorker.Instance, TimeSpan.FromMilliseconds(400), (place, step) =>
-        {
-            reports.Add((place, step));
-            released.Set();
-        });
-        Assert.Equal([0, 1, 2, 3], workers.InOrder(4, place => Run(place, place == 2 ? released : null)));
-        Assert.Equal([(2, "step 1, server, loop")], reports);
+        var (released, ended) = (new TaskCompletionSource(), new TaskCompletionSource<int[]>());
+        var hung = Watchdog.Run(
+            TimeSpan.FromMilliseconds(400),
+            () => ended.SetResult(
+                [.. ThreadWorkers.Of(2).InOrder(4, place => Run(place, place == 2 ? released.Task : null))]));
+        Assert.Equal((2UL, 1, "server, loop"), (hung?.Seed, hung?.Scheduler.Steps, hung?.Scheduler.DescribeStep()));
+        released.SetResult();
+        var places = await ended.Task;
+        Assert.Equal([0, 1, 2, 3], places);
     }
 
-    private static int Run(int place, ManualResetEventSlim? released)
+    private static int Run(int place, Task? released)
     {
         var scheduler = new Scheduler(new ChoiceStream(new RandomWalk(1)));
+        Watchdog.Watch(scheduler, (ulong)place);
         var end = scheduler.NewProcess("server").Spawn("loop", () =>
         {
             released?.Wait();

@@ -32,7 +32,7 @@ public sealed class CorpusTests(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Past_bugs_stay_fixed_in_other_orders(string name) => Check(name, ReplayResult.Of(Read(name)));
 
-    private static Schedule Read(string name) => ScheduleFile.Read(File.ReadAllText(Path.Combine(Folder, name)));
+    private static Schedule Read(string name) => Schedule.Read(File.ReadAllText(Path.Combine(Folder, name)));
 
     private void Check(string name, ReplayResult found)
     {

@@ -87,7 +87,7 @@ public sealed class PageTests
     [Fact]
     public void The_explain_command_writes_the_page_next_to_the_schedule()
     {
-        using var file = TemporaryFile.With(ScheduleFile.Write(Duplicate.Value), ".schedule.json");
+        using var file = TemporaryFile.With(Duplicate.Value.Write(), ".schedule.json");
         var page = Path.ChangeExtension(file.Path, ".html");
         try
         {
@@ -107,7 +107,7 @@ public sealed class PageTests
     [Fact]
     public void The_explain_command_overwrites_only_its_own_pages()
     {
-        using var file = TemporaryFile.With(ScheduleFile.Write(Duplicate.Value));
+        using var file = TemporaryFile.With(Duplicate.Value.Write());
         using var precious = TemporaryFile.With("precious", ".html");
         var (exitCode, _, errors) = SimProcessRun.Run("explain", file.Path, "--no-cause", "-o", precious.Path);
         Assert.Equal(2, exitCode);
@@ -125,7 +125,7 @@ public sealed class PageTests
             Refusal("replay", file.Path),
             Refusal("explain", file.Path));
         using var other = TemporaryFile.With(
-            ScheduleFile.Write(Duplicate.Value with { Choices = [.. Duplicate.Value.Choices.Skip(1)] }));
+            (Duplicate.Value with { Choices = [.. Duplicate.Value.Choices.Skip(1)] }).Write());
         Assert.Equal(3, SimProcessRun.Run("explain", other.Path).ExitCode);
     }
 

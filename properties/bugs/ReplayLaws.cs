@@ -39,7 +39,7 @@ public sealed class ReplayLaws
     public void A_schedule_file_replays_its_failure_exactly()
     {
         var (schedule, report) = FindFailure();
-        var read = ScheduleFile.Read(ScheduleFile.Write(schedule));
+        var read = Schedule.Read(schedule.Write());
         var again = read.Run(isStrict: true);
         Assert.Equal(schedule.Hash, again.Hash);
         Assert.Equal(report.Violations.Select(v => v.Message), again.Violations.Select(v => v.Message));
@@ -50,7 +50,7 @@ public sealed class ReplayLaws
     public void The_replay_command_is_deterministic()
     {
         var (schedule, report) = FindFailure();
-        using var file = TemporaryFile.With(ScheduleFile.Write(schedule));
+        using var file = TemporaryFile.With(schedule.Write());
         var first = SimProcessRun.Run("replay", file.Path);
         var second = SimProcessRun.Run("replay", file.Path);
         Assert.Equal(1, first.ExitCode);
@@ -77,7 +77,7 @@ public sealed class ReplayLaws
         Assert.NotNull(failure);
         var found = Mutants.Find(Mutant);
         Assert.NotNull(found);
-        var smallest = Shrinker.Shrink(failure, found.Value, executionsMax: 20_000);
+        var smallest = SweepFailures.Shrink(failure, found.Value, executionsMax: 20_000);
         Assert.Equal(failure.Violations[0].Law, smallest.Violations[0].Law);
         Assert.InRange(smallest.Workload.Size, 1, Math.Min(12, failure.Workload.Size));
     }

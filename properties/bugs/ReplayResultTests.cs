@@ -16,7 +16,7 @@ public sealed class ReplayResultTests
     [
         .. Directory.GetFiles(Path.Combine(Repository.Root, "properties", "Corpus", "schedules"))
             .Order(StringComparer.Ordinal)
-            .Select(path => ScheduleFile.Read(File.ReadAllText(path)))
+            .Select(path => Schedule.Read(File.ReadAllText(path)))
             .Where(schedule => schedule.Mutant.Length > 0)
             .Select(schedule => ReplayResult.Of(schedule).Schedule)
             .Where(schedule => schedule.Choices.Any(choice => choice.Kind == ChoiceKind.Step)),
@@ -100,7 +100,7 @@ public sealed class ReplayResultTests
         Assert.StartsWith("re-found", Print(WithoutPlaces(schedule), 1), StringComparison.Ordinal);
         Assert.StartsWith("gone", Print(schedule with { Mutant = "", Build = "another" }, 0), StringComparison.Ordinal);
         Assert.StartsWith("BROKEN", Print(schedule, 1), StringComparison.Ordinal);
-        using var file = TemporaryFile.With(ScheduleFile.Write(WithoutPlaces(schedule)));
+        using var file = TemporaryFile.With(WithoutPlaces(schedule).Write());
         var (code, _, errors) = SimProcessRun.Run("replay", file.Path, "--exact");
         Assert.Equal(3, code);
         Assert.Contains("no longer fits this build", errors, StringComparison.Ordinal);
@@ -108,7 +108,7 @@ public sealed class ReplayResultTests
 
     private static string Print(Schedule schedule, int exitCode)
     {
-        using var file = TemporaryFile.With(ScheduleFile.Write(schedule));
+        using var file = TemporaryFile.With(schedule.Write());
         var (code, output, errors) = SimProcessRun.Run("replay", file.Path);
         Assert.True(code == exitCode, errors);
         return output;

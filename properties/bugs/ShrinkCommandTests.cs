@@ -17,7 +17,7 @@ public sealed class ShrinkCommandTests
     [Trait("Category", "Long")]
     public void A_limited_shrink_can_be_resumed_until_it_is_minimal()
     {
-        using var file = TemporaryFile.With(ScheduleFile.Write(Find()));
+        using var file = TemporaryFile.With(Find().Write());
         using var target = TemporaryFile.With("");
         File.Delete(target.Path);
         var original = File.ReadAllText(file.Path);
@@ -39,14 +39,14 @@ public sealed class ShrinkCommandTests
         Assert.Equal(sizes.OrderDescending(), sizes);
         Assert.InRange(sizes[^1], 1, 12);
         Assert.Equal(original, File.ReadAllText(file.Path));
-        Assert.Equal(ReplayResultKind.Exact, ReplayResult.Of(ScheduleFile.Read(File.ReadAllText(target.Path)), 0).Kind);
+        Assert.Equal(ReplayResultKind.Exact, ReplayResult.Of(Schedule.Read(File.ReadAllText(target.Path)), 0).Kind);
     }
 
     [Fact]
     public void A_schedule_without_a_failure_has_nothing_to_shrink()
     {
         var report = Sweep.Execute(new RandomWalk(5), new SweepOptions(), default);
-        using var file = TemporaryFile.With(ScheduleFile.Write(Schedule.Of(report, "", 5, nameof(Strategy.Random))));
+        using var file = TemporaryFile.With(Schedule.Of(report, "", 5, nameof(Strategy.Random)).Write());
         var (code, output, _) = SimProcessRun.Run("shrink", file.Path, "--out", file.Path + ".small");
         Assert.Equal(0, code);
         Assert.Contains("nothing to shrink", output, StringComparison.Ordinal);
@@ -56,7 +56,7 @@ public sealed class ShrinkCommandTests
     [Fact]
     public void An_unwritable_output_path_is_named()
     {
-        using var file = TemporaryFile.With(ScheduleFile.Write(Find()));
+        using var file = TemporaryFile.With(Find().Write());
         var (code, _, errors) =
             SimProcessRun.Run("shrink", file.Path, "--out", "/nowhere/x.schedule.json", "-n", "200");
         Assert.Equal(2, code);
@@ -71,5 +71,5 @@ public sealed class ShrinkCommandTests
         return Schedule.Of(result.Failure, Mutant, result.FailureSeed, nameof(Strategy.Random));
     }
 
-    private static int Size(string path) => ScheduleFile.Read(File.ReadAllText(path)).Workload.Size;
+    private static int Size(string path) => Schedule.Read(File.ReadAllText(path)).Workload.Size;
 }

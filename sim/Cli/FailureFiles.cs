@@ -19,7 +19,7 @@ internal static class FailureFiles
         try
         {
             using var file = new StreamWriter(new FileStream(path, FileMode.CreateNew));
-            file.Write(ScheduleFile.Write(schedule));
+            file.Write(schedule.Write());
             return true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -35,7 +35,7 @@ internal static class FailureFiles
     {
         try
         {
-            File.WriteAllText(path + ".new", ScheduleFile.Write(schedule));
+            File.WriteAllText(path + ".new", schedule.Write());
             File.Move(path + ".new", path, overwrite: true);
             return true;
         }
@@ -54,7 +54,7 @@ internal static class FailureFiles
         try
         {
             Directory.CreateDirectory("failures");
-            File.WriteAllText(path, ScheduleFile.Write(schedule));
+            File.WriteAllText(path, schedule.Write());
             return path;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

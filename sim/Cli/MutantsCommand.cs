@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Spectre.Console;
+using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.World;
 using Vigil.Sim.World.Failures;
@@ -185,7 +186,7 @@ internal static class MutantsCommand
             if (shrinkBudget > 0 && result.Failure is { } failure)
             {
                 var runs = 0;
-                var (smallest, _) = Shrinker.Shrink(
+                var (smallest, _) = SweepFailures.Shrink(
                     failure,
                     Mutants.Find(mutant) ?? default,
                     new ShrinkLimits { ExecutionsMax = shrinkBudget, OnExecution = () => runs++ });

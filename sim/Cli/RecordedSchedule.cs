@@ -50,7 +50,7 @@ internal static class RecordedSchedule
     {
         try
         {
-            return ScheduleFile.Read(File.ReadAllText(path));
+            return Schedule.Read(File.ReadAllText(path));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -10,16 +10,17 @@ namespace Vigil.Sim.Cli;
 /// <summary>Replays the schedule file of a user's own test; errors are reported on stderr.</summary>
 internal static class RecordedTest
 {
-    /// <summary>True for a file that claims to be a test schedule, even if it is otherwise invalid.</summary>
+    /// <summary>Whether a file is the schedule of a test, even if it is otherwise invalid.</summary>
     public static bool IsIn(string path)
     {
         try
         {
-            return File.ReadAllText(path).Contains($"\"{SimulationSchedule.Kind}\"", StringComparison.Ordinal);
+            return !ScheduleFile.HasWorkload(File.ReadAllText(path));
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (
+            failure is IOException or UnauthorizedAccessException or ScheduleFormatException)
         {
-            // Whoever reads it as a schedule of the simulation reports the error.
+            // Whoever reads it as the schedule of a workload reports the error.
             return false;
         }
     }
@@ -47,8 +48,12 @@ internal static class RecordedTest
                 place.Assembly, static step => Console.Error.WriteLine(step + " …"), lists: false, stop);
             return await RunAsync(tests, place, schedule, then, stop);
         }
+        catch (ScheduleFormatException failure)
+        {
+            return SearchOptions.ReportError($"{path} can't be used. {failure.Message}");
+        }
         catch (Exception failure) when (failure is FrameworkException or ControlledTestException or IOException
-            or UnauthorizedAccessException or ScheduleFormatException)
+            or UnauthorizedAccessException)
         {
             return SearchOptions.ReportError(failure.Message);
         }

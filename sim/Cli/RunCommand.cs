@@ -2,8 +2,9 @@ using System.CommandLine;
 using System.Globalization;
 using Vigil.Cli;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
 using Vigil.Sim.World;
 using Vigil.Sim.World.Failures;
 using Vigil.Sim.World.Search;
@@ -119,9 +120,6 @@ internal static class RunCommand
                     "--executions must be at least 1; --seconds, --check-every and --step-seconds at least 0.");
             }
 
-            workers = WatchedWorkers.Of(workers, TimeSpan.FromSeconds(stepSeconds), (place, step) => EndHung(
-                stepSeconds, unchecked(seed + (ulong)place), step));
-
             var strategy = parsed.GetValue(By);
             if (parsed.GetValue(HashOnly) && !Searches.All.Contains(strategy))
             {
@@ -139,49 +137,41 @@ internal static class RunCommand
                 CheckEvery = checkEvery,
                 Scope = isSlow ? scope.Slowly() : scope,
             };
-            try
-            {
-                var mutants = Mutants.Find(mutant) ?? throw Invariant.Unreachable("The name was validated.");
-                return parsed.GetValue(HashOnly)
-                    ? PrintHashes(options, mutants, workers)
-                    : Run(options, mutants, workers, parsed.GetValue(Verbose));
-            }
-            catch (NotDeterministicException leak)
-            {
-                Console.Error.WriteLine(leak.Message);
-                return ExitCodes.Diverged;
-            }
-            catch (ExecutionFailedException failure)
-            {
-                Console.Error.WriteLine(
-                    $"{failure.Message}\n`--seed 0x{failure.Seed:x} -n 1` with the same options runs it again, unless "
-                    + $"the strategy learns.\n{failure.InnerException}");
-                return ExitCodes.Broken;
-            }
+            var mutants = Mutants.Find(mutant) ?? throw Invariant.Unreachable("The name was validated.");
+            var exitCode = ExitCodes.Held;
+            var hung = Watchdog.Run(TimeSpan.FromSeconds(stepSeconds), () => exitCode = parsed.GetValue(HashOnly)
+                ? PrintHashes(options, mutants, workers)
+                : Run(options, mutants, workers, parsed.GetValue(Verbose)));
+            return hung is null ? exitCode : Report(hung);
         }
     }
 
     private static int PrintHashes(SweepOptions options, Mutants mutants, IWorkers workers)
     {
-        var seed = options.Seed;
-        foreach (var report in Sweep.InOrder(options with { CheckEvery = 0 }, mutants, workers))
-        {
-            Console.WriteLine($"0x{seed:x} 0x{report.Hash:x16}");
-            seed = unchecked(seed + 1);
-        }
-
+        var once = options with { CheckEvery = 0 };
+        (Sweep.LoopOf(options, TimeProvider.System) with { Workers = workers }).Run(
+            (chooser, seed, place) => Sweep.Execute(chooser, once, mutants, seed, place),
+            static (report, seed) =>
+            {
+                Console.WriteLine($"0x{seed:x} 0x{report.Hash:x16}");
+                return true;
+            });
         return ExitCodes.Held;
     }
 
-    /// <summary>Ends the process, because a thread that hangs can't be stopped.</summary>
-    private static void EndHung(int seconds, ulong seed, string step)
+    private static int Report(HungStep hung)
     {
-        SearchOptions.ReportError(string.Create(
+        var step = hung.Scheduler;
+        var where = hung.Seed is { } seed
+            ? $"in the execution of seed 0x{seed:x}. `--seed 0x{seed:x} -n 1` with the same options runs it again, "
+                + "unless the strategy learns"
+            : "while a failure was shrunk. The same command runs it again";
+        Console.Error.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"A step did not end in {seconds} s of real time: {step}, in the execution of seed 0x{seed:x}. Look for a "
-            + $"call that blocks and for a loop that awaits nothing. `--seed 0x{seed:x} -n 1` with the same options "
-            + $"runs it again, unless the strategy learns; with --step-seconds 0 it stays for a debugger."));
-        Environment.Exit(ExitCodes.Hung);
+            $"A step did not end in {hung.Limit.TotalSeconds} s of real time: step {step.Steps}, "
+            + $"{step.DescribeStep()}, {where}; with --step-seconds 0 it stays for a debugger. Look for a call that "
+            + $"blocks, and for a loop that awaits nothing."));
+        return ExitCodes.Hung;
     }
 
     private static int Run(SweepOptions options, Mutants mutants, IWorkers workers, bool isVerbose)
@@ -216,7 +206,7 @@ internal static class RunCommand
 
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture, $"A law broke in execution {result.Executions}. Shrinking it …"));
-        var smallest = Shrinker.Shrink(failure, mutants, executionsMax: 20_000);
+        var smallest = SweepFailures.Shrink(failure, mutants, executionsMax: 20_000);
         var schedule = Schedule.Of(smallest, options.Mutant, result.FailureSeed, options.Strategy.ToString());
         var path = FailureFiles.Save(schedule);
         Console.WriteLine();

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.World;
 using Vigil.Sim.World.Failures;
 
@@ -79,7 +80,7 @@ internal static class ShrinkCommand
         var canWrite = true;
         var done = 0L;
         var start = TimeProvider.System.GetTimestamp();
-        var (smallest, isMinimal) = Progress.Show(executionsMax, onProgress => Shrinker.Shrink(
+        var (smallest, isMinimal) = Progress.Show(executionsMax, onProgress => SweepFailures.Shrink(
             found.Report,
             mutants,
             new ShrinkLimits
@@ -87,10 +88,10 @@ internal static class ShrinkCommand
                 ExecutionsMax = executionsMax,
                 IsOver = () => timeMax > TimeSpan.Zero && TimeProvider.System.GetElapsedTime(start) >= timeMax,
                 OnExecution = () => onProgress(++done, 0),
-                OnSmaller = report => canWrite = canWrite && FailureFiles.Replace(target, found.Schedule.As(report)),
-            }));
+            },
+            report => canWrite = canWrite && FailureFiles.Replace(target, found.Schedule.As(report))));
         var schedule = found.Schedule.As(smallest);
-        var gotSmaller = ScheduleFile.Write(schedule) != ScheduleFile.Write(found.Schedule.As(found.Report));
+        var gotSmaller = schedule.Write() != found.Schedule.As(found.Report).Write();
         if (!canWrite || !FailureFiles.Replace(target, schedule))
         {
             return ExitCodes.Unusable;

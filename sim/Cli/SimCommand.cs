@@ -3,6 +3,8 @@ using Vigil.Cli;
 using Vigil.Sim.Cli.Audit;
 using Vigil.Sim.Cli.Museum;
 using Vigil.Sim.Cli.Score;
+using Vigil.Sim.Engine.Determinism;
+using Vigil.Sim.World.Search;
 
 namespace Vigil.Sim.Cli;
 
@@ -37,6 +39,18 @@ internal static class SimCommand
         catch (OperationCanceledException)
         {
             return ExitCodes.Stopped;
+        }
+        catch (NotDeterministicException leak)
+        {
+            await Console.Error.WriteLineAsync(leak.Message);
+            return ExitCodes.Diverged;
+        }
+        catch (ExecutionFailedException failure)
+        {
+            await Console.Error.WriteLineAsync(
+                $"{failure.Message}\n`run --seed 0x{failure.Seed:x} -n 1` with the same options runs it again, unless "
+                + $"the strategy learns.\n{failure.InnerException}");
+            return ExitCodes.Broken;
         }
         catch (Exception failure)
         {

@@ -92,7 +92,7 @@ internal sealed class SweepFolder(string path)
     public string Save(Schedule schedule)
     {
         var name = FailureFiles.NameOf(schedule);
-        Write(PathOf(name), Encoding.UTF8.GetBytes(ScheduleFile.Write(schedule)));
+        Write(PathOf(name), Encoding.UTF8.GetBytes(schedule.Write()));
         return name;
     }
 

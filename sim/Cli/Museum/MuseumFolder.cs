@@ -80,7 +80,7 @@ internal sealed class MuseumFolder(string path)
     /// <exception cref="IOException">A file can't be written.</exception>
     public void Write(string key, Schedule schedule, string page)
     {
-        File.WriteAllText(ScheduleOf(key), ScheduleFile.Write(schedule));
+        File.WriteAllText(ScheduleOf(key), schedule.Write());
         File.WriteAllText(Path.Combine(path, PageOf(key)), page);
     }
 

@@ -73,7 +73,7 @@ internal sealed class MuseumRun(int seeds, int budget, MuseumFolder? folder)
         {
             // The page shows the violation of the exhibit's own law first, even if others were broken too.
             var first = failure with { Violations = [noticed, .. failure.Violations.Where(one => one != noticed)] };
-            var smallest = Shrinker.Shrink(
+            var smallest = SweepFailures.Shrink(
                 first,
                 Mutants.Find(exhibit.Mutant) ?? default,
                 exhibit.Scope.Members.Count == 0 ? ShrinkExecutionsMax : ClusterShrinkExecutionsMax);

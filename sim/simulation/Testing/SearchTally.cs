@@ -20,7 +20,6 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
 
     private readonly List<(TestReport Report, ulong Seed)> _open = [];
     private readonly SpeciesCounts _behaviors = new();
-    private readonly TimeLimit _time = new(options.Time);
     private SimulationResult _result = new(0, 0, 0, TimeSpan.Zero, 0, Failure: null);
     private TestReport? _broken;
 
@@ -28,26 +27,20 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
     private ulong _seed;
     private int _executions;
 
-    /// <summary>False when the search is over.</summary>
-    public bool CanContinue => _broken is null && _executions < options.Executions
-        && !options.Stop.IsCancellationRequested && !(_executions > 0 && _time.IsOver);
-
     /// <summary>Runs the executions of the options' strategy until the search is over.</summary>
     /// <param name="adapt">Changes the chooser of each execution; null to use it as it is.</param>
-    public void RunAll(Func<IChooser, IChooser>? adapt = null)
+    /// <param name="engine">Runs the executions of a strategy that this library does not have; null for none.</param>
+    public void RunAll(Func<IChooser, IChooser>? adapt = null, SearchEngine? engine = null)
     {
-        using var reports = ThreadWorkers.Of(options.Workers).InOrder(
-            Searches.Create(options.Strategy),
-            options.Executions,
-            SeedOf,
-            (place, chooser) => Execute(adapt?.Invoke(chooser) ?? chooser, SeedOf(place)),
-            static report => report.Choices).GetEnumerator();
-        while (CanContinue && reports.MoveNext())
+        var loop = new SearchLoop(options.Strategy, options.Seed, options.Executions, Watchdog.RealClock)
         {
-            Add(reports.Current, SeedOf(_executions));
-        }
-
-        ulong SeedOf(int place) => unchecked(options.Seed + (ulong)place);
+            Time = options.Time,
+            Workers = ThreadWorkers.Of(options.Workers),
+            Engine = engine,
+            OnProgress = options.OnProgress,
+            Stop = options.Stop,
+        };
+        loop.Run((chooser, seed, _) => Execute(adapt?.Invoke(chooser) ?? chooser, seed), Add);
     }
 
     /// <summary>Runs one execution, for a search that has its own choosers.</summary>
@@ -55,6 +48,7 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
     {
         var report = Execute(chooser, seed);
         Add(report, seed);
+        options.OnProgress?.Invoke(_executions);
         return report;
     }
 
@@ -68,22 +62,23 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
     }
 
     /// <summary>The result of a search in which a step hangs. The step is still running on another thread.</summary>
-    /// <param name="hung">The execution of that step.</param>
-    public SimulationResult ToResult(TestExecution hung)
+    /// <param name="hung">That step.</param>
+    public SimulationResult ToResult(HungStep hung)
     {
         var executions = _broken is null ? _executions + 1 : _result.Executions;
         return _result with
         {
             Executions = executions,
             Failure = TestFailures.Unfinished(
-                hung.ChoicesSoFar(), hung.Seed ?? _seed, options, hung.DescribeHang(options.StepTimeMax), executions),
+                hung.ChoicesSoFar(), hung.Seed ?? _seed, options, hung.Describe(), executions),
         };
     }
 
     private TestReport Execute(IChooser chooser, ulong seed) =>
         TestExecution.Run(test, chooser, TestBounds.Of(options), seed: seed);
 
-    private void Add(TestReport report, ulong seed)
+    /// <summary>Adds an execution; false once one has failed.</summary>
+    private bool Add(TestReport report, ulong seed)
     {
         _open.Add((report, seed));
         if (++_executions % SettleEvery == 0 || report.Broken is not null)
@@ -91,7 +86,7 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
             Settle();
         }
 
-        options.OnProgress?.Invoke(_executions);
+        return _broken is null;
     }
 
     private void Settle()

@@ -129,8 +129,7 @@ public static class Simulation
         ArgumentNullException.ThrowIfNull(schedule);
         ArgumentNullException.ThrowIfNull(test);
         SimulationReplay? replay = null;
-        var limit = new SimulationOptions().StepTimeMax;
-        var hung = Watchdog.Run(limit, () => replay = ReplayHere(schedule, test));
+        var hung = Watchdog.Run(new SimulationOptions().StepTimeMax, () => replay = ReplayHere(schedule, test));
         return hung is null
             ? replay ?? throw Invariant.Unreachable("A finished search has a result.")
             : new SimulationReplay(
@@ -138,7 +137,7 @@ public static class Simulation
                 Divergence: null,
                 schedule.Hash,
                 TestFailures.Unfinished(
-                    schedule with { Choices = hung.ChoicesSoFar(), Message = hung.DescribeHang(limit) }, execution: 0));
+                    schedule with { Choices = hung.ChoicesSoFar(), Message = hung.Describe() }, execution: 0));
     }
 
     private static SimulationReplay ReplayHere(SimulationSchedule schedule, Func<SimWorld, Task> test)

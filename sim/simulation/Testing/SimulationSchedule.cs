@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
@@ -11,11 +10,6 @@ namespace Vigil.Sim.Testing;
 /// </summary>
 public sealed record SimulationSchedule
 {
-    /// <summary>Identifies a schedule file.</summary>
-    internal const string Kind = "vigil-simulation";
-
-    private const int Format = 2;
-
     /// <summary>More than correct services take, and few enough to be reached quickly.</summary>
     internal const int StepsAtOneTimeDefault = 25_000;
 
@@ -53,51 +47,35 @@ public sealed record SimulationSchedule
     public int StepsAtOneTimeMax { get; init; } = StepsAtOneTimeDefault;
 
     /// <summary>Writes the schedule as JSON, for <see cref="Read"/>.</summary>
-    public string Write()
-    {
-        var (sites, choices) = ChoiceTable.Write(Choices);
-        var document = new Document(
-            Kind,
-            Format,
-            Message,
-            Strategy,
-            $"0x{Seed:x}",
-            $"0x{Hash:x16}",
-            Link,
-            StepsMax,
-            sites,
-            choices,
-            Order.Labels,
-            RunLengths.Write(Order.Steps))
-        {
-            Test = Test,
-            Place = Place,
-            StepsAtOneTimeMax = StepsAtOneTimeMax,
-        };
-        return JsonSerializer.Serialize(document, ScheduleJson.Options) + "\n";
-    }
+    public string Write() => ScheduleFile.Write(new RecordedExecution<TestSetup>(
+        Message, Strategy, Seed, Hash, new TestSetup(Link, StepsMax, StepsAtOneTimeMax, Test, Place), Choices, Order));
 
     /// <summary>Reads the output of <see cref="Write"/>.</summary>
     /// <exception cref="ScheduleFormatException">
-    /// The text is not a schedule, or its format is of another version. The message says why.
+    /// The text is not a schedule, or its format is of a later version. The message says why.
     /// </exception>
     public static SimulationSchedule Read(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        var document = ScheduleJson.Read<Document>(text, Kind, Format);
+        if (ScheduleFile.HasWorkload(text))
+        {
+            throw new ScheduleFormatException("It is of Vigil's own simulation, not of a test: use vigil-sim replay.");
+        }
+
+        var (message, strategy, seed, hash, setup, choices, order) = ScheduleFile.Read<TestSetup>(text);
         return new SimulationSchedule
         {
-            Choices = ChoiceTable.Read(document.Sites, document.Choices),
-            Order = ChoiceTable.ReadOrder(document.Events, document.Order),
-            Hash = ChoiceTable.ReadNumber(document.Hash, "hash"),
-            Seed = ChoiceTable.ReadNumber(document.Seed, "seed"),
-            Strategy = document.Strategy,
-            Message = document.Message,
-            Test = document.Test,
-            Place = document.Place,
-            Link = document.Link,
-            StepsMax = document.StepsMax,
-            StepsAtOneTimeMax = document.StepsAtOneTimeMax,
+            Choices = choices,
+            Order = order,
+            Hash = hash,
+            Seed = seed,
+            Strategy = strategy,
+            Message = message,
+            Test = setup.Test,
+            Place = setup.Place,
+            Link = setup.Link,
+            StepsMax = setup.StepsMax,
+            StepsAtOneTimeMax = setup.StepsAtOneTimeMax,
         };
     }
 
@@ -106,25 +84,10 @@ public sealed record SimulationSchedule
         Func<SimWorld, Task> test, IChooser chooser, StoryRecorder? story = null, bool settles = true) =>
         TestExecution.Run(test, chooser, new TestBounds(Link, StepsMax, StepsAtOneTimeMax), story, settles);
 
-    private sealed record Document(
-        string Kind,
-        int Format,
-        string Message,
-        string Strategy,
-        string Seed,
-        string Hash,
+    private sealed record TestSetup(
         LinkOptions Link,
         int StepsMax,
-        IReadOnlyList<string> Sites,
-        string Choices,
-        IReadOnlyList<string> Events,
-        string Order)
-    {
-        public string Test { get; init; } = "";
-
-        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-        public TestPlace? Place { get; init; }
-
-        public int StepsAtOneTimeMax { get; init; } = StepsAtOneTimeDefault;
-    }
+        int StepsAtOneTimeMax = StepsAtOneTimeDefault,
+        string Test = "",
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] TestPlace? Place = null);
 }

@@ -61,7 +61,7 @@ internal sealed class TestExecution
     /// True to run a garbage collection at the end if anything was thrown. It finds tasks whose exceptions can no
     /// longer be observed, while everything that the execution can still reach is kept alive.
     /// </param>
-    /// <param name="seed">See <see cref="Seed"/>.</param>
+    /// <param name="seed">The seed, to report a step that does not end; null for a replay.</param>
     public static TestReport Run(
         Func<SimWorld, Task> test,
         IChooser chooser,
@@ -70,8 +70,8 @@ internal sealed class TestExecution
         bool settles = false,
         ulong? seed = null)
     {
-        var execution = new TestExecution(chooser, bounds, story) { Seed = seed };
-        Watchdog.Watch(execution);
+        var execution = new TestExecution(chooser, bounds, story);
+        Watchdog.Watch(execution._scheduler, seed);
         execution._findings.Run(execution._scheduler, () => execution.Run(test, bounds.StepsMax));
         if (settles)
         {
@@ -98,37 +98,6 @@ internal sealed class TestExecution
             Marks = execution._world.Marks,
             Class = execution._scheduler.Causality.Class,
         };
-    }
-
-    /// <summary>The seed, to report a step that does not end; null for a replay.</summary>
-    public ulong? Seed { get; private init; }
-
-    /// <summary>The number of steps so far. Can be read from any thread.</summary>
-    public int Steps => _scheduler.Steps;
-
-    /// <summary>True while a step is running.</summary>
-    public bool IsInStep => _scheduler.Current is not null;
-
-    /// <summary>The choices made so far. Called from another thread when a step does not end.</summary>
-    public IReadOnlyList<Choice> ChoicesSoFar()
-    {
-        // An enumerator would throw, because the step may still be making choices.
-        var made = _choices.Made;
-        return [.. Enumerable.Range(0, made.Count).Select(i => made[i])];
-    }
-
-    /// <summary>Describes the step that does not end.</summary>
-    public string DescribeHang(TimeSpan limit)
-    {
-        var what = string.Create(
-            CultureInfo.InvariantCulture,
-            $"Step {Steps} does not end: {_scheduler.DescribeStep()}. It has run for {limit.TotalSeconds:0.###} s of "
-                + $"real time. Look for");
-        return Scheduler.Threads is not null
-            ? $"{what} a loop that never waits, or a blocking call to native code. Its process was ended."
-            : $"{what} a blocking call (Wait, Result, a sleep, a lock that is held), or a loop that only awaits "
-                + "completed tasks, such as Task.Delay(0). Its thread can't be stopped and keeps running: "
-                + $"`dotnet-stack report -p {Environment.ProcessId}` shows where it is.";
     }
 
     private void Settle()

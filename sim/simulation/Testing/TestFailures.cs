@@ -42,10 +42,10 @@ internal static class TestFailures
         var stepsMax = Scheduler.Threads is null ? StepsInAllMax : ThreadStepsInAllMax;
         var executionsMax =
             Math.Min(options.ShrinkExecutionsMax, settles ? SettledMax : 1 + (stepsMax / (1 + found.Steps)));
-        var smallest = new ChoiceShrinker<TestReport>(found, Fails, executionsMax).Shrink();
+        var smallest = new Shrinker<TestReport>(found, Fails, new() { ExecutionsMax = executionsMax }).Shrink();
         return Describe(smallest, found, origin, test, execution);
 
-        TestReport? Fails(IChooser chooser)
+        TestReport? Fails(TestReport _, IChooser chooser)
         {
             var report = origin.Run(test, chooser, story: null, settles);
             return report.Broken?.Key == found.Broken?.Key ? report : null;

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Microsoft.Coyote;
 using Microsoft.Coyote.Runtime;
 using Microsoft.Coyote.SystematicTesting;
@@ -15,56 +16,44 @@ namespace Vigil.Sim.Coyote;
 /// </remarks>
 internal static class CoyoteSearch
 {
-    /// <summary>Runs executions until the maximum is reached, or until it may not continue.</summary>
-    /// <param name="strategy">One of Coyote's strategies.</param>
-    /// <param name="firstSeed">The seed of the first execution; Coyote's seeds have 32 bits.</param>
-    /// <param name="executions">The maximum number of executions.</param>
-    /// <param name="canContinue">Called after each execution; returns false to stop.</param>
-    /// <param name="run">Runs one execution with its chooser and its seed; false when it failed.</param>
-    public static void Run(
-        Strategy strategy, ulong firstSeed, int executions, Func<bool> canContinue, Func<IChooser, ulong, bool> run)
+    /// <summary>Whether a strategy is one of Coyote's.</summary>
+    public static bool Has(Strategy strategy) => strategy is Strategy.CoyoteRandom or Strategy.CoyoteQLearning;
+
+    /// <summary>A <see cref="SearchEngine"/>. Coyote's seeds have 32 bits.</summary>
+    public static void Run(SearchLoop loop, Func<IChooser, ulong, bool> run)
     {
-        var seed = unchecked((uint)firstSeed);
+        var seed = unchecked((uint)loop.Seed);
         var iteration = 0U;
         var configuration = Configuration.Create()
-            .WithTestingIterations((uint)executions)
+            .WithTestingIterations((uint)loop.Executions)
             .WithRandomGeneratorSeed(seed)
             .WithMaxSchedulingSteps(10_000_000)
             .WithPotentialDeadlocksReportedAsBugs(false)
             .WithPartiallyControlledConcurrencyAllowed(false)
             .WithTelemetryEnabled(false);
-        configuration = strategy == Strategy.CoyoteQLearning
+        configuration = loop.Strategy == Strategy.CoyoteQLearning
             ? configuration.WithQLearningStrategy()
             : configuration.WithRandomStrategy();
-        Exception? broken = null;
-        var isOver = false;
+        ExceptionDispatchInfo? thrown = null;
         using var engine = TestingEngine.Create(configuration, runtime =>
         {
-            if (isOver)
-            {
-                return;
-            }
-
-            var held = true;
+            var continues = false;
             try
             {
-                held = run(new CoyoteChooser(runtime), unchecked(seed + iteration++));
+                continues = run(new CoyoteChooser(runtime), unchecked(seed + iteration++));
             }
             catch (Exception failure) when (failure is not ThreadInterruptedException)
             {
                 // The engine would report it as a bug of the program under test, but it is one of the harness.
-                broken = failure;
+                thrown = ExceptionDispatchInfo.Capture(failure);
             }
 
-            isOver = broken is not null || !canContinue();
-            runtime.Assert(held, "A law was broken.");
+            // The engine stops at its first failed assertion.
+            runtime.Assert(continues, "The search is over.");
         });
         engine.SetLogger(new SilentLogger());
         engine.Run();
-        if (broken is not null)
-        {
-            throw new InvalidOperationException($"The execution could not be run: {broken.Message}", broken);
-        }
+        thrown?.Throw();
     }
 
     private sealed class CoyoteChooser(ICoyoteRuntime runtime) : IChooser

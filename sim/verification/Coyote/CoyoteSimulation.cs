@@ -1,4 +1,3 @@
-using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Coyote;
@@ -15,16 +14,8 @@ public static class CoyoteSimulation
     public static SimulationResult Search(SimulationOptions options, Func<SimWorld, Task> test)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return options.Strategy is Strategy.CoyoteRandom or Strategy.CoyoteQLearning
-            ? Simulation.Search(
-                options,
-                test,
-                tally => CoyoteSearch.Run(
-                    options.Strategy,
-                    options.Seed,
-                    options.Executions,
-                    () => tally.CanContinue,
-                    (chooser, seed) => tally.Run(chooser, seed).Broken is null))
+        return CoyoteSearch.Has(options.Strategy)
+            ? Simulation.Search(options, test, static tally => tally.RunAll(engine: CoyoteSearch.Run))
             : throw new ArgumentException($"{options.Strategy} is not one of Coyote's.", nameof(options));
     }
 }

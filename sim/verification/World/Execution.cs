@@ -4,6 +4,7 @@ using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
 using Vigil.Sim.World.Clients;
 using Vigil.Sim.World.Faults;
 using Vigil.Sim.World.History;
@@ -108,8 +109,14 @@ internal sealed class Execution
     /// <param name="mutants">The deliberate faults in the code under test.</param>
     /// <param name="log">Records the messages on the network; null for none.</param>
     /// <param name="trace">Records a digest of the state after each step; null for none.</param>
+    /// <param name="seed">The seed, to report a step that does not end; null for a replay.</param>
     public static ExecutionReport Run(
-        Workload workload, ChoiceStream choices, Mutants mutants, MessageLog? log = null, StepTrace? trace = null)
+        Workload workload,
+        ChoiceStream choices,
+        Mutants mutants,
+        MessageLog? log = null,
+        StepTrace? trace = null,
+        ulong? seed = null)
     {
         using var bug = mutants.SwitchOn();
 
@@ -117,6 +124,7 @@ internal sealed class Execution
         var story = log is null ? null : new StoryRecorder { Messages = log };
         var world = new SimWorld(new Scheduler(choices), "driver", new LinkOptions(), story, static _ => { });
         var execution = new Execution(world, workload, mutants, log, trace);
+        Watchdog.Watch(world.Scheduler, seed);
         if (!world.Scheduler.Run(world.Test.Spawn("driver", execution.DriveAsync), execution._times.StepsMax))
         {
             var waiting = execution.DescribeWaiting();

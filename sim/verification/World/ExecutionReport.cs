@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Strategies.Estimates;
 using Vigil.Sim.World.History;
 using Vigil.Sim.World.Oracle;
@@ -30,10 +31,17 @@ internal sealed record ExecutionReport(
     TimeSpan Elapsed,
     ExecutionHistory History,
     IReadOnlyList<Violation> Violations,
-    Marks Marks)
+    Marks Marks) : IExecution
 {
     /// <summary>True when no law was broken.</summary>
     public bool Holds => Violations.Count == 0;
+
+    /// <summary>The choices without those that drew the workload.</summary>
+    public IReadOnlyList<Choice> ScheduleChoices =>
+        [.. Choices.Where(static choice => choice.Kind is not (ChoiceKind.Workload or ChoiceKind.Addition))];
+
+    /// <summary>The choices other than 0, then the steps.</summary>
+    public (int, int) Size => (Choices.Count(static choice => choice.Value > 0), Steps);
 
     /// <summary>The number of lanes, which correspond to the threads that a thread scheduler would see.</summary>
     public int Lanes { get; init; }

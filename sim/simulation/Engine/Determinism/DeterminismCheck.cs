@@ -41,7 +41,7 @@ internal static class DeterminismCheck
 internal sealed class NotDeterministicException(ulong seed, string difference) : Exception(
     $"Execution 0x{seed:x} is not determined by its choices: {difference}. Something outside the scheduler makes a "
     + "choice: a real clock, a random source, a hash code of a reference, or static state. "
-    + $"`run --seed 0x{seed:x} -n 1` checks it again.")
+    + $"`--seed 0x{seed:x} -n 1` with the same options checks it again.")
 {
     /// <summary>The seed of the execution.</summary>
     public ulong Seed { get; } = seed;

@@ -2,7 +2,7 @@ using Vigil.Sim.Engine.Choices;
 
 namespace Vigil.Sim.Engine.Schedules;
 
-/// <summary>An execution that has ended, as far as shrinking needs it.</summary>
+/// <summary>An execution that has ended, as far as searching and shrinking need it.</summary>
 internal interface IExecution
 {
     /// <summary>The choices that were made.</summary>

@@ -96,10 +96,8 @@ internal sealed class Scheduler(ChoiceStream choices)
 
         var outside = SynchronizationContext.Current;
         _thread = Environment.CurrentManagedThreadId;
-        var watch = StepWatch.Mine;
         try
         {
-            watch?.Scheduler = this;
             while (Begin(end, stepsMax))
             {
                 SynchronizationContext.SetSynchronizationContext(_step.Lane);
@@ -112,7 +110,6 @@ internal sealed class Scheduler(ChoiceStream choices)
         }
         finally
         {
-            watch?.Scheduler = null;
             SynchronizationContext.SetSynchronizationContext(outside);
         }
 

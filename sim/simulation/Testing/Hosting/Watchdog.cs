@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
+using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Testing.Hosting;
 
@@ -19,17 +20,20 @@ internal sealed class Watchdog
     /// <summary>The latest execution of each thread.</summary>
     private readonly ConcurrentDictionary<int, Watched> _watched = new();
 
+    /// <summary>The clock for limits of real time.</summary>
+    public static TimeProvider RealClock => TimeProvider.System;
+
     /// <summary>Watches an execution that begins on this thread, if its search has a watchdog.</summary>
-    public static void Watch(TestExecution execution) =>
-        Current.Value?._watched[Environment.CurrentManagedThreadId] = new Watched(execution);
+    /// <param name="scheduler">The scheduler of the execution.</param>
+    /// <param name="seed">Its seed; null if no seed determines it.</param>
+    public static void Watch(Scheduler scheduler, ulong? seed) =>
+        Current.Value?._watched[Environment.CurrentManagedThreadId] = new Watched(scheduler, seed);
 
     /// <summary>Runs work until it ends, or until a step exceeds the limit.</summary>
     /// <param name="limit">The maximum real time of a step; zero to run on this thread without a watchdog.</param>
     /// <param name="work">Runs the executions. Its exceptions are rethrown.</param>
-    /// <returns>
-    /// The execution whose step does not end, and still runs on its thread; null when the work has ended.
-    /// </returns>
-    public static TestExecution? Run(TimeSpan limit, Action work)
+    /// <returns>The step that does not end; null when the work has ended.</returns>
+    public static HungStep? Run(TimeSpan limit, Action work)
     {
         if (limit == TimeSpan.Zero || Debugger.IsAttached || Current.Value is not null)
         {
@@ -60,7 +64,7 @@ internal sealed class Watchdog
         {
             if (watchdog._watched.Values.FirstOrDefault(static one => one.Look() >= Looks) is { } hung)
             {
-                return hung.Execution;
+                return hung.ToStep(limit);
             }
         }
 
@@ -68,18 +72,18 @@ internal sealed class Watchdog
         return null;
     }
 
-    private sealed class Watched(TestExecution execution)
+    private sealed class Watched(Scheduler scheduler, ulong? seed)
     {
         private int _steps = -1;
         private int _unchanged;
 
-        public TestExecution Execution => execution;
+        public HungStep ToStep(TimeSpan limit) => new(scheduler, seed, limit);
 
         /// <summary>Returns the number of successive checks that found the same step running.</summary>
         public int Look()
         {
-            var steps = execution.Steps;
-            _unchanged = steps == _steps && execution.IsInStep ? _unchanged + 1 : 0;
+            var steps = scheduler.Steps;
+            _unchanged = steps == _steps && scheduler.Current is not null ? _unchanged + 1 : 0;
             _steps = steps;
             return _unchanged;
         }

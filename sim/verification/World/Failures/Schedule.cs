@@ -1,5 +1,6 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.World.Workloads;
 
@@ -40,6 +41,36 @@ internal sealed record Schedule
     /// <summary>The fingerprint of this build: it changes with the sources and is the same for copies.</summary>
     public static string ThisBuild { get; } = Fingerprint();
 
+    /// <summary>Reads the text of a schedule file.</summary>
+    /// <exception cref="ScheduleFormatException">The text is something else. The message says why.</exception>
+    public static Schedule Read(string text)
+    {
+        if (!ScheduleFile.HasWorkload(text))
+        {
+            throw new ScheduleFormatException("It has no workload: it is not of Vigil's own simulation.");
+        }
+
+        var (law, strategy, seed, hash, setup, choices, order) = ScheduleFile.Read<WorkloadSetup>(text);
+        return setup.Workload.Clients.Count == 0
+            ? throw new ScheduleFormatException("Its workload has no clients.")
+            : new Schedule
+            {
+                Workload = setup.Workload,
+                Choices = choices,
+                Mutant = setup.Mutant,
+                Hash = hash,
+                Law = law,
+                Seed = seed,
+                Strategy = strategy,
+                Build = setup.Build,
+                Order = order,
+            };
+    }
+
+    /// <summary>Returns the text of a schedule file.</summary>
+    public string Write() => ScheduleFile.Write(new RecordedExecution<WorkloadSetup>(
+        Law, Strategy, Seed, Hash, new WorkloadSetup(Mutant, Workload, Build), Choices, Order));
+
     /// <summary>Replays the execution.</summary>
     /// <param name="isStrict">True to stop where this build's choices differ from the recorded ones.</param>
     /// <param name="log">Records the messages on the network; null for none.</param>
@@ -62,8 +93,7 @@ internal sealed record Schedule
     /// <summary>Creates a schedule that replays an execution.</summary>
     public static Schedule Of(ExecutionReport report, string mutant, ulong seed, string strategy)
     {
-        var choices = report.Choices
-            .Where(choice => choice.Kind is not (ChoiceKind.Workload or ChoiceKind.Addition)).ToArray();
+        var choices = report.ScheduleChoices;
         var schedule = new Schedule
         {
             Workload = report.Workload,
@@ -94,4 +124,6 @@ internal sealed record Schedule
 
         return $"{hash:x16}";
     }
+
+    private sealed record WorkloadSetup(string Mutant, Workload Workload, string Build = "");
 }

@@ -11,7 +11,7 @@ namespace Vigil.Sim.World.Failures;
 internal sealed record WorkloadParts(Func<Workload, int> Count, Func<Workload, int, int, Workload?> Without)
 {
     /// <summary>The parts, starting with those whose removal makes executions cheapest.</summary>
-    public static readonly IReadOnlyList<WorkloadParts> All =
+    private static readonly IReadOnlyList<WorkloadParts> All =
     [
         new(
             static workload => WorkloadShrinks.SmallerClusters(workload.World).Count(),
@@ -36,8 +36,44 @@ internal sealed record WorkloadParts(Func<Workload, int> Count, Func<Workload, i
             }),
     ];
 
+    /// <summary>
+    /// Lists simpler workloads by delta debugging (Zeller, Hildebrandt 2002): without runs of each part's items, long
+    /// runs first and later items before earlier ones; then with each step and fault simplified.
+    /// </summary>
+    /// <param name="smallest">Returns the smallest failing workload, which changes while the list is read.</param>
+    public static IEnumerable<Workload> Simpler(Func<Workload> smallest)
+    {
+        foreach (var part in All)
+        {
+            for (var length = part.Count(smallest()); length > 0; length = length == 1 ? 0 : (length + 1) / 2)
+            {
+                for (var end = part.Count(smallest()); end > 0; end -= length)
+                {
+                    if (part.Without(smallest(), Math.Max(0, end - length), end) is { } smaller)
+                    {
+                        yield return smaller;
+                    }
+                }
+            }
+        }
+
+        foreach (var place in Places(smallest()))
+        {
+            Workload before;
+            do
+            {
+                before = smallest();
+                foreach (var simpler in place(before).TakeWhile(_ => ReferenceEquals(smallest(), before)))
+                {
+                    yield return simpler;
+                }
+            }
+            while (!ReferenceEquals(smallest(), before));
+        }
+    }
+
     /// <summary>The places that can be simplified; each function returns the next simpler workloads.</summary>
-    public static IEnumerable<Func<Workload, IEnumerable<Workload>>> Places(Workload workload)
+    private static IEnumerable<Func<Workload, IEnumerable<Workload>>> Places(Workload workload)
     {
         for (var i = 0; i < workload.Clients.Count; i++)
         {

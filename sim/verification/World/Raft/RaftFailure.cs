@@ -17,10 +17,11 @@ internal static class RaftFailure
     /// <summary>Shrinks an execution while the same law stays broken, and records the story of the result.</summary>
     public static RaftReport Shrink(RaftReport failure, RaftScope scope, RaftLaw law, Func<bool>? isOver = null)
     {
-        var smallest = new ChoiceShrinker<RaftReport>(failure, Fails, ShrinkMax, isOver).Shrink();
+        var limits = new ShrinkLimits { ExecutionsMax = ShrinkMax, IsOver = isOver };
+        var smallest = new Shrinker<RaftReport>(failure, Fails, limits).Shrink();
         return RaftSweep.Replay(smallest.Choices, scope with { KeepsStory = true });
 
-        RaftReport? Fails(IChooser chooser)
+        RaftReport? Fails(RaftReport _, IChooser chooser)
         {
             var report = RaftExecution.Run(new ChoiceStream(chooser), scope);
             return report.Breaks(law) ? report : null;

@@ -1,5 +1,5 @@
-using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.World.Raft;
@@ -59,13 +59,24 @@ internal static class RaftSweep
     public static RaftSweepResult Run(
         RaftSweepOptions options, TimeProvider time, Action<int>? onProgress = null, IWorkers? workers = null)
     {
-        var start = time.GetTimestamp();
         var marks = new long[Enum.GetValues<RaftMark>().Length];
         var (executions, steps, elections, ticks) = (0, 0L, 0L, 0);
-        RaftReport? failure = null;
-        var all = (workers ?? OneWorker.Instance).InOrder(
-            Searches.Create(options.Strategy), options.Executions, SeedOf, RunOne, static report => report.Choices);
-        foreach (var report in all)
+        (RaftReport? Report, ulong Seed) failure = default;
+        var loop = new SearchLoop(options.Strategy, options.Seed, options.Executions, time)
+        {
+            Time = options.Time,
+            Workers = workers,
+            OnProgress = onProgress,
+        };
+        var elapsed = loop.Run(Execute, Add);
+        return new RaftSweepResult(executions, steps, elections, ticks, marks, elapsed, failure.Report, failure.Seed);
+
+        RaftReport Execute(IChooser chooser, ulong seed, int place) =>
+            options.CheckEvery > 0 && place % options.CheckEvery == 0
+                ? DeterminismCheck.Run((choices, _) => RaftExecution.Run(choices, options.Scope), chooser, seed)
+                : RaftExecution.Run(new ChoiceStream(chooser), options.Scope);
+
+        bool Add(RaftReport report, ulong seed)
         {
             executions++;
             steps += report.Steps;
@@ -76,29 +87,8 @@ internal static class RaftSweep
                 marks[i] += report.Marks[i];
             }
 
-            failure = report.Breaks(options.Law) ? report : null;
-            onProgress?.Invoke(executions);
-            if (failure is not null || (options.Time is { } limit && time.GetElapsedTime(start) >= limit))
-            {
-                break;
-            }
-        }
-
-        return new RaftSweepResult(
-            executions, steps, elections, ticks, marks, time.GetElapsedTime(start), failure, SeedOf(executions - 1));
-
-        ulong SeedOf(int place) => unchecked(options.Seed + (ulong)place);
-
-        RaftReport RunOne(int place, IChooser chooser)
-        {
-            var report = RaftExecution.Run(new ChoiceStream(chooser), options.Scope);
-            if (options.CheckEvery > 0 && place % options.CheckEvery == 0)
-            {
-                var again = Replay(report.Choices, options.Scope);
-                Invariant.Holds(again.Hash == report.Hash, "The same choices make the same execution.");
-            }
-
-            return report;
+            failure = report.Breaks(options.Law) ? (report, seed) : default;
+            return failure.Report is null;
         }
     }
 

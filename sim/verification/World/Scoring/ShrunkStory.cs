@@ -29,8 +29,7 @@ internal static class ShrunkStory
         var smallest = report;
         try
         {
-            Shrinker.Shrink(
-                report, default, new ShrinkLimits { IsOver = isOver, OnSmaller = smaller => smallest = smaller });
+            SweepFailures.Shrink(report, default, new() { IsOver = isOver }, smaller => smallest = smaller);
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {

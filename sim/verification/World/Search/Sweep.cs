@@ -25,42 +25,43 @@ internal static class Sweep
     {
         var mutants = Mutants.Find(options.Mutant)
             ?? throw new ArgumentException($"There is no mutant {options.Mutant}.", nameof(options));
-        var tally = new Tally(options, time, onProgress);
-        if (options.Strategy is Strategy.CoyoteRandom or Strategy.CoyoteQLearning)
+        var (counts, marks) = (default(SweepCounts), new Marks());
+        var (behaviours, situations) = (new SpeciesCounts(), new SpeciesCounts());
+        (ExecutionReport? Report, ulong Seed) failure = default;
+        var loop = LoopOf(options, time) with { Workers = workers, OnProgress = onProgress };
+        var elapsed = loop.Run((chooser, seed, place) => Execute(chooser, options, mutants, seed, place), Add);
+        return new SweepResult(counts, elapsed, marks, failure.Report, failure.Seed)
         {
-            CoyoteSearch.Run(
-                options.Strategy,
-                options.Seed,
-                options.Executions,
-                () => tally.MayGoOn,
-                (chooser, seed) => tally.Add(Execute(chooser, options, mutants, seed, tally.Executions), seed));
-            return tally.ToResult();
-        }
+            Behaviours = behaviours,
+            Situations = situations,
+        };
 
-        foreach (var report in InOrder(options, mutants, workers ?? OneWorker.Instance))
+        bool Add(ExecutionReport report, ulong seed)
         {
-            tally.Add(report, options.SeedOf(tally.Executions));
-            if (!tally.MayGoOn)
+            counts = counts.Plus(SweepCounts.Of(report));
+            marks.Add(report.Marks);
+            behaviours.Add(report.Class);
+            situations.Add(report.Situation);
+            if (report.Violations.Any(one => options.Laws.Count == 0 || options.Laws.Contains(one.Law.Name)))
             {
-                break;
+                failure = (report, seed);
             }
-        }
 
-        return tally.ToResult();
+            return failure.Report is null;
+        }
     }
 
-    /// <summary>The executions of a sweep in order, whether or not they break laws. Tier A only.</summary>
-    internal static IEnumerable<ExecutionReport> InOrder(SweepOptions options, Mutants mutants, IWorkers workers) =>
-        workers.InOrder(
-            Searches.Create(options.Strategy),
-            options.Executions,
-            place => options.SeedOf(place),
-            (place, chooser) => Execute(chooser, options, mutants, options.SeedOf(place), place),
-            static report => report.Choices);
+    /// <summary>The loop that runs the executions of a sweep on the calling thread.</summary>
+    public static SearchLoop LoopOf(SweepOptions options, TimeProvider time) =>
+        new(options.Strategy, options.Seed, options.Executions, time)
+        {
+            Time = options.Time,
+            Engine = CoyoteSearch.Has(options.Strategy) ? CoyoteSearch.Run : null,
+        };
 
     /// <summary>Runs one execution. The workload is drawn first, from the same chooser.</summary>
     internal static ExecutionReport Execute(IChooser chooser, SweepOptions options, Mutants mutants) =>
-        Execute(new ChoiceStream(chooser), options, mutants, trace: null);
+        Execute(new ChoiceStream(chooser), options, mutants, trace: null, seed: null);
 
     /// <summary>Runs the execution at an index of the sweep, and repeats some of them to check determinism.</summary>
     /// <exception cref="NotDeterministicException">It was run twice with different results.</exception>
@@ -71,65 +72,22 @@ internal static class Sweep
         try
         {
             var report = options.CheckEvery > 0 && place % options.CheckEvery == 0
-                ? DeterminismCheck.Run((choices, trace) => Execute(choices, options, mutants, trace), chooser, seed)
-                : Execute(chooser, options, mutants);
+                ? DeterminismCheck.Run(Run, chooser, seed)
+                : Run(new ChoiceStream(chooser), trace: null);
             return chooser is PctChooser pct ? report with { Pct = pct.ShareOf(report.Lanes) } : report;
         }
         catch (Exception failure) when (failure is not (NotDeterministicException or OutOfMemoryException))
         {
             throw new ExecutionFailedException(seed, failure);
         }
+
+        ExecutionReport Run(ChoiceStream choices, StepTrace? trace) => Execute(choices, options, mutants, trace, seed);
     }
 
     private static ExecutionReport Execute(
-        ChoiceStream choices, SweepOptions options, Mutants mutants, StepTrace? trace)
+        ChoiceStream choices, SweepOptions options, Mutants mutants, StepTrace? trace, ulong? seed)
     {
         var workload = options.Workload ?? WorkloadGenerator.Draw(choices, options.Scope);
-        return Execution.Run(workload, choices, mutants, log: null, trace);
-    }
-
-    private sealed class Tally(SweepOptions options, TimeProvider time, Action<int>? onProgress)
-    {
-        private readonly long _start = time.GetTimestamp();
-        private readonly Marks _marks = new();
-        private readonly SpeciesCounts _behaviours = new();
-        private readonly SpeciesCounts _situations = new();
-        private SweepCounts _counts;
-        private ExecutionReport? _failure;
-        private ulong _failureSeed;
-
-        public bool MayGoOn =>
-            _failure is null
-            && _counts.Executions < options.Executions
-            && (options.Time is not { } limit || time.GetElapsedTime(_start) < limit);
-
-        public long Executions => _counts.Executions;
-
-        /// <summary>Adds the next execution; returns whether the selected laws held.</summary>
-        public bool Add(ExecutionReport report, ulong seed)
-        {
-            _counts = _counts.Plus(SweepCounts.Of(report));
-            _marks.Add(report.Marks);
-            _behaviours.Add(report.Class);
-            _situations.Add(report.Situation);
-            var isBroken = options.Laws.Count == 0
-                ? !report.Holds
-                : report.Violations.Any(violation => options.Laws.Contains(violation.Law.Name));
-            if (isBroken)
-            {
-                _failure = report;
-                _failureSeed = seed;
-            }
-
-            onProgress?.Invoke((int)_counts.Executions);
-            return !isBroken;
-        }
-
-        public SweepResult ToResult() =>
-            new(_counts, time.GetElapsedTime(_start), _marks, _failure, _failureSeed)
-            {
-                Behaviours = _behaviours,
-                Situations = _situations,
-            };
+        return Execution.Run(workload, choices, mutants, log: null, trace, seed);
     }
 }

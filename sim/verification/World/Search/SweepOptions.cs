@@ -34,7 +34,4 @@ public sealed record SweepOptions
 
     /// <summary>The workload of every execution; null to draw a new one each time.</summary>
     public Workload? Workload { get; init; }
-
-    /// <summary>The seed of an execution, given its index from 0.</summary>
-    internal ulong SeedOf(long place) => unchecked(Seed + (ulong)place);
 }

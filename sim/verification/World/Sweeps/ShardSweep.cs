@@ -1,6 +1,8 @@
 using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Hosting;
 using Vigil.Sim.World.Failures;
+using Vigil.Sim.World.Search;
 
 namespace Vigil.Sim.World.Sweeps;
 
@@ -34,28 +36,35 @@ internal static class ShardSweep
 
         var mutants = Mutants.Find(plan.Mutant)
             ?? throw new ArgumentException($"There is no mutant {plan.Mutant}.", nameof(part));
-        var search = new BlockSearch(plan, mutants);
-        while (!part.IsDone && !stop.IsCancellationRequested)
+        var options = new SweepOptions { Strategy = plan.Strategy, Scope = plan.Scope };
+        var continues = true;
+        while (continues && !part.IsDone && !stop.IsCancellationRequested)
         {
-            var seed = part.NextSeed;
-            var report = search.Run(part.Next);
+            // A strategy that learns restarts with each block. To resume within one, its beginning is repeated.
+            var repeats = part.Next % plan.Block;
+            var first = part.Next - repeats;
+            var block = options with { Seed = plan.SeedOf(first), Executions = plan.Block };
+            (Sweep.LoopOf(block, Watchdog.RealClock) with { Stop = stop }).Run(
+                (chooser, seed, place) => Sweep.Execute(chooser, options, mutants, seed, first + place),
+                (report, _) => repeats-- > 0 || (continues = Add(report) && afterEach() && !part.IsDone));
+        }
+
+        bool Add(ExecutionReport report)
+        {
             FoundFailure? failure = null;
             if (!report.Holds && part.Answer.Keeps(report.Violations[0].Law.Name))
             {
                 if (Shrink(report, mutants, stop) is not { } smallest)
                 {
-                    return;
+                    return false;
                 }
 
-                var schedule = Schedule.Of(smallest, plan.Mutant, seed, plan.Strategy.ToString());
-                failure = new FoundFailure(seed, schedule.Law, smallest.Violations[0].Message, save(schedule));
+                var schedule = Schedule.Of(smallest, plan.Mutant, part.NextSeed, plan.Strategy.ToString());
+                failure = new FoundFailure(schedule.Seed, schedule.Law, smallest.Violations[0].Message, save(schedule));
             }
 
             part.Answer.Add(report, failure);
-            if (!afterEach())
-            {
-                return;
-            }
+            return true;
         }
     }
 
@@ -63,7 +72,7 @@ internal static class ShardSweep
     {
         try
         {
-            return Shrinker.Shrink(report, mutants, ShrinkingMax, stop);
+            return SweepFailures.Shrink(report, mutants, ShrinkingMax, stop);
         }
         catch (OperationCanceledException)
         {

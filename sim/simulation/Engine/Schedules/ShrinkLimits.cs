@@ -1,6 +1,6 @@
-namespace Vigil.Sim.World.Failures;
+namespace Vigil.Sim.Engine.Schedules;
 
-/// <summary>The limits of shrinking, and its progress callbacks.</summary>
+/// <summary>The limits of shrinking, and its progress callback.</summary>
 internal sealed record ShrinkLimits
 {
     /// <summary>The maximum number of executions.</summary>
@@ -16,7 +16,4 @@ internal sealed record ShrinkLimits
 
     /// <summary>Called after each execution; null for none.</summary>
     public Action? OnExecution { get; init; }
-
-    /// <summary>Called with each smaller failure; null for none.</summary>
-    public Action<ExecutionReport>? OnSmaller { get; init; }
 }
