@@ -136,8 +136,10 @@ public sealed class UnchangedTests
         Assert.Contains("Assert.NotEqual() Failure", output, StringComparison.Ordinal);
         using var page = TemporaryFile.With("", ".html");
         File.Delete(page.Path);
-        Assert.Equal(1, SimProcessRun.Run("explain", file.Path, "-o", page.Path).ExitCode);
-        Assert.Equal(1, SimProcessRun.Run("explain", file.Path, "-o", page.Path).ExitCode);
+        (exitCode, output, _) = SimProcessRun.Run("explain", file.Path, "-o", page.Path);
+        Assert.Equal(1, exitCode);
+        Assert.Contains("cause     The test fails in ", output, StringComparison.Ordinal);
+        Assert.Equal(1, SimProcessRun.Run("explain", file.Path, "-o", page.Path, "--no-cause").ExitCode);
         Assert.Equal(found.Failure?.Page, await File.ReadAllTextAsync(page.Path));
     }
 

@@ -55,7 +55,7 @@ public sealed class CompactionTests
     /// <summary>
     /// Interrupts a compaction after each number of steps; returns why a later start failed, or null.
     /// </summary>
-    internal static string? CutOff(ulong seed)
+    private static string? CutOff(ulong seed)
     {
         for (var steps = 1; ; steps++)
         {

@@ -71,7 +71,7 @@ public sealed class BrowserTests
     {
         var explained = Explained.Of(
             Explained.Find("RetryUnknownWrites", "LinearizableRevisions"));
-        Assert.False(explained.Data.IsCertified);
+        Assert.False(explained.Store.IsCertified);
         using var file = explained.ToFile();
         await using var browser = await Browser.OpenAsync(file.Path);
         Assert.Contains(

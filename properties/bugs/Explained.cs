@@ -1,34 +1,24 @@
 using Vigil.Properties.Replay;
-using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Explain;
 using Vigil.Sim.World;
 using Vigil.Sim.World.Explain;
 using Vigil.Sim.World.Failures;
 using Vigil.Sim.World.Search;
+using Xunit;
 
 namespace Vigil.Properties.Bugs;
 
 /// <summary>A shrunk failure of a mutant, and the page that explains it.</summary>
 internal sealed class Explained
 {
-    private Explained(Schedule schedule, ExecutionReport report, IReadOnlyList<Moment> moments, PageData data)
-    {
-        Schedule = schedule;
-        Report = report;
-        Moments = moments;
-        Data = data;
-        Page = PageWriter.Write(data);
-    }
-
-    public Schedule Schedule { get; }
-
-    public ExecutionReport Report { get; }
-
-    public IReadOnlyList<Moment> Moments { get; }
+    private Explained(PageData data) => Data = data;
 
     public PageData Data { get; }
 
-    public string Page { get; }
+    public StorePanels Store => Assert.IsType<StorePanels>(Data.Panels);
+
+    public string Page => PageWriter.Write(Data);
 
     /// <summary>The schedule of the first failure in which a mutant breaks a law.</summary>
     public static Schedule Find(string mutant, string law)
@@ -45,15 +35,8 @@ internal sealed class Explained
     /// <summary>Explains a schedule.</summary>
     /// <param name="schedule">The schedule to explain.</param>
     /// <param name="ranks">Whether to search for the decisive choice.</param>
-    public static Explained Of(Schedule schedule, bool ranks = false)
-    {
-        var log = new MessageLog();
-        var report = schedule.Run(isStrict: true, log);
-        var moments = Timeline.Of(report, log, new KeySpace(report.History, report.Order));
-        var cause = ranks ? CauseRanking.Rank(schedule, seed: 1) : null;
-        return new Explained(
-            schedule, report, moments, Explanation.Of(schedule, report, moments, cause, "failures/some.schedule.json"));
-    }
+    public static Explained Of(Schedule schedule, bool ranks = false) =>
+        new(Explanation.Of(schedule, "vigil-sim replay some.schedule.json", ranks));
 
     /// <summary>Writes the page to a file.</summary>
     public TemporaryFile ToFile() => TemporaryFile.With(Page, ".html");

@@ -1,6 +1,8 @@
+using Vigil.Sim.Mutation.Bugs;
+using Vigil.Sim.Strategies;
 using Vigil.Sim.World;
 using Vigil.Sim.World.Failures;
-using Vigil.Sim.World.Search;
+using Vigil.Sim.World.Scoring;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -9,26 +11,30 @@ namespace Vigil.Properties.Bugs;
 /// <summary>Each deliberate fault is caught by the law that it is meant to break.</summary>
 public sealed class MutantLaws(ITestOutputHelper output)
 {
-    public static TheoryData<string> Names => [.. Mutants.AllNames];
+    /// <summary>Bugs that show between two locks (<c>properties/coyote</c>), or in a test of one node.</summary>
+    private static readonly string[] OfOtherTests =
+    [
+        "CheckThenAdd", "CheckThenWait", "RegisterOutsideLock",
+        "BelieveAnybody", "EndInLaterTerm", "HashAnyHistory", "LeaveAlone",
+    ];
+
+    public static TheoryData<string, string> Quick => Cases(areQuick: true);
+
+    public static TheoryData<string, string> Slow => Cases(areQuick: false);
 
     [Theory]
-    [MemberData(nameof(Names))]
+    [MemberData(nameof(Quick))]
+    public void Every_mutant_of_Raft_and_the_log_is_found(string name, string setup) => IsFound(name, setup);
+
+    [Theory]
+    [MemberData(nameof(Slow))]
     [Trait("Category", "Long")]
-    public void Every_mutant_breaks_its_law_within_a_thousand_executions(string mutant)
-    {
-        var law = Mutants.LawFor(mutant);
-        var options = new SweepOptions
-        {
-            Mutant = mutant,
-            Executions = 1000,
-            Laws = [.. Mutants.LawsFor(mutant).Select(one => one.Name)],
-            Scope = Mutants.ScopeFor(mutant),
-        };
-        var result = Sweep.Run(options, TimeProvider.System);
-        Assert.True(
-            result.Failure is not null, $"{law.Name} did not notice {mutant} in {result.Executions} executions.");
-        output.WriteLine($"{mutant}: {law.Name} after {result.Executions} executions");
-    }
+    public void Every_other_mutant_is_found(string name, string setup) => IsFound(name, setup);
+
+    [Fact]
+    public void Every_patch_is_searched_for() => Assert.Empty(
+        BugPatch.ReadAll(Path.Combine(Repository.Root, "sim", "bugs")).Select(static bug => bug.Name)
+            .Except(MutantCase.All.Select(static mutant => mutant.Name)).Except(OfOtherTests));
 
     [Fact]
     public void A_failure_names_the_settings_that_it_needs()
@@ -49,5 +55,24 @@ public sealed class MutantLaws(ITestOutputHelper output)
             "CompactionError", "NoLeak", "Convergence", "Filtered", "MembersAgree",
         ];
         Assert.Empty(needed.Except(covered));
+    }
+
+    private static TheoryData<string, string> Cases(bool areQuick)
+    {
+        var cases = new TheoryData<string, string>();
+        foreach (var mutant in MutantCase.All.Where(one => one.Setup is Setup.Raft or Setup.Storage == areQuick))
+        {
+            cases.Add(mutant.Name, $"{mutant.Setup}");
+        }
+
+        return cases;
+    }
+
+    private void IsFound(string name, string setup)
+    {
+        var mutant = MutantCase.All.Single(one => one.Name == name && $"{one.Setup}" == setup);
+        var find = mutant.Find(new SearchLoop(Strategy.Random, 1, mutant.ExecutionsMax, TimeProvider.System));
+        Assert.True(find is not null, $"{name} was not found in {mutant.ExecutionsMax} executions.");
+        output.WriteLine($"{name}: {mutant.Law} after {find.Executions} executions");
     }
 }

@@ -1,5 +1,7 @@
 using Vigil.Properties.Replay;
+using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Explain;
 using Vigil.Sim.World.Explain;
 using Vigil.Sim.World.Failures;
 using Vigil.Sim.World.Search;
@@ -18,9 +20,9 @@ public sealed class PageTests
     [Fact]
     public void Recording_an_execution_does_not_change_it()
     {
-        var explained = Explained.Of(Duplicate.Value);
-        Assert.Equal(Duplicate.Value.Hash, explained.Report.Hash);
-        Assert.Equal(Story.Write(Duplicate.Value.Run(isStrict: true)), Story.Write(explained.Report));
+        var recorded = Duplicate.Value.Run(isStrict: true, new MessageLog());
+        Assert.Equal(Duplicate.Value.Hash, recorded.Hash);
+        Assert.Equal(Story.Write(Duplicate.Value.Run(isStrict: true)), Story.Write(recorded));
     }
 
     [Fact]
@@ -54,16 +56,16 @@ public sealed class PageTests
     [Fact]
     public void The_event_that_breaks_the_law_is_marked()
     {
-        var data = Explained.Of(Duplicate.Value).Data;
-        var marked = data.Watches.SelectMany(watch => watch.Delivered).Where(item => item.IsBroken);
+        var explained = Explained.Of(Duplicate.Value);
+        var marked = explained.Store.Watches.SelectMany(watch => watch.Delivered).Where(item => item.IsBroken);
         Assert.Equal("duplicate", Assert.Single(marked).Mark);
-        Assert.True(data.Moments[data.Target].IsBroken);
+        Assert.True(explained.Data.Moments[explained.Data.Target].IsBroken);
     }
 
     [Fact]
     public void The_causal_past_includes_the_sending_of_each_received_message()
     {
-        var moments = Explained.Of(Duplicate.Value).Moments;
+        var moments = Explained.Of(Duplicate.Value).Data.Moments;
         var came = moments.Where(m => m.IsCausal && m.Kind == MomentKind.Arrive).Select(m => m.Message).ToArray();
         Assert.NotEmpty(came);
         Assert.All(came, message =>
@@ -74,8 +76,8 @@ public sealed class PageTests
     [Fact]
     public void The_ranking_of_causes_is_deterministic_and_ends_with_certainty()
     {
-        var first = CauseRanking.Rank(Duplicate.Value, seed: 7);
-        var second = CauseRanking.Rank(Duplicate.Value, seed: 7);
+        var first = Explanation.RankCauses(Duplicate.Value);
+        var second = Explanation.RankCauses(Duplicate.Value);
         Assert.Equal(first.Points, second.Points);
         Assert.Equal((first.From, first.To), (second.From, second.To));
         Assert.Equal(Duplicate.Value.Choices.Count, first.Points[^1].Choices);

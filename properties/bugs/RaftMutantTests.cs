@@ -1,35 +1,12 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.World.Raft;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Vigil.Properties.Bugs;
 
-/// <summary>Each deliberate Raft fault is caught by the law that it is meant to break.</summary>
-public sealed class RaftMutantTests(ITestOutputHelper output)
+/// <summary>Failures of Raft alone are shrunk, and its simplest execution has none.</summary>
+public sealed class RaftMutantTests
 {
-    public static TheoryData<string> Names => [.. RaftMutantCase.All.Select(mutant => mutant.Name)];
-
-    [Theory]
-    [MemberData(nameof(Names))]
-    public void Every_Raft_mutant_breaks_its_law_within_a_thousand_executions(string name)
-    {
-        var mutant = RaftMutantCase.Find(name);
-        Assert.NotNull(mutant);
-        var result = RaftSweep.Run(
-            new RaftSweepOptions { Executions = 1_000, Scope = mutant.Scope(3), Law = mutant.Law, CheckEvery = 0 },
-            TimeProvider.System);
-        Assert.True(
-            result.Failure is not null, $"{mutant.Law} did not notice {name} in {result.Executions} executions.");
-        output.WriteLine($"{name}: {mutant.Law} after {result.Executions} executions");
-    }
-
-    [Fact]
-    public void Every_Raft_mutant_has_a_law() => Assert.Equal(
-        Patches.Of("impl/raft/"),
-        RaftMutantCase.All.Where(static mutant => mutant.IsOfNode).Select(static mutant => mutant.Name)
-            .Order(StringComparer.Ordinal));
-
     [Fact]
     [Trait("Category", "Long")]
     public void A_shrunk_failure_breaks_the_same_law()

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Control.Workers;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Testing.Explain;
 using Vigil.Sim.World.Explain;
 using Vigil.Sim.World.Failures;
 
@@ -50,12 +50,11 @@ internal static class ExplainCommand
                 return ExitCodes.Unusable;
             }
 
+            var ranks = !parsed.GetValue(NoCause);
             return RecordedTest.IsIn(path)
-                ? await RecordedTest.RunAsync(path, failure => Write(page, failure), stop)
+                ? await RecordedTest.RunAsync(path, ranks, failure => Write(page, failure), stop)
                 : RecordedSchedule.Run(
-                    path,
-                    parsed.GetValue(RecordedSchedule.Exact),
-                    found => Write(path, page, found, !parsed.GetValue(NoCause)));
+                    path, parsed.GetValue(RecordedSchedule.Exact), found => Write(path, page, found, ranks));
         });
         return command;
     }
@@ -67,22 +66,15 @@ internal static class ExplainCommand
             return ExitCodes.Unusable;
         }
 
-        Console.WriteLine($"BROKEN    {failure.Message}\npage      {page}");
+        var cause = failure.Cause is null ? "" : $"cause     {failure.Cause}\n";
+        Console.WriteLine($"BROKEN    {failure.Message}\n{cause}page      {page}");
         return ExitCodes.Broken;
     }
 
     private static int Write(string path, string page, ReplayResult found, bool ranks)
     {
         Console.Write(RecordedSchedule.Describe(path, found));
-        var log = new MessageLog();
-        var schedule = found.Schedule;
-        var report = schedule.Run(isStrict: true, log);
-        var moments = Timeline.Of(report, log, new KeySpace(report.History, report.Order));
-        var cause = ranks && !report.Holds ? CauseRanking.Rank(schedule, schedule.Seed, NewProgress()) : null;
-        var data = Explanation.Of(schedule, report, moments, cause, path) with
-        {
-            Command = FailureText.CommandFor(path, ThisProgram.Name),
-        };
+        var data = Explanation.Of(found.Schedule, FailureText.CommandFor(path, ThisProgram.Name), ranks, NewProgress());
         var html = PageWriter.Write(data);
         if (!PageFile.Write(page, html))
         {
@@ -92,7 +84,7 @@ internal static class ExplainCommand
         Print(data);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture, $"page      {page} ({data.Moments.Count} steps, {html.Length / 1024} KiB)"));
-        return report.Holds ? ExitCodes.Held : ExitCodes.Broken;
+        return found.Report.Holds ? ExitCodes.Held : ExitCodes.Broken;
     }
 
     private static void Print(PageData data)

@@ -1,11 +1,8 @@
 using System.CommandLine;
-using System.Globalization;
-using Spectre.Console;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.World;
-using Vigil.Sim.World.Failures;
-using Vigil.Sim.World.Search;
+using Vigil.Sim.World.Scoring;
 
 namespace Vigil.Sim.Cli;
 
@@ -20,10 +17,10 @@ internal static class MutantsCommand
         DefaultValueFactory = static _ => 10,
     };
 
-    private static readonly Option<int> Budget = new("--executions", "-n")
+    private static readonly Option<int?> Budget = new("--executions", "-n")
     {
-        Description = "The maximum number of executions per search.",
-        DefaultValueFactory = static _ => 1000,
+        Description = "The maximum number of executions per search; by default 1000, and 3000 for the client, users, "
+            + "locks and recipes.",
     };
 
     private static readonly Option<Strategy[]> By = new("--strategy")
@@ -35,7 +32,7 @@ internal static class MutantsCommand
 
     private static readonly Option<bool> Shrinks = new("--shrink")
     {
-        Description = "Also shrink the failures of the first strategy, and show their sizes.",
+        Description = "Also shrink the first strategy's failures of servers and clusters, and show their sizes.",
     };
 
     private static readonly Option<int> ShrinkBudget = new("--shrink-executions")
@@ -73,10 +70,11 @@ internal static class MutantsCommand
         command.SetAction(parsed =>
         {
             var only = parsed.GetValue(Only) ?? [];
-            if (Array.Find(only, name => Mutants.Find(name) is null) is { } unknown)
+            string[] names = [.. MutantCase.All.Select(static mutant => mutant.Name).Distinct()];
+            if (only.Except(names).FirstOrDefault() is { } unknown)
             {
                 Console.Error.WriteLine(
-                    $"--mutant: there is no '{unknown}'. Choose one of: {string.Join(", ", Mutants.AllNames)}.");
+                    $"--mutant: there is no '{unknown}'. Choose one of: {string.Join(", ", names)}.");
                 return ExitCodes.Unusable;
             }
 
@@ -86,136 +84,16 @@ internal static class MutantsCommand
                 return ExitCodes.Unusable;
             }
 
-            return Run(
-                only.Length > 0 ? only
-                    : [.. parsed.GetValue(OfClusters) ? Mutants.NamesOfClusters : Mutants.AllNames],
-                parsed.GetValue(SeedCount),
-                parsed.GetValue(Budget),
-                parsed.GetValue(By) ?? [],
-                parsed.GetValue(Shrinks) ? parsed.GetValue(ShrinkBudget) : 0,
-                parsed.GetValue(Keep));
+            var table = new MutantTable(parsed.GetValue(By) ?? [], parsed.GetValue(SeedCount))
+            {
+                Executions = parsed.GetValue(Budget),
+                ShrinkExecutions = parsed.GetValue(Shrinks) ? parsed.GetValue(ShrinkBudget) : 0,
+                Keep = parsed.GetValue(Keep),
+            };
+            return table.Print([.. MutantCase.All.Where(mutant => only.Length > 0
+                ? only.Contains(mutant.Name)
+                : mutant.Setup == Setup.Clusters || !parsed.GetValue(OfClusters))]);
         });
         return command;
     }
-
-    private static int Run(
-        string[] mutants, int seeds, int budget, Strategy[] strategies, int shrinkBudget, string? keep)
-    {
-        var shrinks = shrinkBudget > 0;
-        var table = CompareCommand.Wide("mutant", "law");
-        table.AddColumns([.. strategies.Select(strategy => strategy.ToString())]);
-        table.AddColumns(strategies.Length == 1 ? ["found", "most"] : []);
-        table.AddColumns(shrinks ? ["steps", "story", "choices", "runs"] : []);
-        var hunts = new (int[] Counts, MutantSize[] Sizes, Schedule? First)[mutants.Length * strategies.Length];
-        var done = 0;
-        Progress.Show(hunts.Length, onProgress =>
-        {
-            Parallel.For(0, hunts.Length, i =>
-            {
-                var (mutant, strategy) = (mutants[i / strategies.Length], strategies[i % strategies.Length]);
-                hunts[i] = Hunt(mutant, seeds, budget, strategy, strategy == strategies[0] ? shrinkBudget : 0);
-                lock (hunts)
-                {
-                    onProgress(++done, 0);
-                }
-            });
-            return done;
-        });
-        var isMissed = false;
-        for (var i = 0; i < mutants.Length; i++)
-        {
-            var row = hunts.AsSpan(i * strategies.Length, strategies.Length);
-            var cells = new List<string> { mutants[i], Mutants.LawFor(mutants[i]).Name };
-            foreach (var (counts, _, _) in row)
-            {
-                isMissed |= counts[^1] == int.MaxValue;
-                cells.Add(Show(counts[counts.Length / 2]));
-            }
-
-            if (strategies.Length == 1)
-            {
-                cells.Add($"{row[0].Counts.Count(count => count < int.MaxValue)}/{seeds}");
-                cells.Add(Show(row[0].Counts[^1]));
-            }
-
-            cells.AddRange(shrinks ? Sizes(row[0].Sizes) : []);
-            table.AddRow([.. cells]);
-        }
-
-        if (keep is not null)
-        {
-            Directory.CreateDirectory(keep);
-            foreach (var first in hunts.Select(hunt => hunt.First).OfType<Schedule>())
-            {
-                FailureFiles.SaveNew(Path.Combine(keep, $"{first.Mutant}.schedule.json"), first);
-            }
-        }
-
-        AnsiConsole.Write(table);
-        var all = hunts.SelectMany(hunt => hunt.Sizes).ToArray();
-        if (all.Length > 0)
-        {
-            Console.WriteLine(
-                $"Median of {all.Length} shrunk failures: {Median(all, size => size.Steps)} steps, "
-                + $"{Median(all, size => size.Story)} lines of story, {Median(all, size => size.Runs)} executions.");
-        }
-
-        return isMissed ? ExitCodes.Broken : ExitCodes.Held;
-    }
-
-    private static (int[] Counts, MutantSize[] Sizes, Schedule? First) Hunt(
-        string mutant, int seeds, int budget, Strategy strategy, int shrinkBudget)
-    {
-        var counts = new List<int>();
-        var sizes = new List<MutantSize>();
-        Schedule? first = null;
-        for (var i = 0; i < seeds; i++)
-        {
-            var result = Sweep.Run(
-                new SweepOptions
-                {
-                    Mutant = mutant,
-                    Executions = budget,
-                    Seed = 1 + ((ulong)i * 1_000_003),
-                    Strategy = strategy,
-                    Laws = [.. Mutants.LawsFor(mutant).Select(law => law.Name)],
-                    Scope = Mutants.ScopeFor(mutant),
-                },
-                TimeProvider.System);
-            counts.Add(result.Failure is null ? int.MaxValue : result.Executions);
-            if (shrinkBudget > 0 && result.Failure is { } failure)
-            {
-                var runs = 0;
-                var (smallest, _) = SweepFailures.Shrink(
-                    failure,
-                    Mutants.Find(mutant) ?? default,
-                    new ShrinkLimits { ExecutionsMax = shrinkBudget, OnExecution = () => runs++ });
-                first ??= Schedule.Of(smallest, mutant, result.FailureSeed, strategy.ToString());
-                sizes.Add(new MutantSize(
-                    smallest.Workload.Size, Story.Write(smallest).Count, smallest.Choices.Count, runs));
-            }
-        }
-
-        counts.Sort();
-        return ([.. counts], [.. sizes], first);
-    }
-
-    private static IEnumerable<string> Sizes(MutantSize[] sizes) => sizes.Length == 0
-        ? ["", "", "", ""]
-        :
-        [
-            Median(sizes, size => size.Steps),
-            Median(sizes, size => size.Story),
-            Median(sizes, size => size.Choices),
-            Median(sizes, size => size.Runs),
-        ];
-
-    private static string Median(MutantSize[] sizes, Func<MutantSize, int> of) =>
-        Show(sizes.Select(of).Order().ElementAt(sizes.Length / 2));
-
-    private static string Show(int count) =>
-        count == int.MaxValue ? "not found" : count.ToString("n0", CultureInfo.InvariantCulture);
-
-    /// <summary>The size of a failing execution after shrinking, and the number of executions that took.</summary>
-    private readonly record struct MutantSize(int Steps, int Story, int Choices, int Runs);
 }

@@ -1,4 +1,4 @@
-using Vigil.Sim.World.Explain;
+using Vigil.Sim.Testing.Explain;
 
 namespace Vigil.Sim.Cli;
 

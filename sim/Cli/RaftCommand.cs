@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Spectre.Console;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.World;
 using Vigil.Sim.World.Raft;
 
 namespace Vigil.Sim.Cli;
@@ -81,9 +82,18 @@ internal static class RaftCommand
                 Scope = mutant?.Scope(members) ?? new RaftScope { Members = members },
                 Law = mutant?.Law,
             };
-            return parsed.GetValue(Mutants)
-                ? RaftMutantTable.Print(options, mutant is null ? RaftMutantCase.All : [mutant])
-                : Run(options, name, workers);
+            if (!parsed.GetValue(Mutants))
+            {
+                return Run(options, name, workers);
+            }
+
+            var cases = (mutant is null ? RaftMutantCase.All : [mutant]).Select(one => MutantCase.OfRaft(one, members));
+            return new MutantTable([options.Strategy], searches: 10)
+            {
+                Seed = seed,
+                Executions = executions,
+                Time = options.Time,
+            }.Print([.. cases]);
         });
         return command;
     }

@@ -27,10 +27,12 @@ internal static class RecordedTest
 
     /// <summary>Replays the test in the assembly that it was recorded with.</summary>
     /// <param name="path">The file.</param>
+    /// <param name="ranksCauses">Whether to search for the choice that decides the failure.</param>
     /// <param name="then">Receives the failure and returns the exit code.</param>
     /// <param name="stop">Cancels the replay.</param>
     /// <returns>The exit code.</returns>
-    public static async Task<int> RunAsync(string path, Func<WorkerFailure, int> then, CancellationToken stop)
+    public static async Task<int> RunAsync(
+        string path, bool ranksCauses, Func<WorkerFailure, int> then, CancellationToken stop)
     {
         try
         {
@@ -46,7 +48,7 @@ internal static class RecordedTest
 
             var tests = await ControlledTests.OpenAsync(
                 place.Assembly, static step => Console.Error.WriteLine(step + " …"), lists: false, stop);
-            return await RunAsync(tests, place, schedule, then, stop);
+            return await RunAsync(tests, place, schedule, ranksCauses, then, stop);
         }
         catch (ScheduleFormatException failure)
         {
@@ -68,11 +70,12 @@ internal static class RecordedTest
         ControlledTests tests,
         TestPlace place,
         SimulationSchedule schedule,
+        bool ranksCauses,
         Func<WorkerFailure, int> then,
         CancellationToken stop)
     {
         tests.RacesIn = place.RacesIn;
-        if (await tests.ReplayAsync(place.Name, schedule.Write(), stop) is { } failure)
+        if (await tests.ReplayAsync(place.Name, schedule.Write(), ranksCauses, stop) is { } failure)
         {
             return then(failure);
         }

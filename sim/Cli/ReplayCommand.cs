@@ -37,7 +37,7 @@ internal static class ReplayCommand
             }
 
             return RecordedTest.IsIn(path)
-                ? await RecordedTest.RunAsync(path, RecordedTest.Print, stop)
+                ? await RecordedTest.RunAsync(path, ranksCauses: false, RecordedTest.Print, stop)
                 : RecordedSchedule.Run(path, parsed.GetValue(RecordedSchedule.Exact), found => Print(path, found));
         });
         return command;

@@ -237,7 +237,7 @@ internal static class RunTests
     {
         var schedule = SimulationSchedule.Read(await File.ReadAllTextAsync(file, stop));
         return schedule.Place is { } place && tests.Names.Contains(place.Name)
-            ? await RecordedTest.RunAsync(tests, place, schedule, RecordedTest.Print, stop)
+            ? await RecordedTest.RunAsync(tests, place, schedule, ranksCauses: false, RecordedTest.Print, stop)
             : SearchOptions.ReportError($"{file} is of the test '{schedule.Test}', which is not in that assembly.");
     }
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.World.Sweeps;
 
@@ -99,11 +98,6 @@ internal static class SweepCommand
         catch (SweepFormatException failure)
         {
             return SearchOptions.ReportError(failure.Message);
-        }
-        catch (NotDeterministicException leak)
-        {
-            Console.Error.WriteLine(leak.Message);
-            return ExitCodes.Diverged;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -1,5 +1,6 @@
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Explain;
 using Vigil.Sim.World;
 using Vigil.Sim.World.Explain;
 using Vigil.Sim.World.Failures;
@@ -44,7 +45,7 @@ internal sealed class MuseumRun(int seeds, int budget, MuseumFolder? folder)
                 var finds = new List<Find>();
                 for (var place = 0; place < seeds; place++)
                 {
-                    var seed = Hunt.SeedOf(place);
+                    var seed = MutantCase.SeedOf(place);
                     var known = before.FirstOrDefault(find => find.Seed == seed && find.Strategy == $"{strategy}");
                     var found = known ?? Search(exhibit, strategy, seed, !isShrunk);
                     isShrunk |= found.Steps > 0;
@@ -64,20 +65,19 @@ internal sealed class MuseumRun(int seeds, int budget, MuseumFolder? folder)
     {
         WarmUp();
         var begin = Environment.CpuUsage.TotalTime;
-        var result = Hunt.Run(exhibit, strategy, seed, budget, TimeProvider.System);
+        var loop = new SearchLoop(strategy, seed, budget, TimeProvider.System);
+        var found = MutantCase.OfSweep(exhibit.Mutant).Find(loop);
         var seconds = (Environment.CpuUsage.TotalTime - begin).TotalSeconds;
-        var noticed = result.Failure?.Violations.First(violation => exhibit.Laws.Contains(violation.Law));
-        var find = new Find(
-            exhibit.Key, $"{strategy}", seed, budget, result.Executions, seconds, noticed?.Law.Name ?? "");
-        if (shrinks && noticed is not null && result.Failure is { } failure)
+        var failure = found?.Execution as ExecutionReport;
+        var law = failure?.Violations[0].Law.Name ?? "";
+        var find = new Find(exhibit.Key, $"{strategy}", seed, budget, found?.Executions ?? budget, seconds, law);
+        if (shrinks && found is not null && failure is not null)
         {
-            // The page shows the violation of the exhibit's own law first, even if others were broken too.
-            var first = failure with { Violations = [noticed, .. failure.Violations.Where(one => one != noticed)] };
             var smallest = SweepFailures.Shrink(
-                first,
-                Mutants.Find(exhibit.Mutant) ?? default,
+                failure,
+                new Mutants(exhibit.Mutant),
                 exhibit.Scope.Members.Count == 0 ? ShrinkExecutionsMax : ClusterShrinkExecutionsMax);
-            var schedule = Schedule.Of(smallest, exhibit.Mutant, result.FailureSeed, $"{strategy}");
+            var schedule = Schedule.Of(smallest, exhibit.Mutant, found.Seed, $"{strategy}");
             find = find with
             {
                 Steps = Math.Max(1, smallest.Workload.Size),
@@ -91,17 +91,8 @@ internal sealed class MuseumRun(int seeds, int budget, MuseumFolder? folder)
         return find;
     }
 
-    private static string Explain(Schedule schedule, string path)
-    {
-        var log = new MessageLog();
-        var report = schedule.Run(isStrict: true, log);
-        var moments = Timeline.Of(report, log, new KeySpace(report.History, report.Order));
-        var cause = report.Holds ? null : CauseRanking.Rank(schedule, schedule.Seed);
-        return PageWriter.Write(Explanation.Of(schedule, report, moments, cause, path) with
-        {
-            Command = FailureText.CommandFor(path, ThisProgram.Name),
-        });
-    }
+    private static string Explain(Schedule schedule, string path) =>
+        PageWriter.Write(Explanation.Of(schedule, FailureText.CommandFor(path, ThisProgram.Name), ranksCauses: true));
 
     private void WarmUp()
     {
@@ -113,9 +104,11 @@ internal sealed class MuseumRun(int seeds, int budget, MuseumFolder? folder)
         _isWarm = true;
         foreach (var mutant in new[] { Mutants.Names[0], Mutants.NamesOfClusters[0] })
         {
-            Hunt.Run(
-                new Exhibit("", "", mutant) { Versions = "", Story = [] }, Strategy.Random, 1, WarmUps,
-                TimeProvider.System, stopsAtFind: false);
+            var warmUp = MutantCase.OfSweep(mutant);
+            for (var seed = 1UL; seed <= WarmUps; seed++)
+            {
+                warmUp.Run(new RandomWalk(seed));
+            }
         }
     }
 }

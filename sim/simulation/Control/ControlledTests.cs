@@ -186,7 +186,7 @@ internal sealed class ControlledTests
             };
         }
 
-        var again = await ReplayAsync(name, failure.Schedule, stop);
+        var again = await ReplayAsync(name, failure.Schedule, ranksCauses: false, stop);
         return new ControlledResult(
             name,
             answer.Executions,
@@ -211,9 +211,16 @@ internal sealed class ControlledTests
 
     /// <summary>Replays a schedule of a test in a fresh process.</summary>
     /// <returns>The failure; null when the test passes.</returns>
-    internal async Task<WorkerFailure?> ReplayAsync(string name, string schedule, CancellationToken stop)
+    internal async Task<WorkerFailure?> ReplayAsync(
+        string name, string schedule, bool ranksCauses, CancellationToken stop)
     {
-        var request = new WorkerRequest(_path) { Test = name, Schedule = schedule, RacesIn = RacesIn };
+        var request = new WorkerRequest(_path)
+        {
+            Test = name,
+            Schedule = schedule,
+            RacesIn = RacesIn,
+            RanksCauses = ranksCauses,
+        };
         return (await _worker.RunAsync(request, onProgress: null, stop)).Failure;
     }
 }

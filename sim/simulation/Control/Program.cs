@@ -7,6 +7,7 @@ using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Framework;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Explain;
 
 namespace Vigil.Sim.Control;
 
@@ -102,11 +103,14 @@ internal static class Program
         {
             WarmUp(Run, findsRaces || Chooses(schedule, Chance.LockSite));
             var replay = Simulation.Replay(schedule, Run);
+            var cause = request.RanksCauses && replay.Failure is { } failure
+                ? TestFailures.RankCauses(failure.Schedule, Run)
+                : null;
             return new WorkerAnswer
             {
                 Executions = 1,
                 Hash = replay.Hash,
-                Failure = Describe(replay.Failure, test, request),
+                Failure = Describe(replay.Failure, test, request, cause),
                 Uncontrolled = ControlledThreads.Uncontrolled,
             };
         }
@@ -225,7 +229,8 @@ internal static class Program
         }
     }
 
-    private static WorkerFailure? Describe(SimulationFailure? failure, TestCase test, WorkerRequest request)
+    private static WorkerFailure? Describe(
+        SimulationFailure? failure, TestCase test, WorkerRequest request, CauseReport? cause = null)
     {
         if (failure is null)
         {
@@ -238,6 +243,7 @@ internal static class Program
             ResetsStatics = request.ResetsStatics,
         };
         var schedule = failure.Schedule with { Test = test.Name, Place = place };
+        var page = TestPage.Of(failure with { Schedule = schedule }, cause);
         return new WorkerFailure(
             failure.Message,
             failure.Seed,
@@ -246,7 +252,8 @@ internal static class Program
             schedule.Write(),
             schedule.Hash)
         {
-            Page = (failure with { Schedule = schedule }).ToPage(),
+            Page = PageWriter.Write(page),
+            Cause = page.Cause?.Text,
         };
     }
 }

@@ -58,7 +58,7 @@ internal sealed record TestSearch(ScheduleOptions Options)
         var settings = TestSettings.OfProcess();
         if (settings.Load(label) is { } recorded)
         {
-            return await tests.ReplayAsync(name, recorded.Write(), stop) is { } again
+            return await tests.ReplayAsync(name, recorded.Write(), ranksCauses: false, stop) is { } again
                 ? throw new ControlledTestFailedException(again.Text)
                 : $"{label} passes with this schedule.";
         }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Explain;
 
 namespace Vigil.Sim.Testing;
 
@@ -91,9 +92,9 @@ public sealed record SimulationFailure
     internal IReadOnlyList<StoryLine> Lines { get; init; } = [];
 
     /// <summary>
-    /// The failure as a self-contained HTML page: a column for each machine or thread, and time from top to bottom.
+    /// The failure as a self-contained HTML page: a lane for each machine or thread, and time from top to bottom.
     /// </summary>
-    public string ToPage() => StoryPage.Write(this);
+    public string ToPage() => PageWriter.Write(TestPage.Of(this));
 
     /// <summary>How to reproduce the failure.</summary>
     private string Again

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vigil.Sim.Engine.Network;
 
 namespace Vigil.Sim.Testing;
 
@@ -8,6 +9,12 @@ namespace Vigil.Sim.Testing;
 /// <param name="What">What happened.</param>
 internal sealed record StoryLine(TimeSpan? At, string Who, string What)
 {
+    /// <summary>Its place among all that was recorded.</summary>
+    public LogPlace Place { get; init; }
+
+    /// <summary>The message that it is about, with its content in words; null for other lines.</summary>
+    public (MessageRecord Record, string Words)? Message { get; init; }
+
     /// <summary>The last line of a story: the failure.</summary>
     public static StoryLine OfBreak(TimeSpan? at, string message) => new(at, "", $"BROKEN: {message}");
 

@@ -6,45 +6,37 @@ namespace Vigil.Sim.Testing;
 /// <summary>Records what happens in one execution for its report. It does not influence the execution.</summary>
 internal sealed class StoryRecorder
 {
-    private readonly List<(LogPlace Place, string Who, string Text)> _added = [];
+    private readonly List<StoryLine> _added = [];
 
     public MessageLog Messages { get; init; } = new();
 
     /// <summary>The beginning of the names of methods whose messages are left out; null for none.</summary>
     public string? OmittedMethods { get; set; }
 
-    public void Add(string who, string text) => _added.Add((Messages.Here(), who, text));
+    public void Add(string who, string text) => _added.Add(Line(Messages.Here(), who, text));
 
     /// <summary>The recorded events, in order.</summary>
-    public IReadOnlyList<StoryLine> Lines(SimNetwork network)
-    {
-        var lines = _added.ToList();
-        foreach (var message in Messages.Messages.Where(IsShown))
-        {
-            var way = $"{message.From} → {message.To}";
-            var text = Words(message, network);
-            if (message.Ended is not { } ended)
-            {
-                lines.Add((message.Sent, way, $"{text}, still in flight at the end"));
-            }
-            else if (message.IsLost)
-            {
-                lines.Add((message.Sent, way, $"{text}, lost"));
-            }
-            else
-            {
-                // The time of sending matters only if something else happened in between.
-                var isAtOnce = ended.Order == message.Sent.Order + 1;
-                var sent = isAtOnce ? "" : $" (sent at {StoryLine.Seconds(message.Sent.At)})";
-                lines.Add((ended, way, $"{text}{sent}"));
-            }
-        }
+    public IReadOnlyList<StoryLine> Lines(SimNetwork network) =>
+    [
+        .. _added.Concat(Messages.Messages.Where(IsShown).Select(message => Line(message, Words(message, network))))
+            .OrderBy(static line => line.Place.Order),
+    ];
 
-        return
-        [
-            .. lines.OrderBy(static line => line.Place.Order)
-                .Select(static line => new StoryLine(line.Place.At, line.Who, line.Text)),
-        ];
+    private static StoryLine Line(LogPlace place, string who, string text) =>
+        new(place.At, who, text) { Place = place };
+
+    private static StoryLine Line(MessageRecord message, string words)
+    {
+        var (place, outcome) = message switch
+        {
+            { Ended: null } => (message.Sent, ", still in flight at the end"),
+            { IsLost: true } => (message.Sent, ", lost"),
+
+            // The time of sending matters only if something else happened in between.
+            { Ended: { } ended } when ended.Order == message.Sent.Order + 1 => (ended, ""),
+            { Ended: { } ended } => (ended, $" (sent at {StoryLine.Seconds(message.Sent.At)})"),
+        };
+        return Line(place, $"{message.From} → {message.To}", words + outcome) with { Message = (message, words) };
     }
 
     private bool IsShown(MessageRecord message) =>

@@ -1,6 +1,8 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Testing.Explain;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Testing;
 
@@ -39,9 +41,7 @@ internal static class TestFailures
         }
 
         var settles = found.Broken?.Key.StartsWith(Broken.Unobserved, StringComparison.Ordinal) == true;
-        var stepsMax = Scheduler.Threads is null ? StepsInAllMax : ThreadStepsInAllMax;
-        var executionsMax =
-            Math.Min(options.ShrinkExecutionsMax, settles ? SettledMax : 1 + (stepsMax / (1 + found.Steps)));
+        var executionsMax = Math.Min(options.ShrinkExecutionsMax, settles ? SettledMax : RepeatsMax(found));
         var smallest = new Shrinker<TestReport>(found, Fails, new() { ExecutionsMax = executionsMax }).Shrink();
         return Describe(smallest, found, origin, test, execution);
 
@@ -50,6 +50,24 @@ internal static class TestFailures
             var report = origin.Run(test, chooser, story: null, settles);
             return report.Broken?.Key == found.Broken?.Key ? report : null;
         }
+    }
+
+    /// <summary>Finds the choice that decides a failure.</summary>
+    /// <returns>Null when the failure takes too many steps to be repeated that often, or does not replay.</returns>
+    public static CauseReport? RankCauses(SimulationSchedule schedule, Func<SimWorld, Task> test)
+    {
+        CauseReport? cause = null;
+        Watchdog.Run(new SimulationOptions().StepTimeMax, () =>
+        {
+            var found = schedule.Run(test, new ReplayChooser(schedule.Choices, isStrict: true));
+            var ranking = new CauseRanking(
+                schedule.Choices,
+                chooser => schedule.Run(test, chooser).Broken?.Key == found.Broken?.Key,
+                schedule.Seed);
+            cause = found is { Broken.Key: not Broken.Uncontrolled, Divergence: null }
+                && ranking.ExecutionsMax <= RepeatsMax(found) ? ranking.Rank() : null;
+        });
+        return cause;
     }
 
     /// <summary>Describes an execution with a step that does not end. It can't be shrunk, and has no story.</summary>
@@ -69,6 +87,9 @@ internal static class TestFailures
         Lines = [StoryLine.OfBreak(null, schedule.Message)],
         IsDeterministic = true,
     };
+
+    private static int RepeatsMax(TestReport found) =>
+        1 + ((Scheduler.Threads is null ? StepsInAllMax : ThreadStepsInAllMax) / (1 + found.Steps));
 
     private static SimulationSchedule Origin(
         IReadOnlyList<Choice> choices, ulong hash, ulong seed, SimulationOptions options, string message)

@@ -16,11 +16,11 @@ namespace Vigil.Sim.Coyote;
 /// </remarks>
 internal static class CoyoteSearch
 {
-    /// <summary>Whether a strategy is one of Coyote's.</summary>
-    public static bool Has(Strategy strategy) => strategy is Strategy.CoyoteRandom or Strategy.CoyoteQLearning;
+    /// <summary>The engine for one of Coyote's strategies; null for any other. Its seeds have 32 bits.</summary>
+    public static SearchEngine? For(Strategy strategy) =>
+        strategy is Strategy.CoyoteRandom or Strategy.CoyoteQLearning ? Run : null;
 
-    /// <summary>A <see cref="SearchEngine"/>. Coyote's seeds have 32 bits.</summary>
-    public static void Run(SearchLoop loop, Func<IChooser, ulong, bool> run)
+    private static void Run(SearchLoop loop, Func<IChooser, ulong, bool> run)
     {
         var seed = unchecked((uint)loop.Seed);
         var iteration = 0U;

@@ -14,8 +14,8 @@ public static class CoyoteSimulation
     public static SimulationResult Search(SimulationOptions options, Func<SimWorld, Task> test)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return CoyoteSearch.Has(options.Strategy)
-            ? Simulation.Search(options, test, static tally => tally.RunAll(engine: CoyoteSearch.Run))
+        return CoyoteSearch.For(options.Strategy) is { } engine
+            ? Simulation.Search(options, test, tally => tally.RunAll(engine: engine))
             : throw new ArgumentException($"{options.Strategy} is not one of Coyote's.", nameof(options));
     }
 }

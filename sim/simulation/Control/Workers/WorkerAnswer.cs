@@ -55,4 +55,7 @@ internal sealed record WorkerFailure(
 {
     /// <summary>The story as an HTML page; empty if only traces were requested.</summary>
     public string Page { get; init; } = "";
+
+    /// <summary>Describes the choice that decides it; null unless that was requested, and could be found.</summary>
+    public string? Cause { get; init; }
 }

@@ -24,6 +24,9 @@ internal sealed record WorkerRequest(string Assembly)
     /// <summary>A schedule to replay instead of a search, as text; empty for none.</summary>
     public string Schedule { get; init; } = "";
 
+    /// <summary>Whether to search for the choice that decides the failure of <see cref="Schedule"/>.</summary>
+    public bool RanksCauses { get; init; }
+
     /// <summary>The prefix of each line of the answer, since the test may write to the same output.</summary>
     public string Mark { get; init; } = "";
 

@@ -131,7 +131,7 @@ internal static class ScheduleFile
             : root;
     }
 
-    /// <summary>Formats 1 and 2 have the setup's values beside the others, and a workload's message is its law.</summary>
+    /// <summary>Formats 1 and 2 have no <c>setup</c> around its values, and a law for a message.</summary>
     private static JsonObject Upgrade(JsonObject former)
     {
         var setup = new JsonObject();

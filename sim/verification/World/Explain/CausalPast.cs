@@ -1,3 +1,4 @@
+using Vigil.Sim.Testing.Explain;
 using Vigil.Sim.World.Oracle;
 
 namespace Vigil.Sim.World.Explain;

@@ -1,4 +1,6 @@
 using Vigil.Model;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Testing.Explain;
 using Vigil.Sim.World.Failures;
 using Vigil.Sim.World.History;
 using Vigil.Sim.World.Oracle;
@@ -11,34 +13,30 @@ namespace Vigil.Sim.World.Explain;
 /// </summary>
 internal static class Explanation
 {
-    /// <summary>The maximum number of moments, which keeps a page far below two megabytes.</summary>
-    private const int MomentsMax = 3000;
-
     /// <summary>
     /// The number of moments that a person can read. Beyond it, heartbeats without new information are omitted.
     /// </summary>
     private const int ReadableMax = 300;
 
-    /// <summary>The length at which texts are truncated. A replay shows them in full.</summary>
-    private const int TextMax = 240;
-
-    /// <summary>Creates the data of a page.</summary>
-    /// <param name="schedule">The schedule that was replayed.</param>
-    /// <param name="report">The result.</param>
-    /// <param name="moments">All moments.</param>
-    /// <param name="cause">The ranking of causes; null when not requested.</param>
-    /// <param name="path">The path of the schedule file.</param>
-    public static PageData Of(
-        Schedule schedule, ExecutionReport report, IReadOnlyList<Moment> moments, CauseReport? cause, string path)
+    /// <summary>Replays a schedule, and creates the data of its page.</summary>
+    /// <param name="schedule">The schedule, which must fit this build.</param>
+    /// <param name="command">The command that replays it.</param>
+    /// <param name="ranksCauses">Whether to search for the choice that decides the failure.</param>
+    /// <param name="onProgress">Called during that search, as in <see cref="CauseRanking"/>; null for none.</param>
+    public static PageData Of(Schedule schedule, string command, bool ranksCauses, Action<int, int>? onProgress = null)
     {
+        var log = new MessageLog();
+        var report = schedule.Run(isStrict: true, log);
         var keys = new KeySpace(report.History, report.Order);
+        var moments = Timeline.Of(report, log, keys);
+        var cause = ranksCauses && !report.Holds ? RankCauses(schedule, onProgress) : null;
         var target = CausalPast.Target(moments, report);
         var kept = Keep(moments, target);
         var momentOf = MomentsOf(kept);
         return new PageData
         {
             Violations = [.. report.Violations.GroupBy(v => (v.Law.Name, v.Message)).Take(5).Select(ToPage)],
-            Command = FailureText.CommandFor(path),
+            Command = command,
             Seed = $"0x{schedule.Seed:x}",
             Strategy = schedule.Strategy,
             Mutant = schedule.Mutant,
@@ -46,17 +44,29 @@ internal static class Explanation
             Choices = schedule.Choices.Count,
             Lanes = LanesOf(report.History, kept, ServerNames.First(report.Workload.World)),
             Keys = keys.All,
-            Moments = [.. kept.Select(moment => moment with { Text = Cut(moment.Text) })],
+            Moments = [.. kept.Select(moment => moment with { Text = PageData.Cut(moment.Text) })],
             LeftOut = moments.Count - kept.Count,
             Target = CausalPast.Target(kept, report),
-            Story = [.. Story.Lines(report).Select(line => new PageLine(line.Text, momentOf[line.Seq]))],
+            Story =
+            [
+                .. Story.Lines(report).Select(
+                    line => new PageLine(line.Number, line.Who, line.What, line.IsMarked, momentOf[line.Seq])),
+            ],
             Faults = FaultsOf(report.History, momentOf, kept.Count),
-            IsCertified = report.Order is not null,
-            Revisions = RevisionsOf(report, kept),
-            Watches = [.. report.History.Watches.Select(watch => WatchComparison.Of(report, watch, momentOf))],
-            Cause = cause is null ? null : ToPage(cause, schedule, kept),
+            Panels = new StorePanels(
+                report.Order is not null,
+                RevisionsOf(report, kept),
+                [.. report.History.Watches.Select(watch => WatchComparison.Of(report, watch, momentOf))]),
+            Cause = cause?.ToPage($"{schedule.Law} breaks", schedule.Choices, kept),
         };
     }
+
+    /// <summary>Ranks the choices of a schedule that breaks a law.</summary>
+    public static CauseReport RankCauses(Schedule schedule, Action<int, int>? onProgress = null) => new CauseRanking(
+        schedule.Choices,
+        chooser => schedule.Run(chooser).Violations.Any(violation => violation.Law.Name == schedule.Law),
+        schedule.Seed,
+        onProgress).Rank();
 
     /// <summary>
     /// Omits messages from an execution that is too long: first heartbeats, then those far from the violation.
@@ -64,12 +74,12 @@ internal static class Explanation
     private static IReadOnlyList<Moment> Keep(IReadOnlyList<Moment> moments, int target)
     {
         var kept = moments.Count <= ReadableMax ? moments : [.. moments.Where(moment => !moment.IsRoutine)];
-        if (moments.Count == kept.Count && moments.Count <= MomentsMax)
+        if (moments.Count == kept.Count && moments.Count <= PageData.MomentsMax)
         {
             return moments;
         }
 
-        var room = MomentsMax - moments.Count(moment => moment.Message < 0);
+        var room = PageData.MomentsMax - moments.Count(moment => moment.Message < 0);
         var last = target < 0 ? moments.Count : target;
         var messages = kept.Where(moment => moment.Message >= 0)
             .OrderBy(moment => Math.Abs(last - moment.Id))
@@ -96,8 +106,6 @@ internal static class Explanation
 
         return momentOf;
     }
-
-    private static string Cut(string text) => text.Length <= TextMax ? text : text[..TextMax] + " …";
 
     private static PageViolation ToPage(IGrouping<(string, string), Violation> alike)
     {
@@ -164,7 +172,9 @@ internal static class Explanation
     ];
 
     private static IReadOnlyList<PageChange> ToPage(ClaimedWrite? claim) =>
-        claim is null ? [] : [new PageChange(claim.Key, IsPut: true, Cut(claim.Value), 0, 0, claim.Text)];
+        claim is null
+            ? []
+            : [new PageChange(claim.Key, IsPut: true, PageData.Cut(claim.Value), 0, 0, claim.Text)];
 
     private static string WriterOf(ExecutionHistory history, int operation) => operation < 0
         ? "unknown"
@@ -173,21 +183,8 @@ internal static class Explanation
     private static PageChange ToPage(Change change) => new(
         change.Kv.Key.ToString(),
         change.Type == ChangeType.Put,
-        Cut(change.Kv.Value.ToString()),
+        PageData.Cut(change.Kv.Value.ToString()),
         change.Kv.Version,
         change.Kv.CreateRevision,
         EventText.Of(change.Type, change.Kv));
-
-    private static PageCause ToPage(CauseReport cause, Schedule schedule, IReadOnlyList<Moment> moments)
-    {
-        var points = cause.Points.ToList();
-        return new PageCause(
-            points,
-            [.. points.Select(
-                point => moments.FirstOrDefault(m => m.Choices >= point.Choices)?.Id ?? moments.Count - 1)],
-            points.IndexOf(cause.From),
-            points.IndexOf(cause.To),
-            cause.FindMoment(moments)?.Id ?? -1,
-            cause.Describe(schedule, moments));
-    }
 }

@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Testing.Explain;
 using Vigil.Sim.World.Failures;
 using Vigil.Sim.World.History;
 using Vigil.Sim.World.Servers;
@@ -52,16 +53,6 @@ internal sealed class Timeline
 
     private void Add(LogPlace place, Moment moment) => _moments.Add((place.Order, moment));
 
-    private Moment At(LogPlace place, MomentKind kind, string lane, string text) => new()
-    {
-        Kind = kind,
-        Lane = lane,
-        Text = text,
-        Seq = place.Seq,
-        Ms = place.At.TotalMilliseconds,
-        Choices = place.Choices,
-    };
-
     private void AddOperations()
     {
         foreach (var operation in _report.History.Operations)
@@ -73,7 +64,7 @@ internal sealed class Timeline
             var text = !operation.IsOfClient
                 ? operation.ByItself
                 : operation.Request.ToString();
-            Add(invoked, At(invoked, MomentKind.Call, lane, text) with
+            Add(invoked, Moment.At(invoked, MomentKind.Call, lane, text) with
             {
                 Keys = keys,
                 Operation = operation.Id,
@@ -81,7 +72,7 @@ internal sealed class Timeline
             if (operation.Returned != long.MaxValue)
             {
                 var returned = _log.History[operation.Returned];
-                Add(returned, At(returned, MomentKind.Answer, lane, operation.Outcome.ToString()) with
+                Add(returned, Moment.At(returned, MomentKind.Answer, lane, operation.Outcome.ToString()) with
                 {
                     Keys = keys,
                     Operation = operation.Id,
@@ -98,7 +89,7 @@ internal sealed class Timeline
             var lane = LaneOf(watch.Client);
             var keys = _keys.In(watch.Request.Range);
             var invoked = _log.History[watch.Invoked];
-            Add(invoked, At(invoked, MomentKind.Watch, lane, $"watch {watch.Id} starts: {watch.Request}") with
+            Add(invoked, Moment.At(invoked, MomentKind.Watch, lane, $"watch {watch.Id} starts: {watch.Request}") with
             {
                 Keys = keys,
                 WatchId = watch.Id,
@@ -106,7 +97,8 @@ internal sealed class Timeline
             foreach (var item in watch.Items)
             {
                 var place = _log.History[item.Seq];
-                Add(place, At(place, MomentKind.Delivered, lane, $"watch {watch.Id} {Story.Describe(item)}") with
+                var text = $"watch {watch.Id} {Story.Describe(item)}";
+                Add(place, Moment.At(place, MomentKind.Delivered, lane, text) with
                 {
                     Keys = keys,
                     WatchId = watch.Id,
@@ -121,7 +113,7 @@ internal sealed class Timeline
             var place = _log.History[snapshot.Seq];
             var pairs = string.Join("; ", snapshot.Kvs);
             var text = $"watch {watch.Id} delivers a snapshot at revision {snapshot.Revision}: {pairs}";
-            _moments.Add((place.Order + 0.5, At(place, MomentKind.Delivered, LaneOf(watch.Client), text) with
+            _moments.Add((place.Order + 0.5, Moment.At(place, MomentKind.Delivered, LaneOf(watch.Client), text) with
             {
                 Keys = _keys.In(watch.Request.Range),
                 WatchId = watch.Id,
@@ -135,7 +127,7 @@ internal sealed class Timeline
         for (var i = 0; i < faults.Count; i++)
         {
             var place = _log.History[faults[i].Seq];
-            Add(place, At(place, MomentKind.Fault, faults[i].Processes[0], faults[i].Text) with { Fault = i });
+            Add(place, Moment.At(place, MomentKind.Fault, faults[i].Processes[0], faults[i].Text) with { Fault = i });
         }
     }
 
@@ -155,7 +147,7 @@ internal sealed class Timeline
                 keys = keysOfCalls.GetValueOrDefault(message.Call, []);
             }
 
-            var sent = At(message.Sent, MomentKind.Send, message.From, words.Text) with
+            var sent = Moment.At(message.Sent, MomentKind.Send, message.From, words.Text) with
             {
                 Keys = keys,
                 Message = message.Id,
@@ -165,7 +157,7 @@ internal sealed class Timeline
             if (message.Ended is { } ended)
             {
                 var kind = message.IsLost ? MomentKind.Lost : MomentKind.Arrive;
-                Add(ended, At(ended, kind, message.To, words.Text) with
+                Add(ended, Moment.At(ended, kind, message.To, words.Text) with
                 {
                     Keys = keys,
                     Message = message.Id,
@@ -203,7 +195,7 @@ internal sealed class Timeline
                 : writer >= 0 ? _log.History[_report.History.Operations[writer].Invoked] : last;
             last = place.Order < last.Order ? last : place;
             var text = string.Join("; ", changes.Select(change => EventText.Of(change.Type, change.Kv)));
-            _moments.Add((last.Order - 0.5, At(last, MomentKind.Write, server ?? FirstServer, text) with
+            _moments.Add((last.Order - 0.5, Moment.At(last, MomentKind.Write, server ?? FirstServer, text) with
             {
                 Keys = [.. changes.Select(change => change.Kv.Key.ToString()).Distinct()],
                 Operation = writer,
@@ -220,7 +212,7 @@ internal sealed class Timeline
             if (ClaimedWrite.Of(operation) is { } claim)
             {
                 var place = _log.History[operation.Returned];
-                _moments.Add((place.Order - 0.5, At(place, MomentKind.Write, FirstServer, claim.Text) with
+                _moments.Add((place.Order - 0.5, Moment.At(place, MomentKind.Write, FirstServer, claim.Text) with
                 {
                     Keys = [claim.Key],
                     Operation = operation.Id,

@@ -5,18 +5,31 @@ using Vigil.Sim.World.Oracle;
 
 namespace Vigil.Sim.World.Failures;
 
+/// <summary>A line of the story of a history.</summary>
+/// <param name="Seq">The sequence number at which it begins.</param>
+/// <param name="Number">Its number, from 1.</param>
+/// <param name="IsMarked">True when a violation refers to it.</param>
+/// <param name="Who">A client, the store, or a fault.</param>
+/// <param name="What">What happened.</param>
+internal sealed record HistoryLine(long Seq, int Number, bool IsMarked, string Who, string What)
+{
+    /// <summary>The line as it is printed.</summary>
+    public string Text =>
+        string.Create(CultureInfo.InvariantCulture, $"{(IsMarked ? '>' : ' ')} {Number,3}  {Who,-9} {What}");
+}
+
 /// <summary>Formats an execution as numbered lines, as its clients observed it.</summary>
 internal static class Story
 {
     /// <summary>Formats the story. Lines that violations refer to are marked with <c>&gt;</c>.</summary>
     public static IReadOnlyList<string> Write(ExecutionReport report) => [.. Lines(report).Select(line => line.Text)];
 
-    /// <summary>Formats the story; each line comes with the sequence number at which it begins.</summary>
-    internal static IReadOnlyList<(long Seq, string Text)> Lines(ExecutionReport report) =>
+    /// <summary>The lines of the story.</summary>
+    internal static IReadOnlyList<HistoryLine> Lines(ExecutionReport report) =>
         Lines(report.History, report.Violations);
 
-    /// <summary>Formats the story of a history, which may come from real servers.</summary>
-    internal static IReadOnlyList<(long Seq, string Text)> Lines(
+    /// <summary>The lines of the story of a history, which may come from real servers.</summary>
+    internal static IReadOnlyList<HistoryLine> Lines(
         ExecutionHistory history, IReadOnlyList<Violation> violations)
     {
         var seen = new List<(long Seq, bool IsMarked, string Who, string What)>();
@@ -43,7 +56,7 @@ internal static class Story
 
         seen.AddRange(history.Faults.Select(fault => (fault.Seq, false, "fault", fault.Text)));
         seen.Sort((a, b) => a.Seq.CompareTo(b.Seq));
-        var lines = new List<(long, string)>();
+        var lines = new List<HistoryLine>();
         for (var i = 0; i < seen.Count;)
         {
             // Repeated items, such as failed reconnects, are written once.
@@ -54,10 +67,8 @@ internal static class Story
             }
 
             var times = alike - i > 1 ? $" ({alike - i} times)" : "";
-            var text = string.Create(
-                CultureInfo.InvariantCulture,
-                $"{(seen[i].IsMarked ? '>' : ' ')} {lines.Count + 1,3}  {seen[i].Who,-9} {seen[i].What}{times}");
-            lines.Add((seen[i].Seq, text));
+            var (seq, isMarked, who, what) = seen[i];
+            lines.Add(new HistoryLine(seq, lines.Count + 1, isMarked, who, what + times));
             i = alike;
         }
 

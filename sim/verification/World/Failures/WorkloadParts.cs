@@ -11,7 +11,7 @@ namespace Vigil.Sim.World.Failures;
 internal sealed record WorkloadParts(Func<Workload, int> Count, Func<Workload, int, int, Workload?> Without)
 {
     /// <summary>The parts, starting with those whose removal makes executions cheapest.</summary>
-    private static readonly IReadOnlyList<WorkloadParts> All =
+    public static readonly IReadOnlyList<WorkloadParts> All =
     [
         new(
             static workload => WorkloadShrinks.SmallerClusters(workload.World).Count(),

@@ -56,7 +56,7 @@ internal static class Sweep
         new(options.Strategy, options.Seed, options.Executions, time)
         {
             Time = options.Time,
-            Engine = CoyoteSearch.Has(options.Strategy) ? CoyoteSearch.Run : null,
+            Engine = CoyoteSearch.For(options.Strategy),
         };
 
     /// <summary>Runs one execution. The workload is drawn first, from the same chooser.</summary>

@@ -2,27 +2,34 @@
 
 const matrixView = { timed: [] };
 
+document.querySelector("main").prepend(element("section", { "aria-labelledby": "matrix-title" },
+  element("h2", { id: "matrix-title" }, "What the watches delivered"),
+  element("p", { class: "hint", id: "matrix-hint" }),
+  element("div", { class: "scroll", tabindex: "0", role: "group", "aria-labelledby": "matrix-title" },
+    element("table", { id: "matrix" }))));
+panels.push({ render: renderMatrix, move: moveMatrixCursor });
+
 function renderMatrix() {
   const columns = columnsOf();
   matrixView.timed = [];
   const head = element("tr", {}, element("th", { scope: "col" }, "revision"),
     ...columns.map(revision => element("th", { scope: "col", class: "revision", "data-revision": revision }, String(revision))));
   const body = element("tbody", {}, axisRow(columns));
-  for (const watch of data.watches) {
+  for (const watch of store.watches) {
     if (view.lanes.has(watch.lane)) {
       body.append(...watchRows(watch, columns));
     }
   }
 
   byId("matrix").replaceChildren(element("thead", {}, head), body);
-  byId("matrix-hint").textContent = data.isCertified
+  byId("matrix-hint").textContent = store.isCertified
     ? "The first row is the linearization that was found: who wrote each revision, and what changed."
     : "No order of writes explains all responses. The first row is what each response claims.";
 }
 
 function columnsOf() {
-  const revisions = new Set(data.revisions.map(taken => taken.revision));
-  for (const watch of data.watches) {
+  const revisions = new Set(store.revisions.map(taken => taken.revision));
+  for (const watch of store.watches) {
     watch.delivered.forEach(item => revisions.add(item.revision));
     watch.expected.forEach(expected => revisions.add(expected.revision));
   }
@@ -31,8 +38,8 @@ function columnsOf() {
 }
 
 function axisRow(columns) {
-  const byRevision = new Map(data.revisions.map(taken => [taken.revision, taken]));
-  return element("tr", { class: "axis" }, element("th", { scope: "row" }, data.isCertified ? "written" : "claimed"),
+  const byRevision = new Map(store.revisions.map(taken => [taken.revision, taken]));
+  return element("tr", { class: "axis" }, element("th", { scope: "row" }, store.isCertified ? "written" : "claimed"),
     ...columns.map(revision => {
       const taken = byRevision.get(revision);
       return element("td", {}, taken ? chip({

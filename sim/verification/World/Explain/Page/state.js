@@ -1,5 +1,42 @@
 // The contents of the store at the cursor, with the changes of the current step.
 
+const store = data.panelData;
+
+byId("story").before(element("section", { id: "state", "aria-labelledby": "state-title" }));
+panels.push({ move: renderState });
+
+/** The newest revision created up to a moment; 1 before the first. */
+function revisionAt(cursor) {
+  let revision = 1;
+  for (const taken of store.revisions) {
+    if (taken.moment <= cursor && taken.revision > revision) {
+      revision = taken.revision;
+    }
+  }
+
+  return revision;
+}
+
+/** The pairs at a revision, by key. */
+function stateAt(revision) {
+  const state = new Map();
+  for (const taken of store.revisions) {
+    if (taken.revision > revision) {
+      continue;
+    }
+
+    for (const change of taken.changes) {
+      if (change.isPut) {
+        state.set(change.key, { ...change, mod: taken.revision });
+      } else {
+        state.delete(change.key);
+      }
+    }
+  }
+
+  return state;
+}
+
 function renderState() {
   const moment = data.moments[view.cursor];
   const revision = revisionAt(view.cursor);
@@ -20,7 +57,7 @@ function renderState() {
     element("p", { class: "hint", id: "state-change" }, differs.length === 0
       ? "This step changed nothing in the store."
       : `This step changed ${differs.join(", ")}.`),
-    data.isCertified ? null : element("p", { class: "hint" },
+    store.isCertified ? null : element("p", { class: "hint" },
       "No order explains all responses; this is what each response claims."),
   ].filter(part => part !== null));
 }

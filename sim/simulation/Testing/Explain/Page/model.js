@@ -5,6 +5,9 @@ const laneLabels = new Map(data.lanes.map(lane => [lane.name, lane.label]));
 const messages = new Map();
 const calls = new Map();
 
+/** The panels around the lanes. Each has `move`, which follows the cursor, and may have `render`, after a filter. */
+const panels = [];
+
 for (const moment of data.moments) {
   if (moment.message >= 0) {
     const message = messages.get(moment.message) ?? {};
@@ -49,36 +52,4 @@ function isShown(moment) {
     && isKeyShown(moment.keys)
     && (!view.causalOnly || moment.isCausal)
     && (view.messages || moment.message < 0);
-}
-
-/** The newest revision created up to a moment; 1 before the first. */
-function revisionAt(cursor) {
-  let revision = 1;
-  for (const taken of data.revisions) {
-    if (taken.moment <= cursor && taken.revision > revision) {
-      revision = taken.revision;
-    }
-  }
-
-  return revision;
-}
-
-/** The pairs at a revision, by key. */
-function stateAt(revision) {
-  const state = new Map();
-  for (const taken of data.revisions) {
-    if (taken.revision > revision) {
-      continue;
-    }
-
-    for (const change of taken.changes) {
-      if (change.isPut) {
-        state.set(change.key, { ...change, mod: taken.revision });
-      } else {
-        state.delete(change.key);
-      }
-    }
-  }
-
-  return state;
 }

@@ -4,7 +4,7 @@ const rowHeight = 22;
 const gutter = 46;
 const laneWidthMin = 190;
 const kindSigns = {
-  call: "", answer: "↩", watch: "◉", delivered: "◂", fault: "⚡", send: "→", arrive: "·", lost: "✕", write: "◆",
+  note: "", call: "", answer: "↩", watch: "◉", delivered: "◂", fault: "⚡", send: "→", arrive: "·", lost: "✕", write: "◆",
 };
 const lanesView = { rows: [], labels: new Map(), shapes: [] };
 
@@ -50,9 +50,10 @@ function renderLanes() {
 }
 
 function hintOf(shown) {
-  const left = data.leftOut > 0 ? ` ${plural(data.leftOut, "message")} left out, first heartbeats, then those far from the violation.` : "";
+  const left = data.leftOut > 0 ? ` ${plural(data.leftOut, "step")} left out: heartbeats, and those far from the violation.` : "";
+  const writes = shown.some(moment => moment.kind === "write") ? " ◆ marks a write, at the latest possible moment." : "";
   return `${shown.length} of ${plural(data.moments.length, "step")} shown, one per row, in the order in which they`
-    + ` happened.${left} ◆ marks a write${data.isCertified ? ", at the latest possible moment" : ", as claimed by its response"}.`;
+    + ` happened.${left}${writes}`;
 }
 
 function rowsOf(shown) {
@@ -237,5 +238,10 @@ function moveLanesCursor() {
   const head = box.firstChild.offsetHeight;
   if (y < box.scrollTop + rowHeight || y + head > box.scrollTop + box.clientHeight - 2 * rowHeight) {
     box.scrollTop = Math.max(0, y + head - box.clientHeight / 2);
+  }
+
+  const x = lanesView.labels.get(view.cursor)?.lastChild.offsetLeft ?? box.scrollLeft;
+  if (x < box.scrollLeft || x + laneWidthMin / 2 > box.scrollLeft + box.clientWidth) {
+    box.scrollLeft = x - box.clientWidth / 2;
   }
 }

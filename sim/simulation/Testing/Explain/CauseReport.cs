@@ -1,14 +1,14 @@
 using Vigil.Sim.Engine.Choices;
 
-namespace Vigil.Sim.World.Explain;
+namespace Vigil.Sim.Testing.Explain;
 
-/// <summary>How often the law is broken after a prefix of the choices.</summary>
+/// <summary>How often the failure occurs after a prefix of the choices.</summary>
 /// <param name="Choices">The length of the prefix.</param>
-/// <param name="Broken">The number of runs that broke the law.</param>
+/// <param name="Broken">The number of runs that failed.</param>
 /// <param name="Runs">The number of runs.</param>
 internal sealed record CausePoint(int Choices, int Broken, int Runs)
 {
-    /// <summary>The share of runs that broke the law, from 0 to 1.</summary>
+    /// <summary>The share of runs that failed, from 0 to 1.</summary>
     public double Share => (double)Broken / Runs;
 }
 
@@ -18,9 +18,25 @@ internal sealed record CausePoint(int Choices, int Broken, int Runs)
 /// <param name="To">The prefix after it; the same when there is no increase.</param>
 internal sealed record CauseReport(IReadOnlyList<CausePoint> Points, CausePoint From, CausePoint To)
 {
+    /// <summary>Prepares the ranking for a page.</summary>
+    /// <param name="failure">The failure as the beginning of a sentence, such as "Unique breaks".</param>
+    /// <param name="choices">The choices that were ranked.</param>
+    /// <param name="moments">The moments of the page.</param>
+    public PageCause ToPage(string failure, IReadOnlyList<Choice> choices, IReadOnlyList<Moment> moments)
+    {
+        var points = Points.ToList();
+        return new PageCause(
+            points,
+            [.. points.Select(
+                point => moments.FirstOrDefault(m => m.Choices >= point.Choices)?.Id ?? moments.Count - 1)],
+            points.IndexOf(From),
+            points.IndexOf(To),
+            FindMoment(moments)?.Id ?? -1,
+            Describe(failure, choices, moments));
+    }
+
     /// <summary>The moment that caused the largest increase; null when there is none.</summary>
-    /// <param name="moments">All moments of the execution.</param>
-    public Moment? FindMoment(IReadOnlyList<Moment> moments)
+    private Moment? FindMoment(IReadOnlyList<Moment> moments)
     {
         if (From == To)
         {
@@ -33,23 +49,19 @@ internal sealed record CauseReport(IReadOnlyList<CausePoint> Points, CausePoint 
             ?? first;
     }
 
-    /// <summary>Describes the ranking in one or two sentences.</summary>
-    /// <param name="schedule">The schedule that was ranked.</param>
-    /// <param name="moments">All moments of the execution.</param>
-    public string Describe(Failures.Schedule schedule, IReadOnlyList<Moment> moments)
+    private string Describe(string failure, IReadOnlyList<Choice> choices, IReadOnlyList<Moment> moments)
     {
         if (From == To)
         {
-            return $"{schedule.Law} breaks in {Points[0].Broken} of {Points[0].Runs} random runs, and no choice makes "
-                + "it more likely: the clients' requests are sufficient.";
+            return $"{failure} in {Points[0].Broken} of {Points[0].Runs} random runs, and no choice makes it more "
+                + "likely.";
         }
 
-        var choice = schedule.Choices[To.Choices - 1];
         var moment = FindMoment(moments) is { } found
-            ? $"step {found.Id + 1}, {found.Lane.Replace('-', ' ')}: {found.Text}" : "the end of the execution";
-        return $"{schedule.Law} breaks in {From.Broken} of {From.Runs} runs that are random from choice {To.Choices} "
-            + $"of {schedule.Choices.Count} on, but in {To.Broken} of {To.Runs} that keep this choice "
-            + $"({Describe(choice)}). It leads to {moment}.";
+            ? $"step {found.Id + 1}, {found.Lane}: {found.Text}" : "the end of the execution";
+        return $"{failure} in {From.Broken} of {From.Runs} runs that are random from choice {To.Choices} "
+            + $"of {choices.Count} on, but in {To.Broken} of {To.Runs} that keep this choice "
+            + $"({Describe(choices[To.Choices - 1])}). It leads to {moment}.";
     }
 
     private static string Describe(Choice choice) => choice.Kind switch

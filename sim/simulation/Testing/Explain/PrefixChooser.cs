@@ -1,6 +1,6 @@
 using Vigil.Sim.Engine.Choices;
 
-namespace Vigil.Sim.World.Explain;
+namespace Vigil.Sim.Testing.Explain;
 
 /// <summary>Repeats a prefix of recorded choices and makes the rest at random.</summary>
 /// <param name="recorded">The recorded choices.</param>

@@ -1,7 +1,8 @@
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Vigil.Sim.World.Explain;
+namespace Vigil.Sim.Testing.Explain;
 
 /// <summary>Writes a page as a single, self-contained HTML file.</summary>
 internal static class PageWriter
@@ -11,11 +12,6 @@ internal static class PageWriter
 
     /// <summary>The number of characters within which the marker must occur.</summary>
     public const int MarkerWithin = 200;
-
-    private static readonly string[] Scripts =
-    [
-        "elements.js", "model.js", "lanes.js", "matrix.js", "state.js", "story.js", "cause.js", "page.js",
-    ];
 
     /// <summary>
     /// The default encoder escapes <c>&lt;</c>, <c>&gt;</c> and <c>&amp;</c>, so that no value can close the script
@@ -30,9 +26,11 @@ internal static class PageWriter
     /// <summary>Returns the page. Equal data gives equal pages.</summary>
     public static string Write(PageData data)
     {
-        var script = string.Join('\n', Scripts.Select(Read));
-        return Read("page.html")
-            .Replace("/*STYLE*/", Read("page.css"), StringComparison.Ordinal)
+        var mine = typeof(PageWriter).Assembly;
+        var script = Read(mine, "elements.js", "model.js", "lanes.js", "story.js", "cause.js")
+            + data.Panels?.Script + Read(mine, "page.js");
+        return Read(mine, "page.html")
+            .Replace("/*STYLE*/", Read(mine, "page.css") + data.Panels?.Style, StringComparison.Ordinal)
             .Replace("/*SCRIPT*/", script, StringComparison.Ordinal)
             .Replace("/*DATA*/", JsonSerializer.Serialize(data, Json), StringComparison.Ordinal);
     }
@@ -41,11 +39,11 @@ internal static class PageWriter
     public static bool IsPage(string text) =>
         text.AsSpan(0, Math.Min(text.Length, MarkerWithin)).Contains(Marker, StringComparison.Ordinal);
 
-    private static string Read(string name)
+    /// <summary>Joins files of the page that are embedded in an assembly.</summary>
+    public static string Read(Assembly assembly, params string[] names) => string.Concat(names.Select(name =>
     {
-        using var stream = typeof(PageWriter).Assembly.GetManifestResourceStream($"explain/{name}")
-            ?? throw new InvalidOperationException($"The page's {name} is not in this build.");
-        using var reader = new StreamReader(stream);
+        using var reader = new StreamReader(assembly.GetManifestResourceStream($"explain/{name}")
+            ?? throw new InvalidOperationException($"The page's {name} is not in this build."));
         return reader.ReadToEnd();
-    }
+    }));
 }

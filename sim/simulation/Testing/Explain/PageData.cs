@@ -1,12 +1,23 @@
-namespace Vigil.Sim.World.Explain;
+using System.Text.Json.Serialization;
+
+namespace Vigil.Sim.Testing.Explain;
 
 /// <summary>The data of a page, which its script reads as JSON.</summary>
 internal sealed record PageData
 {
+    /// <summary>The maximum number of moments, which keeps a page far below two megabytes.</summary>
+    public const int MomentsMax = 3000;
+
+    /// <summary>The length at which texts are truncated. A replay shows them in full.</summary>
+    private const int TextMax = 240;
+
+    /// <summary>The name of the test; empty for a workload of Vigil's own simulation.</summary>
+    public string Test { get; init; } = "";
+
     /// <summary>The broken laws, in order of occurrence; empty when all held.</summary>
     public required IReadOnlyList<PageViolation> Violations { get; init; }
 
-    /// <summary>The command that replays the execution.</summary>
+    /// <summary>The command that replays the execution; empty when there is none.</summary>
     public required string Command { get; init; }
 
     /// <summary>The seed of the original execution, before shrinking.</summary>
@@ -16,7 +27,7 @@ internal sealed record PageData
     public required string Strategy { get; init; }
 
     /// <summary>The mutant that was active; empty for none.</summary>
-    public required string Mutant { get; init; }
+    public string Mutant { get; init; } = "";
 
     /// <summary>The hash of the execution.</summary>
     public required string Hash { get; init; }
@@ -28,7 +39,7 @@ internal sealed record PageData
     public required IReadOnlyList<PageLane> Lanes { get; init; }
 
     /// <summary>The keys, in order.</summary>
-    public required IReadOnlyList<string> Keys { get; init; }
+    public IReadOnlyList<string> Keys { get; init; } = [];
 
     /// <summary>Everything that happened, in order.</summary>
     public required IReadOnlyList<Moment> Moments { get; init; }
@@ -43,23 +54,34 @@ internal sealed record PageData
     public required IReadOnlyList<PageLine> Story { get; init; }
 
     /// <summary>The faults that affect processes for some time.</summary>
-    public required IReadOnlyList<PageFault> Faults { get; init; }
+    public IReadOnlyList<PageFault> Faults { get; init; } = [];
 
-    /// <summary>True when an order of writes was found that explains every response.</summary>
-    public required bool IsCertified { get; init; }
+    /// <summary>Further panels, such as those of Vigil's store; null for none.</summary>
+    [JsonIgnore]
+    public IPanels? Panels { get; init; }
 
-    /// <summary>The revisions in order.</summary>
-    public required IReadOnlyList<PageRevision> Revisions { get; init; }
-
-    /// <summary>The watches.</summary>
-    public required IReadOnlyList<WatchRow> Watches { get; init; }
+    /// <summary>The data of <see cref="Panels"/>, which is written with all members of its class.</summary>
+    public object? PanelData => Panels;
 
     /// <summary>The choice that caused the violation; null when not requested.</summary>
     public required PageCause? Cause { get; init; }
+
+    /// <summary>Truncates a long text.</summary>
+    public static string Cut(string text) => text.Length <= TextMax ? text : text[..TextMax] + " …";
+}
+
+/// <summary>Panels that a simulation adds to the page.</summary>
+internal interface IPanels
+{
+    /// <summary>The script that adds them to the list <c>panels</c>; their data are <c>data.panelData</c>.</summary>
+    string Script { get; }
+
+    /// <summary>Their style sheet.</summary>
+    string Style { get; }
 }
 
 /// <summary>A law that was broken.</summary>
-/// <param name="Law">The name of the law.</param>
+/// <param name="Law">The name of the law; empty for the failure of a test.</param>
 /// <param name="Guarantee">The law's guarantee.</param>
 /// <param name="Message">What happened instead.</param>
 /// <param name="Times">The number of violations.</param>
@@ -71,9 +93,12 @@ internal sealed record PageViolation(string Law, string Guarantee, string Messag
 internal sealed record PageLane(string Name, string Label);
 
 /// <summary>A line of the story.</summary>
-/// <param name="Text">The text, as in <see cref="Failures.Story"/>.</param>
-/// <param name="Moment">The first moment that the line describes.</param>
-internal sealed record PageLine(string Text, int Moment);
+/// <param name="Number">Its number, from 1.</param>
+/// <param name="Who">Whose line it is.</param>
+/// <param name="What">What happened.</param>
+/// <param name="IsBroken">True when a violation refers to it.</param>
+/// <param name="Moment">The moment that the line describes.</param>
+internal sealed record PageLine(int Number, string Who, string What, bool IsBroken, int Moment);
 
 /// <summary>A fault and the processes that it affects.</summary>
 /// <param name="Effect">The effect on them.</param>
@@ -82,22 +107,6 @@ internal sealed record PageLine(string Text, int Moment);
 /// <param name="From">The moment at which the fault started.</param>
 /// <param name="To">The moment at which the fault ended.</param>
 internal sealed record PageFault(string Effect, string Text, IReadOnlyList<string> Lanes, int From, int To);
-
-/// <summary>A revision in the order of the writes.</summary>
-/// <param name="Revision">Its number.</param>
-/// <param name="Writer">Describes the operation that created it.</param>
-/// <param name="Moment">The moment at which it was created, at the latest.</param>
-/// <param name="Changes">The changes that it made.</param>
-internal sealed record PageRevision(long Revision, string Writer, int Moment, IReadOnlyList<PageChange> Changes);
-
-/// <summary>A change of a key.</summary>
-/// <param name="Key">The key.</param>
-/// <param name="IsPut">False for a deletion.</param>
-/// <param name="Value">The value after the change.</param>
-/// <param name="Version">The version after the change.</param>
-/// <param name="Create">The create_revision.</param>
-/// <param name="Text">A description.</param>
-internal sealed record PageChange(string Key, bool IsPut, string Value, long Version, long Create, string Text);
 
 /// <summary>The ranking of causes, for a chart.</summary>
 /// <param name="Points">The measurements, ordered by prefix length.</param>

@@ -1,6 +1,8 @@
-// The chart of how often the law is broken when all choices up to some point are kept and the rest are random.
+// The chart of how often the failure occurs when all choices up to some point are kept and the rest are random.
 
 const plot = { width: 1100, height: 240, left: 52, right: 16, top: 16, bottom: 40 };
+
+panels.push({ move: moveCauseCursor });
 
 function renderCause() {
   const cause = data.cause;
@@ -83,7 +85,7 @@ function drawPoint(picture, cause, point, i) {
     drawing("circle", {
       class: `point${i === cause.to && cause.from !== cause.to ? " decisive" : ""}`, cx: x, cy: causeY(point.share), r: 4,
       onclick: () => setCursor(cause.moments[i]),
-    }, drawing("title", {}, `${point.broken} of ${point.runs} runs break after ${point.choices} choices`)));
+    }, drawing("title", {}, `${point.broken} of ${point.runs} runs fail after ${point.choices} choices`)));
 }
 
 function percent(share) {

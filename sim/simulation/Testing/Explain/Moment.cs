@@ -1,10 +1,14 @@
 using System.Text.Json.Serialization;
+using Vigil.Sim.Engine.Network;
 
-namespace Vigil.Sim.World.Explain;
+namespace Vigil.Sim.Testing.Explain;
 
 /// <summary>The kinds of moments.</summary>
 internal enum MomentKind
 {
+    /// <summary>A thread runs, a test writes a note, or a test fails.</summary>
+    Note,
+
     /// <summary>A client calls.</summary>
     Call,
 
@@ -48,7 +52,7 @@ internal sealed record Moment
     /// <summary>A description.</summary>
     public required string Text { get; init; }
 
-    /// <summary>The sequence number of the latest history record at that time.</summary>
+    /// <summary>The number of the latest history record at that time, or of its line in a test's story.</summary>
     public required long Seq { get; init; }
 
     /// <summary>The virtual time, in milliseconds.</summary>
@@ -84,4 +88,15 @@ internal sealed record Moment
 
     /// <summary>True when the violation could depend on it, because it happened before.</summary>
     public bool IsCausal { get; init; }
+
+    /// <summary>Creates the moment at a recorded place.</summary>
+    public static Moment At(LogPlace place, MomentKind kind, string lane, string text) => new()
+    {
+        Kind = kind,
+        Lane = lane,
+        Text = text,
+        Seq = place.Seq,
+        Ms = place.At.TotalMilliseconds,
+        Choices = place.Choices,
+    };
 }

@@ -1,23 +1,23 @@
-// The story: numbered lines of what the clients observed.
+// The story: numbered lines of what happened.
 
 const storyView = { lines: [] };
+
+panels.push({ move: moveStoryCursor });
 
 function renderStory() {
   const list = element("ol");
   storyView.lines = [];
   for (const line of data.story) {
-    const parts = /^(.)\s*(\d+) {2}(\S+(?: \d+)?)\s+(.*)$/s.exec(line.text);
-    const [isMarked, number, who, what] = parts ? [parts[1] === ">", parts[2], parts[3], parts[4]] : [false, "", "", line.text];
-    const item = element("li", { class: isMarked ? "broken" : null, "data-moment": line.moment },
+    const item = element("li", { class: line.isBroken ? "broken" : null, "data-moment": line.moment },
       element("button", { type: "button", onclick: () => setCursor(line.moment) },
-        element("span", { class: "number" }, number),
-        element("span", { class: "who" }, who),
-        element("span", { class: "what" }, isMarked ? element("b", { class: "tag bad" }, "violation") : null, what)));
+        element("span", { class: "number" }, String(line.number)),
+        element("span", { class: "who" }, line.who),
+        element("span", { class: "what" }, line.isBroken ? element("b", { class: "tag bad" }, "violation") : null, line.what)));
     storyView.lines.push([item, line.moment]);
     list.append(item);
   }
 
-  byId("story").replaceChildren(element("h3", { id: "story-title" }, "The story, as the clients saw it"), list);
+  byId("story").replaceChildren(element("h3", { id: "story-title" }, data.test ? "The story" : "The story, as the clients saw it"), list);
 }
 
 function moveStoryCursor() {

@@ -2,22 +2,33 @@
 
 function renderVerdict() {
   const violation = data.violations[0];
-  document.title = violation ? `${violation.law} broken · Vigil` : "All laws held · Vigil";
+  document.title = `${data.test ? `${data.test} failed` : violation ? `${violation.law} broken` : "All laws held"} · Vigil`;
   const facts = [
     ["seed", `${data.seed} (${data.strategy})`], ["mutant", data.mutant], ["choices", String(data.choices)], ["hash", data.hash],
   ];
   byId("verdict").append(
     element("p", { class: "eyebrow" }, "Vigil · explained execution"),
-    violation
-      ? element("h1", {}, element("span", { class: "law" }, violation.law), " was broken")
-      : element("h1", {}, "All laws held"),
-    ...data.violations.map((broken, i) => element("div", { class: i === 0 ? "broken-law" : "broken-law also" },
-      element("p", { class: "guarantee" }, element("b", {}, i === 0 ? "Guarantee" : `Also ${broken.law}`), ` ${broken.guarantee}`),
-      element("p", { class: "message" }, element("b", {}, "Violation"), ` ${broken.message}`,
-        broken.times > 1 ? ` (${broken.times} times)` : ""))),
+    ...(data.test ? failedTest(violation) : brokenLaws(violation)),
     element("dl", {}, ...facts.filter(([, value]) => value).flatMap(([name, value]) =>
       [element("div", {}, element("dt", {}, name), element("dd", {}, value))])),
-    element("p", { class: "again" }, element("span", {}, "Again"), element("code", { tabindex: "0" }, data.command)));
+    data.command && element("p", { class: "again" }, element("span", {}, "Again"), element("code", { tabindex: "0" }, data.command)));
+}
+
+function failedTest(violation) {
+  return [
+    element("h1", { class: "test" }, element("span", { class: "law" }, data.test), " failed"),
+    element("div", { class: "broken-law" }, element("pre", {}, violation.message)),
+  ];
+}
+
+function brokenLaws(first) {
+  return [
+    first ? element("h1", {}, element("span", { class: "law" }, first.law), " was broken") : element("h1", {}, "All laws held"),
+    ...data.violations.map(broken => element("div", { class: broken === first ? "broken-law" : "broken-law also" },
+      element("p", { class: "guarantee" }, element("b", {}, broken === first ? "Guarantee" : `Also ${broken.law}`), ` ${broken.guarantee}`),
+      element("p", { class: "message" }, element("b", {}, "Violation"), ` ${broken.message}`,
+        broken.times > 1 ? ` (${broken.times} times)` : ""))),
+  ];
 }
 
 function option(box, text, isOn, onChange) {
@@ -58,11 +69,16 @@ function renderFilters() {
     renderAll();
   });
   shown.id = "show-messages";
+  byId("filter-keys").parentNode.hidden = data.keys.length === 0;
+  byId("filter-show").parentNode.hidden = messages.size === 0;
+  if (data.moments.every(moment => moment.isCausal)) {
+    slice.parentNode.remove();
+  }
 }
 
 function renderAll() {
   renderLanes();
-  renderMatrix();
+  panels.forEach(panel => panel.render?.());
   setCursor(view.cursor);
 }
 
@@ -76,13 +92,9 @@ function setCursor(id) {
   slider.max = String(Math.max(0, rows.length - 1));
   slider.value = String(Math.max(0, place));
   slider.setAttribute("aria-valuetext", `Step ${moment.id + 1} of ${data.moments.length}: ${wordsOf(moment)}`);
-  byId("position").textContent =
-    `step ${moment.id + 1} of ${data.moments.length} · ${time(moment.ms)} · revision ${revisionAt(view.cursor)}`;
+  byId("position").textContent = `step ${moment.id + 1} of ${data.moments.length} · ${time(moment.ms)}`;
   moveLanesCursor();
-  moveMatrixCursor();
-  moveStoryCursor();
-  moveCauseCursor();
-  renderState();
+  panels.forEach(panel => panel.move());
 }
 
 function stepBy(distance) {

@@ -1,0 +1,80 @@
+using Vigil.Sim.Engine.Network;
+
+namespace Vigil.Sim.Testing.Explain;
+
+/// <summary>Prepares the failure of a test for a page: a lane for each machine or thread.</summary>
+internal static class TestPage
+{
+    private const string Fault = "FAULT ";
+
+    /// <summary>Creates the data of a page.</summary>
+    /// <param name="failure">The failure. Of a long story, the end is shown.</param>
+    /// <param name="cause">The ranking of causes; null for none.</param>
+    public static PageData Of(SimulationFailure failure, CauseReport? cause = null)
+    {
+        var all = failure.Lines.SkipLast(1).Index().SelectMany(static one => MomentsOf(one.Item, one.Index))
+            .OrderBy(static one => one.Order).Select(static one => one.Moment).ToList();
+        var schedule = failure.Schedule;
+        all.Add(new Moment
+        {
+            Kind = MomentKind.Note,
+            Lane = all.Count > 0 ? all[^1].Lane : TestExecution.Name,
+            Text = failure.Message,
+            Seq = failure.Lines.Count - 1,
+            Ms = failure.Lines[^1].At?.TotalMilliseconds ?? 0,
+            Choices = schedule.Choices.Count,
+            IsBroken = true,
+        });
+
+        // Machines and threads of a test may share memory, so every moment can be a cause.
+        Moment[] moments =
+        [
+            .. all.TakeLast(PageData.MomentsMax).Select(static (moment, id) =>
+                moment with { Id = id, Text = PageData.Cut(moment.Text), IsCausal = true }),
+        ];
+        return new PageData
+        {
+            Test = schedule.Test.Length > 0 ? schedule.Test : "The test",
+            Violations = [new PageViolation("", "", failure.Message, 1)],
+            Command = failure.Commands is [var first, ..] ? first : "",
+            Seed = $"0x{failure.Seed:x}",
+            Strategy = schedule.Strategy,
+            Hash = $"0x{schedule.Hash:x16}",
+            Choices = schedule.Choices.Count,
+            Lanes = [.. moments.Select(static one => one.Lane).Distinct().Select(static one => new PageLane(one, one))],
+            Moments = moments,
+            LeftOut = all.Count - moments.Length,
+            Target = moments.Length - 1,
+            Story =
+            [
+                .. moments.GroupBy(static moment => (int)moment.Seq).OrderBy(static line => line.Key)
+                    .Select(line => ToPage(failure.Lines[line.Key], line.Key + 1, line.Last())),
+            ],
+            Cause = cause?.ToPage("The test fails", schedule.Choices, moments),
+        };
+    }
+
+    private static PageLine ToPage(StoryLine line, int number, Moment moment) =>
+        new(number, line.Who, moment.IsBroken ? moment.Text : PageData.Cut(line.What), moment.IsBroken, moment.Id);
+
+    /// <summary>A line is one moment; a message is two, unless it is still in flight.</summary>
+    private static IEnumerable<(int Order, Moment Moment)> MomentsOf(StoryLine line, int number)
+    {
+        if (line.Message is not var (message, words))
+        {
+            yield return line.What.StartsWith(Fault, StringComparison.Ordinal)
+                ? At(line.Place, MomentKind.Fault, line.Who, line.What[Fault.Length..])
+                : At(line.Place, MomentKind.Note, line.Who, line.What);
+            yield break;
+        }
+
+        yield return At(message.Sent, MomentKind.Send, message.From, words, message.Id);
+        if (message.Ended is { } ended)
+        {
+            yield return At(ended, message.IsLost ? MomentKind.Lost : MomentKind.Arrive, message.To, words, message.Id);
+        }
+
+        (int, Moment) At(LogPlace place, MomentKind kind, string lane, string text, int id = -1) =>
+            (place.Order, Moment.At(place, kind, lane, text) with { Seq = number, Message = id });
+    }
+}
