@@ -23,7 +23,9 @@ internal sealed class Soak
 
     public Soak(SoakOptions options, Lane lane, Action<string> print)
     {
-        (_options, _lane, _print) = (options, lane, print);
+        _options = options;
+        _lane = lane;
+        _print = print;
         _seen = _history.Finish(null, converged: false);
     }
 

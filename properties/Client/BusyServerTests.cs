@@ -13,7 +13,7 @@ namespace Vigil.Properties.Client;
 public sealed class BusyServerTests
 {
     [Fact]
-    public async Task UntilAnswered_retries_a_transaction_that_an_overloaded_server_refused()
+    public async Task RetryForever_retries_a_transaction_that_an_overloaded_server_refused()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         var busy = new Busy(refusals: 3);

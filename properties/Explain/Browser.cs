@@ -31,7 +31,8 @@ internal sealed class Browser : IAsyncDisposable
 
     private Browser(IBrowser browser, IPage page)
     {
-        (_browser, _page) = (browser, page);
+        _browser = browser;
+        _page = page;
         page.DefaultTimeout = PatienceMilliseconds;
         page.PageError += (_, error) => _errors.Enqueue(error.Message);
         page.Console += (_, said) => Note(said.Message);

@@ -51,7 +51,8 @@ internal sealed class Tool
 
     private Tool(string what, params string[] programs)
     {
-        (_what, _programs) = (what, programs);
+        _what = what;
+        _programs = programs;
         _path = new Lazy<string?>(Find);
     }
 

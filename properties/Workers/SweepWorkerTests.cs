@@ -73,16 +73,18 @@ public sealed class SweepWorkerTests
     [Trait("Category", "Long")]
     public void The_command_prints_the_same_output_with_several_workers(params string[] arguments)
     {
-        var alone = SimProcessRun.Run([.. arguments, "--workers", "1"]);
-        Assert.NotEmpty(alone.Output);
-        Assert.Equal(alone, SimProcessRun.Run([.. arguments, "--workers", "2"]));
+        // Standard error has the progress, whose lines depend on the speed of the machine.
+        var (exitCode, output, _) = SimProcessRun.Run([.. arguments, "--workers", "1"]);
+        var several = SimProcessRun.Run([.. arguments, "--workers", "2"]);
+        Assert.NotEmpty(output);
+        Assert.Equal((exitCode, output), (several.ExitCode, several.Output));
     }
 
     [Fact]
     public void The_hash_option_uses_the_selected_strategy()
     {
-        var hashes = SimProcessRun.Run("run", "--hash", "-n", "20", "--strategy", "Pos");
-        Assert.NotEqual(SimProcessRun.Run("run", "--hash", "-n", "20"), hashes);
+        var hashes = SimProcessRun.Run("run", "--hash", "-n", "20", "--strategy", "Pos").Output;
+        Assert.NotEqual(SimProcessRun.Run("run", "--hash", "-n", "20").Output, hashes);
         var (code, _, errors) = SimProcessRun.Run("run", "--hash", "-n", "1", "--strategy", "CoyoteRandom");
         Assert.Equal(2, code);
         Assert.Contains("--hash does not support", errors, StringComparison.Ordinal);

@@ -29,13 +29,13 @@ internal static class RecordedSchedule
         try
         {
             var mayLook = !isExact && schedule.Build != Schedule.ThisBuild && schedule.Law.Length > 0;
-            var realization = ReplayResult.Of(schedule, mayLook ? 2000 : 0);
-            if (realization.Kind == ReplayResultKind.Exact || mayLook)
+            var replay = ReplayResult.Of(schedule, mayLook ? 2000 : 0);
+            if (replay.Kind == ReplayResultKind.Exact || mayLook)
             {
-                return then(realization);
+                return then(replay);
             }
 
-            Console.Error.WriteLine(Complaint(path, schedule, realization));
+            Console.Error.WriteLine(Complaint(path, schedule, replay));
             return ExitCodes.Diverged;
         }
         catch (InvalidOperationException unknown)
@@ -65,24 +65,24 @@ internal static class RecordedSchedule
     }
 
     /// <summary>Describes the result in a line or two; empty for an exact replay.</summary>
-    public static string Describe(string path, ReplayResult realization) => realization.Kind switch
+    public static string Describe(string path, ReplayResult replay) => replay.Kind switch
     {
         ReplayResultKind.Refound => string.Create(
             CultureInfo.InvariantCulture,
-            $"re-found in execution {realization.Executions}: {path} was recorded in another build"
-            + $"{(realization.Divergence is { } where ? $" ({where})" : "")}.\n"),
+            $"re-found in execution {replay.Executions}: {path} was recorded in another build"
+            + $"{(replay.Divergence is { } where ? $" ({where})" : "")}.\n"),
         ReplayResultKind.Gone => string.Create(
             CultureInfo.InvariantCulture,
-            $"gone: {path} was recorded in another build. {realization.Executions:n0} executions of its workload, with "
-            + $"the recorded order of events, similar and random ones, did not break {realization.Law} again.\n"),
+            $"gone: {path} was recorded in another build. {replay.Executions:n0} executions of its workload, with "
+            + $"the recorded order of events, similar and random ones, did not break {replay.Law} again.\n"),
         _ => "",
     };
 
-    private static string Complaint(string path, Schedule schedule, ReplayResult realization) =>
+    private static string Complaint(string path, Schedule schedule, ReplayResult replay) =>
         schedule.Build == Schedule.ThisBuild
             ? $"{path} was recorded in this build, but the same choices now lead to another execution"
-                + $"{(realization.Divergence is { } place ? $": {place}" : "")}. "
+                + $"{(replay.Divergence is { } place ? $": {place}" : "")}. "
                 + "Something outside the scheduler makes a choice, or the file was changed."
-            : $"{path} no longer fits this build: {realization.Divergence ?? "its hash differs"}. "
+            : $"{path} no longer fits this build: {replay.Divergence ?? "its hash differs"}. "
                 + $"Leave --exact out, or search again with `run --seed 0x{schedule.Seed:x}`.";
 }

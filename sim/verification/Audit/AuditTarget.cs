@@ -25,7 +25,11 @@ internal sealed class AuditTarget
         bool mayWipe,
         RoundOptions options)
     {
-        (_own, _urls, _directory, _mayWipe, _options) = (own, urls, directory, mayWipe, options);
+        _own = own;
+        _urls = urls;
+        _directory = directory;
+        _mayWipe = mayWipe;
+        _options = options;
     }
 
     /// <summary>Whether the audit owns the processes and may kill and stop them.</summary>

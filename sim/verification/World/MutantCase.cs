@@ -56,8 +56,7 @@ internal sealed record MutantCase(
         .. OfTest(Setup.RangeStreams, RangeStreamTest.RunAsync, "StreamNewestParts", "TruncateStreamLimit"),
         .. OfRecipe(
             RecipeKind.Mutex,
-            "AwaitOne", "CountEndedStreams", "KeepCanceledClaim", "LeaveLease", "OutliveLease", "RenewOnce",
-            "WriteUnbound"),
+            "AwaitOne", "KeepCanceledClaim", "LeaveLease", "OutliveLease", "RenewOnce", "WriteUnbound"),
         .. OfRecipe(RecipeKind.ReaderWriterLock, "IgnoreReaders"),
         .. OfRecipe(RecipeKind.Semaphore, "OneMore", "WatchOneHolder"),
         .. OfRecipe(RecipeKind.Election, "ProclaimUnchecked"),

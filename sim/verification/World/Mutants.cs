@@ -40,6 +40,7 @@ internal readonly record struct Mutants(string? Name)
         ("PrevKvIsPresent", [Law.PrevKvRight]),
         ("LeaveInGroup", [Law.NoLeak]),
         ("KeepWatchedKey", [Law.NoLeak]),
+        ("CountEndedStreams", [Law.NoLeak]),
         ("AnswerBeforeScrub", [Law.MemoryFreed]),
         ("JsonNumberAsDouble", [Law.Compatible]),
         ("JsonOmitsEnum", [Law.Compatible]),

@@ -24,7 +24,9 @@ internal sealed class Round
     private Round(
         AuditStory story, AuditServers servers, IReadOnlyList<int> first, RoundOptions options, Lane lane)
     {
-        (_story, _servers, _options) = (story, servers, options);
+        _story = story;
+        _servers = servers;
+        _options = options;
         _seen = _history.Finish(null, converged: false);
         _fail = Fail;
         _clients = new RoundClients(story, servers, first, lane, _history, (law, text) => _fail(law, text));

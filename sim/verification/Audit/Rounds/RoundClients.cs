@@ -49,7 +49,8 @@ internal sealed class RoundClients : IAsyncDisposable
         HistoryRecorder history,
         Action<Law, string> fail)
     {
-        (_story, _lane) = (story, lane);
+        _story = story;
+        _lane = lane;
         _seen = history.Finish(null, converged: false);
         var leases = new LeaseBook();
         for (var i = 0; i < story.Clients.Count; i++)

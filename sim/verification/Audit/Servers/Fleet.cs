@@ -31,7 +31,9 @@ internal sealed class Fleet : AuditServers
         IEntropy entropy)
         : base([.. ports.Select(Addresses.Local)])
     {
-        (_program, _settings, _entropy) = (program, settings, entropy);
+        _program = program;
+        _settings = settings;
+        _entropy = entropy;
         var count = ports.Length;
         _peers = [.. Enumerable.Range(0, count).Select(i => Proxy(i, peers[i]))];
         var cluster = string.Join(

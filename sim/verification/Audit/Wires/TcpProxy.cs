@@ -25,7 +25,10 @@ internal sealed class TcpProxy : IDisposable
     /// </param>
     public TcpProxy(string target, IPEndPoint server, Links links, Func<IPEndPoint, IPEndPoint, string> sourceOf)
     {
-        (_target, _server, _links, _sourceOf) = (target, server, links, sourceOf);
+        _target = target;
+        _server = server;
+        _links = links;
+        _sourceOf = sourceOf;
         _listener = new TcpListener(IPAddress.Loopback, 0);
         _listener.Start();
         Work = AcceptAsync();

@@ -57,7 +57,11 @@ internal sealed class LimitedCall
     public LimitedCall(
         SimProcess client, TimeSpan timeout, int givesUpAfter, bool isCalm, object what, Action<Law, string> fail)
     {
-        (_client, _timeout, _isCalm, _what, _fail) = (client, timeout, isCalm, what, fail);
+        _client = client;
+        _timeout = timeout;
+        _isCalm = isCalm;
+        _what = what;
+        _fail = fail;
         _begin = client.Clock.GetTimestamp();
         _disturbances = client.Disturbances;
         if (givesUpAfter > 0)

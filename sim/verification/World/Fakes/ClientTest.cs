@@ -72,7 +72,7 @@ internal sealed class ClientTest
 
         var options = DrawOptions();
         var pacing = new Pacing(_process, options, _servers.Count, Fail);
-        var door = new Door();
+        var connection = new OwnedConnection();
         var client = new VigilClient(
             [
                 .. Enumerable.Range(0, _servers.Count).Select(server =>
@@ -82,7 +82,7 @@ internal sealed class ClientTest
             _process.Clock,
             _process,
             _process,
-            owned: [door]);
+            owned: [connection]);
         _servers.History.Change([0, 1], deletes: false);
         _servers.History.Change([2], deletes: false);
         var users = StartUsers(client, options, pacing);
@@ -101,7 +101,7 @@ internal sealed class ClientTest
         _servers.Heal();
         await left.CheckAsync();
         await CloseAsync(client);
-        if (!door.IsClosed)
+        if (!connection.IsClosed)
         {
             Fail("a client was closed, but its connections were not");
         }
@@ -227,7 +227,7 @@ internal sealed class ClientTest
     }
 
     /// <summary>A connection that the client owns and must dispose of.</summary>
-    private sealed class Door : IDisposable
+    private sealed class OwnedConnection : IDisposable
     {
         public bool IsClosed { get; private set; }
 

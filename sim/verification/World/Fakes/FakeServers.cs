@@ -22,7 +22,8 @@ internal sealed class FakeServers
     /// <param name="below">Draws random numbers.</param>
     public FakeServers(int count, Scheduler scheduler, SimNetwork network, Func<string, int, int> below)
     {
-        (_scheduler, _network) = (scheduler, network);
+        _scheduler = scheduler;
+        _network = network;
         ResponseFaults = new ResponseFaults(scheduler.NewProcess("trouble"), below);
         Keys = new FakeKeys(History, ResponseFaults);
         Leases = new FakeLeases(ResponseFaults);

@@ -38,7 +38,8 @@ internal sealed class Replay
         long searchStepsMax,
         bool mayLeaveKeys)
     {
-        (_operations, _sweep) = (operations, sweep);
+        _operations = operations;
+        _sweep = sweep;
         _state = State.TrustingLeases(LeaseGrants.Repeated(operations));
         _watches = sweep.Holes > 0 ? watches : null;
         _fillers = sweep.Holes > 0 ? new Fillers(operations, sweep, watches ?? new WatchEvidence([], 0)) : null;

@@ -87,7 +87,8 @@ internal sealed class RaftWorld : IEntropy
 
     public RaftWorld(ChoiceStream choices, RaftScope scope)
     {
-        (_choices, _scope) = (choices, scope);
+        _choices = choices;
+        _scope = scope;
         _lanes = new Scheduler(choices);
         _outside = _lanes.NewProcess("outside");
         _clients = _lanes.NewLane(_outside, "clients", _outside.Resource);

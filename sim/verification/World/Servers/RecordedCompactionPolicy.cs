@@ -30,7 +30,10 @@ internal sealed class RecordedCompactionPolicy : ICompactionPolicy
     private RecordedCompactionPolicy(
         string member, ICompactionPolicy policy, WorldOptions world, HistoryRecorder history, Action<Law, string> fail)
     {
-        (_member, _policy, _history, _fail) = (member, policy, history, fail);
+        _member = member;
+        _policy = policy;
+        _history = history;
+        _fail = fail;
         _period = world.KeepsMs > 0 ? TimeSpan.FromMilliseconds(world.KeepsMs) : null;
         _revisions = world.KeepsRevisions;
     }

@@ -7,8 +7,9 @@ using Vigil.Sim.World.Oracle;
 namespace Vigil.Sim.World.Servers;
 
 /// <summary>
-/// Checks that nothing only grows: in an idle server without clients every collection is empty, unless it is listed
-/// here. Collections are found by reflection, so a new one is checked without being added anywhere.
+/// Checks that nothing only grows: in an idle server without clients every collection is empty and every
+/// <see cref="int"/> that counts is 0, unless it is listed here. They are found by reflection, so a new one is checked
+/// without being added anywhere.
 /// </summary>
 internal sealed class RetentionCheck
 {
@@ -24,6 +25,11 @@ internal sealed class RetentionCheck
         // Heartbeats that have just arrived; a buffer that each write clears; tokens until the next login; a table with
         // a limit of its own.
         "Mailbox._mail", "WatcherGroup._matches", "SimpleTokens", "AuthenticatedCalls._callers",
+
+        // Numbers that count nothing of clients: ticks, versions, background tasks, and positions in buffers.
+        "RaftNode._electionElapsed", "RaftNode._electionTimeout", "RaftNode._heartbeatElapsed", "NodeLoop._newTicks",
+        "Membership._version", "AtomicFileWriter._number", "LineRate._lines", "Supervisor._running", "BatchWriter",
+        "FileWindow._length", "ProofText._length",
     ];
 
     /// <summary>Not a divisor of the period of any background work.</summary>
@@ -52,7 +58,7 @@ internal sealed class RetentionCheck
             kept = [.. kept.Intersect(Look())];
         }
 
-        kept.ForEach(name => fail(Law.NoLeak, $"An idle server without clients still has items in {name}."));
+        kept.ForEach(name => fail(Law.NoLeak, $"An idle server without clients has not emptied {name}."));
 
         IEnumerable<string> Look() => servers.Assemblies.SelectMany(static one => new RetentionCheck(one)._excess);
     }
@@ -77,6 +83,11 @@ internal sealed class RetentionCheck
         foreach (var (field, name) in fields)
         {
             var value = field.GetValue(owner);
+            if (value is int and not 0)
+            {
+                _excess.Add(name);
+            }
+
             if (ItemsOf(value) is not { } items)
             {
                 Visit(value);
@@ -106,7 +117,7 @@ internal sealed class RetentionCheck
         _ => null,
     };
 
-    /// <summary>The fields that may lead to a collection; none for classes that are not the server's.</summary>
+    /// <summary>The fields that may count or lead to a collection; none for classes that are not the server's.</summary>
     private static (FieldInfo, string)[] FieldsOf(Type type)
     {
         var owner = type.Name.Split('`')[0];
@@ -120,9 +131,13 @@ internal sealed class RetentionCheck
         return
         [
             .. type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
-                .Where(static field => !field.FieldType.IsValueType)
+                .Where(static field => !field.FieldType.IsValueType || IsCounter(field))
                 .Select(field => (field, Name: $"{owner}.{field.Name.TrimStart('<').Split('>')[0]}"))
                 .Where(static one => !Exempt.Contains(one.Name)),
         ];
     }
+
+    /// <summary>Settings are read-only, or parameters of a primary constructor, whose fields end with P.</summary>
+    private static bool IsCounter(FieldInfo field) =>
+        field.FieldType == typeof(int) && !field.IsInitOnly && !field.Name.EndsWith(">P", StringComparison.Ordinal);
 }

@@ -13,7 +13,9 @@ internal sealed class ClusterMoves
 
     public ClusterMoves(SmallScope scope, SmallScript script, LocalStates locals)
     {
-        (_scope, _script, _locals) = (scope, script, locals);
+        _scope = scope;
+        _script = script;
+        _locals = locals;
         _reads = script.Lanes.SelectMany(lane => lane).Count(one => one.Kind == SmallKind.Read);
     }
 

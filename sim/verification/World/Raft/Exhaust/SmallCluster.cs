@@ -38,7 +38,9 @@ internal sealed class SmallCluster
 
     public SmallCluster(SmallScope scope, SmallScript script, ChoiceStream choices)
     {
-        (_scope, _script, _choices) = (scope, script, choices);
+        _scope = scope;
+        _script = script;
+        _choices = choices;
         _oracle = new RaftOracle(() => _steps, static _ => { });
         _machines = SmallStart.Machines(scope, script, _oracle);
         _firstLed = new StepId[scope.Nodes];

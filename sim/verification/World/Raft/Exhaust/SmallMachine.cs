@@ -30,7 +30,9 @@ internal sealed class SmallMachine : IEntropy
     /// <param name="oracle">Checks all its actions; null for none.</param>
     public SmallMachine(RaftOptions options, ConfState founders, bool canCrash, RaftOracle? oracle)
     {
-        (_options, _canCrash, _oracle) = (options, canCrash, oracle);
+        _options = options;
+        _canCrash = canCrash;
+        _oracle = oracle;
         History = default(Fingerprint).Then(options.Id);
         if (founders.IsVoter(options.Id))
         {

@@ -26,7 +26,8 @@ internal sealed class StateSearch
     {
         _locals = new LocalStates(scope, script);
         _moves = new ClusterMoves(scope, script, _locals);
-        (_onState, _reduces) = (onState, reduces);
+        _onState = onState;
+        _reduces = reduces;
     }
 
     /// <summary>Searches one script of a scope.</summary>

@@ -4,7 +4,7 @@ using Xunit;
 namespace Vigil.Properties.Estimates;
 
 /// <summary>Estimates of what a sweep has not seen yet, compared with known numbers.</summary>
-public sealed class StopAnswerTests
+public sealed class CoverageEstimateTests
 {
     [Fact]
     public void Kinds_are_counted_separately()
