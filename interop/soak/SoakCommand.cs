@@ -126,9 +126,9 @@ internal static class SoakCommand
         await HistoryFile.WriteAsync(path, result.History, result.Violations, result.Complaints);
         var last = result.Violations.FirstOrDefault(violation => violation.Seq is not null)?.Seq ?? long.MaxValue;
         var lines = Story.Lines(result.History, result.Violations).Where(line => line.Seq <= last);
-        foreach (var (_, text) in lines.TakeLast(LinesShown))
+        foreach (var line in lines.TakeLast(LinesShown))
         {
-            await Console.Error.WriteLineAsync(text);
+            await Console.Error.WriteLineAsync(line.Text);
         }
 
         foreach (var what in result.Complaints.Concat(result.Violations.Take(5).Select(law => law.ToString())))
