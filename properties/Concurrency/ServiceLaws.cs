@@ -15,4 +15,8 @@ public sealed class ServiceLaws
     [Fact]
     public void A_streamed_range_is_the_range_at_one_revision() => Simulation
         .Check(RangeStreamTest.RunAsync, Budget.For(100)).MustReach(RangeStreamTest.SeveralParts, perExecution: 2);
+
+    [Fact]
+    public void Members_agree_on_all_that_operators_change() =>
+        Simulation.Check(OperatorTest.RunAsync, Budget.For(200)).MustReach(OperatorTest.Changed, perExecution: 5);
 }

@@ -28,7 +28,7 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
         Setup.Storage => 1_000,
         Setup.Client => 2_000,
         Setup.Locks or Setup.Recipes => 500,
-        Setup.RangeStreams => 50,
+        Setup.RangeStreams or Setup.Operators => 50,
         _ => throw Invariant.Unreachable("Every setup is explored."),
     };
 

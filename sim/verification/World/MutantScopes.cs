@@ -25,6 +25,7 @@ internal static class MutantScopes
             Long with { Faults = FaultOptions.None, Added = new AdditionShares { Hashes = 100 } },
         "LimitBeforeSort" => Long with { Faults = FaultOptions.None },
         "JsonNumberAsDouble" => Long with { Added = new AdditionShares { Gateway = 100 } },
+        "CountOwnWrites" => new WorkloadScope { Added = new AdditionShares { Txns = 100 } },
         "CutUnmarked" or "PruneByOwnEnd" => Long,
         "ForgetZeroAtRefusal" =>
             new WorkloadScope { Added = new AdditionShares { Watches = 100 } },

@@ -105,6 +105,11 @@ internal readonly record struct Mutants(string? Name)
         ("RetryAtOnce", [Law.BacksOff]),
         ("ForgetFailures", [Law.BacksOff]),
         ("ShareNever", [Law.Shares]),
+        ("DeadlineInTicks", [Law.LeaseKept]),
+        ("SwapUrlDigits", [Law.Compatible]),
+        ("RoundUnquoted", [Law.Compatible]),
+        ("CountOwnWrites", [Law.LinearizableRevisions]),
+        ("CountNestedSuccessOnly", [Law.QuotaKept]),
     ];
 
     /// <summary>
@@ -157,6 +162,9 @@ internal readonly record struct Mutants(string? Name)
         ("KeepLeaderless", [Law.Compatible]),
         ("ListBeforeApplied", [Law.Reported]),
         ("CountSilent", [Law.Available]),
+        ("DenyLastSecond", [Law.Compatible]),
+        ("ReadMixedLocally", [Law.Compatible]),
+        ("RaiseOnce", [Law.NoLeak]),
         ("ApplyUnsynced", [Law.LinearizableRevisions, Law.MembersAgree, Law.InvariantHeld]),
         ("CampaignUnapplied", [Law.InvariantHeld]),
         ("SkipSync", [Law.LinearizableRevisions, Law.MembersAgree, Law.InvariantHeld]),

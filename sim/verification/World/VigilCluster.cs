@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Core;
 using Vigil.Sim.Engine.Network;
@@ -129,19 +130,44 @@ internal sealed class VigilCluster
         {
             Fail(Law.LeaseEnds, $"All clients have ended long ago, but {left} leases remain.");
         }
+
+        foreach (var (node, member) in _host.Assemblies.Select(static one => (one.Node, one.Member)))
+        {
+            if (node?.Status.Leader == node?.Id && member.Lessor.Measured < member.Store.ReadStats().Leases)
+            {
+                Fail(Law.LeaseEnds, "The leader has a lease whose time it does not measure.");
+            }
+        }
     }
 
-    /// <summary>Breaks all connections of a client and blocks new ones, or ends that.</summary>
-    public void CutOff(string client, bool isCutOff)
+    /// <summary>Breaks all connections of a machine to the members and blocks new ones, or ends that.</summary>
+    public void CutOff(string machine, bool isCutOff)
     {
-        foreach (var member in Names)
+        foreach (var member in Names.Where(name => name != machine))
         {
-            _world.Network.SetBlocked(client, member, isCutOff);
-            _world.Network.SetBlocked(member, client, isCutOff);
+            _world.Network.SetBlocked(machine, member, isCutOff);
+            _world.Network.SetBlocked(member, machine, isCutOff);
             if (isCutOff)
             {
-                _world.Reset(client, member);
+                _world.Reset(machine, member);
             }
+        }
+    }
+
+    /// <summary>Tries once to compact all history, after a write, so that even the newest watch is behind.</summary>
+    public async Task CompactAsync()
+    {
+        var kv = new Api.KV.KVClient(_world.Network.Connect(_world.Test, Names[_draw.Below("member", Names.Count)]));
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(1), _world.Clock);
+        try
+        {
+            var to = new CallOptions(cancellationToken: patience.Token);
+            var put = await kv.PutAsync(new() { Key = ByteString.CopyFromUtf8("compacted") }, to);
+            await kv.CompactAsync(new() { Revision = put.Header.Revision }, to);
+        }
+        catch (RpcException)
+        {
+            // Nothing depends on it.
         }
     }
 

@@ -13,26 +13,25 @@ internal sealed class AuthenticatedConnector(IPeerConnector connector, PeerSecre
     /// <summary>Guards <see cref="_invokers"/>; no other lock is taken while it is held.</summary>
     private readonly object _gate = new();
 
-    /// <summary>By member and address, so that all calls to a member share its number.</summary>
-    private readonly SortedDictionary<string, AuthenticatedInvoker> _invokers = new(StringComparer.Ordinal);
+    /// <summary>By member, with its latest addresses, so that all calls to a member share its number.</summary>
+    private readonly SortedDictionary<ulong, (string Urls, AuthenticatedInvoker Invoker)> _invokers = [];
 
     /// <inheritdoc/>
     public CallInvoker Connect(Api.Member member)
     {
         var urls = string.Join(", ", member.PeerURLs);
-        var key = $"{member.ID:x} {urls}";
         lock (_gate)
         {
-            if (_invokers.TryGetValue(key, out var known))
+            if (_invokers.TryGetValue(member.ID, out var known) && known.Urls == urls)
             {
-                return known;
+                return known.Invoker;
             }
         }
 
         var invoker = new AuthenticatedInvoker(connector.Connect(member), member.ID, urls, secret, numbers);
         lock (_gate)
         {
-            _invokers[key] = invoker;
+            _invokers[member.ID] = (urls, invoker);
         }
 
         return invoker;

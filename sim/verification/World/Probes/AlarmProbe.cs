@@ -32,10 +32,11 @@ internal sealed class AlarmProbe(CallInvoker server, ExpectedCalls calls)
         await ChangeAsync(AlarmRequest.Types.AlarmAction.Activate, alarm);
         await RefuseAsync(_kv.PutAsync, new PutRequest { Key = Key });
         await RefuseAsync(_kv.DeleteRangeAsync, new DeleteRangeRequest { Key = Key });
-        await RefuseAsync(_kv.TxnAsync, new TxnRequest
+        foreach (var txn in TxnPositions.Of(new RequestOp { RequestDeleteRange = new() { Key = Key } }))
         {
-            Success = { new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = Key } } },
-        });
+            await RefuseAsync(_kv.TxnAsync, txn);
+        }
+
         await RefuseAsync(_kv.CompactAsync, new CompactionRequest { Revision = 1 });
         await RefuseAsync(_lease.LeaseGrantAsync, new LeaseGrantRequest { TTL = 60 });
         await RefuseAsync(_lease.LeaseRevokeAsync, new LeaseRevokeRequest { ID = 1 });

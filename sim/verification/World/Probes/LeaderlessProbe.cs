@@ -81,12 +81,17 @@ internal sealed class LeaderlessProbe : IDisposable
     {
         var lease = new LeaseTimeToLiveRequest { ID = 1 };
         var members = new MemberListRequest { Linearizable = true };
-        foreach (var pending in new[]
-        {
+        var local = new RequestOp { RequestRange = Local };
+        var current = new RequestOp { RequestRange = new() { Key = Local.Key } };
+        var kv = new KV.KVClient(_server);
+        Task<object>[] all =
+        [
             calls.EndOfAsync(to => new Lease.LeaseClient(_server).LeaseTimeToLiveAsync(lease, to)),
             calls.EndOfAsync(to => new Cluster.ClusterClient(_server).MemberListAsync(members, to)),
-            calls.EndOfAsync(to => new KV.KVClient(_server).RangeAsync(new RangeRequest { Key = Local.Key }, to)),
-        })
+            calls.EndOfAsync(to => kv.RangeAsync(current.RequestRange, to)),
+            .. TxnPositions.Of(local, current).Select(txn => calls.EndOfAsync(to => kv.TxnAsync(txn, to))),
+        ];
+        foreach (var pending in all)
         {
             if (await pending is var end and not RpcException)
             {

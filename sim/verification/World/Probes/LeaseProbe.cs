@@ -20,11 +20,16 @@ internal sealed class LeaseProbe(CallInvoker server, ExpectedCalls calls, TimePr
     /// <summary>Allows for clock drift and the duration of calls.</summary>
     private const long Tolerance = 5;
 
+    /// <summary>The lowest ratio of the speeds of two clocks.</summary>
+    private const double SlowestClock = 0.8;
+
     private const long SecondsMax = 9_000_000_000;
+
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(300);
 
     private readonly Lease.LeaseClient _lease = new(server);
 
-    /// <summary>Grants a lease, waits, renews it and revokes it.</summary>
+    /// <summary>Grants a lease, waits, renews it and revokes it; then lets another one expire.</summary>
     public async Task RunAsync()
     {
         var grant = new LeaseGrantRequest { ID = Id, TTL = Seconds };
@@ -59,6 +64,27 @@ internal sealed class LeaseProbe(CallInvoker server, ExpectedCalls calls, TimePr
             to => _lease.LeaseKeepAlive(to),
             new LeaseKeepAliveRequest { ID = Id },
             static answer => answer is { ID: Id, TTL: 0 });
+        await ExpireAsync();
+    }
+
+    /// <summary>Watches a lease expire: it must not be reported as gone in its last second.</summary>
+    private async Task ExpireAsync()
+    {
+        var begin = clock.GetTimestamp();
+        if (await calls.AnswerAsync(to => _lease.LeaseGrantAsync(new() { ID = Id, TTL = 1 }, to)) is not { } lease)
+        {
+            return;
+        }
+
+        while (await calls.AnswerAsync(to => _lease.LeaseTimeToLiveAsync(new() { ID = Id }, to)) is { TTL: >= 0 })
+        {
+            await Task.Delay(LookEvery, clock);
+        }
+
+        if (clock.GetElapsedTime(begin).TotalSeconds is var lasted && lasted < SlowestClock * lease.TTL)
+        {
+            calls.Fail($"reported a lease of {lease.TTL} s as gone after {lasted:0.0} s");
+        }
     }
 
     private async Task CheckLeftAsync(Func<LeaseTimeToLiveResponse, bool> isRight) => await calls.AnswerAsync(

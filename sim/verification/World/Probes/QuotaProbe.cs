@@ -35,6 +35,11 @@ internal sealed class QuotaProbe(long quotaBytes, TimeProvider clock, Action<Law
             Value = ByteString.CopyFrom(new byte[quotaBytes]),
         };
         await calls.RefuseAsync(to => new KV.KVClient(server).PutAsync(put, to), EtcdErrors.NoSpace);
+        foreach (var txn in TxnPositions.Of(new RequestOp { RequestPut = put }))
+        {
+            await calls.RefuseAsync(to => new KV.KVClient(server).TxnAsync(txn, to), EtcdErrors.NoSpace);
+        }
+
         var alarm = new AlarmMember { MemberID = status.Header.MemberId, Alarm = AlarmType.Nospace };
         foreach (var other in everybody)
         {

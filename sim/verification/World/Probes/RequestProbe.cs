@@ -55,19 +55,29 @@ internal sealed class RequestProbe(CallInvoker server, ExpectedCalls calls, Serv
         var put = new RequestOp { RequestPut = new PutRequest { Key = Key, Value = Value } };
         var delete = new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = Key } };
         var range = new RequestOp { RequestRange = new RangeRequest { Key = Key } };
-        var (twice, both, most) = (new TxnRequest(), new TxnRequest(), new TxnRequest());
-        twice.Failure.Add([put, put]);
-        both.Success.Add([put, delete]);
-        most.Failure.Add(Enumerable.Repeat(range, OperationsMax));
-        await RefuseAsync(twice, EtcdErrors.DuplicateKey);
-        await RefuseAsync(both, EtcdErrors.DuplicateKey);
+        var most = new TxnRequest { Failure = { Enumerable.Repeat(range, OperationsMax) } };
+        (RequestOp[], EtcdError)[] refused =
+        [
+            ([put, put], EtcdErrors.DuplicateKey),
+            ([put, delete], EtcdErrors.DuplicateKey),
+            ([new() { RequestPut = new() }], EtcdErrors.EmptyKey),
+            ([new() { RequestRange = new() }], EtcdErrors.EmptyKey),
+            ([new() { RequestDeleteRange = new() }], EtcdErrors.EmptyKey),
+            ([new() { RequestTxn = most }], EtcdErrors.TooManyOps),
+        ];
+        foreach (var (operations, refusal) in refused)
+        {
+            foreach (var txn in TxnPositions.Of(operations))
+            {
+                await RefuseAsync(txn, refusal);
+            }
+        }
+
         await RefuseAsync(new TxnRequest { Compare = { new Compare() } }, EtcdErrors.EmptyKey);
         await calls.AnswerAsync(
             to => _kv.TxnAsync(most, to), static answer => answer is { Succeeded: true, Responses.Count: 0 });
         most.Failure.Add(range);
         await RefuseAsync(most, EtcdErrors.TooManyOps);
-        await RefuseAsync(
-            new TxnRequest { Success = { new RequestOp { RequestTxn = most } } }, EtcdErrors.TooManyOps);
     }
 
     /// <summary>Probes the size limits of keys and requests, at the limit and one byte above.</summary>

@@ -171,14 +171,32 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
         }
     }
 
-    /// <summary>Checks that an observer sees the leaders in order, and each leader's values in order.</summary>
+    /// <summary>Observes the others, and then leads itself until it has observed that too.</summary>
     private async Task ListenAsync(RecipeWorker worker, Session session)
     {
-        using var patience = worker.Patience(60);
+        var election = new LeaderElection(session, worker.Shared(Name));
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(session.Lost);
+        var observing = ObserveAsync(election, session.LeaseId, over.Token);
+        try
+        {
+            await worker.RestAsync(60);
+            await using var own = await election.CampaignAsync("observer", CancellationToken.None);
+            await observing;
+        }
+        finally
+        {
+            over.Cancel();
+            await observing;
+        }
+    }
+
+    /// <summary>Checks that an observer sees the leaders in order, and each leader's values in order.</summary>
+    private async Task ObserveAsync(LeaderElection election, long lastLease, CancellationToken over)
+    {
         var last = (Led: 0L, Said: 0L);
         try
         {
-            await foreach (var said in new LeaderElection(session, worker.Shared(Name)).ObserveAsync(patience.Token))
+            await foreach (var said in election.ObserveAsync(over))
             {
                 var next = (said.CreateRevision, said.ModRevision);
                 if (next.CompareTo(last) <= 0)
@@ -186,16 +204,21 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
                     world.Fail("Ordered", $"{next} was reported after {last}");
                 }
 
+                if (cluster.IsCalm && last.Led < _settledLeader && _settledLeader < said.CreateRevision)
+                {
+                    world.Fail("Observed", $"an observer missed the leader with token {_settledLeader}");
+                }
+
                 last = next;
+                if (said.Lease == lastLease)
+                {
+                    return;
+                }
             }
         }
         catch (OperationCanceledException)
         {
-            // The observer has seen enough.
-            if (cluster.IsCalm && last.Led < _settledLeader)
-            {
-                world.Fail(VigilCluster.Progress, $"an observer saw no leader after the one with token {last.Led}");
-            }
+            // The session is lost, or its campaign has failed.
         }
     }
 }

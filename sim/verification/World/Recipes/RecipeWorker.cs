@@ -75,6 +75,7 @@ internal sealed class RecipeWorker
                 var options = new SessionOptions { TimeToLive = Ttl };
                 options = options with { JournalPrefix = Shared(options.JournalPrefix) };
                 var session = await Session.OpenAsync(Client, options, CancellationToken.None);
+                _ = _world.Test.Spawn("session check", () => CheckLostFirstAsync(session));
                 try
                 {
                     for (; times > 0; times--)
@@ -84,6 +85,11 @@ internal sealed class RecipeWorker
                     }
 
                     await WaitForWithdrawalAsync(session);
+                }
+                catch (SessionLostException e) when (!session.IsLost && !_cluster.HasDrift)
+                {
+                    _world.Fail(VigilCluster.Progress, $"the session of {Name} lives, but a call said: {e.Message}");
+                    throw;
                 }
                 finally
                 {
@@ -105,6 +111,20 @@ internal sealed class RecipeWorker
     /// <summary>Writes a key that must not disturb the recipe, though it begins with the recipe's name.</summary>
     public Task PutNeighborAsync(string name) =>
         RepeatAsync(() => Client.PutAsync(Shared($"{name}s/write/other"), "neighbor", CancellationToken.None));
+
+    /// <summary>Unless clocks drift, a session knows that it is lost before any member revokes its lease.</summary>
+    private async Task CheckLostFirstAsync(Session session)
+    {
+        for (List<Core.WatchableStore> had = []; !_cluster.HasDrift && !session.IsLost; await _world.Delay(Second / 2))
+        {
+            if (had.Exists(store => store.FindGrant(session.LeaseId) is null))
+            {
+                _world.Fail("Exclusive", $"the lease of {Name} has ended, but its session is not lost");
+            }
+
+            had = [.. _cluster.Stores.Where(store => store.FindGrant(session.LeaseId) is not null)];
+        }
+    }
 
     /// <summary>Sometimes compacts the history that other workers are about to watch or read.</summary>
     private async Task CompactAsync()

@@ -63,6 +63,7 @@ internal sealed record ScoredRun(IReadOnlyList<string> Laws, string? Message, IR
                 Setup.Locks => OfTest(chooser, LockTest.RunAsync),
                 Setup.Recipes => OfTest(chooser, RecipeTest.RunAsync),
                 Setup.RangeStreams => OfTest(chooser, RangeStreamTest.RunAsync, Documented),
+                Setup.Operators => OfTest(chooser, OperatorTest.RunAsync, Documented),
                 Setup.Server => OfSystem(chooser, OneServer),
                 _ => OfSystem(chooser, Clusters),
             };

@@ -29,4 +29,7 @@ internal enum Setup
 
     /// <summary>Ranges that are streamed while others write.</summary>
     RangeStreams,
+
+    /// <summary>Operators who change members, alarms, leases and users while a member is away.</summary>
+    Operators,
 }

@@ -33,6 +33,7 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
             [Setup.Locks] = 4,
             [Setup.Recipes] = 4,
             [Setup.RangeStreams] = 2,
+            [Setup.Operators] = 2,
         };
 
     /// <summary>Tests a mutant.</summary>

@@ -1,3 +1,7 @@
+using System.Collections;
+using System.Globalization;
+using System.Reflection;
+using Google.Protobuf;
 using Vigil.Sim.World.Oracle;
 
 namespace Vigil.Sim.World.Servers;
@@ -5,6 +9,8 @@ namespace Vigil.Sim.World.Servers;
 /// <summary>Checks that the members hold identical data once all faults are healed and the cluster is idle.</summary>
 internal static class AgreementCheck
 {
+    private const BindingFlags Fields = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
     /// <param name="cluster">The cluster.</param>
     /// <param name="compacts">Whether members compact automatically; a compaction entry may then be under way.</param>
     /// <param name="fail">Called for each violation.</param>
@@ -94,13 +100,18 @@ internal static class AgreementCheck
     private static string Describe(MemberHost member, Vigil.Server.Node.ClusterNode node, Core.WatchableStore store)
     {
         var hash = store.Hash().Value;
-        var leases = string.Join(' ', store.ListLeases().Select(lease => $"{lease.Id}:{lease.Seconds}"));
-        var members = string.Join(' ', node.Members.Select(other =>
-            $"{other.ID:x}{(other.IsLearner ? "?" : "")}={other.Name}@{string.Join(',', other.PeerURLs)}"));
-        var removed = string.Join(' ', node.Membership.Removed.Select(id => $"{id:x}"));
-        var alarms = string.Join(' ', member.Alarms.Select(alarm => $"{alarm.Alarm} of {alarm.MemberID:x}"));
-        var users = member.Auth?.Keep()?.ToString() ?? "none";
-        return $"revision {hash.Revision}, compacted {hash.CompactRevision}, hash {hash.Hash:x8}, leases [{leases}], "
-            + $"members [{members}], removed [{removed}], alarms [{alarms}], users {users}";
+        var leases = store.ListLeases().Select(lease => store.FindLease(lease.Id));
+        return $"revision {hash.Revision}, compacted {hash.CompactRevision}, hash {hash.Hash:x8}, "
+            + $"leases {Dump(leases)}, members {Dump(node.Membership)}, alarms {Dump(member.Alarms)}, "
+            + $"users {Dump(member.Auth?.State)}";
     }
+
+    /// <summary>All fields of a value, by reflection: the format of snapshots could hide one that it forgets.</summary>
+    private static string Dump(object? value) => value switch
+    {
+        null or string or Enum or IMessage or Core.Bytes => $"{value}",
+        IEnumerable items => $"[{string.Join(' ', items.Cast<object?>().Select(Dump))}]",
+        _ when value.GetType().IsPrimitive => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "",
+        _ => $"({string.Join(' ', value.GetType().GetFields(Fields).Select(field => Dump(field.GetValue(value))))})",
+    };
 }

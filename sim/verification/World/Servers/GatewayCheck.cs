@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using Google.Protobuf;
+using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Server.Hosting.Gateway;
@@ -19,13 +20,8 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
 {
     private static readonly HashSet<string> Methods = [.. Routes.All.Values];
 
-    /// <summary>Clients send either spelling of names and of enumerations.</summary>
-    private static readonly JsonFormatter[] Formatters =
-    [
-        JsonFormatter.Default,
-        new(JsonFormatter.Settings.Default.WithPreserveProtoFieldNames(true).WithFormatEnumsAsIntegers(true)),
-    ];
-
+    /// <summary>The types of messages that were checked with all their fields set.</summary>
+    private readonly HashSet<MessageDescriptor> _filled = [];
     private int _requests;
 
     /// <summary>Returns a binder that adds this check to the services that are bound to a server.</summary>
@@ -59,7 +55,22 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
 
     private async Task CheckRequestAsync(IMessage request)
     {
-        var json = Formatters[_requests++ % Formatters.Length].Format(request);
+        _requests++;
+        foreach (var message in WithFilled(request))
+        {
+            foreach (var json in JsonSpellings.Of(message))
+            {
+                await CheckRequestAsync(message, json);
+            }
+        }
+    }
+
+    /// <summary>The message and, the first time, one of its type with values that workloads don't have.</summary>
+    private IMessage[] WithFilled(IMessage message) =>
+        _filled.Add(message.Descriptor) ? [message, JsonSpellings.Fill(message.Descriptor, _requests)] : [message];
+
+    private async Task CheckRequestAsync(IMessage request, string json)
+    {
         var body = PipeReader.Create(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(json)));
         try
         {
@@ -78,10 +89,13 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
 
     private void CheckResponse(IMessage response)
     {
-        var json = Encoding.UTF8.GetString(JsonFormat.Build(writer => JsonFormat.Write(writer, response)).Span);
-        if (!response.Equals(JsonParser.Default.Parse(json, response.Descriptor)))
+        foreach (var message in WithFilled(response))
         {
-            fail(Law.Compatible, $"The gateway writes {response} as {json}.");
+            var json = Encoding.UTF8.GetString(JsonFormat.Build(writer => JsonFormat.Write(writer, message)).Span);
+            if (!message.Equals(JsonParser.Default.Parse(json, message.Descriptor)))
+            {
+                fail(Law.Compatible, $"The gateway writes {message} as {json}.");
+            }
         }
     }
 

@@ -21,6 +21,11 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
         var cluster = await VigilCluster.StartAsync(world);
         var test = new LockTest(world, cluster);
         await cluster.RunClientsAsync(2 + world.Choose("workers", 2), (process, _) => test.WorkAsync(process));
+        if (cluster.IsCalm)
+        {
+            await world.Start("waiter", test.LoseLeaseAsync).Completion;
+        }
+
         await cluster.CheckAtRestAsync();
         world.Check(
             cluster.Stores.All(static store => store.Range(new Core.RangeOp(Core.KeyRange.All)).Value.Count == 0),
@@ -42,6 +47,28 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
                     : LeadAsync(process, caller, lease.ID));
             }
         }
+    }
+
+    /// <summary>A caller whose lease ends while it waits gets an error, though the owner stays.</summary>
+    private async Task LoseLeaseAsync(MachineProcess process)
+    {
+        var member = cluster.Connect(process)[world.Choose("member", cluster.Names.Count)];
+        var leases = new Lease.LeaseClient(member);
+        var owner = (await leases.LeaseGrantAsync(new() { TTL = 60 })).ID;
+        var waiter = (await leases.LeaseGrantAsync(new() { TTL = 60 })).ID;
+        await new Api.Lock.LockClient(member).LockAsync(new() { Name = Name, Lease = owner });
+        Task waiting = world.Choose("elects", 2) == 1
+            ? new Election.ElectionClient(member).CampaignAsync(new() { Name = Name, Lease = waiter }).ResponseAsync
+            : new Api.Lock.LockClient(member).LockAsync(new() { Name = Name, Lease = waiter }).ResponseAsync;
+        await process.Delay(TimeSpan.FromSeconds(world.Choose("waits", 3)));
+        await leases.LeaseRevokeAsync(new() { ID = waiter });
+        await Task.WhenAny(waiting, process.Delay(TimeSpan.FromSeconds(3)));
+        if (waiting.Exception?.InnerException is not RpcException)
+        {
+            world.Fail(VigilCluster.Progress, $"a caller has lost its lease, and its call is {waiting.Status}");
+        }
+
+        await leases.LeaseRevokeAsync(new() { ID = owner });
     }
 
     private async Task LockAsync(MachineProcess process, RetryingCaller caller, long lease)
@@ -77,6 +104,13 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
             }
 
             former = won.Leader;
+            if (cluster.IsCalm && world.Choose("campaigns again", 3) == 2
+                && await CallAsync((service, to) => service.CampaignAsync(new() { Name = Name, Lease = lease }, to))
+                    is { } again && !again.Leader.Equals(won.Leader))
+            {
+                world.Fail("Fenced", $"{won.Leader} campaigned again, and is now {again.Leader}");
+            }
+
             await caller.CallAsync((member, to) => ProclaimAsync(new(member), won.Leader, caller.Until, to));
             await CallAsync((service, to) => service.ResignAsync(new() { Leader = former }, to));
         }
@@ -91,7 +125,10 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
     {
         using var observer = service.Observe(new() { Name = Name }, to);
         await observer.ResponseStream.MoveNext();
-        var said = await service.ProclaimAsync(new() { Leader = leader, Value = leader.Key }, to);
+
+        // Some clients keep only what identifies the leadership.
+        var known = world.Choose("knows lease", 3) < 2 ? leader : new LeaderKey(leader) { Lease = 0 };
+        var said = await service.ProclaimAsync(new() { Leader = known, Value = leader.Key }, to);
         while (observer.ResponseStream.Current.Kv.ModRevision < said.Header.Revision)
         {
             await observer.ResponseStream.MoveNext();
@@ -99,7 +136,9 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
 
         var seen = observer.ResponseStream.Current.Kv;
         var read = await service.LeaderAsync(new() { Name = Name }, to);
-        if (cluster.Now < until && (seen.Value != leader.Key || read.Kv.Key != leader.Key))
+        var expected = (leader.Key, leader.Rev, leader.Lease);
+        if (cluster.Now < until
+            && (seen.Value != leader.Key || (read.Kv.Key, read.Kv.CreateRevision, read.Kv.Lease) != expected))
         {
             world.Fail("Observed", $"{leader} has published its key, but an observer sees {seen}, a reader {read.Kv}");
         }

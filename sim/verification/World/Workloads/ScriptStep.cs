@@ -327,7 +327,7 @@ public sealed record KeepAliveStep(int Lease) : ScriptStep
 /// <param name="Ms">The duration in milliseconds of virtual time.</param>
 public sealed record KeepStep(int Lease, int Ms) : ScriptStep;
 
-/// <summary>LongTimers.</summary>
+/// <summary>Waits.</summary>
 /// <param name="Ms">The duration in milliseconds of virtual time.</param>
 public sealed record SleepStep(int Ms) : ScriptStep;
 

@@ -59,13 +59,15 @@ internal static class TxnAdditions
                 IgnoreLease = draw.Chance("ignore lease", 50),
             },
             2 => new DeleteStep(key, count, draw.Chance("prev", 50)),
-            3 => new GetStep(key, count, draw.Below("back", 4), draw.Below("limit", 3)),
-            4 => new GetStep(key, count, 0, draw.Below("limit", 3))
+
+            // The newest revision is the one before the transaction's own writes.
+            3 => new GetStep(key, count, 0, draw.Below("limit", 3))
             {
-                Order = draw.Below("order", 1 + ReadOrders.All.Count),
-                KeysOnly = draw.Chance("keys only", 30),
-                CountOnly = draw.Chance("count only", 20),
+                Number = ReadNumber.Revision,
+                Value = draw.Below("back", 3),
+                CountOnly = draw.Chance("count only", 30),
             },
+            4 => WorkloadGenerator.DrawGet(draw, world, key, count, shapedPercent: 90),
             _ => Draw(draw, world, depth - 1, onlyReads),
         };
     }

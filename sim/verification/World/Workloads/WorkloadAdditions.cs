@@ -15,7 +15,7 @@ internal static class WorkloadAdditions
     private static readonly int[] LifeTimes = [2, 3, 10];
     private static readonly int[] Keeps = [700, 4_000, 12_000];
     private static readonly int[] Sleeps = [300, 1_500, 2_500];
-    private static readonly int[] LongTimers = [0, 500, 2_500, 8_000];
+    private static readonly int[] Waits = [0, 500, 2_500, 8_000];
 
     /// <summary>Returns the workload with the additions drawn for it.</summary>
     public static Workload Add(ChoiceStream choices, WorkloadScope scope, Workload drawn)
@@ -58,7 +58,7 @@ internal static class WorkloadAdditions
 
         if (draw.Chance("txns", added.Txns))
         {
-            Times(1 + draw.Below("transactions", 4), () => Insert(draw, scripts, [TxnAdditions.Draw(draw, world)]));
+            Times(1 + draw.Below("transactions", 8), () => Insert(draw, scripts, [TxnAdditions.Draw(draw, world)]));
         }
 
         if (draw.Chance("looks", added.Looks))
@@ -191,7 +191,7 @@ internal static class WorkloadAdditions
         LastsMs: 500)
     {
         Member = draw.Below("member", world.Members),
-        WaitsMs = draw.OneOf("waits", LongTimers),
+        WaitsMs = draw.OneOf("waits", Waits),
         Overlaps = draw.Chance("overlaps", 50),
     };
 }

@@ -222,13 +222,14 @@ internal static class WorkloadGenerator
         };
     }
 
-    private static GetStep DrawGet(WorkloadDrawer draw, WorldOptions world, int key, int count)
+    /// <summary>Draws a read; a percentage of them with an order, filters and other options.</summary>
+    public static GetStep DrawGet(WorkloadDrawer draw, WorldOptions world, int key, int count, int shapedPercent = 30)
     {
         var get = new GetStep(key, count, draw.Below("back", 5), draw.Below("limit", 3))
         {
             Serializable = world.Members > 0 && draw.Chance("serializable", 30),
         };
-        if (!draw.Chance("shaped", 30))
+        if (!draw.Chance("shaped", shapedPercent))
         {
             return get;
         }
