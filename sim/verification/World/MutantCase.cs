@@ -53,22 +53,22 @@ internal sealed record MutantCase(
             "WatchUnconfirmed"),
         .. OfTest(
             Setup.Locks, LockTest.RunAsync,
-            "AwaitOneClaim", "CampaignAtModRevision", "IgnoreOwnClaim", "ProclaimWithoutLease", "TrustClaim",
-            "TrustFormerLeader", "WithdrawAny", "WithdrawOvertaken"),
+            "AwaitOneClaim", "CampaignAtModRevision", "IgnoreOwnClaim", "ProclaimWithoutLease", "SkipEqualLeader",
+            "TrustClaim", "TrustFormerLeader", "WithdrawAny", "WithdrawOvertaken"),
         .. OfTest(
             Setup.Operators, OperatorTest.RunAsync,
-            "ForgetUserSince", "KeepAlarmsAtInstall", "TrustAddedUrl", "UpdateToVoter"),
+            "ForgetUserSince", "KeepAlarmsAtInstall", "ListKeysLocally", "TrustAddedUrl", "UpdateToVoter"),
         .. OfTest(Setup.RangeStreams, RangeStreamTest.RunAsync, "StreamNewestParts", "TruncateStreamLimit"),
         .. OfRecipe(
             RecipeKind.Mutex,
             "AwaitOne", "CommitAtRetry", "CountFromAnswer", "KeepCanceledClaim", "LeaveLease", "OutliveLease",
-            "RenewOnce", "WriteUnbound"),
+            "RenewOnce", "TrustOwnClaim", "WriteUnbound"),
         .. OfRecipe(RecipeKind.ReaderWriterLock, "IgnoreReaders"),
         .. OfRecipe(RecipeKind.Semaphore, "OneMore", "WatchOneHolder"),
         .. OfRecipe(RecipeKind.Election, "FollowGoneLeader", "ProclaimUnchecked"),
-        .. OfRecipe(RecipeKind.Queue, "CommitAgain", "SharePage", "TakeNewest", "TakeTaken"),
+        .. OfRecipe(RecipeKind.Queue, "CommitAgain", "DequeueFromNow", "SharePage", "TakeNewest", "TakeTaken"),
         .. OfRecipe(RecipeKind.Barrier, "GiveUpCommit", "MissShortOpening", "WatchFromNow"),
-        .. OfRecipe(RecipeKind.Stm, "MissPhantoms", "TrustReads"),
+        .. OfRecipe(RecipeKind.Stm, "AdvanceReadRevision", "MissPhantoms", "TrustReads"),
         .. OfRecipe(RecipeKind.Cache, "KeepDeleted"),
     ];
 

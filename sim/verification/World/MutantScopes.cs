@@ -71,7 +71,7 @@ internal static class MutantScopes
             Under(100, 8_000, FaultKind.LeaderMove, FaultKind.FrozenDisk) with { LivesPercent = 90 },
         "KeepLeaderless" =>
             WorkloadScope.Clusters with { Added = new AdditionShares { Losses = 100 } },
-        "CountSilent" =>
+        "CountSilent" or "ReuseHealthCheck" =>
             WorkloadScope.OfCluster(3) with { Added = new AdditionShares { Losses = 100, Mistakes = 100 } },
         "ListBeforeApplied" =>
             WorkloadScope.Clusters with { Added = new AdditionShares { Members = 100 } },

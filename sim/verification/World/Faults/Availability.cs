@@ -44,6 +44,13 @@ internal sealed class Availability(
     /// <summary>Takes a member down and checks that all clients are served.</summary>
     public async Task CheckAsync(MemberLoss loss, MemberHost victim, IReadOnlyList<SimClient> clients)
     {
+        if (world is { Mistake: not OperatorMistake.None, LosesLeader: false } && await AddLearnerAsync() is { } guest)
+        {
+            // The leader that gets the wrong change has allowed others before.
+            await operators.PromoteAsync(guest, CancellationToken.None);
+            await operators.RemoveAsync(guest, CancellationToken.None);
+        }
+
         var watches = clients.Select(client => client.WatchFirst()).ToList();
         await WaitAsync(() => watches.TrueForAll(watch => watch.IsCreated || watch.IsOver));
         var lease = await clients[0].GrantAsync(LeaseSeconds);

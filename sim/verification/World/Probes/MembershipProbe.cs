@@ -91,6 +91,14 @@ internal sealed class MembershipProbe(CallInvoker server, ExpectedCalls calls)
         second.IsLearner = true;
         await calls.RefuseAsync(to => _cluster.MemberAddAsync(second, to), EtcdErrors.TooManyLearners);
         await calls.RefuseAsync(to => _cluster.MemberPromoteAsync(Promote(learner), to), EtcdErrors.LearnerNotReady);
+        var maintenance = new Maintenance.MaintenanceClient(server);
+        if (await calls.AnswerAsync(to => maintenance.StatusAsync(new(), to)) is { } status)
+        {
+            await calls.RefuseAsync(
+                to => maintenance.MoveLeaderAsync(new() { TargetID = learner }, to),
+                status.Leader == status.Header.MemberId ? EtcdErrors.BadLeaderTransferee : EtcdErrors.NotLeader);
+        }
+
         await RemoveAsync(learner, members);
     }
 

@@ -25,6 +25,7 @@ internal sealed record RaftMutantCase(string Name, RaftLaw Law, bool IsOfNode = 
     [
         new("VoteTwice", RaftLaw.ElectionSafety),
         new("ForgetVote", RaftLaw.TermMonotonic),
+        new("VoteUnsynced", RaftLaw.NothingAcknowledgedLost),
         new("SkipUpToDate", RaftLaw.LeaderCompleteness),
         new("CommitOldTerm", RaftLaw.LeaderCompleteness) { Focus = RaftFocus.Rivals },
         new("CountUnsynced", RaftLaw.LeaderCompleteness) { Members = 1 },

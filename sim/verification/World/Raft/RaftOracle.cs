@@ -125,6 +125,16 @@ internal sealed class RaftOracle(Func<int> step, Action<RaftLaw> onBroken)
         }
     }
 
+    /// <summary>Checks that a vote is on the disk when it is sent, without waiting for a crash to lose it.</summary>
+    public void CheckVoteStored(Message message, HardState synced)
+    {
+        if (message is { Kind: MessageKind.VoteReply, Reject: false }
+            && synced.Term <= message.Term && (synced.Term, synced.Vote) != (message.Term, message.To))
+        {
+            Broken(RaftLaw.NothingAcknowledgedLost, $"n{message.From} votes for n{message.To}, but stores {synced}");
+        }
+    }
+
     /// <summary>Checks a message when it is sent.</summary>
     public void Sends(Message message)
     {

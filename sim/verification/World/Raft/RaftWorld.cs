@@ -549,6 +549,7 @@ internal sealed class RaftWorld : IEntropy
             }
 
             _oracle.Sends(sent);
+            _oracle.CheckVoteStored(sent, member.Disk.HardState);
             _messageBudget.Sends(sent);
             _network.Send(sent);
         }

@@ -34,6 +34,11 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
     public async Task WorkAsync(RecipeWorker worker)
     {
         await worker.PutNeighborAsync(Name);
+        if (worker.Number == 1 && kind == RecipeKind.Mutex && cluster.IsCalm)
+        {
+            await worker.RepeatAsync(times: 1, owner => RevokeWaiterAsync(worker, owner));
+        }
+
         await (worker.Number == 0 && kind == RecipeKind.Election
             ? worker.RepeatAsync(times: 1, session => ListenAsync(worker, session))
             : worker.RepeatAsync(1 + world.Choose("times", 3), session => HoldAsync(worker, session), mayShare: true));
@@ -53,6 +58,22 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
         if (store.ReadAll(Name + "/").Count > 0)
         {
             world.Fail("Released", "all workers have ended, but a claim remains");
+        }
+    }
+
+    /// <summary>A waiter whose lease was revoked does not get the lock, though it doesn't know of that yet.</summary>
+    private async Task RevokeWaiterAsync(RecipeWorker worker, Session owner)
+    {
+        var name = worker.Shared("r/revoked");
+        await using var waiter = await Session.OpenAsync(worker.Client, CancellationToken.None);
+        var held = await new DistributedMutex(owner, name).LockAsync(CancellationToken.None);
+        var waiting = new DistributedMutex(waiter, name).LockAsync(CancellationToken.None);
+        await worker.RestAsync(3);
+        await worker.Client.RevokeLeaseAsync(waiter.LeaseId, CancellationToken.None);
+        await held.DisposeAsync();
+        if ((await Task.WhenAny(waiting)).Exception?.InnerException is not SessionLostException)
+        {
+            world.Fail("Exclusive", $"a waiter has lost its lease, and its call is {waiting.Status}");
         }
     }
 

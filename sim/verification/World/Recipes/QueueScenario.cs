@@ -25,7 +25,11 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
         await worker.PutNeighborAsync(Name);
         await worker.RepeatAsync(
             2 + world.Choose("times", 4),
-            session => world.Choose("takes", 2) == 1 ? TakeAsync(worker, session) : AddAsync(worker, session),
+            async session =>
+            {
+                await worker.RestAsync(3);
+                await (world.Choose("takes", 2) == 1 ? TakeAsync(worker, session) : AddAsync(worker, session));
+            },
             mayShare: true);
     }
 
@@ -57,7 +61,6 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
         var queue = new DistributedQueue(session, worker.Shared(Name));
         _added[item] = await queue.EnqueueAsync(Encoding.UTF8.GetBytes(item), CancellationToken.None);
         _changed = cluster.Now;
-        await worker.RestAsync(3);
     }
 
     private async Task TakeAsync(RecipeWorker worker, Session session)

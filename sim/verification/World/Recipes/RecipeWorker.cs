@@ -196,9 +196,11 @@ internal sealed class RecipeWorker
         }
     }
 
-    /// <summary>Pauses for a random number of seconds.</summary>
+    /// <summary>Pauses, until a few latencies after a whole second: so the calls of workers often overlap.</summary>
     /// <param name="secondsMax">The exclusive maximum.</param>
-    public Task RestAsync(int secondsMax) => _process.Delay(_world.Choose("rest", secondsMax) * Second);
+    public Task RestAsync(int secondsMax) => _world.Choose("rest", secondsMax) is > 0 and var seconds
+        ? _process.Delay(TimeSpan.FromSeconds(seconds, _world.Choose("late", 20) - _cluster.Now.Milliseconds))
+        : Task.CompletedTask;
 
     /// <summary>Creates a token that is canceled after a random number of seconds; at least 1.</summary>
     public CancellationTokenSource Patience(int secondsMax) =>

@@ -8,7 +8,7 @@ namespace Vigil.Sim.World.Recipes;
 
 /// <summary>
 /// Tests software transactional memory: transactions move an amount between two keys and increment a counter. Each
-/// must see both keys at the same revision, and must be counted exactly once. Others add a key to a range only if
+/// must see all three at the same revision, and must be counted exactly once. Others add a key to a range only if
 /// it is empty, so it must never have two.
 /// </summary>
 internal sealed class StmScenario(SimWorld world) : IRecipeScenario
@@ -41,21 +41,17 @@ internal sealed class StmScenario(SimWorld world) : IRecipeScenario
                 async keys =>
                 {
                     var from = Number(await keys.GetAsync(worker.Shared("from")));
-                    if (world.Choose("waits", 3) == 0)
-                    {
-                        await worker.RestAsync(3);
-                    }
-
+                    await worker.RestAsync(world.Choose("waits", 3) == 0 ? 3 : 1);
                     var to = Number(await keys.GetAsync(worker.Shared("to")));
-                    if (from + to != 0)
+                    var count = Number(await keys.GetAsync(worker.Shared("count")));
+                    if (from + to != 0 || count != to)
                     {
-                        world.Fail("Serializable", $"{worker.Name} sees {from} and {to}, which never existed together");
+                        world.Fail("Serializable", $"{worker.Name} sees {from}, {to} and {count} together");
                     }
 
                     keys.Put(worker.Shared("from"), Text(from - 1));
                     keys.Put(worker.Shared("to"), Text(to + 1));
-                    var count = worker.Shared("count");
-                    keys.Put(count, Text(Number(await keys.GetAsync(count)) + 1));
+                    keys.Put(worker.Shared("count"), Text(count + 1));
                 },
                 CancellationToken.None);
             _committed++;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Server;
@@ -10,7 +11,11 @@ namespace Vigil.Sim.World.Servers;
 /// Checks that an answer is true in the step in which a member gives it. When a client could look, it has usually
 /// become true by itself.
 /// </summary>
-internal sealed class AnswerCheck(string name, LocalMember member, Action<Law, string> fail)
+/// <param name="name">The member's name.</param>
+/// <param name="member">The member.</param>
+/// <param name="written">The highest revision of a put that any member has confirmed.</param>
+/// <param name="fail">Called for each violation.</param>
+internal sealed class AnswerCheck(string name, LocalMember member, StrongBox<long> written, Action<Law, string> fail)
 {
     /// <summary>Called before a unary call is served; the result is called with its response or refusal.</summary>
     public Action<object>? OnCalled(string method, object request)
@@ -20,7 +25,7 @@ internal sealed class AnswerCheck(string name, LocalMember member, Action<Law, s
             return null;
         }
 
-        var before = member.Cluster.Status;
+        var (before, writtenBefore) = (member.Cluster.Status, written.Value);
         return answer =>
         {
             var mustRefuse = before.IsLearner && request is not (StatusRequest or RangeRequest { Serializable: true });
@@ -34,6 +39,13 @@ internal sealed class AnswerCheck(string name, LocalMember member, Action<Law, s
             {
                 case (MoveLeaderRequest move, MoveLeaderResponse):
                     CheckMoved(move.TargetID, before);
+                    break;
+                case (_, PutResponse put):
+                    written.Value = Math.Max(written.Value, put.Header.Revision);
+                    break;
+                case (LeaseTimeToLiveRequest { Keys: true }, LeaseTimeToLiveResponse keys)
+                    when keys.Header.Revision < writtenBefore:
+                    fail(Law.Reported, $"{name} lists a lease's keys without the put at {writtenBefore}: {keys}.");
                     break;
                 case (CompactionRequest { Physical: true } compaction, CompactionResponse):
                     CheckFreed(compaction.Revision);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Vigil.Core;
 using Vigil.Server;
 using Vigil.Server.Node;
@@ -54,6 +55,9 @@ internal sealed record ClusterPlan(
 
     /// <summary>Called with the violated law and a description.</summary>
     public required Action<Law, string> OnBroken { get; init; }
+
+    /// <summary>The highest revision of a put that any member has confirmed.</summary>
+    public StrongBox<long> Written { get; } = new();
 
     /// <summary>The alarms of all members.</summary>
     public required AlarmTracker Alarms { get; init; }

@@ -20,7 +20,7 @@ internal static class JsonSpellings
 
     /// <summary>
     /// Google's spelling; one with the names of the .proto files and enumerations as numbers; and that one with numbers
-    /// outside of quotes, and bytes in Base64 for URLs.
+    /// outside of quotes, bytes in Base64 for URLs, null for what is not set, and an unknown field.
     /// </summary>
     public static string[] Of(IMessage message)
     {
@@ -71,15 +71,19 @@ internal static class JsonSpellings
     };
 
     private static JsonObject Respell(JsonNode? message, MessageDescriptor kind) => new(
-        (message?.AsObject() ?? []).Select(
-            pair => KeyValuePair.Create(pair.Key, Respell(pair.Value, kind.FindFieldByName(pair.Key)))));
+        [
+            new("of_a_later_version", new JsonObject()),
+            .. kind.Fields.InDeclarationOrder().Select(
+                field => KeyValuePair.Create(field.Name, Respell(message?[field.Name], field))),
+        ]);
 
     private static JsonNode? Respell(JsonNode? value, FieldDescriptor field) => (value, field.FieldType) switch
     {
+        (null, _) => null,
         (JsonArray items, _) => new JsonArray([.. items.Select(item => Respell(item, field))]),
         (_, FieldType.Message) => Respell(value, field.MessageType),
         (_, FieldType.Int64 or FieldType.UInt64) => decimal.Parse($"{value}", CultureInfo.InvariantCulture),
         (_, FieldType.Bytes) => $"{value}".Replace('+', '-').Replace('/', '_').TrimEnd('='),
-        _ => value?.DeepClone(),
+        _ => value.DeepClone(),
     };
 }

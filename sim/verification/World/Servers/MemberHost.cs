@@ -227,7 +227,7 @@ internal sealed class MemberHost
             var quota = new QuotaCheck(
                 Name, Identity.MemberId, member.Store, member.Alarms, _plan.Limits.QuotaBytes,
                 () => node.Counted.Applied, _plan.Alarms, _plan.OnBroken);
-            var answers = new AnswerCheck(Name, member, _plan.OnBroken);
+            var answers = new AnswerCheck(Name, member, _plan.Written, _plan.OnBroken);
             server.OnCalled = (method, request) => quota.OnCalled(method, request) + answers.OnCalled(method, request);
         }
 

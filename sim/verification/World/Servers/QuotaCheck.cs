@@ -78,8 +78,8 @@ internal sealed class QuotaCheck(
     }
 
     /// <summary>
-    /// Tracks an alarm request. Listing is answered immediately; a change must have been applied on this member when
-    /// its response is sent.
+    /// Tracks an alarm request. A list is that of the moment of the call, or of the answer if the member had to catch
+    /// up first. A change must have been applied on this member when its response is sent.
     /// </summary>
     private Action<object>? OnAlarm(Api.AlarmRequest request)
     {
@@ -89,7 +89,8 @@ internal sealed class QuotaCheck(
             var expected = alarms.List(request.Alarm);
             return answer =>
             {
-                if (answer is Api.AlarmResponse response && !response.Alarms.SequenceEqual(expected))
+                if (answer is Api.AlarmResponse response && !response.Alarms.SequenceEqual(expected)
+                    && !response.Alarms.SequenceEqual(alarms.List(request.Alarm)))
                 {
                     fail(Law.QuotaKept, $"{name} has {DescribeAlarms()}, but answered {response}.");
                 }

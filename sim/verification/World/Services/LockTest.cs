@@ -49,7 +49,10 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
         }
     }
 
-    /// <summary>A caller whose lease ends while it waits gets an error, though the owner stays.</summary>
+    /// <summary>
+    /// A caller whose lease ends while it waits gets an error, though the owner stays. An observer sees the next owner,
+    /// though its value is the same.
+    /// </summary>
     private async Task LoseLeaseAsync(MachineProcess process)
     {
         var member = cluster.Connect(process)[world.Choose("member", cluster.Names.Count)];
@@ -68,7 +71,18 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
             world.Fail(VigilCluster.Progress, $"a caller has lost its lease, and its call is {waiting.Status}");
         }
 
+        using var observer = new Election.ElectionClient(member).Observe(new() { Name = Name });
+        await observer.ResponseStream.MoveNext();
         await leases.LeaseRevokeAsync(new() { ID = owner });
+        var next = (await leases.LeaseGrantAsync(new() { TTL = 10 })).ID;
+        await new Election.ElectionClient(member).CampaignAsync(new() { Name = Name, Lease = next });
+        await Task.WhenAny(observer.ResponseStream.MoveNext(), process.Delay(TimeSpan.FromSeconds(3)));
+        if (observer.ResponseStream.Current.Kv.Lease != next)
+        {
+            world.Fail("Observed", $"there is a new leader, but an observer sees {observer.ResponseStream.Current.Kv}");
+        }
+
+        await leases.LeaseRevokeAsync(new() { ID = next });
     }
 
     private async Task LockAsync(MachineProcess process, RetryingCaller caller, long lease)

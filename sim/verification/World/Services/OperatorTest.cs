@@ -82,7 +82,7 @@ internal sealed class OperatorTest(SimWorld world, VigilCluster cluster)
             return;
         }
 
-        if ((await leases.LeaseTimeToLiveAsync(new() { ID = id }, to)).TTL < 0)
+        if ((await leases.LeaseTimeToLiveAsync(new() { ID = id, Keys = true }, to)).TTL < 0)
         {
             await leases.LeaseGrantAsync(new() { ID = id, TTL = 1_000_000 }, to);
         }
