@@ -53,6 +53,9 @@ internal sealed record AuthRights
             : AuthVerdict.Denied;
     }
 
+    /// <summary>Whether a user has neither a password nor roles, as after its deletion.</summary>
+    public bool IsDeleted(string user) => Credentials[user] < 0 && RolesOf[user].IsEmpty;
+
     private static ImmutableSortedDictionary<string, T> Empty<T>() =>
         ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal);
 }

@@ -87,14 +87,21 @@ internal sealed class AuthTest
         var anybody = NewCaller("anybody");
         var grant = new LeaseGrantRequest { ID = AuthRequests.Lease, TTL = 1_000_000 };
         var put = new PutRequest { Key = ByteString.CopyFromUtf8(AuthRequests.Leased), Lease = AuthRequests.Lease };
-        var refusal = await anybody.CallAsync(Member(), async (server, to) =>
+        await SendAsync((server, to) => new Lease.LeaseClient(server).LeaseGrantAsync(grant, to).ResponseAsync);
+        await SendAsync((server, to) => new KV.KVClient(server).PutAsync(put, to).ResponseAsync);
+
+        async Task SendAsync(Func<CallInvoker, CallOptions, Task> send)
         {
-            await new Lease.LeaseClient(server).LeaseGrantAsync(grant, to);
-            await new KV.KVClient(server).PutAsync(put, to);
-        });
-        if (refusal is not null)
-        {
-            Fail($"a put was refused before any fault: {refusal.Status}");
+            // Under a small limit, a member's own first proposals may leave no room yet.
+            while (await anybody.CallAsync(Member(), send) is { } refusal)
+            {
+                if (!AuthCaller.Says(refusal, EtcdErrors.RequestTooManyRequests))
+                {
+                    Fail($"a put was refused before any fault: {refusal.Status}");
+                }
+
+                await _world.Delay(TimeSpan.FromSeconds(1));
+            }
         }
     }
 

@@ -66,6 +66,12 @@ internal sealed class AuthTester(
             possible.Add(AuthVerdict.Allowed);
         }
 
+        if (truth.Between(begin, Now).Any(rights => rights.IsDeleted(caller.User)))
+        {
+            // The token was accepted, and its user deleted before the request was applied.
+            possible.Add(AuthVerdict.Denied);
+        }
+
         if (request.Needs.IsWatch && truth.Known.Any(rights => !rights.IsEnabled))
         {
             // A member that does not know yet that authentication is enabled creates the watch without a check.

@@ -27,8 +27,11 @@ internal sealed class ScaleProbe(ClusterHost cluster, SimNetwork network, SimPro
         {
             member.IsLeaving = true;
             var request = new MemberRemoveRequest { ID = member.Identity.MemberId };
+
+            // Each member is asked to remove itself, except a learner, which serves no such call.
+            var asked = member.Node?.Status.IsLearner == true ? last : member;
             var answer = await calls.AnswerAsync(
-                to => new Cluster.ClusterClient(network.Connect(process, member.Name)).MemberRemoveAsync(request, to),
+                to => new Cluster.ClusterClient(network.Connect(process, asked.Name)).MemberRemoveAsync(request, to),
                 answer => answer.Members.All(other => other.ID != request.ID));
             if (answer is null)
             {
