@@ -3,6 +3,8 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Vigil.Cli;
 using Vigil.Properties.Cli;
+using Vigil.Properties.Control;
+using Vigil.Properties.Replay;
 using Vigil.Samples.Locks;
 using Vigil.Sim.Cli;
 using Vigil.Sim.Testing;
@@ -12,7 +14,8 @@ namespace Vigil.Properties.Released;
 
 /// <summary>
 /// What users of released builds have goes on working: their command lines, and the files in the folders that are named
-/// after the commits that wrote them. <c>.ci/released</c> builds and runs their programs.
+/// after the commits that wrote them. <c>.ci/released</c> builds and runs their programs, and
+/// <c>properties/Corpus</c> has the schedules that their sweeps wrote.
 /// </summary>
 public sealed class ReleasedTests
 {
@@ -39,6 +42,17 @@ public sealed class ReleasedTests
             "Two workers hold the lock at once.",
             Simulation.Replay(schedule, new LockTest(checksAgain: false).RunAsync).Failure?.Message);
         Assert.Null(Simulation.Replay(schedule, new LockTest(checksAgain: true).RunAsync).Failure);
+    }
+
+    [Fact]
+    public void A_released_schedule_of_an_unmodified_test_still_finds_its_bug()
+    {
+        var path = Path.Combine(Folder, "6c0211c8", "coupons.schedule.json");
+        Assert.Contains("\"format\": 2", File.ReadAllText(path), StringComparison.Ordinal);
+        var (exitCode, output, _) =
+            SimProcessRun.Run("run", TestAssembly.PathOf("Vigil.Samples.Unchanged"), "--schedule", path);
+        Assert.Equal(1, exitCode);
+        Assert.Contains("Expected: Not 175", output, StringComparison.Ordinal);
     }
 
     /// <summary>The samples of each release, as they were written for it.</summary>
