@@ -73,6 +73,7 @@ public sealed class MutantLaws(ITestOutputHelper output)
         var mutant = MutantCase.All.Single(one => one.Name == name && $"{one.Setup}" == setup);
         var find = mutant.Find(new SearchLoop(Strategy.Random, 1, mutant.ExecutionsMax, TimeProvider.System));
         Assert.True(find is not null, $"{name} was not found in {mutant.ExecutionsMax} executions.");
+        mutant.CheckReplay(find);
         output.WriteLine($"{name}: {mutant.Law} after {find.Executions} executions");
     }
 }

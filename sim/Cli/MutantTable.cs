@@ -100,7 +100,13 @@ internal sealed class MutantTable(IReadOnlyList<Strategy> strategies, int search
                 strategy, MutantCase.SeedOf(i, Seed), Executions ?? mutant.ExecutionsMax, TimeProvider.System);
             var find = mutant.Find(loop with { Time = Time });
             cell.Counts.Add(find?.Executions ?? int.MaxValue);
-            if (ShrinkExecutions == 0 || column > 0 || find?.Execution is not ExecutionReport failure)
+            if (find is null)
+            {
+                continue;
+            }
+
+            mutant.CheckReplay(find);
+            if (ShrinkExecutions == 0 || column > 0 || find.Execution is not ExecutionReport failure)
             {
                 continue;
             }

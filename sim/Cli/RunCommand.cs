@@ -139,10 +139,20 @@ internal static class RunCommand
             };
             var mutants = Mutants.Find(mutant) ?? throw Invariant.Unreachable("The name was validated.");
             var exitCode = ExitCodes.Held;
-            var hung = Watchdog.Run(TimeSpan.FromSeconds(stepSeconds), () => exitCode = parsed.GetValue(HashOnly)
-                ? PrintHashes(options, mutants, workers)
-                : Run(options, mutants, workers, parsed.GetValue(Verbose)));
-            return hung is null ? exitCode : Report(hung);
+            try
+            {
+                var hung = Watchdog.Run(TimeSpan.FromSeconds(stepSeconds), () => exitCode = parsed.GetValue(HashOnly)
+                    ? PrintHashes(options, mutants, workers)
+                    : Run(options, mutants, workers, parsed.GetValue(Verbose)));
+                return hung is null ? exitCode : Report(hung);
+            }
+            catch (ExecutionFailedException failure)
+            {
+                Console.Error.WriteLine(
+                    $"{failure.Message}\n`--seed 0x{failure.Seed:x} -n 1` with the same options runs it again, unless "
+                    + $"the strategy learns.\n{failure.InnerException}");
+                return ExitCodes.Broken;
+            }
         }
     }
 

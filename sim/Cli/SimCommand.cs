@@ -4,7 +4,6 @@ using Vigil.Sim.Cli.Audit;
 using Vigil.Sim.Cli.Museum;
 using Vigil.Sim.Cli.Score;
 using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.World.Search;
 
 namespace Vigil.Sim.Cli;
 
@@ -40,17 +39,10 @@ internal static class SimCommand
         {
             return ExitCodes.Stopped;
         }
-        catch (NotDeterministicException leak)
+        catch (Exception failure) when (failure.GetBaseException() is NotDeterministicException leak)
         {
             await Console.Error.WriteLineAsync(leak.Message);
             return ExitCodes.Diverged;
-        }
-        catch (ExecutionFailedException failure)
-        {
-            await Console.Error.WriteLineAsync(
-                $"{failure.Message}\n`run --seed 0x{failure.Seed:x} -n 1` with the same options runs it again, unless "
-                + $"the strategy learns.\n{failure.InnerException}");
-            return ExitCodes.Broken;
         }
         catch (Exception failure)
         {

@@ -28,6 +28,9 @@ internal static class CoyoteSearch
             .WithTestingIterations((uint)loop.Executions)
             .WithRandomGeneratorSeed(seed)
             .WithMaxSchedulingSteps(10_000_000)
+
+            // Work that makes no choice of Coyote's, such as shrinking a failure, is no deadlock.
+            .WithDeadlockTimeout(int.MaxValue)
             .WithPotentialDeadlocksReportedAsBugs(false)
             .WithPartiallyControlledConcurrencyAllowed(false)
             .WithTelemetryEnabled(false);

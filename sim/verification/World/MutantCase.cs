@@ -105,21 +105,36 @@ internal sealed record MutantCase(
     public static ulong SeedOf(int search, ulong first = 1) => unchecked(first + ((ulong)search * 1_000_003));
 
     /// <summary>Searches for the bug; null if it was not found within the limits of the loop.</summary>
-    /// <exception cref="NotDeterministicException">The failure does not replay.</exception>
+    /// <exception cref="ExecutionFailedException">An execution ended with an exception.</exception>
     public MutantFind? Find(SearchLoop loop)
     {
         MutantFind? find = null;
-        (loop with { Engine = CoyoteSearch.For(loop.Strategy) }).Run(
-            (chooser, seed, place) =>
+        (loop with { Engine = CoyoteSearch.For(loop.Strategy) }).Run(Execute, (_, _) => find is null);
+        return find;
+
+        IExecution Execute(IChooser chooser, ulong seed, int place)
+        {
+            try
             {
                 var (execution, fails) = Run(chooser);
                 find = fails ? new MutantFind(place + 1, seed, execution) : null;
                 return execution;
-            },
-            (_, _) => find is null);
-        return find is null || Run(new ReplayChooser(find.Execution.Choices, isStrict: true)).Fails
-            ? find
-            : throw new NotDeterministicException(find.Seed, $"with {Name} it failed once, and passed once");
+            }
+            catch (Exception failure) when (failure is not OutOfMemoryException)
+            {
+                throw new ExecutionFailedException(seed, failure);
+            }
+        }
+    }
+
+    /// <summary>Runs a failing execution again.</summary>
+    /// <exception cref="NotDeterministicException">It differs.</exception>
+    public void CheckReplay(MutantFind find)
+    {
+        if (Run(new ReplayChooser(find.Execution.Choices, isStrict: false)).Execution.Hash != find.Execution.Hash)
+        {
+            throw new NotDeterministicException(find.Seed, $"the failure with {Name} does not replay");
+        }
     }
 
     private static IEnumerable<MutantCase> OfRecipe(RecipeKind kind, params string[] names) =>

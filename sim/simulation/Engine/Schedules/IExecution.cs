@@ -8,6 +8,9 @@ internal interface IExecution
     /// <summary>The choices that were made.</summary>
     IReadOnlyList<Choice> Choices { get; }
 
+    /// <summary>A hash of everything that was chosen and observed.</summary>
+    ulong Hash { get; }
+
     /// <summary>The effort to read its story; the first number counts most.</summary>
     (int, int) Size { get; }
 }

@@ -117,7 +117,7 @@ internal sealed class RetentionCheck
         _ => null,
     };
 
-    /// <summary>The fields that may count or lead to a collection; none for classes that are not the server's.</summary>
+    /// <summary>The fields that may count or lead to a collection; none for classes outside the server.</summary>
     private static (FieldInfo, string)[] FieldsOf(Type type)
     {
         var owner = type.Name.Split('`')[0];
