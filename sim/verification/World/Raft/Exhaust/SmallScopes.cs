@@ -181,7 +181,7 @@ internal static class SmallScopes
     /// </summary>
     public static IReadOnlyList<string> MutantsInNone { get; } =
     [
-        "InstallOld", "ForgetLostSnapshot", "TrustOldCommit", "CampaignUnapplied", "CommitByAll",
+        "InstallOld", "ForgetLostSnapshot", "TrustOldCommit", "CampaignUnapplied", "CommitByAll", "VoteUnsynced",
     ];
 
     /// <summary>Finds a scope by name; null when there is none.</summary>
