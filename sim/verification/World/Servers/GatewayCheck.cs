@@ -18,10 +18,16 @@ namespace Vigil.Sim.World.Servers;
 /// <remarks>HTTP itself is not simulated: <c>scenarios/gateway</c> tests it over real connections.</remarks>
 internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
 {
+    /// <summary>Above this size a message takes longer to check than a whole execution takes to run.</summary>
+    private const int SmallBytesMax = 1_024;
+
     private static readonly HashSet<string> Methods = [.. Routes.All.Values];
 
     /// <summary>The types of messages that were checked with all their fields set.</summary>
     private readonly HashSet<MessageDescriptor> _filled = [];
+
+    /// <summary>The types of which a large message was checked.</summary>
+    private readonly HashSet<MessageDescriptor> _large = [];
     private int _requests;
 
     /// <summary>Returns a binder that adds this check to the services that are bound to a server.</summary>
@@ -53,21 +59,31 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
             : continuation(requestStream, responseStream, context);
     }
 
+    /// <summary>Requests take the spellings by turns; a filled message takes all.</summary>
     private async Task CheckRequestAsync(IMessage request)
     {
-        _requests++;
-        foreach (var message in WithFilled(request))
+        var spellings = JsonSpellings.All;
+        if (ShouldCheck(request))
         {
-            foreach (var json in JsonSpellings.Of(message))
+            await CheckRequestAsync(request, spellings[_requests++ % spellings.Count](request));
+        }
+
+        if (FilledOnce(request.Descriptor) is { } filled)
+        {
+            foreach (var spell in spellings)
             {
-                await CheckRequestAsync(message, json);
+                await CheckRequestAsync(filled, spell(filled));
             }
         }
     }
 
-    /// <summary>The message and, the first time, one of its type with values that workloads don't have.</summary>
-    private IMessage[] WithFilled(IMessage message) =>
-        _filled.Add(message.Descriptor) ? [message, JsonSpellings.Fill(message.Descriptor, _requests)] : [message];
+    /// <summary>Every small message is checked, and the first large one of each type.</summary>
+    private bool ShouldCheck(IMessage message) =>
+        message.CalculateSize() <= SmallBytesMax || _large.Add(message.Descriptor);
+
+    /// <summary>A message with values that workloads don't have; null if its type has had one.</summary>
+    private IMessage? FilledOnce(MessageDescriptor kind) =>
+        _filled.Add(kind) ? JsonSpellings.Fill(kind, _requests) : null;
 
     private async Task CheckRequestAsync(IMessage request, string json)
     {
@@ -89,13 +105,23 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
 
     private void CheckResponse(IMessage response)
     {
-        foreach (var message in WithFilled(response))
+        if (ShouldCheck(response))
         {
-            var json = Encoding.UTF8.GetString(JsonFormat.Build(writer => JsonFormat.Write(writer, message)).Span);
-            if (!message.Equals(JsonParser.Default.Parse(json, message.Descriptor)))
-            {
-                fail(Law.Compatible, $"The gateway writes {message} as {json}.");
-            }
+            CheckWritten(response);
+        }
+
+        if (FilledOnce(response.Descriptor) is { } filled)
+        {
+            CheckWritten(filled);
+        }
+    }
+
+    private void CheckWritten(IMessage response)
+    {
+        var json = Encoding.UTF8.GetString(JsonFormat.Build(writer => JsonFormat.Write(writer, response)).Span);
+        if (!response.Equals(JsonParser.Default.Parse(json, response.Descriptor)))
+        {
+            fail(Law.Compatible, $"The gateway writes {response} as {json}.");
         }
     }
 

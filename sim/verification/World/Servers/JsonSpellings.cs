@@ -22,11 +22,12 @@ internal static class JsonSpellings
     /// Google's spelling; one with the names of the .proto files and enumerations as numbers; and that one with numbers
     /// outside of quotes, bytes in Base64 for URLs, null for what is not set, and an unknown field.
     /// </summary>
-    public static string[] Of(IMessage message)
-    {
-        var json = ProtoNames.Format(message);
-        return [JsonFormatter.Default.Format(message), json, $"{Respell(JsonNode.Parse(json), message.Descriptor)}"];
-    }
+    public static IReadOnlyList<Func<IMessage, string>> All { get; } =
+    [
+        JsonFormatter.Default.Format,
+        ProtoNames.Format,
+        static message => Respell(JsonNode.Parse(ProtoNames.Format(message)), message.Descriptor).ToJsonString(),
+    ];
 
     /// <summary>A message in which every field has a value that is easily read or written wrongly.</summary>
     /// <param name="kind">The type of the message.</param>
