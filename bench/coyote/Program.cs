@@ -27,7 +27,9 @@ internal static class Program
             for (var seed = 1U; seed <= Seeds; seed++)
             {
                 coyote.Add(CoyoteRun.Search(program, SchedulesMax, seed * SchedulesMax));
-                var result = await tests.SearchAsync(NameOf(program), SchedulesMax, seed * SchedulesMax);
+                var result = await tests.SearchAsync(
+                    NameOf(program),
+                    new() { Executions = SchedulesMax, Seed = seed * SchedulesMax, Escalates = false });
                 vigil.Add(result.Failure is null ? null : result.Executions);
             }
 
@@ -48,8 +50,7 @@ internal static class Program
             var begin = TimeProvider.System.GetTimestamp();
             CoyoteRun.Search(SmallPrograms.Correct, SpeedSchedules, 1);
             var coyote = SpeedSchedules / TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
-            var vigil = (await tests.CompareAsync(
-                NameOf(SmallPrograms.Correct), SpeedSchedules, 1, default, switchesAtLocks: false, default))
+            var vigil = (await tests.CompareAsync(NameOf(SmallPrograms.Correct), new() { Executions = SpeedSchedules }))
                 .ExecutionsASecond;
             if (round > 0)
             {

@@ -17,6 +17,8 @@ public sealed class ExhaustTests
     /// </summary>
     private const int FirstTimes = 2;
 
+    private static readonly ScheduleOptions Options = new() { Executions = ExecutionsMax };
+
     private static readonly Lazy<Task<ControlledTests>> Small = TestAssembly.Open(Programs);
 
     private static readonly Lazy<Task<ControlledTests>> Samples =
@@ -67,7 +69,7 @@ public sealed class ExhaustTests
     [Fact]
     public async Task A_fixed_sample_passes_under_all_schedules()
     {
-        var held = await (await Samples.Value).ExhaustAsync(NameOf(isFixed: true), ExecutionsMax);
+        var held = await (await Samples.Value).ExhaustAsync(NameOf(isFixed: true), Options);
         Assert.Null(held.Failure?.Text);
         Assert.True(held.All?.IsComplete);
     }
@@ -75,7 +77,7 @@ public sealed class ExhaustTests
     [Fact]
     public async Task An_exhaustive_search_finds_a_bug_that_replays()
     {
-        var broken = await (await Samples.Value).ExhaustAsync(NameOf(isFixed: false), ExecutionsMax);
+        var broken = await (await Samples.Value).ExhaustAsync(NameOf(isFixed: false), Options);
         Assert.Contains("Assert.Single() Failure", broken.Failure?.Message, StringComparison.Ordinal);
         Assert.Null(broken.Failure?.Doubt);
         Assert.False(broken.All?.IsComplete);

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Vigil.Sim.Control;
-using Vigil.Sim.Strategies;
 using Xunit;
 
 namespace Vigil.Properties.Control;
@@ -92,7 +91,7 @@ public sealed class RepeatabilityTests
     /// <summary>Packages take a timestamp of 0 to mean that none was taken.</summary>
     [Fact]
     public Task Timestamps_do_not_start_at_zero() =>
-        Schedules.CheckAsync(LookAtTimestampAsync, new ScheduleOptions { Executions = 1 });
+        Steered.CheckAsync(LookAtTimestampAsync, new ScheduleOptions { Executions = 1 });
 
     private static Task LookAtTimestampAsync()
     {
@@ -107,7 +106,7 @@ public sealed class RepeatabilityTests
     public async Task An_execution_is_the_same_in_a_fresh_process_and_after_others(string test)
     {
         var traces = await (await Tests.Value).CompareAsync(
-            $"{typeof(RepeatabilityTests).FullName}.{test}", Executions, 1, Strategy.Random, false, default);
+            $"{typeof(RepeatabilityTests).FullName}.{test}", new ScheduleOptions { Executions = Executions });
         Assert.Null(traces.Failure);
         Assert.Equal((Executions, Executions, Executions), (traces.Executions, traces.Same, traces.SameAlone));
     }

@@ -27,8 +27,8 @@ public sealed class RewritingTests
     public void Every_rewritten_method_compiles(Type ofAssembly, bool tellsAll)
     {
         var context = new AssemblyLoadContext("rewritten");
-        var (assembly, _) = SharedUseWriter.Rewrite(ofAssembly.Assembly.Location, tellsAll);
-        var methods = context.LoadFromStream(assembly).GetTypes()
+        var (assembly, _, _) = SharedUseWriter.Rewrite(ofAssembly.Assembly.Location, first: 0, "unused.pdb", tellsAll);
+        var methods = context.LoadFromStream(new MemoryStream(assembly)).GetTypes()
             .Select(Close)
             .OfType<Type>()
             .SelectMany(static type => type.GetMembers(All).OfType<MethodBase>())

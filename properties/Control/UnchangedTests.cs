@@ -139,8 +139,8 @@ public sealed class UnchangedTests
         (exitCode, output, _) = SimProcessRun.Run("explain", file.Path, "-o", page.Path);
         Assert.Equal(1, exitCode);
         Assert.Contains("cause     The test fails in ", output, StringComparison.Ordinal);
-        Assert.Equal(1, SimProcessRun.Run("explain", file.Path, "-o", page.Path, "--no-cause").ExitCode);
-        Assert.Equal(found.Failure?.Page, await File.ReadAllTextAsync(page.Path));
+        Assert.Equal(1, SimProcessRun.Run("explain", file.Path, "-o", page.Path).ExitCode);
+        Assert.Equal(found.Failure?.Found.Page, await File.ReadAllTextAsync(page.Path));
     }
 
     [Fact]

@@ -27,6 +27,9 @@ public sealed class XunitFeatureTests
     [InlineData("TheoryTests.Optional_parameter(1)")]
     [InlineData("TheoryTests.Inferred_type_argument(a)")]
     [InlineData("FixtureTests.Collection_and_class_fixtures_are_created")]
+    [InlineData("TheoryTests.Row_that_the_test_changes(System.Collections.Generic.List`1[System.Int32])")]
+    [InlineData("LifetimeTests.Private_fact")]
+    [InlineData("LifetimeTests.Attribute_runs_before_the_test")]
     [InlineData("AsyncTests.Async_void_passes")]
     [InlineData("ProcessTests.Files_next_to_the_test_assembly_are_found")]
     [InlineData("ProcessTests.Stdout_can_be_written_to")]
@@ -41,6 +44,7 @@ public sealed class XunitFeatureTests
     [InlineData("TheoryTests.Array_argument([2])", "Assert.Equal() Failure")]
     [InlineData("TheoryTests.Rows_with_the_same_text(Vigil.Properties.Kinds.Odd) #2", "Assert.Equal() Failure")]
     [InlineData("TheoryTests.Row_source_that_throws", "There are no rows.")]
+    [InlineData("LifetimeTests.Assertion_is_not_hidden_by_the_cleanup", "Assert.Equal() Failure")]
     [InlineData("AsyncTests.Async_void_fails", "It is late.")]
     [InlineData("AsyncTests.FSharp_async_fails", "It is late.")]
     [InlineData("AsyncTests.ValueTask_fails", "It is late.")]
@@ -50,6 +54,10 @@ public sealed class XunitFeatureTests
         Assert.Contains(message, failure?.Message, StringComparison.Ordinal);
         Assert.Null(failure?.Doubt);
     }
+
+    [Fact]
+    public async Task A_fact_in_an_internal_class_is_no_test() =>
+        Assert.DoesNotContain((await Opened.Value).Names, name => name.Contains("Internal", StringComparison.Ordinal));
 
     [Fact]
     public void Theory_arguments_are_converted_to_the_parameter_types()

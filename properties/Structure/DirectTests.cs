@@ -10,12 +10,13 @@ public sealed partial class DirectTests
 
     /// <summary>
     /// OneProcess.cs and FaultTests.cs make no network connections: their server runs in the client's process.
+    /// WebTests.cs turns proxies off itself.
     /// </summary>
     [Fact]
     public void Only_the_listed_files_create_connections() => Assert.Equal(
         [
             "interop/differential/Server.cs", "interop/fuzz/MemberProcess.cs", "properties/Control/FaultTests.cs",
-            "properties/threads/OneProcess.cs", "scenarios/Direct.cs",
+            "properties/threads/OneProcess.cs", "properties/threads/WebTests.cs", "scenarios/Direct.cs",
         ],
         Sources.All()
             .Where(source => !source.Path.EndsWith("DirectTests.cs", StringComparison.Ordinal)

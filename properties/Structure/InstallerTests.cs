@@ -37,7 +37,10 @@ public sealed partial class InstallerTests
     {
         var skipped = Sources.All().Where(source =>
             IsTest(source.Path)
-                && source.Path != Here && !source.Path.StartsWith("properties/Tools/", StringComparison.Ordinal));
+                && source.Path != Here && !source.Path.StartsWith("properties/Tools/", StringComparison.Ordinal)
+
+                // These are input for the search, which must treat skips as xunit does.
+                && !source.Path.StartsWith("properties/xunit3/", StringComparison.Ordinal));
         Assert.Empty(skipped.SelectMany(source => Matches(Skipped(), source.Path, source.Text)));
     }
 

@@ -25,16 +25,20 @@ public sealed class ReferenceTests
         ["sim/simulation"] = ["impl/seams", "sim/hooks"],
         ["sim/xunit"] = ["sim/simulation"],
         ["sim/xunit3"] = ["sim/simulation"],
+        ["sim/nunit"] = ["sim/simulation"],
+        ["sim/mstest"] = ["sim/simulation"],
+        ["sim/tunit"] = ["sim/simulation"],
         ["sim/verification"] = ["model", "impl/client", "impl/raft", "impl/server", "impl/storage", "sim/simulation"],
         ["sim"] = ["sim/verification"],
         ["sim/mutation"] = [],
         ["properties"] =
         [
-            "sim", "sim/mutation", "impl/cli", "properties/kinds", "properties/threads",
+            "sim", "sim/mutation", "impl/cli", "properties/frameworks", "properties/kinds", "properties/threads",
             "properties/xunit3", "samples/locks", "samples/unchanged", "samples/web",
         ],
         ["properties/bugs"] = ["properties"],
         ["properties/coyote"] = ["sim"],
+        ["properties/frameworks"] = [],
         ["properties/kinds"] = [],
         ["properties/threads"] = ["impl/client", "impl/server"],
         ["properties/xunit3"] = ["sim/xunit3"],
@@ -63,6 +67,9 @@ public sealed class ReferenceTests
         ["sim/verification"] = ["Microsoft.Coyote.Core", "Microsoft.Coyote.Test"],
         ["sim/xunit"] = ["xunit.extensibility.execution"],
         ["sim/xunit3"] = ["xunit.v3.extensibility.core"],
+        ["sim/nunit"] = ["NUnit"],
+        ["sim/mstest"] = ["MSTest.TestFramework"],
+        ["sim/tunit"] = ["TUnit.Core"],
         ["sim"] = ["Spectre.Console", "System.CommandLine"],
     };
 

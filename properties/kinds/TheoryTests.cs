@@ -22,6 +22,16 @@ public class TheoryTests
     /// <summary>Rows whose source throws.</summary>
     public static TheoryData<int> Missing => throw new FileNotFoundException("There are no rows.");
 
+    public static TheoryData<List<int>> Lists => new() { new List<int>() };
+
+    [Theory]
+    [MemberData(nameof(Lists))]
+    public void Row_that_the_test_changes(List<int> list)
+    {
+        list.Add(1);
+        Assert.Single(list);
+    }
+
     /// <summary>The second row fails.</summary>
     [Theory]
     [InlineData(new[] { 1 })]

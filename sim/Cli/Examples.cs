@@ -17,6 +17,7 @@ internal static class Examples
         ["audit replay"] = ["audit replay docs/audit/tombstone.story.json --etcd /usr/bin/etcd --runs 10"],
         ["audit shrink"] = ["audit shrink audits/…/Unique.story.json --etcd /usr/bin/etcd --seconds 60"],
         ["bench"] = ["bench", "bench --rounds 9 --checker 1000000"],
+        ["check"] = ["check MyTests.dll"],
         ["compare"] = ["compare", "compare --seeds 5 -n 1000"],
         ["exhaust"] =
         [
@@ -41,11 +42,12 @@ internal static class Examples
         ["replay"] =
         [
             "replay failures/RepeatAfterSync-*.schedule.json",
+            "replay --debug failures/MyTests_Cache.schedule.json",
             "replay --test failures/RepeatAfterSync-*.schedule.json",
         ],
         ["run"] =
         [
-            "run MyTests.dll", "run MyTests.dll --filter Cache -n 5000 --races",
+            "run MyTests.dll", "run MyTests.dll --filter Cache --seconds 300 --junit results.xml",
             "run MyTests.dll --faults pause,clock,http", "run MyTests.dll --filter Stock --exhaust -n 20000",
             "run", "run --members 3", "run -n 100000 --seed 0x2a --strategy Portfolio", "run --mutant RepeatAfterSync",
         ],

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Vigil.Sim.Cli.Tests;
 using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Testing.Explain;
 using Vigil.Sim.World.Explain;
@@ -52,7 +53,8 @@ internal static class ExplainCommand
 
             var ranks = !parsed.GetValue(NoCause);
             return RecordedTest.IsIn(path)
-                ? await RecordedTest.RunAsync(path, ranks, failure => Write(page, failure), stop)
+                ? await RecordedTest.RunAsync(
+                    path, ranks ? ReplayMode.RanksCauses : ReplayMode.Plain, failure => Write(page, failure), stop)
                 : RecordedSchedule.Run(
                     path, parsed.GetValue(RecordedSchedule.Exact), found => Write(path, page, found, ranks));
         });

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vigil.Sim.Cli.Tests;
 using Vigil.Sim.World.Failures;
 
 namespace Vigil.Sim.Cli;
@@ -18,6 +19,11 @@ internal static class ReplayCommand
         Description = "Only print a C# test that reproduces the failure.",
     };
 
+    private static readonly Option<bool> Debug = new("--debug")
+    {
+        Description = "For a test of your own: wait until a debugger is attached, and stop at the step that decides.",
+    };
+
     public static Command Create()
     {
         var command = new Command(
@@ -25,9 +31,9 @@ internal static class ReplayCommand
             "Replays a failure. In another build, it searches for the same failure. Exits with 1 if the failure was "
             + "reproduced, with 0 if it is gone, and with 3 if that is unknown.")
         {
-            PathArgument, RecordedSchedule.Exact, AsTest,
+            PathArgument, RecordedSchedule.Exact, AsTest, Debug,
         };
-        command.Excludes(AsTest, "has no effect with --test.", RecordedSchedule.Exact);
+        command.Excludes(AsTest, "has no effect with --test.", RecordedSchedule.Exact, Debug);
         command.SetAction(async (parsed, stop) =>
         {
             var path = parsed.GetRequiredValue(PathArgument);
@@ -36,8 +42,10 @@ internal static class ReplayCommand
                 return PrintTest(path);
             }
 
-            return RecordedTest.IsIn(path)
-                ? await RecordedTest.RunAsync(path, ranksCauses: false, RecordedTest.Print, stop)
+            var mode = parsed.GetValue(Debug) ? ReplayMode.Debugs : ReplayMode.Plain;
+            return RecordedTest.IsIn(path) ? await RecordedTest.RunAsync(path, mode, RecordedTest.Print, stop)
+                : mode == ReplayMode.Debugs ? SearchOptions.ReportError(
+                    $"--debug is for tests of your own, and {path} is not the schedule of one.")
                 : RecordedSchedule.Run(path, parsed.GetValue(RecordedSchedule.Exact), found => Print(path, found));
         });
         return command;

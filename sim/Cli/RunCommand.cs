@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Vigil.Cli;
 using Vigil.Seams;
+using Vigil.Sim.Cli.Tests;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Hosting;
@@ -20,7 +21,8 @@ internal static class RunCommand
 
     private static readonly Option<int?> Executions = new("--executions", "-n")
     {
-        Description = "The number of executions; 5000 by default, 1000 for each test of an assembly.",
+        Description = "The number of executions; 5000 by default. For each test of an assembly, 1000 to 10000 within "
+            + "20 seconds, unless --seconds is given.",
     };
 
     private static readonly Option<Strategy> By = new("--strategy")
@@ -62,27 +64,27 @@ internal static class RunCommand
     {
         var command = new Command(
             "run",
-            "Searches your xunit tests for races: runs each under many schedules, unmodified. Without an assembly, it "
+            "Searches your tests for races: runs each under many schedules, unmodified. Without an assembly, it "
             + "searches the whole system of Vigil in the same way.")
         {
-            RunTests.Assembly, Executions, SearchOptions.Seed, By,
+            RunTests.Assembly, Executions, SearchOptions.Seconds, SearchOptions.Seed, By, SearchOptions.Workers,
         };
         Option[] ofTests =
         [
-            RunTests.Filter, RunTests.Races, RunTests.RacesIn, RunTests.Locks, RunTests.Faults, RunTests.ResetStatics,
+            RunTests.Filter, RunTests.Output, RunTests.JUnit, RunTests.ShrinkSeconds, RunTests.NoEscalation,
+            RunTests.Locks, RunTests.Races, RunTests.RacesIn, RunTests.Faults, RunTests.ResetStatics,
             RunTests.Exhaust, RunTests.Schedule, RunTests.Determinism,
         ];
         Option[] ofVigil =
-        [
-            SearchOptions.Seconds, SearchOptions.Members, Slowly, SearchOptions.Mutant, SearchOptions.Workers,
-            CheckEvery, StepSeconds, HashOnly, Verbose,
-        ];
+            [SearchOptions.Members, Slowly, SearchOptions.Mutant, CheckEvery, StepSeconds, HashOnly, Verbose];
         foreach (var option in ofTests.Concat(ofVigil))
         {
             command.Options.Add(option);
         }
 
-        HelpPage.Group(command, "Search", Executions.Name, SearchOptions.Seed.Name, By.Name);
+        HelpPage.Group(
+            command, "Search", Executions.Name, SearchOptions.Seconds.Name, SearchOptions.Seed.Name, By.Name,
+            SearchOptions.Workers.Name);
         HelpPage.Group(command, "With an assembly of tests", [.. ofTests.Select(option => option.Name)]);
         HelpPage.Group(command, "Without an assembly", [.. ofVigil.Select(option => option.Name)]);
         command.Needs(RunTests.Assembly, ForTests, ofTests);

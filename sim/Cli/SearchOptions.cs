@@ -17,7 +17,7 @@ internal static class SearchOptions
 
     public static readonly Option<int> Seconds = new("--seconds")
     {
-        Description = "The maximum time, in seconds; 0 for no limit.",
+        Description = "The maximum time of a search, in seconds; 0 for no limit.",
     };
 
     public static readonly Option<string> Seed = new("--seed")
@@ -45,8 +45,8 @@ internal static class SearchOptions
 
     public static readonly Option<int> Workers = new("--workers")
     {
-        Description = "The number of threads, which does not change the result; one per core by default. Strategies "
-            + "that learn (QLearning, Mutation, Portfolio and Coyote's) use one.",
+        Description = "The number of threads, or of tests at once, which does not change the result; one per core by "
+            + "default. Strategies that learn (QLearning, Mutation, Portfolio and Coyote's) use one.",
         DefaultValueFactory = static _ => Math.Min(Environment.ProcessorCount, ThreadWorkers.CountMax),
     };
 

@@ -3,6 +3,7 @@ using Vigil.Cli;
 using Vigil.Sim.Cli.Audit;
 using Vigil.Sim.Cli.Museum;
 using Vigil.Sim.Cli.Score;
+using Vigil.Sim.Cli.Tests;
 using Vigil.Sim.Engine.Determinism;
 
 namespace Vigil.Sim.Cli;
@@ -64,6 +65,7 @@ internal static class SimCommand
             "Finds races in your own .NET tests, and replays them. The same search tests Vigil itself.")
         {
             RunCommand.Create(),
+            CheckCommand.Create(),
             ReplayCommand.Create(),
             ShrinkCommand.Create(),
             ExplainCommand.Create(),
@@ -79,7 +81,7 @@ internal static class SimCommand
             AuditCommand.Create(),
             ScoreWorkerCommand.Create(),
         };
-        HelpPage.Group(root, "Your tests", "run", "replay", "explain");
+        HelpPage.Group(root, "Your tests", "run", "check", "replay", "explain");
         HelpPage.Group(
             root, "Vigil's simulation", "shrink", "sweep", "merge", "exhaust", "raft", "mutants", "museum", "compare",
             "bench", "score");

@@ -58,6 +58,9 @@ public abstract class Controller
     /// <summary>Called when the thread sleeps.</summary>
     public virtual int Sleep(int milliseconds) => Passes;
 
+    /// <summary>Called when the thread spins for a moment.</summary>
+    public virtual int SpinWait() => Passes;
+
     /// <summary>Called when the thread yields.</summary>
     public virtual int Yield() => Passes;
 
@@ -110,8 +113,16 @@ public abstract class Controller
     /// <summary>Called before another process is started.</summary>
     public virtual int StartingProcess() => Passes;
 
-    /// <summary>Called before a socket is created.</summary>
-    public virtual int OpeningSocket() => Passes;
+    /// <summary>
+    /// Called instead of a native function of sockets, with its name and its first arguments. Returns its result.
+    /// </summary>
+    public virtual int SocketCall(object name, nint first, nint second, nint third, nint fourth, nint fifth) => Passes;
+
+    /// <summary>Called when a blocking call of a socket can't complete at once, with its queue of operations.</summary>
+    public virtual int SocketBlocks(object context) => Passes;
+
+    /// <summary>Called before a host name is looked up.</summary>
+    public virtual int Resolving(object? name) => Passes;
 
     /// <summary>Called when an HTTP client is given its handler. Returns the handler to use instead.</summary>
     public virtual object? HttpHandler(object? handler) => handler;

@@ -6,44 +6,41 @@ using Xunit.Sdk;
 namespace Vigil.Simulation.Xunit;
 
 /// <summary>
-/// Replaces <c>[Fact]</c> or <c>[Theory]</c>: the test runs under one schedule after another until it fails. The
-/// failure has its story, the seed, and a file that replays it.
+/// Replaces <c>[Fact]</c> or <c>[Theory]</c>: the test runs under one schedule after another until it fails.
 /// </summary>
 /// <remarks>
-/// The test need not be changed: the search controls its tasks, threads, locks, timers and clocks, in virtual time.
-/// It runs in a separate process, in a copy of .NET that is built on first use, which takes about a minute.
+/// The search controls its tasks, threads, locks, timers, clocks and sockets, in virtual time and in a separate
+/// process. A failure has its story and a file that replays it. A test that can't be searched is skipped, with the
+/// reason.
 /// </remarks>
 [XunitTestCaseDiscoverer("Vigil.Simulation.Xunit.SimulatedDiscoverer", "Vigil.Simulation.Xunit")]
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SimulatedAttribute : FactAttribute
 {
-    /// <summary>The maximum number of executions. At least 1.</summary>
+    /// <inheritdoc cref="ScheduleOptions.Executions"/>
     public int Executions { get; set; } = 1000;
 
-    /// <summary>The seed of the first execution. Each later execution takes the next number.</summary>
+    /// <summary>The real time after which the search stops, in seconds; 0 for the default.</summary>
+    public int Seconds { get; set; }
+
+    /// <inheritdoc cref="ScheduleOptions.Seed"/>
     public ulong Seed { get; set; } = 1;
 
-    /// <summary>The search strategy.</summary>
+    /// <inheritdoc cref="ScheduleOptions.Escalates"/>
+    public bool Escalates { get; set; } = true;
+
+    /// <inheritdoc cref="ScheduleOptions.Strategy"/>
     public Strategy Strategy { get; set; }
 
-    /// <summary>
-    /// True to also switch threads before a free lock is entered. This finds failures that need a switch between two
-    /// critical sections, and takes more steps.
-    /// </summary>
+    /// <inheritdoc cref="ScheduleOptions.SwitchesAtLocks"/>
     public bool SwitchesAtLocks { get; set; }
 
-    /// <summary>
-    /// True to also switch threads where the test's own projects use a field or a collection. A data race found there
-    /// is a failure, even if the test passes. Takes many more steps.
-    /// </summary>
+    /// <inheritdoc cref="ScheduleOptions.FindsRaces"/>
     public bool FindsRaces { get; set; }
 
-    /// <summary>The faults to inject, each at most once in an execution: <c>Faults.Pause | Faults.Http</c>.</summary>
+    /// <inheritdoc cref="ScheduleOptions.Faults"/>
     public Faults Faults { get; set; }
 
-    /// <summary>
-    /// True to load the test's assemblies anew for each execution, so that static fields start as in a new process.
-    /// Takes much longer.
-    /// </summary>
+    /// <inheritdoc cref="ScheduleOptions.ResetsStatics"/>
     public bool ResetsStatics { get; set; }
 }

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Vigil.Sim.Control;
-using Vigil.Sim.Strategies;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -23,34 +22,37 @@ internal sealed class SimulatedTestCase : XunitTestCase
     }
 
     /// <inheritdoc/>
-    public override Task<RunSummary> RunAsync(
+    /// <remarks>xunit 2 must know that a test is skipped before it begins, so the search comes first.</remarks>
+    public override async Task<RunSummary> RunAsync(
         IMessageSink diagnosticMessageSink,
         IMessageBus messageBus,
         object[] constructorArguments,
         ExceptionAggregator aggregator,
         CancellationTokenSource cancellationTokenSource)
     {
-        var attribute = TestMethod.Method.GetCustomAttributes(typeof(SimulatedAttribute)).Single();
-        var search = new TestSearch(new ScheduleOptions
-        {
-            Executions = attribute.GetNamedArgument<int>(nameof(SimulatedAttribute.Executions)),
-            Seed = attribute.GetNamedArgument<ulong>(nameof(SimulatedAttribute.Seed)),
-            Strategy = attribute.GetNamedArgument<Strategy>(nameof(SimulatedAttribute.Strategy)),
-            SwitchesAtLocks = attribute.GetNamedArgument<bool>(nameof(SimulatedAttribute.SwitchesAtLocks)),
-            FindsRaces = attribute.GetNamedArgument<bool>(nameof(SimulatedAttribute.FindsRaces)),
-            Faults = attribute.GetNamedArgument<Faults>(nameof(SimulatedAttribute.Faults)),
-            ResetsStatics = attribute.GetNamedArgument<bool>(nameof(SimulatedAttribute.ResetsStatics)),
-        });
-        return new CaseRunner(this, search, messageBus, aggregator, cancellationTokenSource).RunAsync();
+        var begin = TimeProvider.System.GetTimestamp();
+        var search = SkipReason is { Length: > 0 }
+            ? Task.FromResult(new TestOutcome(IsSearched: false, SkipReason))
+            : TestSearch.RunMarkedAsync(
+                TestMethod.TestClass.Class.ToRuntimeType(), TestMethod.Method.Name, cancellationTokenSource.Token);
+        await Task.WhenAny(search);
+        var ended = new EndedSearch(search, TimeProvider.System.GetElapsedTime(begin));
+        return await new CaseRunner(this, ended, messageBus, aggregator, cancellationTokenSource).RunAsync();
+    }
+
+    private sealed record EndedSearch(Task<TestOutcome> Outcome, TimeSpan Took)
+    {
+        public string? SkipReason =>
+            Outcome is { IsCompletedSuccessfully: true, Result: { IsSearched: false, Text: var why } } ? why : null;
     }
 
     private sealed class CaseRunner(
         IXunitTestCase test,
-        TestSearch search,
+        EndedSearch search,
         IMessageBus messages,
         ExceptionAggregator aggregator,
         CancellationTokenSource stop)
-        : XunitTestCaseRunner(test, test.DisplayName, test.SkipReason, [], [], messages, aggregator, stop)
+        : XunitTestCaseRunner(test, test.DisplayName, search.SkipReason, [], [], messages, aggregator, stop)
     {
         protected override XunitTestRunner CreateTestRunner(
             ITest test,
@@ -69,7 +71,7 @@ internal sealed class SimulatedTestCase : XunitTestCase
 
     private sealed class Runner(
         ITest test,
-        TestSearch search,
+        EndedSearch search,
         IMessageBus messages,
         Type type,
         System.Reflection.MethodInfo method,
@@ -80,11 +82,9 @@ internal sealed class SimulatedTestCase : XunitTestCase
     {
         protected override async Task<Tuple<decimal, string>> InvokeTestAsync(ExceptionAggregator aggregator)
         {
-            var begin = TimeProvider.System.GetTimestamp();
             var output = "";
-            await aggregator.RunAsync(async () => output = await search.RunAsync(
-                TestClass.Assembly.Location, $"{TestClass.FullName}.{TestMethod.Name}", CancellationTokenSource.Token));
-            return Tuple.Create((decimal)TimeProvider.System.GetElapsedTime(begin).TotalSeconds, output);
+            await aggregator.RunAsync(async () => output = (await search.Outcome).Text);
+            return Tuple.Create((decimal)search.Took.TotalSeconds, output);
         }
     }
 }

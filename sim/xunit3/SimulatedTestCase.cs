@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Reflection;
+using Vigil.Sim.Control;
 using Xunit;
 using Xunit.v3;
 
@@ -63,10 +64,14 @@ internal sealed class SimulatedTestCase : XunitTestCase
 
     private static async Task SearchAsync(IXunitTestMethod test)
     {
-        var search = test.FactAttributes.OfType<SimulatedAttribute>().Single().ToSearch();
         var type = test.Method.ReflectedType ?? throw new InvalidOperationException("A test is in a class.");
         var context = TestContext.Current;
-        context.TestOutputHelper?.WriteLine(await search.RunAsync(
-            type.Assembly.Location, $"{type.FullName}.{test.Method.Name}", context.CancellationToken));
+        var outcome = await TestSearch.RunMarkedAsync(type, test.Method.Name, context.CancellationToken);
+        if (!outcome.IsSearched)
+        {
+            throw new InvalidOperationException(DynamicSkipToken.Value + outcome.Text);
+        }
+
+        context.TestOutputHelper?.WriteLine(outcome.Text);
     }
 }

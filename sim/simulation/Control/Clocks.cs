@@ -5,20 +5,26 @@ namespace Vigil.Sim.Control;
 /// <summary>The clocks of .NET in virtual time, as on the machine whose code reads them.</summary>
 /// <remarks>
 /// Time stands still while any step is enabled. Code that polls a clock until it changes would never end, so time
-/// advances for all when a single step reads clocks too often.
+/// advances for all when a single step reads clocks too often, or with each reading if the plan says so.
 /// </remarks>
-internal sealed class Clocks(Scheduler scheduler)
+/// <param name="scheduler">The scheduler of the execution.</param>
+/// <param name="plan">The wall clock at its beginning, and whether code takes time.</param>
+internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
 {
     private const int PatienceLooks = 10_000;
 
     /// <summary>How much time each further read adds.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(1);
 
+    /// <summary>The time between two readings of a clock, if code takes time.</summary>
+    private static readonly TimeSpan Reading = TimeSpan.FromMicroseconds(2);
+
     /// <summary>
     /// The uptime at which an execution begins. It is not 0, because code may take a timestamp of 0 for an unset one.
     /// </summary>
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(1000);
 
+    private TimeSpan _shown;
     private int _step;
     private int _looks;
 
@@ -29,29 +35,27 @@ internal sealed class Clocks(Scheduler scheduler)
     /// <summary>The wall clock, in ticks since 1970.</summary>
     public long Wall()
     {
-        Look();
-        return (Mine.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks;
+        var elapsed = Elapsed();
+        var start = plan.Start + Mine.Offset ?? Mine.GetUtcNow() - Mine.Elapsed;
+        return (start + elapsed - DateTimeOffset.UnixEpoch).Ticks;
     }
 
     /// <summary>Milliseconds since the machine was started.</summary>
-    public long Milliseconds() => (long)Elapsed().TotalMilliseconds;
+    public long Milliseconds() => (long)(Before + Elapsed()).TotalMilliseconds;
 
     /// <summary>Nanoseconds since the machine was started.</summary>
-    public long Nanoseconds() => Elapsed().Ticks * TimeSpan.NanosecondsPerTick;
+    public long Nanoseconds() => (Before + Elapsed()).Ticks * TimeSpan.NanosecondsPerTick;
 
     private TimeSpan Elapsed()
     {
-        Look();
-        return Before + Mine.Elapsed;
-    }
-
-    private void Look()
-    {
-        _looks = _step == scheduler.Steps ? _looks + 1 : 0;
-        _step = scheduler.Steps;
-        if (_looks > PatienceLooks)
+        // The clocks may be ahead of the timers by less than a tick.
+        _shown = (_shown > Mine.Elapsed ? _shown : Mine.Elapsed) + Reading;
+        (_looks, _step) = (_step == scheduler.Steps ? _looks + 1 : 0, scheduler.Steps);
+        if (plan.ReadingTakesTime ? _shown - Mine.Elapsed >= Tick : _looks > PatienceLooks)
         {
             scheduler.StandStill(Tick);
         }
+
+        return plan.ReadingTakesTime ? _shown : Mine.Elapsed;
     }
 }

@@ -6,11 +6,12 @@ namespace Vigil.Sim.Control;
 /// </summary>
 public sealed class ControlledTestFailedException : Exception
 {
-    internal ControlledTestFailedException(string message)
+    internal ControlledTestFailedException(string message, string stackTrace = "")
         : base(message)
     {
+        StackTrace = stackTrace.Length > 0 ? stackTrace : null;
     }
 
-    /// <summary>Always null: the stack of the search is of no use, and the message says what happened.</summary>
-    public override string? StackTrace => null;
+    /// <summary>The stack trace of the test's own exception; null if it threw none, as in a deadlock.</summary>
+    public override string? StackTrace { get; }
 }

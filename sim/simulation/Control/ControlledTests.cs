@@ -1,20 +1,29 @@
+using System.Reflection;
+using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Framework;
-using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Control;
 
-/// <summary>The unmodified tests of an assembly that was built for xunit. Each is run under many schedules.</summary>
+/// <summary>The unmodified tests of an assembly. Each is run under many schedules.</summary>
 /// <remarks>
 /// The tests run in separate processes in the controlled framework, which is built if it is missing. Thread-safe.
 /// </remarks>
 internal sealed class ControlledTests
 {
+    /// <summary>
+    /// The time for a second search with fresh static fields, which is slow, if the first had no limit.
+    /// </summary>
+    private static readonly TimeSpan RestartTimeMax = TimeSpan.FromSeconds(30);
+
+    private readonly IReadOnlyList<string> _knownRaces;
     private readonly string _path;
     private readonly Worker _worker;
 
     private ControlledTests(string path, Worker worker, IReadOnlyList<string> names)
     {
+        _knownRaces = KnownRaces.Read(path);
         _path = path;
         _worker = worker;
         Names = names;
@@ -25,7 +34,7 @@ internal sealed class ControlledTests
 
     /// <summary>
     /// The package assemblies, without file extensions, that are searched for data races like the test's own
-    /// projects. Set before a search, and to the same value for its replays.
+    /// projects. Set before a search.
     /// </summary>
     public IReadOnlyList<string> RacesIn { get; set; } = [];
 
@@ -45,6 +54,16 @@ internal sealed class ControlledTests
             throw new ControlledTestException($"{path} does not exist. Build the tests first, and name their .dll.");
         }
 
+        try
+        {
+            AssemblyName.GetAssemblyName(path);
+        }
+        catch (BadImageFormatException)
+        {
+            throw new ControlledTestException(
+                $"{path} is not an assembly. Build the tests, and name their .dll, as in bin/Debug/net10.0.");
+        }
+
         var framework = await ControlledFramework.GetAsync(onStep, stop);
         var worker = new Worker(framework.Host);
         if (!lists)
@@ -57,57 +76,36 @@ internal sealed class ControlledTests
     }
 
     /// <summary>
-    /// Runs a test under one schedule after another until it fails or the maximum is reached. A failure is shrunk,
-    /// and then repeated in a fresh process, which rules out state left by earlier executions.
+    /// Runs a test under one schedule after another until it fails or its budget is spent. A failure is shrunk, and
+    /// then repeated in a fresh process, which rules out state left by earlier executions.
     /// </summary>
     /// <param name="name">One of <see cref="Names"/>.</param>
-    /// <param name="executions">The maximum number of executions; at least 1.</param>
-    /// <param name="seed">The seed of the first execution.</param>
-    /// <param name="strategy">The search strategy.</param>
-    /// <param name="switchesAtLocks">
-    /// True to also switch threads before a free lock is entered. This finds failures that need a switch between two
-    /// critical sections, and takes more steps.
-    /// </param>
-    /// <param name="findsRaces">
-    /// True to also switch threads where the test's own projects use a field, and to report data races there.
-    /// </param>
-    /// <param name="faults">The faults to inject.</param>
-    /// <param name="resetsStatics">
-    /// True to load the test's assemblies anew for each execution, so that static fields start as in a new process.
-    /// Takes much longer.
-    /// </param>
-    /// <param name="onProgress">Called at intervals with the number of executions so far; null for no callback.</param>
+    /// <param name="options">The options of the search.</param>
+    /// <param name="onProgress">Called at intervals; null for no callback.</param>
     /// <param name="stop">Cancels the operation.</param>
     /// <exception cref="ControlledTestException">The process of the test ended without a result.</exception>
     public async Task<ControlledResult> SearchAsync(
         string name,
-        int executions = 1000,
-        ulong seed = 1,
-        Strategy strategy = Strategy.Random,
-        bool switchesAtLocks = false,
-        bool findsRaces = false,
-        Faults faults = Faults.None,
-        bool resetsStatics = false,
-        Action<int>? onProgress = null,
+        ScheduleOptions options,
+        Action<WorkerProgress>? onProgress = null,
         CancellationToken stop = default)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(executions, 1);
-        var answer = await _worker.RunAsync(
-            new WorkerRequest(_path)
-            {
-                Test = name,
-                Seed = seed,
-                Executions = executions,
-                Strategy = strategy,
-                Locks = switchesAtLocks,
-                FindsRaces = findsRaces,
-                Faults = faults,
-                ResetsStatics = resetsStatics,
-                RacesIn = RacesIn,
-            },
-            onProgress,
-            stop);
-        return await ToResultAsync(name, answer, stop);
+        var request = RequestFor(name, options);
+        var (result, restart) = await SearchOnceAsync(request, onProgress, stop);
+        if (restart is not var (why, seed))
+        {
+            return result;
+        }
+
+        if (!request.ResetsStatics)
+        {
+            request = request with { ResetsStatics = true, Seed = seed, Time = request.Time ?? RestartTimeMax };
+            (result, restart) = await SearchOnceAsync(request, onProgress, stop);
+        }
+
+        return restart is null
+            ? result with { Restart = why }
+            : result with { Failure = null, Races = [], NotSearched = $"{char.ToUpperInvariant(why[0])}{why[1..]}" };
     }
 
     /// <summary>
@@ -115,15 +113,21 @@ internal sealed class ControlledTests
     /// may switch at each lock and at each use of a field of the test's own projects.
     /// </summary>
     /// <param name="name">One of <see cref="Names"/>.</param>
-    /// <param name="executionsMax">The maximum number of executions; at least 1.</param>
-    /// <param name="resetsStatics">As in <see cref="SearchAsync"/>.</param>
+    /// <param name="options">The maximum number of executions, and whether static fields are reset.</param>
+    /// <param name="onProgress">Called at intervals; null for no callback.</param>
     /// <param name="stop">Cancels the operation.</param>
     /// <returns>The result, with <see cref="ControlledResult.All"/>.</returns>
     /// <exception cref="ControlledTestException">The process of the test ended without a result.</exception>
     public async Task<ControlledResult> ExhaustAsync(
-        string name, int executionsMax, bool resetsStatics = false, CancellationToken stop = default) =>
-        await ToResultAsync(
-            name, await ExhaustAsync(name, ExhaustiveMode.Classes, executionsMax, resetsStatics, stop), stop);
+        string name,
+        ScheduleOptions options,
+        Action<WorkerProgress>? onProgress = null,
+        CancellationToken stop = default)
+    {
+        var request =
+            RequestFor(name, options with { FindsRaces = true }) with { ExhaustiveMode = ExhaustiveMode.Classes };
+        return (await SearchOnceAsync(request, onProgress, stop)).Result;
+    }
 
     /// <summary>Counts the schedules of a test, without stopping at failures.</summary>
     /// <param name="name">The test.</param>
@@ -131,146 +135,126 @@ internal sealed class ControlledTests
     /// <param name="executionsMax">The maximum number of executions.</param>
     internal async Task<AllSchedules> CountAsync(string name, bool reduces, int executionsMax)
     {
-        var which = reduces ? ExhaustiveMode.ClassesToTheEnd : ExhaustiveMode.AllToTheEnd;
-        return (await ExhaustAsync(name, which, executionsMax, resetsStatics: false, default)).All
-            ?? throw new InvalidOperationException("What was asked for is answered.");
+        var request = RequestFor(name, new ScheduleOptions { Executions = executionsMax, FindsRaces = true }) with
+        {
+            ExhaustiveMode = reduces ? ExhaustiveMode.ClassesToTheEnd : ExhaustiveMode.AllToTheEnd,
+        };
+        return (await _worker.RunAsync(request)).All
+            ?? throw new InvalidOperationException("The schedules are counted.");
     }
 
     /// <summary>Runs the same seeds in several processes, and counts the executions that were identical.</summary>
-    internal async Task<SeedTraces> CompareAsync(
-        string name, int executions, ulong seed, Strategy strategy, bool switchesAtLocks, CancellationToken stop)
+    internal async Task<SeedTraces> CompareAsync(string name, ScheduleOptions options, CancellationToken stop = default)
     {
-        List<ulong> seeds = [.. Enumerable.Range(0, executions).Select(i => unchecked(seed + (ulong)i))];
+        var request = RequestFor(name, options with { Escalates = false });
+        List<ulong> seeds =
+            [.. Enumerable.Range(0, options.Executions).Select(i => unchecked(options.Seed + (ulong)i))];
         return SeedTraces.Of(
             name, await RunAsync(seeds), await RunAsync(seeds), await RunAsync([.. Enumerable.Reverse(seeds)]));
 
-        Task<WorkerAnswer> RunAsync(IReadOnlyList<ulong> inOrder) => _worker.RunAsync(
-            new WorkerRequest(_path)
-            {
-                Test = name,
-                Seed = seed,
-                Executions = executions,
-                Strategy = strategy,
-                Locks = switchesAtLocks,
-                Seeds = inOrder,
-            },
-            onProgress: null,
-            stop);
-    }
-
-    private Task<WorkerAnswer> ExhaustAsync(
-        string name, ExhaustiveMode which, int executionsMax, bool resetsStatics, CancellationToken stop)
-    {
-        ArgumentOutOfRangeException.ThrowIfLessThan(executionsMax, 1);
-        var request = new WorkerRequest(_path)
-        {
-            Test = name,
-            Executions = executionsMax,
-            Locks = true,
-            ExhaustiveMode = which,
-            ResetsStatics = resetsStatics,
-            RacesIn = RacesIn,
-        };
-        return _worker.RunAsync(request, onProgress: null, stop);
-    }
-
-    /// <summary>Creates the result of a search, and repeats its failure in a fresh process.</summary>
-    private async Task<ControlledResult> ToResultAsync(string name, WorkerAnswer answer, CancellationToken stop)
-    {
-        if (answer.Failure is not { } failure)
-        {
-            return new ControlledResult(name, answer.Executions, answer.Steps, null, answer.Uncontrolled)
-            {
-                Races = answer.Races,
-                All = answer.All,
-            };
-        }
-
-        var again = await ReplayAsync(name, failure.Schedule, ranksCauses: false, stop);
-        return new ControlledResult(
-            name,
-            answer.Executions,
-            answer.Steps,
-            new ControlledFailure(
-                failure.Message,
-                failure.Text,
-                failure.Schedule,
-                failure.FollowsFromSeed ? failure.Seed : null,
-                again is null ? "the test passed"
-                : again.Hash != failure.Hash ? $"the execution differed, and failed with: {again.Message}"
-                : null)
-            {
-                Page = failure.Page,
-            },
-            answer.Uncontrolled)
-        {
-            Races = answer.Races,
-            All = answer.All,
-        };
+        Task<WorkerAnswer> RunAsync(IReadOnlyList<ulong> inOrder) =>
+            _worker.RunAsync(request with { Seeds = inOrder }, onProgress: null, stop);
     }
 
     /// <summary>Replays a schedule of a test in a fresh process.</summary>
+    /// <param name="name">The test.</param>
+    /// <param name="schedule">The schedule.</param>
+    /// <param name="ranksCauses">Whether to search for the choice that decides the failure.</param>
+    /// <param name="onDebuggee">
+    /// Called with a message that names the process when it waits for a debugger; null not to wait for one.
+    /// </param>
+    /// <param name="stop">Cancels the operation.</param>
     /// <returns>The failure; null when the test passes.</returns>
     internal async Task<WorkerFailure?> ReplayAsync(
-        string name, string schedule, bool ranksCauses, CancellationToken stop)
+        string name, SimulationSchedule schedule, bool ranksCauses, Action<string>? onDebuggee, CancellationToken stop)
     {
-        var request = new WorkerRequest(_path)
+        var request = RequestFor(name, schedule) with
+        {
+            RanksCauses = ranksCauses,
+            WaitsForDebugger = onDebuggee is not null,
+        };
+        return (await _worker.RunAsync(request, OnProgress, stop)).Failure;
+
+        void OnProgress(WorkerProgress progress) => onDebuggee?.Invoke(
+            $"The test waits for a debugger: attach one to process {progress.Debuggee}. It stops at your breakpoints, "
+            + "and at the step that decides the failure.");
+    }
+
+    private WorkerRequest RequestFor(string name, SimulationSchedule schedule) => new(_path)
+    {
+        Test = name,
+        Schedule = schedule.Write(),
+        Seed = schedule.Seed,
+        Escalates = schedule.Place?.Escalates == true,
+        SearchesNearby = schedule.Place?.Escalates == true,
+        ResetsStatics = schedule.Place?.ResetsStatics == true,
+        RacesIn = schedule.Place?.RacesIn ?? [],
+        KnownRaces = _knownRaces,
+    };
+
+    private WorkerRequest RequestFor(string name, ScheduleOptions options)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.Executions, 1, nameof(options));
+        var escalates = options.Escalates && !options.IsSteered;
+        return new WorkerRequest(_path)
         {
             Test = name,
-            Schedule = schedule,
+            Seed = options.Seed,
+            Executions = options.GivenExecutions ?? (options.Time is null ? null : int.MaxValue),
+            Time = options.Time ?? (escalates && options.GivenExecutions is null ? ScheduleOptions.TimeDefault : null),
+            ShrinkTime = options.ShrinkTime,
+            Escalates = escalates,
+            Strategy = options.Strategy,
+            Locks = options.SwitchesAtLocks,
+            FindsRaces = options.FindsRaces,
+            Faults = options.Faults,
+            ResetsStatics = options.ResetsStatics,
             RacesIn = RacesIn,
-            RanksCauses = ranksCauses,
+            KnownRaces = _knownRaces,
         };
-        return (await _worker.RunAsync(request, onProgress: null, stop)).Failure;
     }
-}
 
-/// <summary>The result of searching a test.</summary>
-/// <param name="Test">The name of the test.</param>
-/// <param name="Executions">The number of executions, including the failing one.</param>
-/// <param name="Steps">The total number of steps in them.</param>
-/// <param name="Failure">The first failure; null when every execution passed.</param>
-/// <param name="Uncontrolled">
-/// What the test did that the search does not control, such as watching files; empty when it controlled everything.
-/// </param>
-internal sealed record ControlledResult(
-    string Test, int Executions, long Steps, ControlledFailure? Failure, IReadOnlyList<string> Uncontrolled)
-{
-    /// <summary>
-    /// Descriptions of the data races that were found, without duplicates; empty if none were found or searched for.
-    /// </summary>
-    public IReadOnlyList<string> Races { get; init; } = [];
-
-    /// <summary>The result of running all schedules; null for a search.</summary>
-    public AllSchedules? All { get; init; }
-}
-
-/// <summary>A failing execution of a test, after shrinking.</summary>
-/// <param name="Message">What went wrong.</param>
-/// <param name="Text">The failure, its seed and its story as text.</param>
-/// <param name="Schedule">The schedule that replays it, as text.</param>
-/// <param name="Seed">
-/// The seed that repeats the original execution; null when the seed alone does not determine it.
-/// </param>
-/// <param name="Doubt">
-/// Null when a fresh process had the same execution, otherwise how it differed: then it depends on something that
-/// outlives an execution, such as a static field.
-/// </param>
-internal sealed record ControlledFailure(string Message, string Text, string Schedule, ulong? Seed, string? Doubt)
-{
-    /// <summary>The story as an HTML page.</summary>
-    public required string Page { get; init; }
-
-    /// <summary>The full report, including whether a fresh process had the same execution.</summary>
-    /// <param name="page">The path of the file that has <see cref="Page"/>.</param>
-    /// <param name="again">The commands that replay it, one per line.</param>
-    public string Tell(string page, params IEnumerable<string> again)
+    /// <summary>Searches, and checks that a failure is not caused by the search itself.</summary>
+    /// <returns>The result; if it can't be trusted, also the reason and the first seed for another search.</returns>
+    private async Task<(ControlledResult Result, (string Why, ulong Seed)? Restart)> SearchOnceAsync(
+        WorkerRequest request, Action<WorkerProgress>? onProgress, CancellationToken stop)
     {
-        var fresh = Doubt is null
-            ? "the failure is the same in a new process"
-            : $"not the same in a new process: {Doubt}. Some state outlives an execution, such as a static field or a "
-                + "file. ResetsStatics, or --reset-statics, resets static fields for each execution.";
-        return $"{Text}fresh     {fresh}\npage      {page}\n"
-            + $"replay    {string.Join("\n          ", again)}";
+        var answer = await _worker.RunAsync(request, onProgress, stop);
+        var result = new ControlledResult(request.Test, answer.Executions, answer.Steps)
+        {
+            NotSearched = answer.NotSearched,
+            Explored = answer.Explored,
+            Uncontrolled = answer.Uncontrolled,
+            Races = answer.Races,
+            Warnings = answer.Warnings,
+            All = answer.All,
+        };
+        if (answer.Failure is not { } failure)
+        {
+            // The execution before a search has the complement of its seed.
+            return (result, answer is { NotSearched: null, FirstFailure: { } first }
+                ? ($"only the first execution of a process failed: {FirstLine(first)}", ~request.Seed)
+                : null);
+        }
+
+        var plainly = request with { RunsPlainly = true, Escalates = false, FindsRaces = false, ResetsStatics = false };
+        var passesPlainly = failure.FailsAlways && (await _worker.RunAsync(plainly, null, stop)).FirstFailure is null;
+        var replay = RequestFor(request.Test, SimulationSchedule.Read(failure.Schedule));
+        replay = replay with { SearchesNearby = replay.Escalates && failure.NeedsItsSchedule };
+        var again = (await _worker.RunAsync(replay, null, stop)).Failure;
+        var doubt = again is null ? "the test passed"
+            : again.Hash != failure.Hash && again.Message != failure.Message
+                ? $"the execution differed, and failed with: {FirstLine(again.Message).TrimEnd('.')}"
+            : null;
+
+        // Names that follow from the seeds may have met the files of an earlier run, which used the same seeds.
+        return (
+            result with { Failure = new ControlledFailure(failure, doubt) },
+            passesPlainly ? ($"the test passes by itself, but fails under every schedule: {FirstLine(failure.Message)}",
+                (ulong)Random.Shared.NextInt64())
+            : again is null ? ($"a failure did not repeat in a new process: {FirstLine(failure.Message)}", request.Seed)
+            : null);
     }
+
+    private static string FirstLine(string text) => text.Split('\n')[0].TrimEnd();
 }

@@ -1,5 +1,3 @@
-using Vigil.Sim.Engine.Scheduling;
-
 namespace Vigil.Sim.Control;
 
 /// <summary>A controlled thread: it runs only while it has the turn.</summary>
@@ -29,9 +27,6 @@ internal sealed class ControlledThread(string name)
 
     /// <summary>The .NET thread. Set before it has the turn.</summary>
     public Thread? Thread { get; set; }
-
-    /// <summary>The lane of the step in which it last began to wait; null if it never waited.</summary>
-    public Lane? Lane { get; set; }
 
     /// <summary>True while the controller's own code runs on it, whose locks are not controlled.</summary>
     public bool IsInside { get; set; } = true;
@@ -65,6 +60,22 @@ internal sealed class ControlledThread(string name)
 
     /// <summary>True once the thread has ended.</summary>
     public bool HasEnded { get; set; }
+
+    /// <summary>Runs the simulator's own code on the current thread, so that its locks are not controlled.</summary>
+    public static void RunInside(Action work)
+    {
+        var me = Current;
+        var wasInside = me?.IsInside ?? true;
+        me?.IsInside = true;
+        try
+        {
+            work();
+        }
+        finally
+        {
+            me?.IsInside = wasInside;
+        }
+    }
 
     /// <summary>Gives it the turn. The caller must stop running steps.</summary>
     public void Wake()

@@ -1,6 +1,10 @@
 using System.Runtime.ExceptionServices;
 using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Races;
+using Vigil.Sim.Control.Reports;
+using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Control;
 
@@ -11,7 +15,6 @@ namespace Vigil.Sim.Control;
 internal sealed class ControlledThreads : IThreads
 {
     private static readonly SortedSet<string> Others = new(StringComparer.Ordinal);
-    private static readonly SortedSet<string> Raced = new(StringComparer.Ordinal);
 
     private ThreadScheduler? _threads;
 
@@ -36,27 +39,6 @@ internal sealed class ControlledThreads : IThreads
         }
     }
 
-    /// <summary>The data races in executions of this process, without duplicates. Thread-safe.</summary>
-    public static IReadOnlyList<string> Races
-    {
-        get
-        {
-            lock (Raced)
-            {
-                return [.. Raced];
-            }
-        }
-    }
-
-    /// <summary>Records a data race.</summary>
-    public static void NoteRace(string race)
-    {
-        lock (Raced)
-        {
-            Raced.Add(race);
-        }
-    }
-
     /// <summary>Records something that the scheduler does not control.</summary>
     public static void Note(string what)
     {
@@ -66,14 +48,14 @@ internal sealed class ControlledThreads : IThreads
         }
     }
 
-    /// <summary>Whether threads may switch before a free lock is entered. Set between executions.</summary>
-    public static bool SwitchesAtLocks { get; set; }
+    /// <summary>What is explored in an execution. Set between executions.</summary>
+    public static ExecutionPlan Plan { get; set; } = new();
 
-    /// <summary>How much is recorded about what steps touch. Set between executions.</summary>
-    public static FootprintDetail FootprintDetail { get; set; }
+    /// <summary>The task of the test in the current execution; null until its method has returned one.</summary>
+    public static Task? Test { get; set; }
 
-    /// <summary>The faults to inject. Set between executions.</summary>
-    public static Faults Faults { get; set; }
+    /// <summary>Called before each execution; null for no callback.</summary>
+    public static Action? OnExecution { get; set; }
 
     /// <summary>Takes control of all later executions of this process. Can't be undone.</summary>
     /// <exception cref="InvalidOperationException">The process does not run in the controlled framework.</exception>
@@ -97,22 +79,28 @@ internal sealed class ControlledThreads : IThreads
     public IReadOnlyList<string> Waiting { get; private set; } = [];
 
     /// <inheritdoc/>
-    public Action<string, string>? OnFault { get; set; }
-
-    /// <inheritdoc/>
-    public string Describe(Step step) => step.State is not Wakeup wakeup ? "runs"
-        : wakeup.What.Length == 0 ? "resumes"
-        : $"resumes after {wakeup.What}";
+    public Action<string, string>? OnStory { get; set; }
 
     /// <inheritdoc/>
     public bool Run(Scheduler scheduler, Task end, int stepsMax)
     {
+        OnExecution?.Invoke();
+        Test = null;
         ThreadPoolInternals.Reset();
-        var faults = new FaultInjector(scheduler, Faults, OnFault);
-        var footprints = new Footprints(scheduler, FootprintDetail);
-        var threads = new ThreadScheduler(scheduler, footprints, faults, end, stepsMax);
+        TestOutput.Begin(isKept: OnStory is not null);
+        var plan = Plan;
+        var story = OnStory;
+        var faults = new FaultInjector(
+            scheduler, plan, story is null ? null : (who, what) => story(who, StoryLine.Fault + what));
+        var stop = plan.BreaksAfter is { } choices ? new DebuggerStop(scheduler, choices) : null;
+        var sharing = story is null && plan.Sites is { } sites ? new SharingDetector(scheduler, sites) : null;
+        var observer = stop ?? sharing ?? (IStepObserver?)(story is null ? null : new Narrator(story));
+        var threads = new ThreadScheduler(
+            scheduler, new Footprints(scheduler, plan.FootprintDetail), faults, observer, end, stepsMax);
+        var chance = new Chance(scheduler.Choices, plan.HasUniqueGuids);
         _threads = threads;
-        Controller.Current = new Hooks(threads, new Chance(scheduler.Choices), faults, SwitchesAtLocks);
+        Controller.Current = new Hooks(
+            threads, chance, faults, new SwitchPoints(threads, chance, plan, sharing, stop), plan);
         try
         {
             return threads.Run();

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vigil.Sim.Control.Sockets;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 
@@ -21,29 +22,39 @@ internal sealed class FaultInjector
     /// </summary>
     private const int Pauses = 4;
 
+    /// <summary>The site of the choice before which step the machine is busy.</summary>
+    public const string StallSite = "fault.stall";
+
+    /// <summary>How long a busy machine runs no code, in milliseconds.</summary>
+    public static IReadOnlyList<int> Stalls { get; } = [5, 20, 50];
+
     private readonly Scheduler _scheduler;
     private readonly Action<string, string>? _onFault;
     private readonly List<(string Whose, string What)> _untold = [];
     private readonly Moment _pause;
     private readonly Moment _jump;
     private readonly Moment _request;
+    private readonly Moment _send;
+    private readonly int _stalledStep;
 
     /// <summary>Chooses when each kind of fault occurs.</summary>
     /// <param name="scheduler">The scheduler of the execution.</param>
-    /// <param name="kinds">The faults to inject.</param>
+    /// <param name="plan">The faults to inject.</param>
     /// <param name="onFault">
     /// Called with the affected component and a description of each fault; null for no callback.
     /// </param>
-    public FaultInjector(Scheduler scheduler, Faults kinds, Action<string, string>? onFault)
+    public FaultInjector(Scheduler scheduler, ExecutionPlan plan, Action<string, string>? onFault)
     {
         _scheduler = scheduler;
         _onFault = onFault;
         _pause = MomentOf(Faults.Pause, scales: 12);
         _jump = MomentOf(Faults.Clock, scales: 8);
         _request = MomentOf(Faults.Http, scales: 5);
+        _send = MomentOf(Faults.Socket, scales: 6);
+        _stalledStep = scheduler.Choices.Next(ChoiceKind.Fault, StallSite, plan.StallSteps + 1);
 
         Moment MomentOf(Faults kind, int scales) =>
-            kinds.HasFlag(kind) ? Moment.Draw(scheduler.Choices, SiteOf(kind), scales) : Moment.Never;
+            plan.Faults.HasFlag(kind) ? Moment.Draw(scheduler.Choices, SiteOf(kind), scales) : Moment.Never;
     }
 
     /// <summary>The kinds of faults that an execution was searched with, according to its choices.</summary>
@@ -62,6 +73,13 @@ internal sealed class FaultInjector
             var time = Durations[_scheduler.Choices.Next(ChoiceKind.Fault, "fault.pause.time", Pauses)];
             _onFault?.Invoke("the process", $"is paused for {Seconds(time)}");
             _scheduler.StandStill(time);
+        }
+
+        if (_stalledStep > 0 && _stalledStep == _scheduler.Steps)
+        {
+            var time = Stalls[_scheduler.Choices.Next(ChoiceKind.Fault, $"{StallSite}.time", Stalls.Count)];
+            _onFault?.Invoke("the machine", $"is busy for {time} ms, in which sleeps and time-outs run out");
+            _scheduler.StandStill(TimeSpan.FromMilliseconds(time));
         }
     }
 
@@ -99,6 +117,34 @@ internal sealed class FaultInjector
             default:
                 Tell("HttpClient", $"the response to {request} is lost");
                 return new HttpFault(IsSent: true, Late: null);
+        }
+    }
+
+    /// <summary>Called before a socket sends bytes.</summary>
+    /// <param name="connection">A description of the connection.</param>
+    /// <param name="length">The number of bytes; at least 1.</param>
+    /// <returns>The fault; null for none.</returns>
+    public SocketFault? BeforeSend(string connection, int length)
+    {
+        if (!_send.IsNow())
+        {
+            return null;
+        }
+
+        switch (_scheduler.Choices.Next(ChoiceKind.Fault, "fault.socket.kind", 3))
+        {
+            case 0:
+                var first =
+                    length < 2 ? 0 : 1 + _scheduler.Choices.Next(ChoiceKind.Fault, "fault.socket.cut", length - 1);
+                Tell("the network", $"delivers {first} of {length} bytes {connection} before the rest");
+                return new SocketFault(first, TimeSpan.FromMilliseconds(1));
+            case 1:
+                var late = Draw("fault.socket.late");
+                Tell("the network", $"delays {length} bytes {connection} by {Seconds(late)}");
+                return new SocketFault(0, late);
+            default:
+                Tell("the network", $"resets the connection {connection}");
+                return new SocketFault(0, Late: null);
         }
     }
 

@@ -28,4 +28,7 @@ public enum Faults
     /// this.
     /// </summary>
     Http = 4,
+
+    /// <summary>What a socket sends arrives late or in two parts, or its connection is reset.</summary>
+    Socket = 8,
 }

@@ -20,6 +20,9 @@ internal sealed class Handles(ThreadScheduler scheduler)
 
     private readonly List<Waiter> _waiting = [];
 
+    /// <summary>Threads whose code has ended, and whose mutexes the runtime may not have abandoned yet.</summary>
+    private readonly List<Thread> _ending = [];
+
     /// <summary>Waits for one handle.</summary>
     public int WaitOne(ControlledThread me, nint handle, int milliseconds) =>
         Wait(
@@ -50,6 +53,16 @@ internal sealed class Handles(ThreadScheduler scheduler)
         return 1;
     }
 
+    /// <summary>Called on a thread that has finished: it abandons the mutexes that it holds.</summary>
+    public void Ending(Thread thread)
+    {
+        _ending.Add(thread);
+        if (_waiting.Count > 0)
+        {
+            LookAgain();
+        }
+    }
+
     /// <summary>Wakes all waiting threads to check whether the signal was for them.</summary>
     public void LookAgain()
     {
@@ -61,7 +74,7 @@ internal sealed class Handles(ThreadScheduler scheduler)
     {
         var begin = scheduler.Scheduler.Now;
         scheduler.Footprints.Touch(owner: null, All);
-        var answer = waiter.Look();
+        var answer = Look(waiter);
         if (answer != TimedOut)
         {
             return answer;
@@ -74,7 +87,7 @@ internal sealed class Handles(ThreadScheduler scheduler)
             {
                 scheduler.Wait(me, what, left, null, wakeup => waiter.Wakeup = wakeup);
                 scheduler.Footprints.Touch(owner: null, All);
-                answer = waiter.Taken ?? waiter.Look();
+                answer = waiter.Taken ?? Look(waiter);
             }
 
             return answer;
@@ -83,6 +96,13 @@ internal sealed class Handles(ThreadScheduler scheduler)
         {
             _waiting.Remove(waiter);
         }
+    }
+
+    private int Look(Waiter waiter)
+    {
+        _ending.ForEach(static thread => thread.Join());
+        _ending.Clear();
+        return waiter.Look();
     }
 
     /// <summary>A waiting thread.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Vigil.Sim.Control.Instrumentation;
 using Vigil.Sim.Control.Races;
+using Vigil.Sim.Control.Sockets;
 
 namespace Vigil.Sim.Control;
 
@@ -10,20 +11,21 @@ namespace Vigil.Sim.Control;
 /// </summary>
 /// <remarks>Calls from uncontrolled threads, or from the controller's own code, are left to .NET.</remarks>
 /// <param name="scheduler">Passes the turn between threads.</param>
-/// <param name="chance">Random data and yield points.</param>
+/// <param name="chance">Random data.</param>
 /// <param name="faults">Injects faults.</param>
-/// <param name="switchesAtLocks">Whether threads may switch before a free lock is entered.</param>
+/// <param name="switches">Decides where threads switch although they could go on.</param>
+/// <param name="plan">What the execution explores.</param>
 internal sealed class Hooks(
-    ThreadScheduler scheduler, Chance chance, FaultInjector faults, bool switchesAtLocks) : Controller
+    ThreadScheduler scheduler, Chance chance, FaultInjector faults, SwitchPoints switches, ExecutionPlan plan)
+    : Controller
 {
     private readonly PoolWork _work = new(scheduler);
     private readonly Monitors _monitors = new(scheduler);
     private readonly Handles _handles = new(scheduler);
     private readonly Threads _threads = new(scheduler);
-    private readonly TypeInitializers _typeInitializers = new(scheduler);
-    private readonly RaceDetector _races = new() { OnRace = ControlledThreads.NoteRace };
-    private readonly Clocks _clocks = new(scheduler.Scheduler);
+    private readonly Clocks _clocks = new(scheduler.Scheduler, plan);
     private readonly HashCodes _hashCodes = new();
+    private SocketCalls? _sockets;
 
     public override int Enqueue(object item) =>
         ControlledThread.Current is null ? _work.EnqueueFromOutside(item) : Do(me => _work.Enqueue(me, item));
@@ -79,52 +81,34 @@ internal sealed class Hooks(
 
     public override int StateOf(object thread) => Do(_ => _threads.StateOf((Thread)thread));
 
-    public override int EnteringLock(object monitor)
+    public override int SpinWait() => Do(me =>
     {
-        if (switchesAtLocks)
-        {
-            Do(me =>
-            {
-                if (!_typeInitializers.IsRunning(me) && UserStack.EntersLockOfTest())
-                {
-                    if (chance.Switches(Chance.LockSite))
-                    {
-                        _threads.Yield(me, next: lane => scheduler.Footprints.Before(lane, monitor));
-                    }
-
-                    scheduler.Footprints.Enter(me, monitor);
-                }
-
-                return Passes;
-            });
-        }
-
-        // Entering the lock itself is left to .NET.
-        return Passes;
-    }
-
-    /// <summary>Called by instrumented code before it uses a field or a collection that threads may share.</summary>
-    public void Using(object? owner, SharedUse use) => Do(me =>
-    {
-        if (!switchesAtLocks || _typeInitializers.IsRunning(me))
-        {
-            return Passes;
-        }
-
-        _races.Check(owner, use);
-        if (chance.Switches(Chance.FieldSite))
-        {
-            var stopped = _races.Stop(owner, use);
-            _threads.Yield(
-                me,
-                $"a pause before {use}",
-                lane => scheduler.Footprints.Before(lane, owner, use.What, use.Kind != UseKind.Read));
-            _races.Remove(stopped);
-        }
-
-        scheduler.Footprints.Touch(owner, use.What, use.Kind != UseKind.Read);
-        return Passes;
+        switches.Spin(me);
+        return 1;
     });
+
+    public override int EnteringLock(object monitor) => switches.AreAtLocks ? BeforeLock(monitor) : Passes;
+
+    /// <summary>
+    /// Called by instrumented code before it uses what threads may share. That is too often for a lambda.
+    /// </summary>
+    public void Using(object? owner, SharedUse use)
+    {
+        if (!IsControlled(out var me))
+        {
+            return;
+        }
+
+        me.IsInside = true;
+        try
+        {
+            switches.BeforeUse(me, owner, use);
+        }
+        finally
+        {
+            me.IsInside = false;
+        }
+    }
 
     /// <summary>Called by instrumented code before an operation that does not report what it touches.</summary>
     public void Leaving(Outside what) => Do(me =>
@@ -203,7 +187,15 @@ internal sealed class Hooks(
 
     public override int StartingProcess() => Do(_ => throw scheduler.Refuse("starts another process"));
 
-    public override int OpeningSocket() => Do(_ => throw scheduler.Refuse("opens a socket"));
+    public override int SocketCall(object name, nint first, nint second, nint third, nint fourth, nint fifth) =>
+        Do(me => (_sockets ??= new SocketCalls(scheduler, faults, _work))
+            .Call(me, (string)name, first, second, third, fourth, fifth));
+
+    public override int SocketBlocks(object context) => Do(context, SocketInternals.AvoidBlocking);
+
+    public override int Resolving(object? name) => Do(_ => LoopbackNetwork.IsOwnName($"{name}")
+        ? Passes
+        : throw scheduler.Refuse($"looks up the host {name}"));
 
     public override object? HttpHandler(object? handler)
     {
@@ -227,11 +219,24 @@ internal sealed class Hooks(
 
     public override int Began(object thread) => _threads.Began((Thread)thread);
 
-    public override int Ended(object thread) => Do(_threads.Ended);
+    public override int Ended(object thread) => Do(me =>
+    {
+        _handles.Ending((Thread)thread);
+        return _threads.Ended(me);
+    });
 
-    public override int EnteringClass(nint methodTable) => Do(me => _typeInitializers.Enter(me, methodTable));
+    public override int EnteringClass(nint methodTable) =>
+        Do(me => switches.TypeInitializers.Enter(me, methodTable));
 
-    public override int LeftClass(nint methodTable) => Do(me => _typeInitializers.Leave(me, methodTable));
+    public override int LeftClass(nint methodTable) =>
+        Do(me => switches.TypeInitializers.Leave(me, methodTable));
+
+    /// <summary>Entering the lock itself is left to .NET.</summary>
+    private int BeforeLock(object monitor) => Do(me =>
+    {
+        switches.BeforeLock(me, monitor);
+        return Passes;
+    });
 
     private static bool IsControlled([NotNullWhen(true)] out ControlledThread? me)
     {

@@ -10,8 +10,7 @@ internal sealed class Monitors(ThreadScheduler scheduler)
     {
         while (!Monitor.TryEnter(monitor) && !scheduler.EnterAfterUncontrolled(me, monitor))
         {
-            scheduler.Wait(
-                me, $"the lock of a {Name(monitor)}", Timeout.Infinite, () => IsFree(monitor), next: monitor);
+            scheduler.Wait(me, LockOf(monitor), Timeout.Infinite, () => IsFree(monitor), next: monitor);
         }
 
         return 1;
@@ -29,7 +28,7 @@ internal sealed class Monitors(ThreadScheduler scheduler)
         while (!Monitor.TryEnter(monitor) && !scheduler.EnterAfterUncontrolled(me, monitor))
         {
             if (scheduler.Left(milliseconds, begin) is not (var left and not 0)
-                || !scheduler.Wait(me, $"the lock of a {Name(monitor)}", left, () => IsFree(monitor), next: monitor))
+                || !scheduler.Wait(me, LockOf(monitor), left, () => IsFree(monitor), next: monitor))
             {
                 return 0;
             }
@@ -57,7 +56,7 @@ internal sealed class Monitors(ThreadScheduler scheduler)
         {
             isPulsed = scheduler.Wait(
                 me,
-                $"a pulse of a {Name(monitor)}",
+                $"a pulse of {Name(monitor)}",
                 milliseconds,
                 null,
                 wakeup => _waiting.Add((monitor, wakeup)),
@@ -144,5 +143,9 @@ internal sealed class Monitors(ThreadScheduler scheduler)
         return true;
     }
 
-    private static string Name(object monitor) => monitor.GetType().Name.Split('`')[0];
+    private static string LockOf(object monitor) =>
+        monitor.GetType() == typeof(object) ? "a lock" : $"the lock of {Name(monitor)}";
+
+    private static string Name(object monitor) =>
+        monitor.GetType() == typeof(object) ? "an object" : $"a {monitor.GetType().Name.Split('`')[0]}";
 }

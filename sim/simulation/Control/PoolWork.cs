@@ -28,7 +28,8 @@ internal sealed class PoolWork
         return Enqueue(item);
     }
 
-    private int Enqueue(object item)
+    /// <summary>Queues an item that no thread can take back.</summary>
+    public int Enqueue(object item)
     {
         if (!_scheduler.IsOver)
         {

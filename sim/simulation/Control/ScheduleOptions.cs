@@ -1,3 +1,4 @@
+using Vigil.Sim.Control.Search;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Control;
@@ -5,8 +6,32 @@ namespace Vigil.Sim.Control;
 /// <summary>The options of <see cref="Schedules.CheckAsync"/>.</summary>
 public sealed record ScheduleOptions
 {
+    /// <summary>The real time after which a search that escalates stops, unless it has another limit.</summary>
+    internal static readonly TimeSpan TimeDefault = TimeSpan.FromSeconds(20);
+
     /// <summary>The maximum number of executions. At least 1.</summary>
-    public int Executions { get; init; } = 1000;
+    /// <remarks>
+    /// Unless this or <see cref="Time"/> is set, a search that escalates runs from 1,000 to 10,000 executions, the more
+    /// the more its threads share, for at most 20 seconds.
+    /// </remarks>
+    public int Executions
+    {
+        get => GivenExecutions ?? Escalation.ExecutionsDefault;
+        init => GivenExecutions = value;
+    }
+
+    /// <summary>The real time after which the search stops, not counting the shrinking of a failure.</summary>
+    public TimeSpan? Time { get; init; }
+
+    /// <summary>The real time after which the shrinking of a failure stops.</summary>
+    public TimeSpan ShrinkTime { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// True, by default, to go on by itself from waits to locks, to what threads share in the test's projects and
+    /// packages, and to short stalls of the machine. A strategy, faults, <see cref="SwitchesAtLocks"/> and
+    /// <see cref="FindsRaces"/> turn that off: the search then does what they say.
+    /// </summary>
+    public bool Escalates { get; init; } = true;
 
     /// <summary>The seed of the first execution. Each later execution takes the next number.</summary>
     public ulong Seed { get; init; } = 1;
@@ -34,4 +59,10 @@ public sealed record ScheduleOptions
     /// Takes much longer.
     /// </summary>
     public bool ResetsStatics { get; init; }
+
+    /// <summary>The number of executions if it was set; otherwise null.</summary>
+    internal int? GivenExecutions { get; init; }
+
+    /// <summary>Whether any option says where threads switch, or what fails.</summary>
+    internal bool IsSteered => Strategy != Strategy.Random || SwitchesAtLocks || FindsRaces || Faults != Faults.None;
 }

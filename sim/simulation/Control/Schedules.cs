@@ -12,13 +12,14 @@ public static class Schedules
     /// </summary>
     /// <remarks>
     /// The test runs in a separate process, in a copy of .NET that is built at the first use on a machine, which
-    /// takes about a minute. Its class is created anew for each execution. The setup and teardown of the test
-    /// framework do not run.
+    /// takes half a minute. Its class is created anew for each execution, with its setup and teardown. A test that
+    /// can't be searched, such as one that starts a process, is run once as it is, and the reason is written to the
+    /// console.
     /// </remarks>
     /// <param name="test">
     /// A method, or a lambda that captures nothing: the other process does not have the captured variables.
     /// </param>
-    /// <param name="options">The options of the search; null for 1,000 executions of a random search.</param>
+    /// <param name="options">The options of the search; null for one that escalates by itself.</param>
     /// <param name="name">Supplied by the compiler: the name of the calling method, as test filters know it.</param>
     /// <exception cref="ControlledTestFailedException">The test failed under a schedule.</exception>
     /// <exception cref="ControlledTestException">The test can't be run this way. The message says why.</exception>
@@ -46,8 +47,13 @@ public static class Schedules
                 nameof(test));
         }
 
-        await new TestSearch(options).RunAsync(
+        var outcome = await new TestSearch(options).RunAsync(
             type.Assembly.Location, $"{type.FullName}.{test.Method.Name}", name);
+        if (!outcome.IsSearched)
+        {
+            Console.WriteLine(outcome.Text);
+            await test();
+        }
     }
 
     /// <summary>The compiler keeps captured variables in fields of a generated class.</summary>

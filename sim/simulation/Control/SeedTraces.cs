@@ -37,7 +37,7 @@ internal sealed record SeedTraces(
         CountSame(first, second),
         CountSame(first, backwards),
         first.Executions / first.Seconds,
-        first.Failure?.Message,
+        first.FirstFailure ?? first.NotSearched,
         [.. first.Uncontrolled.Union(second.Uncontrolled).Union(backwards.Uncontrolled)]);
 
     private static int CountSame(WorkerAnswer one, WorkerAnswer other) =>

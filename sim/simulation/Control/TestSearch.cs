@@ -1,10 +1,16 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using System.Text;
+using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Control;
+
+/// <summary>The end of a search that found no failure.</summary>
+/// <param name="IsSearched">False when the test could not be searched, and counts as skipped.</param>
+/// <param name="Text">What was explored, or why nothing was.</param>
+internal sealed record TestOutcome(bool IsSearched, string Text);
 
 /// <summary>Searches tests that are started by their own framework.</summary>
 /// <param name="Options">The options of the search.</param>
@@ -16,86 +22,106 @@ internal sealed record TestSearch(ScheduleOptions Options)
     private static readonly ConcurrentDictionary<(string Assembly, bool Lists), Lazy<Task<ControlledTests>>> Opened =
         new();
 
-    /// <summary>Searches a method of xunit: a fact, or each row of a theory.</summary>
-    /// <param name="assembly">The path of the test assembly.</param>
-    /// <param name="method">The full name of the method.</param>
+    /// <summary>The searches of marked methods, for frameworks that run each row of a theory as a test.</summary>
+    private static readonly ConcurrentDictionary<(Type, string), Lazy<Task<TestOutcome>>> Marked = new();
+
+    /// <summary>The settings from the environment, and the commands that select a test.</summary>
+    private TestSettings Settings { get; init; } = TestSettings.OfProcess();
+
+    /// <summary>
+    /// Searches a method that has the attribute <c>[Simulated]</c> of any framework: a test, or each row of a theory.
+    /// It is searched once, however often it is asked for.
+    /// </summary>
+    /// <param name="type">The class of the test.</param>
+    /// <param name="method">The name of the method.</param>
     /// <param name="stop">Cancels the search.</param>
-    /// <returns>A summary of the search.</returns>
+    /// <param name="filter">Replaces <see cref="TestSettings.Filter"/>; null to keep it.</param>
     /// <exception cref="ControlledTestFailedException">The test failed.</exception>
-    /// <exception cref="ControlledTestException">The test does not exist, or it can't be run.</exception>
-    public async Task<string> RunAsync(string assembly, string method, CancellationToken stop)
+    /// <exception cref="ControlledTestException">The test can't be run.</exception>
+    public static Task<TestOutcome> RunMarkedAsync(
+        Type type, string method, CancellationToken stop, Func<string, string>? filter = null)
     {
-        var tests = await OpenAsync(assembly, lists: true);
-        var names = tests.Names
-            .Where(name => name == method || name.StartsWith($"{method}(", StringComparison.Ordinal))
-            .ToList();
-        if (names.Count == 0)
+        var search = new TestSearch(OptionsOf(type, method));
+        search = filter is null ? search : search with { Settings = search.Settings with { Filter = filter } };
+        return Marked.GetOrAdd((type, method), new Lazy<Task<TestOutcome>>(() => search.RunAsync(type, method, stop)))
+            .Value;
+    }
+
+    /// <summary>
+    /// The options that the attribute of a method names. Its properties are the same in each package.
+    /// </summary>
+    private static ScheduleOptions OptionsOf(Type type, string method) => type
+        .GetMember(method, TestAssembly.Any)
+        .SelectMany(static one => one.GetCustomAttributesData())
+        .Where(static one => one.AttributeType.Name == "SimulatedAttribute")
+        .SelectMany(static one => one.NamedArguments)
+        .Aggregate(new ScheduleOptions(), static (options, named) => (named.MemberName, named.TypedValue.Value) switch
         {
-            throw new ControlledTestException(
-                $"{method} can't be run: it has parameters but no data, or its class is generic.");
+            (nameof(options.Executions), int count) => options with { Executions = count },
+            ("Seconds", int seconds and > 0) => options with { Time = TimeSpan.FromSeconds(seconds) },
+            (nameof(options.Seed), ulong seed) => options with { Seed = seed },
+            (nameof(options.Strategy), int strategy) => options with { Strategy = (Strategy)strategy },
+            (nameof(options.Escalates), bool isOn) => options with { Escalates = isOn },
+            (nameof(options.SwitchesAtLocks), bool isOn) => options with { SwitchesAtLocks = isOn },
+            (nameof(options.FindsRaces), bool isOn) => options with { FindsRaces = isOn },
+            (nameof(options.Faults), int faults) => options with { Faults = (Faults)faults },
+            (nameof(options.ResetsStatics), bool isOn) => options with { ResetsStatics = isOn },
+            _ => options,
+        });
+
+    private async Task<TestOutcome> RunAsync(Type type, string method, CancellationToken stop)
+    {
+        var tests = await OpenAsync(type.Assembly.Location, lists: true);
+        var fullName = $"{type.FullName}.{method}";
+        List<TestOutcome> outcomes = [];
+        foreach (var name in tests.Names.Where(name =>
+            name == fullName || name.StartsWith($"{fullName}(", StringComparison.Ordinal)))
+        {
+            outcomes.Add(await RunAsync(tests, name, name, stop));
         }
 
-        var output = new StringBuilder();
-        foreach (var name in names)
-        {
-            output.AppendLine(await RunAsync(tests, name, name, stop));
-        }
-
-        return output.ToString();
+        return outcomes.Count == 0
+            ? new TestOutcome(false, $"{fullName} is not searched: it is explicit, generic, or has no data.")
+            : new TestOutcome(
+                outcomes.Exists(static one => one.IsSearched),
+                string.Join('\n', outcomes.Select(static one => one.Text)));
     }
 
     /// <summary>Searches one test.</summary>
     /// <param name="assembly">The path of the test assembly.</param>
     /// <param name="name">The full name of the test.</param>
     /// <param name="label">The name of the test for the filters of its framework.</param>
-    /// <returns>A summary of the search.</returns>
     /// <exception cref="ControlledTestFailedException">The test failed.</exception>
-    public async Task<string> RunAsync(string assembly, string name, string label) =>
+    public async Task<TestOutcome> RunAsync(string assembly, string name, string label) =>
         await RunAsync(await OpenAsync(assembly, lists: false), name, label, CancellationToken.None);
 
-    private async Task<string> RunAsync(ControlledTests tests, string name, string label, CancellationToken stop)
+    private async Task<TestOutcome> RunAsync(ControlledTests tests, string name, string label, CancellationToken stop)
     {
-        var settings = TestSettings.OfProcess();
-        if (settings.Load(label) is { } recorded)
+        if (Settings.Load(label) is { } recorded)
         {
-            return await tests.ReplayAsync(name, recorded.Write(), ranksCauses: false, stop) is { } again
-                ? throw new ControlledTestFailedException(again.Text)
-                : $"{label} passes with this schedule.";
+            return await tests.ReplayAsync(name, recorded, ranksCauses: false, onDebuggee: null, stop) is { } again
+                ? throw new ControlledTestFailedException(again.Text, again.StackTrace)
+                : new TestOutcome(true, $"{label} passes with this schedule.");
         }
 
-        var result = await tests.SearchAsync(
-            name,
-            Options.Executions,
-            settings.ReadSeed() ?? Options.Seed,
-            Options.Strategy,
-            Options.SwitchesAtLocks,
-            Options.FindsRaces,
-            Options.Faults,
-            Options.ResetsStatics,
-            stop: stop);
-        var races = result.Races.Count == 0
-            ? ""
-            : $"{string.Join('\n', result.Races.Select(static race => $"data race: {race}"))}\n\n";
-        if (result.Failure is { } failure)
+        var result =
+            await tests.SearchAsync(name, Options with { Seed = Settings.ReadSeed() ?? Options.Seed }, stop: stop);
+        var remarks = string.Concat(result.Remarks.Select(static remark => $"\n{remark}"));
+        if (result.Failure is { Found: var found } failure)
         {
             var schedule = SimulationSchedule.Read(failure.Schedule) with { Test = label };
-            var (bySchedule, page) = (settings.Save(schedule), settings.SavePage(schedule, failure.Page));
-            throw new ControlledTestFailedException(races + (failure.Seed is { } seed
-                ? failure.Tell(page, bySchedule, TestSettings.PasteSeed(seed, label) + "    # the original failure")
-                : failure.Tell(page, bySchedule)));
+            string[] bySeed = found.FollowsFromSeed && result.Restart is null
+                ? [Settings.PasteSeed(found.Seed, label) + "    # the original failure"]
+                : [];
+            throw new ControlledTestFailedException(
+                failure.Tell(Settings.SavePage(schedule, found.Page), [Settings.Save(schedule), .. bySeed]) + remarks,
+                found.StackTrace);
         }
 
-        if (races.Length > 0)
-        {
-            throw new ControlledTestFailedException(string.Create(
-                CultureInfo.InvariantCulture, $"{races}The test itself passed in {result.Executions:n0} executions."));
-        }
-
-        var others = string.Concat(
-            result.Uncontrolled.Select(static what => $", not controlled by the search: {what}"));
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{label}: {result.Executions:n0} executions, {result.Steps:n0} steps{others}");
+        var counts = string.Create(CultureInfo.InvariantCulture, $"{result.Executions:n0} executions");
+        return result.IsRed ? throw new ControlledTestFailedException($"The test itself passed in {counts}.{remarks}")
+            : result.NotSearched is { } why ? new TestOutcome(false, $"{label} is not searched. {why}{remarks}")
+            : new TestOutcome(true, $"{label}: {counts}; {result.Explored}{remarks}");
     }
 
     private static Task<ControlledTests> OpenAsync(string assembly, bool lists) => Opened.GetOrAdd(

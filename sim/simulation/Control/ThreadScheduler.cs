@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Reports;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control;
@@ -13,7 +14,7 @@ namespace Vigil.Sim.Control;
 /// <see cref="FromOutside"/> and <see cref="WaitForEnd"/>.
 /// </remarks>
 internal sealed class ThreadScheduler(
-    Scheduler scheduler, Footprints footprints, FaultInjector faults, Task end, int stepsMax)
+    Scheduler scheduler, Footprints footprints, FaultInjector faults, IStepObserver? observer, Task end, int stepsMax)
 {
     /// <summary>How long a thread may take to unwind after the execution has ended.</summary>
     private static readonly TimeSpan UnwindTimeout = TimeSpan.FromSeconds(2);
@@ -37,6 +38,9 @@ internal sealed class ThreadScheduler(
     /// <c>await Task.Yield()</c> may be waiting for a timer.
     /// </summary>
     private const int StepsAtOneTimeMax = 10_000;
+
+    /// <summary>The time that a thread takes to spin or compute between two calls of <see cref="Spin"/>.</summary>
+    private static readonly TimeSpan SpinTime = TimeSpan.FromMilliseconds(1);
 
     private static int s_fruitlessWaits;
 
@@ -63,6 +67,9 @@ internal sealed class ThreadScheduler(
     /// Describes the threads that were still waiting when the execution ended. Complete after <see cref="Run()"/>.
     /// </summary>
     public IReadOnlyList<string> Waiting => _waiting;
+
+    /// <summary>Whether another thread could run, if the one that has the turn let it.</summary>
+    public bool HasOthers => scheduler.HasEnabled || _blocked.Count > 0;
 
     /// <summary>Runs the execution to its end, on other threads than the caller's.</summary>
     /// <exception cref="UncontrolledException">A thread did not end with the execution.</exception>
@@ -110,7 +117,7 @@ internal sealed class ThreadScheduler(
             : lane.Process.Clock.CreateTimer(
                 _ => wakeup.Fire(isTimeOut: true),
                 null,
-                TimeSpan.FromMilliseconds(milliseconds),
+                lane.Process.Clock.NotBefore(TimeSpan.FromMilliseconds(milliseconds)),
                 Timeout.InfiniteTimeSpan);
         if (isFree is not null)
         {
@@ -118,7 +125,8 @@ internal sealed class ThreadScheduler(
         }
 
         onWait?.Invoke(wakeup);
-        (me.Lane, me.WaitsFor, me.Wakeup) = (lane, what, wakeup);
+        observer?.Stopping(wakeup);
+        (me.WaitsFor, me.Wakeup) = (what, wakeup);
         PassOn(me);
         (me.WaitsFor, me.Wakeup) = (null, null);
         ThrowIf(wakeup.IsInterrupted, me);
@@ -134,7 +142,7 @@ internal sealed class ThreadScheduler(
 
     /// <summary>Lets the scheduler choose which thread runs next, which may be this one.</summary>
     /// <param name="me">The thread that has the turn.</param>
-    /// <param name="what">Describes the pause for the story; empty to leave it out.</param>
+    /// <param name="what">What the thread is about to do, for the story; empty to leave it out.</param>
     /// <param name="next">Returns what the thread will touch when it resumes; null for anything.</param>
     public void Yield(ControlledThread me, string what = "", Func<Lane, Footprint>? next = null)
     {
@@ -143,8 +151,31 @@ internal sealed class ThreadScheduler(
         {
             var isYield = next is null;
             _yields += isYield ? 1 : 0;
-            new Wakeup(me, lane, what, next?.Invoke(lane) ?? footprints.Before(lane)) { IsYield = isYield }.Fire();
+            var wakeup = new Wakeup(me, lane, what, next?.Invoke(lane) ?? footprints.Before(lane))
+            {
+                IsYield = isYield,
+                IsPause = !isYield,
+            };
+            wakeup.Fire();
+            observer?.Stopping(wakeup);
             PassOn(me);
+        }
+    }
+
+    /// <summary>
+    /// Called when a thread has run for long without waiting, and may be spinning: lets others run, and takes time if
+    /// they only spin too.
+    /// </summary>
+    public void Spin(ControlledThread me)
+    {
+        if (HasOthers || scheduler.HasTimers)
+        {
+            if (scheduler.AllEnabled(IsYield))
+            {
+                scheduler.StandStill(SpinTime);
+            }
+
+            Yield(me);
         }
     }
 
@@ -191,18 +222,19 @@ internal sealed class ThreadScheduler(
     /// <summary>
     /// Ends the execution because of an operation that can't be controlled, even if the test catches the exception.
     /// </summary>
-    /// <param name="what">What the test does, as a predicate: <c>opens a socket</c>.</param>
+    /// <param name="what">What the test does, as a predicate: <c>starts another process</c>.</param>
     public Exception Refuse(string what)
     {
         var refusal = new UncontrolledException(
-            $"The test {what}{UserStack.Here()}. The search can't control or replay what comes from outside the "
-            + "process.");
+            $"The test {what}{UserStack.Here()}. The search can't control or replay that.");
         Fail(refusal);
         return refusal;
     }
 
     /// <summary>Ends the execution with an exception that the code under test did not catch.</summary>
     public void Fail(Exception failure) => _failure ??= ExceptionDispatchInfo.Capture(failure);
+
+    private static bool IsYield(Step step) => step.State is Wakeup { IsYield: true };
 
     private static void ThrowIf(bool isInterrupted, ControlledThread me)
     {
@@ -229,6 +261,7 @@ internal sealed class ThreadScheduler(
         {
             RunOutside();
             footprints.End(me);
+            observer?.Ended();
             scheduler.End();
         }
         else
@@ -239,7 +272,7 @@ internal sealed class ThreadScheduler(
 
         faults.BeforeStep();
         WakeUnblocked();
-        if ((_yields >= YieldsMax && scheduler.LetTimePass(static step => step.State is Wakeup { IsYield: true }))
+        if ((_yields >= YieldsMax && scheduler.LetTimePass(IsYield))
             || (scheduler.StepsAtOneTime >= StepsAtOneTimeMax && scheduler.LetTimePass(static _ => true)))
         {
             _yields = 0;
@@ -249,10 +282,17 @@ internal sealed class ThreadScheduler(
             && (scheduler.Begin(end, stepsMax) || (WaitForUncontrolledThreads() && scheduler.Begin(end, stepsMax))))
         {
             footprints.Begin((scheduler.Chosen.State as Wakeup)?.ControlledThread);
+            observer?.Began(scheduler.Chosen);
             return true;
         }
 
         scheduler.Leave();
+        observer?.Over(isComplete: end.IsCompleted || _failure is not null);
+        if (!end.IsCompleted && _failure is null && ControlledThreads.Test is { IsCompleted: false } test)
+        {
+            _waiting.Add($"the test {WaitDescription.Describe(test, SourceLines.OfStateMachine)}");
+        }
+
         IsOver = true;
         return false;
     }
@@ -333,7 +373,7 @@ internal sealed class ThreadScheduler(
             me.Park();
             if (IsOver && !end.IsCompleted)
             {
-                _waiting.Add($"{me.Lane?.Name} waits for {me.WaitsFor}{UserStack.Here()}");
+                _waiting.Add($"a thread {UserStack.Waiting(me.WaitsFor)}");
             }
 
             ThrowIfOver();

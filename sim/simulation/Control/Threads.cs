@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Framework;
 
 namespace Vigil.Sim.Control;
 
@@ -10,7 +11,10 @@ internal sealed class Threads(ThreadScheduler scheduler)
     /// Assemblies whose threads are not controlled: they block in the operating system, and hardly any test depends
     /// on what they report. They begin when the execution has ended, so that it never waits for their locks.
     /// </summary>
-    private static readonly string[] UncontrolledAssemblies = ["System.IO.FileSystem.Watcher"];
+    private static readonly string[] UncontrolledAssemblies = ["System.IO.FileSystem.Watcher", Sockets];
+
+    /// <summary>The thread of this assembly has nothing to report, since the sockets are simulated.</summary>
+    private const string Sockets = HookedMethods.Sockets;
 
     private readonly ConditionalWeakTable<Thread, ControlledThread> _threads = [];
     private readonly ConditionalWeakTable<Thread, string> _uncontrolled = [];
@@ -29,12 +33,9 @@ internal sealed class Threads(ThreadScheduler scheduler)
     }
 
     /// <summary>Lets other threads run.</summary>
-    /// <param name="me">The thread that has the turn.</param>
-    /// <param name="what">Describes the pause for the story; empty to leave it out.</param>
-    /// <param name="next">Returns what the thread will touch when it resumes; null for anything.</param>
-    public int Yield(ControlledThread me, string what = "", Func<Lane, Footprint>? next = null)
+    public int Yield(ControlledThread me)
     {
-        scheduler.Yield(me, what, next);
+        scheduler.Yield(me);
         return 1;
     }
 
@@ -104,7 +105,11 @@ internal sealed class Threads(ThreadScheduler scheduler)
         var owner = start?.DeclaringType?.Assembly.GetName().Name ?? "";
         if (UncontrolledAssemblies.Contains(owner))
         {
-            ControlledThreads.Note($"a thread of {owner}");
+            if (owner != Sockets)
+            {
+                ControlledThreads.Note($"a thread of {owner}");
+            }
+
             _uncontrolled.Add(thread, owner);
             return Controller.Passes;
         }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control;
@@ -16,31 +17,60 @@ internal static class UserStack
     /// True when the lock is entered by code other than .NET's and the test framework's: which locks those take
     /// depends on their caches.
     /// </summary>
-    public static bool EntersLockOfTest() =>
+    /// <param name="stack">The stack of the thread that enters it.</param>
+    public static bool EntersLockOfTest(StackTrace stack) =>
         Array.Find(
-            new StackTrace(fNeedFileInfo: false).GetFrames(),
+            stack.GetFrames(),
             static frame => frame.GetMethod()?.DeclaringType is { } type
                 && type.Module != typeof(UserStack).Module && !Locks.Contains(type))
             ?.GetMethod() is { } method
         && !CodeNames.IsOfFramework(method)
-        && !method.Module.Name.StartsWith("xunit.", StringComparison.Ordinal);
+        && !TestFrameworks.Contain(method.Module.ScopeName);
+
+    /// <summary>
+    /// Says where the current thread waits: by the method of .NET that its code has called, if that says more.
+    /// </summary>
+    /// <param name="what">What it waits for inside that method; null when it only lets others run.</param>
+    /// <param name="framesMax">The maximum number of its own methods to name.</param>
+    public static string Waiting(string? what, int framesMax = FramesMax)
+    {
+        var inside = new StackTrace(fNeedFileInfo: false).GetFrames().Select(static frame => frame.GetMethod())
+            .SkipWhile(static method => !CodeNames.IsOfFramework(method)).TakeWhile(CodeNames.IsOfFramework).ToList();
+        var name = inside.LastOrDefault() is { IsPublic: true, DeclaringType: var type } called && !Locks.Contains(type)
+            ? CodeNames.Of(called).Replace(".get_", ".", StringComparison.Ordinal)
+            : inside.Exists(static method => method?.DeclaringType == typeof(Task)) ? "Task.Wait"
+            : null;
+        var text = name is not null ? $"{(what is null ? "yields" : "waits")} in {name}"
+            : what is null ? "yields"
+            : inside.Exists(static method => method?.DeclaringType == typeof(Lock)) ? "waits for a lock"
+            : $"waits for {what}";
+        return text + Here(framesMax);
+    }
 
     /// <summary>The innermost methods outside .NET and the simulation, with their lines.</summary>
-    public static string Here()
-    {
-        var frames = new StackTrace(fNeedFileInfo: true).GetFrames()
-            .Where(static frame => frame.GetMethod() is { } method
-                && !CodeNames.IsOfFramework(method)
-                && method.DeclaringType?.Namespace?.StartsWith("Vigil.Sim.", StringComparison.Ordinal) != true)
-            // An async method appears twice: as the running state machine, and as the method that started it.
-            .DistinctBy(static frame => frame.GetMethod() is { } method ? CodeNames.Of(method) : "")
-            .Take(FramesMax)
-            .Select(static frame => frame.GetMethod() is not { } method ? ""
-                : frame.GetFileName() is not { } file ? CodeNames.Of(method)
-                : string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{CodeNames.Of(method)} ({Path.GetFileName(file)}:{frame.GetFileLineNumber()})"))
-            .ToList();
-        return frames.Count == 0 ? "" : $", in {string.Join(", from ", frames)}";
-    }
+    /// <param name="framesMax">The maximum number of methods.</param>
+    public static string Here(int framesMax = FramesMax) => Frames().Take(framesMax).Select(Describe).ToList() is
+        [_, ..] frames ? $", in {string.Join(", from ", frames)}" : "";
+
+    /// <summary>
+    /// The innermost method of the test's own projects if the thread is in a package; otherwise empty.
+    /// </summary>
+    public static string OwnCaller() => Frames().Index().FirstOrDefault(static one =>
+        one.Item.GetMethod() is { } method && TestLoadContext.IsOwn(method.Module.Assembly)) is ( > 0, var frame)
+        ? $", from {Describe(frame)}"
+        : "";
+
+    private static IEnumerable<StackFrame> Frames() => new StackTrace(fNeedFileInfo: true).GetFrames()
+        .Where(static frame => frame.GetMethod() is { } method
+            && !CodeNames.IsOfFramework(method) && method.Module != typeof(UserStack).Module)
+
+        // An async method appears twice: as the running state machine, and as the method that started it.
+        .DistinctBy(static frame => frame.GetMethod() is { } method ? CodeNames.Of(method) : "");
+
+    private static string Describe(StackFrame frame) =>
+        frame.GetMethod() is not { } method ? ""
+        : frame.GetFileName() is not { } file ? CodeNames.Of(method)
+        : string.Create(
+            CultureInfo.InvariantCulture,
+            $"{CodeNames.Of(method)} ({Path.GetFileName(file)}:{frame.GetFileLineNumber()})");
 }

@@ -36,6 +36,9 @@ internal sealed class Wakeup(ControlledThread controlled, Lane lane, string what
     /// <summary>True when the thread waits for nothing, and only lets others run.</summary>
     public bool IsYield { get; init; }
 
+    /// <summary>True when the thread would have gone on, and the search has stopped it.</summary>
+    public bool IsPause { get; init; }
+
     /// <summary>Ends the wait, which enables the thread's next step.</summary>
     public void Fire(bool isTimeOut = false, bool isInterrupt = false)
     {

@@ -40,6 +40,13 @@ internal sealed class ControlledFramework
     internal static async Task<ControlledFramework> GetAsync(
         string cache, Action<string>? onStep, CancellationToken stop)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            throw new FrameworkException(
+                "Unmodified tests can't be searched on Windows, where .NET reads clocks and uses sockets in other "
+                + "ways than the simulator controls. Run them in WSL or in a Linux container.");
+        }
+
         var root = RootIn(cache);
         if (Directory.Exists(root))
         {
@@ -81,8 +88,9 @@ internal sealed class ControlledFramework
     /// <summary>Identifies the hooks, because a framework with other hooks can't be used.</summary>
     private static string Release()
     {
+        var calls = string.Join(' ', HookedMethods.SocketCalls);
         var hooks = HookedMethods.All.Concat(HookedMethods.Gates.Select(static gate => gate.Method));
-        var text = $"{CoreLibWriter.Format} {string.Join(' ', hooks.Select(static one =>
+        var text = $"{CoreLibWriter.Format} {calls} {string.Join(' ', hooks.Select(static one =>
             $"{one} {one.Hook} {string.Join(',', one.Arguments)} {one.IsAtEnd} {one.IgnoresAnswer} "
             + $"{one.ReplacesArgument}"))}";
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12];
@@ -122,7 +130,7 @@ internal sealed class ControlledFramework
         var made = Path.Combine(scratch, "dotnet");
         try
         {
-            onStep?.Invoke($"the controlled framework is made from .NET {runtime.Version}, once: about a minute");
+            onStep?.Invoke($"the controlled framework is made from .NET {runtime.Version}, once: about half a minute");
             Directory.CreateDirectory(made);
             var (written, compiled) = (Path.Combine(scratch, "hooked"), Path.Combine(scratch, "compiled"));
             Directory.CreateDirectory(written);

@@ -9,6 +9,9 @@ namespace Vigil.Sim.Framework;
 /// </remarks>
 internal static class HookedMethods
 {
+    /// <summary>The assembly and the namespace of sockets.</summary>
+    public const string Sockets = "System.Net.Sockets";
+
     private const string Threading = "System.Threading.";
     private const string Thread = Threading + "Thread";
     private const string Monitor = Threading + "Monitor";
@@ -23,6 +26,7 @@ internal static class HookedMethods
         new(Threading + "TimerQueueTimer", "Fire", "Fire", 0, 1),
         new(Threading + "ProcessorIdCache", "GetCurrentProcessorId", "ProcessorId"),
         new(Thread, "Sleep", "Sleep", 0) { Parameters = ["Int32"] },
+        new(Thread, "SpinWait", "SpinWait"),
         new(Thread, "Yield", "Yield"),
         new(Thread, "UninterruptibleSleep0", "Yield"),
         new(Thread, "Join", "Join", 0, 1) { Parameters = ["Int32"] },
@@ -71,9 +75,12 @@ internal static class HookedMethods
         {
             IgnoresAnswer = true,
         }),
-        ("System.Net.Sockets", new("System.Net.Sockets.SocketPal", "CreateSocket", "OpeningSocket")
+        (Sockets, new($"{Sockets}.SocketAsyncContext", "ShouldRetrySyncOperation", "SocketBlocks", 0)
         {
-            Parameters = ["AddressFamily", "SocketType", "ProtocolType", "SafeSocketHandle&"],
+            IgnoresAnswer = true,
+        }),
+        ("System.Net.NameResolution", new("System.Net.NameResolutionPal", "TryGetAddrInfo", "Resolving", 0)
+        {
             IgnoresAnswer = true,
         }),
         ("System.Security.Cryptography", new(
@@ -90,6 +97,14 @@ internal static class HookedMethods
         {
             ReplacesArgument = true,
         }),
+    ];
+
+    /// <summary>The native functions of sockets that the controller may answer, without their common prefix.</summary>
+    public static IReadOnlyList<string> SocketCalls { get; } =
+    [
+        "Socket", "Bind", "Listen", "Accept", "Connect", "Connectx", "Send", "SendMessage", "SendFile", "Receive",
+        "ReceiveMessage", "Shutdown", "Disconnect", "Close", "GetSockName", "GetPeerName", "GetBytesAvailable",
+        "GetSocketErrorOption", "SetLingerOption", "Poll", "Select", "TryChangeSocketEventRegistration",
     ];
 
     /// <summary>The native clocks on which all others are based, and the hooks that map them.</summary>

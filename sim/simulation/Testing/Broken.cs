@@ -7,6 +7,9 @@ namespace Vigil.Sim.Testing;
 /// <param name="Message">The description for the user.</param>
 internal sealed partial record Broken(string Key, string Message)
 {
+    /// <summary>The exception that it is about; null for none.</summary>
+    public Exception? Exception { get; init; }
+
     /// <summary>A failure whose key is its message without the numbers.</summary>
     public static Broken Of(string message) => new(Numbers().Replace(message, "#"), message);
 
@@ -18,6 +21,12 @@ internal sealed partial record Broken(string Key, string Message)
 
     /// <summary>The key for code that depends on something outside the simulation's control.</summary>
     public const string Uncontrolled = "uncontrolled";
+
+    /// <summary>The key for an execution in which nothing can happen any more.</summary>
+    public const string Deadlock = "deadlock";
+
+    /// <summary>The key for an execution that took too many steps.</summary>
+    public const string StepLimit = "step limit";
 
     /// <summary>The prefix of the keys for unobserved task exceptions.</summary>
     public const string Unobserved = "unobserved ";

@@ -58,7 +58,11 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
         Settle();
         return _broken is null
             ? _result
-            : _result with { Failure = TestFailures.Shrink(_broken, _seed, options, test, _result.Executions) };
+            : _result with
+            {
+                Failure = options.Describe?.Invoke(_broken, _seed, _result.Executions)
+                    ?? TestFailures.Shrink(_broken, _seed, options, test, _result.Executions),
+            };
     }
 
     /// <summary>The result of a search in which a step hangs. The step is still running on another thread.</summary>

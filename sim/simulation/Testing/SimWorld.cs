@@ -211,7 +211,10 @@ public sealed class SimWorld
         var what = $"{failure.GetType().Name}: {failure.Message}";
         Break(new Broken(
             $"{task}: {failure.GetType().Name}",
-            machine == TestExecution.Name && task == TestExecution.Name ? what : $"{machine}, {task}: {what}"));
+            machine == TestExecution.Name && task == TestExecution.Name ? what : $"{machine}, {task}: {what}")
+        {
+            Exception = failure,
+        });
     }
 
     /// <summary>Checks all invariants.</summary>

@@ -93,7 +93,7 @@ public static class Simulation
         {
             failure = failure with { Schedule = failure.Schedule with { Test = name } };
             string[] asFound = failure.FollowsFromSeed
-                ? [TestSettings.PasteSeed(failure.Seed, name) + "    # the original failure, on any machine"]
+                ? [settings.PasteSeed(failure.Seed, name) + "    # the original failure, on any machine"]
                 : [];
             failure = failure with { Commands = [settings.Save(failure.Schedule), .. asFound] };
         }

@@ -64,7 +64,7 @@ public sealed record SimulationFailure
         var live = Schedule.Choices.Count(static choice => choice.Value > 0);
         text.AppendLine(
             CultureInfo.InvariantCulture,
-            $"shrunk    from {ChoicesFound} choices to {Schedule.Choices.Count}, of which {live} matter");
+            $"shrunk    from {ChoicesFound} choices to {Schedule.Choices.Count}, of which {live} are not the simplest");
         text.AppendLine("story");
         for (var i = 0; i < Lines.Count; i++)
         {
@@ -87,6 +87,9 @@ public sealed record SimulationFailure
     /// <summary>True when the seed alone determines the original execution.</summary>
     internal bool FollowsFromSeed =>
         Enum.TryParse<Strategy>(Schedule.Strategy, out var strategy) && Searches.IsIndependent(strategy);
+
+    /// <summary>The execution that the story is of; null when a step of it did not end.</summary>
+    internal TestReport? Report { get; init; }
 
     /// <summary>The story, before it is formatted as text.</summary>
     internal IReadOnlyList<StoryLine> Lines { get; init; } = [];

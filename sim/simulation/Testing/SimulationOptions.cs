@@ -58,6 +58,12 @@ public sealed record SimulationOptions
     /// <summary>The behavior of the network without faults: by default, latencies of 1 to 10 ms.</summary>
     public LinkOptions Link { get; init; } = new() { LatencyMin = TimeSpan.FromMilliseconds(1), Latencies = 10 };
 
+    /// <summary>
+    /// Shrinks and describes a failing execution, given with its seed and its number; null for
+    /// <see cref="TestFailures.Shrink"/>.
+    /// </summary>
+    internal Func<TestReport, ulong, int, SimulationFailure>? Describe { get; init; }
+
     /// <summary>Stops the search after the current execution; the result is what was found by then.</summary>
     public CancellationToken Stop { get; init; }
 

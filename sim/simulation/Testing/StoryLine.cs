@@ -9,6 +9,16 @@ namespace Vigil.Sim.Testing;
 /// <param name="What">What happened.</param>
 internal sealed record StoryLine(TimeSpan? At, string Who, string What)
 {
+    /// <summary>The beginning of the text of a fault.</summary>
+    public const string Fault = "FAULT ";
+
+    /// <summary>The beginning of the text when the search stops a thread that would have gone on.</summary>
+    public const string Paused = "PAUSED ";
+
+    /// <summary>Whether it tells what the search did to the test, and not what the test did.</summary>
+    public bool IsOfSearch =>
+        What.StartsWith(Fault, StringComparison.Ordinal) || What.StartsWith(Paused, StringComparison.Ordinal);
+
     /// <summary>Its place among all that was recorded.</summary>
     public LogPlace Place { get; init; }
 

@@ -12,8 +12,6 @@ internal sealed class TestExecution
     /// <summary>The name of the test's own process, and of its first task.</summary>
     public const string Name = "test";
 
-    private const string OfTest = Name + "/";
-
     private readonly TaskCompletionSource _over = new();
     private readonly WatchingChooser _chooser;
     private readonly ChoiceStream _choices;
@@ -28,28 +26,7 @@ internal sealed class TestExecution
         _choices = new ChoiceStream(_chooser);
         _scheduler = new Scheduler(_choices) { StepsAtOneTimeMax = bounds.StepsAtOneTimeMax };
         _world = new SimWorld(_scheduler, Name, bounds.Link, story, Break);
-        if (Scheduler.Threads is not { } threads)
-        {
-            return;
-        }
-
-        threads.OnFault = story is null ? null : (who, what) => story.Add(who, $"FAULT {what}");
-        if (story is not null)
-        {
-            var labels = new LaneLabels();
-            _scheduler.OnStep = lane => Tell(story, labels.Of(lane), threads.Describe(_scheduler.Chosen));
-        }
-    }
-
-    /// <summary>
-    /// Adds a step to the story, unless it is of the task that only starts the test and waits for its end.
-    /// </summary>
-    private static void Tell(StoryRecorder story, string who, string what)
-    {
-        if (who != OfTest + Name)
-        {
-            story.Add(who.StartsWith(OfTest, StringComparison.Ordinal) ? who[OfTest.Length..] : who, what);
-        }
+        Scheduler.Threads?.OnStory = story is null ? null : story.Add;
     }
 
     /// <summary>Runs a test once.</summary>
@@ -118,7 +95,8 @@ internal sealed class TestExecution
             if (!_scheduler.Run(_over.Task, stepsMax))
             {
                 _findings.AwaitWoken(() => _scheduler.HasEscaped);
-                Break(_findings.Escape ?? new Broken("no end", DescribeNoEnd(stepsMax)));
+                var key = _scheduler.Steps >= stepsMax || _scheduler.IsTimeStuck ? Broken.StepLimit : Broken.Deadlock;
+                Break(_findings.Escape ?? new Broken(key, DescribeNoEnd(stepsMax)));
             }
         }
         catch (UnreachableException escaped) when (_scheduler.Current is null)
@@ -185,12 +163,18 @@ internal sealed class TestExecution
 
     private string DescribeNoEnd(int stepsMax)
     {
-        string[] running =
-        [
-            .. _world.Machines.Select(machine => machine.Describe()).Where(text => text.Length > 0),
-            .. Scheduler.Threads is { } threads ? _world.Test.Waiting.Concat(threads.Waiting) : [],
-        ];
+        string[] running = [.. _world.Machines.Select(machine => machine.Describe()).Where(text => text.Length > 0)];
         var who = running.Length == 0 ? "nothing is running" : string.Join("; ", running);
+        if (Scheduler.Threads is { } threads)
+        {
+            return string.Join("\n   ", threads.Waiting.Prepend(_scheduler.Steps < stepsMax && !_scheduler.IsTimeStuck
+                ? "The test is deadlocked:"
+                : string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"The test did not end within {_scheduler.Steps} steps and {_scheduler.Now.TotalSeconds:0} s of "
+                        + $"virtual time:")));
+        }
+
         if (_scheduler.IsTimeStuck)
         {
             return string.Create(
@@ -209,8 +193,7 @@ internal sealed class TestExecution
                     + $"{who}.");
         }
 
-        var why = Scheduler.Threads is not null ? "They wait for one another, or for something that never happens."
-            : _findings.Woken is { } woken
+        var why = _findings.Woken is { } woken
             ? $"If they should not be waiting, code has left the simulation: {woken}"
             : "They wait for one another, or for something that never happens; no code left the simulation.";
         return $"The test is deadlocked: {who}. {why}";

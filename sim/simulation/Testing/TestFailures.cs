@@ -26,12 +26,17 @@ internal static class TestFailures
 
     /// <summary>Shrinks a failing execution and describes it.</summary>
     public static SimulationFailure Shrink(
-        TestReport found, ulong seed, SimulationOptions options, Func<SimWorld, Task> test, int execution)
+        TestReport found,
+        ulong seed,
+        SimulationOptions options,
+        Func<SimWorld, Task> test,
+        int execution,
+        Func<bool>? isOver = null)
     {
         var origin = Origin(found.Choices, found.Hash, seed, options, found.Broken?.Message ?? "");
         if (found.Broken?.Key == Broken.Uncontrolled)
         {
-            return Unfinished(origin, execution);
+            return Unshrunk(found, seed, options, execution);
         }
 
         var again = origin.Run(test, new ReplayChooser(found.Choices, isStrict: true));
@@ -42,7 +47,8 @@ internal static class TestFailures
 
         var settles = found.Broken?.Key.StartsWith(Broken.Unobserved, StringComparison.Ordinal) == true;
         var executionsMax = Math.Min(options.ShrinkExecutionsMax, settles ? SettledMax : RepeatsMax(found));
-        var smallest = new Shrinker<TestReport>(found, Fails, new() { ExecutionsMax = executionsMax }).Shrink();
+        var limits = new ShrinkLimits { ExecutionsMax = executionsMax, IsOver = isOver };
+        var smallest = new Shrinker<TestReport>(found, Fails, limits).Shrink();
         return Describe(smallest, found, origin, test, execution);
 
         TestReport? Fails(TestReport _, IChooser chooser)
@@ -53,8 +59,12 @@ internal static class TestFailures
     }
 
     /// <summary>Finds the choice that decides a failure.</summary>
-    /// <returns>Null when the failure takes too many steps to be repeated that often, or does not replay.</returns>
-    public static CauseReport? RankCauses(SimulationSchedule schedule, Func<SimWorld, Task> test)
+    /// <param name="schedule">The failure.</param>
+    /// <param name="test">The test.</param>
+    /// <param name="isOver">Returns true to give up; null for never.</param>
+    /// <returns>Null when the failure takes too long to be repeated that often, or does not replay.</returns>
+    public static CauseReport? RankCauses(
+        SimulationSchedule schedule, Func<SimWorld, Task> test, Func<bool>? isOver = null)
     {
         CauseReport? cause = null;
         Watchdog.Run(new SimulationOptions().StepTimeMax, () =>
@@ -62,13 +72,20 @@ internal static class TestFailures
             var found = schedule.Run(test, new ReplayChooser(schedule.Choices, isStrict: true));
             var ranking = new CauseRanking(
                 schedule.Choices,
-                chooser => schedule.Run(test, chooser).Broken?.Key == found.Broken?.Key,
+                chooser => isOver?.Invoke() != true && schedule.Run(test, chooser).Broken?.Key == found.Broken?.Key,
                 schedule.Seed);
             cause = found is { Broken.Key: not Broken.Uncontrolled, Divergence: null }
                 && ranking.ExecutionsMax <= RepeatsMax(found) ? ranking.Rank() : null;
         });
-        return cause;
+        return isOver?.Invoke() == true ? null : cause;
     }
+
+    /// <summary>Describes a failing execution without running it again, and so without a story.</summary>
+    public static SimulationFailure Unshrunk(TestReport found, ulong seed, SimulationOptions options, int execution) =>
+        Unfinished(Origin(found.Choices, found.Hash, seed, options, found.Broken?.Message ?? ""), execution) with
+        {
+            Report = found,
+        };
 
     /// <summary>Describes an execution with a step that does not end. It can't be shrunk, and has no story.</summary>
     public static SimulationFailure Unfinished(
@@ -130,6 +147,7 @@ internal static class TestFailures
             Schedule =
                 origin with { Choices = report.Choices, Order = recorder.Order, Hash = report.Hash, Message = message },
             Lines = again.Story,
+            Report = report,
             IsDeterministic = again.Divergence is null && again.Hash == report.Hash,
         };
     }

@@ -8,4 +8,16 @@ internal sealed record TestPlace(string Assembly, string Name, IReadOnlyList<str
 {
     /// <summary>Whether static fields are reset for each execution.</summary>
     public bool ResetsStatics { get; init; }
+
+    /// <summary>Whether the search escalated, which instruments the test's projects and its packages.</summary>
+    public bool Escalates { get; init; }
+
+    /// <summary>Whether GUIDs differ each time that the schedule is run.</summary>
+    public bool HasUniqueGuids { get; init; }
+
+    /// <summary>The wall clock at the beginning; null for that of the simulation.</summary>
+    public DateTimeOffset? Start { get; init; }
+
+    /// <summary>The number of choices up to and including the one that decides the failure; 0 if unknown.</summary>
+    public int DecidedAfter { get; init; }
 }

@@ -12,6 +12,9 @@ internal static class InstrumentedCode
     /// <summary>Weak references, so that assemblies loaded for a single execution can be unloaded.</summary>
     private static readonly ConditionalWeakTable<Assembly, StrongBox<bool>> Assemblies = [];
 
+    /// <summary>The names of the assemblies that report what they touch, as one text.</summary>
+    public static string All => $"all of {string.Join(' ', Names.Order(StringComparer.Ordinal))}";
+
     /// <summary>Adds assemblies that are instrumented to do so.</summary>
     /// <param name="names">Their names, without file extensions.</param>
     public static void Add(IEnumerable<string> names) => Names.UnionWith(names);

@@ -11,8 +11,8 @@ internal sealed class RaceDetector
 {
     private readonly List<Stopped> _stopped = [];
 
-    /// <summary>Called with a description of each race, every time it is seen.</summary>
-    public required Action<string> OnRace { get; init; }
+    /// <summary>Called with each race, every time it is seen.</summary>
+    public required Action<DataRace> OnRace { get; init; }
 
     /// <summary>
     /// Called before a thread uses a shared object: reports the races with threads that are stopped before using it.
@@ -23,7 +23,7 @@ internal sealed class RaceDetector
         {
             if (ReferenceEquals(other.Owner, owner) && other.Use.RacesWith(use))
             {
-                OnRace(Describe(other.Use, use));
+                OnRace(new DataRace(other.Use, use));
             }
         }
     }
@@ -38,15 +38,6 @@ internal sealed class RaceDetector
 
     /// <summary>Called when a stopped thread continues.</summary>
     public void Remove(Stopped stopped) => _stopped.Remove(stopped);
-
-    /// <remarks>The order of the two places is fixed, so that they are one race whichever thread comes first.</remarks>
-    private static string Describe(SharedUse one, SharedUse other)
-    {
-        var (first, second) = string.CompareOrdinal($"{one}", $"{other}") < 0 ? (one, other) : (other, one);
-        return first == second
-            ? $"{first}, by two threads at once"
-            : $"{first}, while it is {second.Verb} in {second.Where}";
-    }
 
     /// <summary>
     /// A thread that is stopped before a use. Compared by reference, because owners may define an equality of their

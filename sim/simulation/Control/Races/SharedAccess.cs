@@ -9,15 +9,14 @@ namespace Vigil.Sim.Control.Races;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SharedAccess
 {
-    private static readonly List<SharedUse> Uses = [];
-
     /// <summary>Called before code uses a field, or the contents of a collection.</summary>
     /// <param name="owner">
     /// The object with the field, or the collection. For a static field, its class if that is generic, and null
     /// otherwise.
     /// </param>
     /// <param name="use">The number of the place in the code.</param>
-    public static void Before(object? owner, int use) => (Controller.Current as Hooks)?.Using(owner, Uses[use]);
+    public static void Before(object? owner, int use) =>
+        (Controller.Current as Hooks)?.Using(owner, SharedUses.Find(use));
 
     /// <summary>Called before an operation that does not report what it touches.</summary>
     /// <param name="what">What it may touch, as a number of <see cref="Outside"/>.</param>
@@ -30,14 +29,4 @@ public static class SharedAccess
     /// <summary>Called when code has created an object.</summary>
     /// <param name="made">The object.</param>
     public static void Made(object made) => (Controller.Current as Hooks)?.Made(made);
-
-    /// <summary>
-    /// Registers a place in the code, and returns its number for <see cref="Before"/>. Assemblies are rewritten one
-    /// at a time.
-    /// </summary>
-    internal static int Add(SharedUse use)
-    {
-        Uses.Add(use);
-        return Uses.Count - 1;
-    }
 }

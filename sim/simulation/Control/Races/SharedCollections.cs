@@ -45,6 +45,9 @@ internal static class SharedCollections
             || (called.Name == "Reverse" && type == "System.Collections.Generic.SortedSet`1")
             ? UseKind.Read
             : UseKind.Write;
-        return new SharedUse(type, $"a {type[(type.LastIndexOf('.') + 1)..].Split('`')[0]}", kind, where);
+        return new SharedUse(type, $"a {type[(type.LastIndexOf('.') + 1)..].Split('`')[0]}", kind, where)
+        {
+            IsOfContents = called.Name != "get_Count" && called.Name != "get_Length",
+        };
     }
 }

@@ -36,7 +36,7 @@ internal static class SharedFields
     {
         UseKind? kind = code switch
         {
-            Code.Ldfld or Code.Ldsfld => isVolatile ? UseKind.Atomic : UseKind.Read,
+            Code.Ldfld or Code.Ldsfld => isVolatile ? UseKind.AtomicRead : UseKind.Read,
             Code.Stfld or Code.Stsfld => isVolatile ? UseKind.Atomic : UseKind.Write,
             Code.Ldflda or Code.Ldsflda => UseKind.Atomic,
             _ => null,

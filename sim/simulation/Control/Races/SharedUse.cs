@@ -1,3 +1,6 @@
+using System.Globalization;
+using Vigil.Sim.Engine.Scheduling;
+
 namespace Vigil.Sim.Control.Races;
 
 /// <summary>How code uses what threads may share.</summary>
@@ -10,33 +13,82 @@ internal enum UseKind
     Write,
 
     /// <summary>
-    /// A volatile access, or one that takes the address, as for <see cref="Interlocked"/>: threads may switch there,
-    /// but it never races.
+    /// A volatile write, or an access that takes the address, as for <see cref="Interlocked"/>: threads may switch
+    /// there, but it never races.
     /// </summary>
     Atomic,
+
+    /// <summary>A volatile read.</summary>
+    AtomicRead,
+
+    /// <summary>A call of something that is thread-safe.</summary>
+    Call,
 }
 
-/// <summary>A place in code that uses a field, or the contents of a collection.</summary>
-/// <param name="What">Identifies the field, or the type of the collection.</param>
-/// <param name="Name">Its name as the author of the code knows it.</param>
-/// <param name="Kind">How it is used.</param>
-/// <param name="Where">The method and, where there are symbols, the line.</param>
-internal sealed record SharedUse(string What, string Name, UseKind Kind, string Where)
+/// <summary>
+/// A place in code that uses a field or the contents of a collection, or calls something thread-safe.
+/// </summary>
+/// <param name="what">Identifies the field, or the type of the collection.</param>
+/// <param name="name">Its name as the author of the code knows it.</param>
+/// <param name="kind">How it is used.</param>
+/// <param name="where">The method and, where there are symbols, the line.</param>
+internal sealed class SharedUse(string what, string name, UseKind kind, string where)
 {
-    /// <summary>Whether two threads race that do both at once.</summary>
-    public bool RacesWith(SharedUse other) =>
-        What == other.What
-        && Kind != UseKind.Atomic && other.Kind != UseKind.Atomic
-        && (Kind == UseKind.Write || other.Kind == UseKind.Write);
+    private const string SitePrefix = "pause.";
 
-    /// <inheritdoc/>
-    public override string ToString() => $"{Name} is {Verb} in {Where}";
+    private (IReadOnlySet<string>? Sites, bool IsIn) _lookedUp;
+
+    /// <summary>Identifies the field, or the type of the collection.</summary>
+    public string What => what;
+
+    /// <summary>Its name as the author of the code knows it.</summary>
+    public string Name => name;
+
+    /// <summary>How it is used.</summary>
+    public UseKind Kind => kind;
+
+    /// <summary>The method and, where there are symbols, the line.</summary>
+    public string Where => where;
+
+    /// <summary>True for the items of a collection, which a race can corrupt or lose; false for their number.</summary>
+    public bool IsOfContents { get; init; }
+
+    /// <summary>True in the test's own projects, false in packages.</summary>
+    public bool IsOwn { get; init; }
+
+    /// <summary>A small number that is the same for all uses of <see cref="What"/> in this process.</summary>
+    public int Number { get; init; }
+
+    /// <summary>The site of the choice whether to pause here. It is the same in every process.</summary>
+    public string Site => field ??= string.Create(
+        CultureInfo.InvariantCulture,
+        $"{SitePrefix}{$"{what} {this}".Aggregate(0UL, static (hash, letter) => StepId.Mix(hash, letter)) >> 16:x12}");
+
+    /// <summary>False when it only reads.</summary>
+    public bool MayWrite => kind is not (UseKind.Read or UseKind.AtomicRead);
 
     /// <summary>The kind of use as a participle.</summary>
-    public string Verb => Kind switch
+    public string Verb => kind switch
     {
-        UseKind.Read => "read",
+        UseKind.Read or UseKind.AtomicRead => "read",
         UseKind.Write => "written",
+        UseKind.Call when name == ThreadSafeCalls.Lock => "entered",
+        UseKind.Call => "called",
         _ => "used",
     };
+
+    /// <summary>Whether the site of a choice is the <see cref="Site"/> of a use.</summary>
+    public static bool IsSite(string site) => site.StartsWith(SitePrefix, StringComparison.Ordinal);
+
+    /// <summary>Whether its site is in a set that never changes. Fast when it is the same set as last time.</summary>
+    public bool IsIn(IReadOnlySet<string> sites) =>
+        (_lookedUp.Sites == sites ? _lookedUp : _lookedUp = (sites, sites.Contains(Site))).IsIn;
+
+    /// <summary>Whether two threads race that do both at once.</summary>
+    public bool RacesWith(SharedUse other) =>
+        kind is UseKind.Read or UseKind.Write && other.Kind is UseKind.Read or UseKind.Write
+        && (kind == UseKind.Write || other.Kind == UseKind.Write) && what == other.What;
+
+    /// <inheritdoc/>
+    public override string ToString() => $"{name} is {Verb} in {where}";
 }

@@ -1,38 +1,49 @@
-using System.Globalization;
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 using dnlib.DotNet.Pdb;
 using dnlib.DotNet.Writer;
 using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Reports;
 
 namespace Vigil.Sim.Control.Races;
 
 /// <summary>
-/// Instruments an assembly while it is loaded, so that it calls <see cref="SharedAccess"/> before it uses what
-/// threads may share. The file does not change.
+/// Writes a copy of an assembly that calls <see cref="SharedAccess"/> before it uses what threads may share.
 /// </summary>
 internal sealed class SharedUseWriter
 {
     private readonly IMethod _before;
     private readonly IMethod _typeOf;
     private readonly OutsideWriter? _outside;
+    private readonly int _first;
+    private readonly List<SharedUse> _uses = [];
 
-    private SharedUseWriter(ModuleDef module, bool tellsAll)
+    private SharedUseWriter(ModuleDef module, int first, bool tellsAll)
     {
         var importer = new Importer(module);
         _before = importer.Import(typeof(SharedAccess).GetMethod(nameof(SharedAccess.Before)));
         _typeOf = importer.Import(typeof(Type).GetMethod(nameof(Type.GetTypeFromHandle)));
         _outside = tellsAll ? new OutsideWriter(importer) : null;
+        _first = first;
     }
 
     /// <summary>Instruments an assembly.</summary>
     /// <param name="path">The path of the assembly.</param>
+    /// <param name="first">The number of its first use.</param>
+    /// <param name="symbolsName">The name of the file that its symbols will be in.</param>
     /// <param name="tellsAll">True to also report operations that don't report what they touch.</param>
-    /// <returns>The instrumented assembly, and its symbols if there are any.</returns>
-    public static (MemoryStream Assembly, MemoryStream? Symbols) Rewrite(string path, bool tellsAll = false)
+    /// <returns>The instrumented assembly, its symbols unless it contains them or has none, and its uses.</returns>
+    /// <exception cref="NotSupportedException">The assembly contains native code.</exception>
+    public static (byte[] Assembly, byte[] Symbols, IReadOnlyList<SharedUse> Uses) Rewrite(
+        string path, int first, string symbolsName, bool tellsAll)
     {
         using var module = ModuleDefMD.Load(path, new ModuleCreationOptions { TryToLoadPdbFromDisk = true });
-        var writer = new SharedUseWriter(module, tellsAll);
+        if (!module.IsILOnly)
+        {
+            throw new NotSupportedException("It contains native code.");
+        }
+
+        var writer = new SharedUseWriter(module, first, tellsAll);
         var methods = module.GetTypes().SelectMany(static type => type.Methods);
         foreach (var method in methods.Where(static one => one.HasBody))
         {
@@ -40,9 +51,19 @@ internal sealed class SharedUseWriter
             LeaveOutConstants(method.Body.PdbMethod?.Scope);
         }
 
-        var (assembly, symbols) = (new MemoryStream(), module.PdbState is null ? null : new MemoryStream());
-        module.Write(assembly, new ModuleWriterOptions(module) { WritePdb = symbols is not null, PdbStream = symbols });
-        return (new MemoryStream(assembly.ToArray()), symbols is null ? null : new MemoryStream(symbols.ToArray()));
+        var (assembly, symbols) = (new MemoryStream(), new MemoryStream());
+        var options = new ModuleWriterOptions(module)
+        {
+            WritePdb = module.PdbState is { PdbFileKind: not PdbFileKind.WindowsPDB },
+            PdbStream = symbols,
+            PdbFileNameInDebugDirectory = symbolsName,
+        };
+
+        // Processes that write the same copy at once must write the same bytes, and reflection must keep its order.
+        options.PdbOptions |= PdbWriterOptions.Deterministic;
+        options.MetadataOptions.Flags |= MetadataFlags.PreserveRids;
+        module.Write(assembly, options);
+        return (assembly.ToArray(), symbols.ToArray(), writer._uses);
     }
 
     /// <summary>
@@ -61,6 +82,9 @@ internal sealed class SharedUseWriter
     private void Rewrite(MethodDef method)
     {
         var body = method.Body;
+
+        // The symbols of awaits are read on first use, by offsets that are about to change.
+        _ = method.CustomDebugInfos;
         body.SimplifyMacros(method.Parameters);
         body.KeepOldMaxStack = false;
         var where = CodeName.Of(method.DeclaringType, method.Name);
@@ -69,19 +93,24 @@ internal sealed class SharedUseWriter
         for (var i = 0; i < body.Instructions.Count; i++)
         {
             var instruction = body.Instructions[i];
-            if (instruction.SequencePoint is { StartLine: var start and < 0xFEEFEE, Document.Url: var file })
-            {
-                line = string.Create(CultureInfo.InvariantCulture, $" ({Path.GetFileName(file)}:{start})");
-            }
+            line = SourceLines.Of(instruction) is { } known ? $" ({known})" : line;
 
             // A prefix instruction belongs to the one after it.
             var isVolatile = i > 0 && body.Instructions[i - 1].OpCode.Code == Code.Volatile;
             var isTold = false;
-            if (UseOf(instruction, method, isVolatile, where + line) is { } use
+            if (ThreadSafeCalls.Use(instruction, where + line) is { } call)
+            {
+                var prefix = i > 0 && body.Instructions[i - 1].OpCode.OpCodeType == OpCodeType.Prefix ? 1 : 0;
+                i = prefix + Insert(
+                    body.Instructions,
+                    i - prefix,
+                    [OpCodes.Ldnull.ToInstruction(), NumberOf(call), OpCodes.Call.ToInstruction(_before)]);
+            }
+            else if (UseOf(instruction, method, isVolatile, where + line) is { } use
                 && ArgumentsOf(instruction) is { } arguments)
             {
                 isTold = true;
-                var calls = Calls(method, instruction, arguments, SharedAccess.Add(use));
+                var calls = Calls(method, instruction, arguments, use);
                 i = Insert(body.Instructions, isVolatile ? i - 1 : i, calls) + (isVolatile ? 1 : 0);
             }
 
@@ -90,6 +119,14 @@ internal sealed class SharedUseWriter
 
         body.OptimizeMacros();
         body.OptimizeBranches();
+    }
+
+    private Instruction NumberOf(SharedUse use)
+    {
+        _uses.Add(use);
+        return _uses.Count <= SharedUses.CountMax
+            ? OpCodes.Ldc_I4.ToInstruction(_first + _uses.Count - 1)
+            : throw new NotSupportedException($"It uses fields in more than {SharedUses.CountMax} places.");
     }
 
     private static SharedUse? UseOf(Instruction instruction, MethodDef method, bool isVolatile, string where) =>
@@ -115,7 +152,8 @@ internal sealed class SharedUseWriter
     };
 
     /// <summary>Pops the arguments, reports the use with its owner, and pushes the arguments again.</summary>
-    private List<Instruction> Calls(MethodDef method, Instruction instruction, List<TypeSig> arguments, int use)
+    private List<Instruction> Calls(
+        MethodDef method, Instruction instruction, List<TypeSig> arguments, SharedUse use)
     {
         var room = arguments.ConvertAll(type => method.Body.Variables.Add(new Local(type)));
         var isStatic = instruction.OpCode.Code is Code.Ldsfld or Code.Ldsflda or Code.Stsfld;
@@ -129,7 +167,7 @@ internal sealed class SharedUseWriter
         [
             .. room.AsEnumerable().Reverse().Select(static one => OpCodes.Stloc.ToInstruction(one)),
             .. owner,
-            OpCodes.Ldc_I4.ToInstruction(use),
+            NumberOf(use),
             OpCodes.Call.ToInstruction(_before),
             .. room.Select(static one => OpCodes.Ldloc.ToInstruction(one)),
         ];

@@ -1,8 +1,8 @@
 using System.Reflection;
 using System.Runtime.Loader;
 using System.Text.Json;
-using Vigil.Sim.Control.Instrumentation;
 using Vigil.Sim.Control.Races;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Control.Tests;
 
@@ -10,41 +10,50 @@ namespace Vigil.Sim.Control.Tests;
 /// Loads a test assembly with the versions of its dependencies that it was built with, whichever the simulator has.
 /// </summary>
 /// <param name="path">The path of the test assembly.</param>
-/// <param name="findsRaces">
-/// True to instrument it, and the other projects that it was built with, to report the use of fields.
-/// </param>
-/// <param name="racesIn">The package assemblies to instrument too.</param>
-/// <param name="resetsStatics">True if it is loaded for a single execution, and must be unloaded after it.</param>
+/// <param name="copies">Instruments assemblies to report the use of fields.</param>
+/// <param name="isInstrumented">Returns whether to instrument an assembly, by its name.</param>
+/// <param name="isCollectible">True if it is loaded for a single execution, and must be unloaded after it.</param>
 internal sealed class TestLoadContext(
-    string path, bool findsRaces, IReadOnlyList<string> racesIn, bool resetsStatics)
-    : AssemblyLoadContext("tests", isCollectible: resetsStatics)
+    string path, InstrumentedCopies copies, Func<string, bool> isInstrumented, bool isCollectible)
+    : AssemblyLoadContext("tests", isCollectible)
 {
     /// <summary>The assembly that the tests share with the simulator, because both must use the same types.</summary>
-    private const string Shared = "Vigil.Simulation";
-
-    /// <summary>
-    /// Whether instrumented code also reports operations that don't report what they touch. Set before the first
-    /// assembly is loaded.
-    /// </summary>
-    public static bool TellsAll { get; set; }
-
-    /// <summary>The instrumented assemblies, since an assembly may be loaded many times.</summary>
-    private static readonly Dictionary<string, (MemoryStream Assembly, MemoryStream? Symbols)> Written =
-        new(StringComparer.Ordinal);
+    public const string Shared = "Vigil.Simulation";
 
     private readonly AssemblyDependencyResolver _resolver = new(path);
-    private readonly HashSet<string> _rewritten = findsRaces ? [.. ProjectsOf(path), .. racesIn] : [];
+    private readonly HashSet<string> _projects = ProjectsOf(path);
 
-    /// <summary>Loads the test assembly itself.</summary>
-    public Assembly LoadTests()
+    /// <summary>Whether an assembly is the test's own, or one of the projects that it was built with.</summary>
+    public static bool IsOwn(Assembly assembly) =>
+        GetLoadContext(assembly) is TestLoadContext context
+            && context._projects.Contains(assembly.GetName().Name ?? "");
+
+    /// <summary>
+    /// The assemblies of the projects in a test's list of dependencies; only the test's own if it has no such list.
+    /// </summary>
+    public static HashSet<string> ProjectsOf(string path)
     {
-        if (TellsAll)
+        HashSet<string> projects = [Path.GetFileNameWithoutExtension(path)];
+        var list = Path.ChangeExtension(path, ".deps.json");
+        if (File.Exists(list))
         {
-            InstrumentedCode.Add(_rewritten.Where(static name => name != Shared));
+            using var document = JsonDocument.Parse(File.ReadAllText(list));
+            var libraries = document.RootElement.GetProperty("libraries");
+            projects.UnionWith(
+                from target in document.RootElement.GetProperty("targets").EnumerateObject()
+                from library in target.Value.EnumerateObject()
+                where libraries.GetProperty(library.Name).GetProperty("type").ValueEquals("project")
+                    && library.Value.TryGetProperty("runtime", out _)
+                from file in library.Value.GetProperty("runtime").EnumerateObject()
+                select Path.GetFileNameWithoutExtension(file.Name));
         }
 
-        return LoadFile(path);
+        projects.Remove(Shared);
+        return projects;
     }
+
+    /// <summary>Loads the test assembly itself.</summary>
+    public Assembly LoadTests() => LoadFile(path);
 
     protected override Assembly? Load(AssemblyName assemblyName) =>
         assemblyName.Name != Shared && _resolver.ResolveAssemblyToPath(assemblyName) is { } file
@@ -56,36 +65,12 @@ internal sealed class TestLoadContext(
 
     private Assembly LoadFile(string file)
     {
-        if (!_rewritten.Contains(Path.GetFileNameWithoutExtension(file)))
+        var name = Path.GetFileNameWithoutExtension(file);
+        if (isInstrumented(name) && !name.EndsWith(".resources", StringComparison.Ordinal))
         {
-            return LoadFromAssemblyPath(file);
+            ControlledThread.RunInside(() => file = Watchdog.Excuse(() => copies.Of(file, _projects.Contains(name))));
         }
 
-        if (!Written.TryGetValue(file, out var written))
-        {
-            Written[file] = written = SharedUseWriter.Rewrite(file, TellsAll);
-        }
-
-        written.Assembly.Position = 0;
-        written.Symbols?.Position = 0;
-        return LoadFromStream(written.Assembly, written.Symbols);
-    }
-
-    /// <summary>
-    /// The projects in the assembly's list of dependencies; only the assembly itself if it has no such list.
-    /// </summary>
-    private static HashSet<string> ProjectsOf(string path)
-    {
-        HashSet<string> projects = [Path.GetFileNameWithoutExtension(path)];
-        var list = Path.ChangeExtension(path, ".deps.json");
-        if (File.Exists(list))
-        {
-            using var document = JsonDocument.Parse(File.ReadAllText(list));
-            projects.UnionWith(document.RootElement.GetProperty("libraries").EnumerateObject()
-                .Where(static one => one.Value.GetProperty("type").ValueEquals("project"))
-                .Select(static one => one.Name.Split('/')[0]));
-        }
-
-        return projects;
+        return LoadFromAssemblyPath(file);
     }
 }

@@ -1,45 +1,53 @@
 using System.Collections;
 using System.Globalization;
 using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 
 namespace Vigil.Sim.Control.Tests;
 
-/// <summary>
-/// Reads the rows of a theory from its data attributes; by reflection, because each test assembly brings its own
-/// xunit.
-/// </summary>
+/// <summary>The data of one test of a theory.</summary>
+/// <param name="Arguments">The arguments, before they are converted to the types of the parameters.</param>
+/// <param name="Check">Throws if the result of the test's method is not the expected one; null for any result.</param>
+internal sealed record TheoryRow(object?[] Arguments, Action<object?>? Check = null);
+
+/// <summary>Reads the rows of a theory from its attributes.</summary>
 internal static class TheoryRows
 {
-    private const string Get = "GetData";
+    /// <summary>The interface of TUnit's attributes for data.</summary>
+    public const string OfTUnit = $"{TestFrameworks.TUnit}IDataSourceAttribute";
 
-    /// <summary>The base classes of data attributes, in xunit 2 and in later versions.</summary>
-    public static IReadOnlyList<string> Attributes { get; } = ["Xunit.Sdk.DataAttribute", "Xunit.v3.DataAttribute"];
+    private const string GetData = "GetData";
 
     /// <summary>Creates a test for each row, with a name that identifies it in every process.</summary>
     /// <param name="type">The class.</param>
-    /// <param name="method">The theory.</param>
-    /// <param name="sources">The data attributes of the theory.</param>
+    /// <param name="method">The test.</param>
     /// <returns>The tests; a single one that fails if the rows can't be created.</returns>
-    public static IReadOnlyList<TestCase> TestsOf(Type type, MethodInfo method, IReadOnlyList<Attribute> sources)
+    public static IReadOnlyList<TestCase> TestsOf(Type type, MethodInfo method)
     {
         try
         {
-            var rows = Read();
-            var names = rows.Select(Describe).ToList();
+            if (Read(type, method) is not { } rows)
+            {
+                return [new TestCase(type, method)];
+            }
 
             // Random or counted values differ the next time. A row that has them is identified only by its position.
-            var again = Read().Select(Describe).ToList();
+            var again = Read(type, method)?.ConvertAll(Describe);
             var seen = new Dictionary<string, int>(StringComparer.Ordinal);
-            return rows.Count == 0
-                ? throw new InvalidOperationException($"The theory {type.FullName}.{method.Name} has no data.")
-                : [.. rows.Select(Test)];
+            return [.. rows.Select(Test)];
 
-            TestCase Test(object?[] row, int i)
+            TestCase Test(TheoryRow row, int i)
             {
-                var name = names[i] == again.ElementAtOrDefault(i) ? names[i] : $"(row {i + 1})";
+                var name = Describe(row) is var text && text == again?.ElementAtOrDefault(i) ? text : $"(row {i + 1})";
                 var count = seen[name] = seen.GetValueOrDefault(name) + 1;
-                var (closed, arguments) = TheoryArguments.Fit(method, row);
-                return new TestCase(type, closed, arguments) { Row = count == 1 ? name : $"{name} #{count}" };
+                return new TestCase(type, method)
+                {
+                    Row = count == 1 ? name : $"{name} #{count}",
+                    Data = Array.TrueForAll(row.Arguments, IsConstant)
+                        ? () => row
+                        : () => Read(type, method)?.ElementAtOrDefault(i) ?? row,
+                };
             }
         }
         catch (Exception failure)
@@ -49,32 +57,126 @@ internal static class TheoryRows
                 failure = inner;
             }
 
-            return [new TestCase(type, method, []) { Failure = failure }];
+            var thrown = ExceptionDispatchInfo.Capture(failure);
+            return [new TestCase(type, method) { Data = () => Throw(thrown) }];
         }
-
-        List<object?[]> Read() => [.. sources.SelectMany(source => Of(source, method))];
     }
 
-    /// <summary>The arguments of each row of a data attribute.</summary>
-    private static IEnumerable<object?[]> Of(Attribute source, MethodInfo method)
+    private static TheoryRow Throw(ExceptionDispatchInfo failure)
     {
-        if (source.GetType().GetMethod(Get, [typeof(MethodInfo)]) is { } get)
+        failure.Throw();
+        return null;
+    }
+
+    private static bool IsConstant(object? argument) => argument is null or IConvertible or Type;
+
+    /// <summary>The rows that are not skipped; null for a test that has no data.</summary>
+    private static List<TheoryRow>? Read(Type type, MethodInfo method)
+    {
+        var attributes = method.GetCustomAttributes().ToList();
+        if (attributes.Find(static one => one.IsA($"{TestFrameworks.NUnit}NUnitAttribute")) is { } nunit)
+        {
+            return OfNUnit(nunit, type, method);
+        }
+
+        var sources = attributes.FindAll(static one => one.IsA(
+            "Xunit.Sdk.DataAttribute", "Xunit.v3.IDataAttribute", $"{TestFrameworks.MSTest}ITestDataSource", OfTUnit));
+        return sources.Count == 0 ? null :
+        [
+            .. sources.Where(source => !TestFrameworks.IsSkipped(source, type))
+                .SelectMany(source => Of(source, type, method)).Select(static row => new TheoryRow(row)),
+        ];
+    }
+
+    /// <summary>The arguments of each row of an attribute.</summary>
+    private static IEnumerable<object?[]> Of(Attribute source, Type type, MethodInfo method)
+    {
+        if (source.IsA(OfTUnit))
+        {
+            return source.IsA($"{TestFrameworks.TUnit}ArgumentsAttribute") ? [source.Get("Values") as object?[] ?? []]
+                : OfMethod(source, type, method.GetParameters().Length);
+        }
+
+        // xunit's runner tells the attribute which class has the member.
+        if (source.GetType().GetProperty("MemberType") is { CanWrite: true } owner && owner.GetValue(source) is null)
+        {
+            owner.SetValue(source, type);
+        }
+
+        if (source.GetType().GetMethod(GetData, [typeof(MethodInfo)]) is { } get)
         {
             return get.Invoke(source, [method]) as IEnumerable<object?[]> ?? [];
         }
 
         // In xunit 3 and later, the method is asynchronous, takes a tracker for disposable data, and returns rows that
         // have more than their arguments.
-        get = source.GetType().GetMethod(Get) ?? throw new MissingMethodException(source.GetType().Name, Get);
+        get = source.GetType().GetMethod(GetData) ?? throw new MissingMethodException(source.GetType().Name, GetData);
         var data = Call(get, source, method, Activator.CreateInstance(get.GetParameters()[1].ParameterType));
         var task = (Task)Call(data.GetType().GetMethod("AsTask"), data);
         task.GetAwaiter().GetResult();
-        return ((IEnumerable)Call(task.GetType().GetProperty("Result")?.GetMethod, task)).Cast<object>()
+        return ItemsOf(task.Get("Result")).OfType<object>().Where(row => !TestFrameworks.IsSkipped(row, type))
             .Select(static row => (object?[])Call(
-                row.GetType().GetInterface("Xunit.ITheoryDataRow")?.GetMethod(Get), row));
+                row.GetType().GetInterface("Xunit.ITheoryDataRow")?.GetMethod(GetData), row));
     }
 
-    private static string Describe(object?[] row) => $"({string.Join(", ", row.Select(Describe))})";
+    /// <summary>The rows of TUnit's <c>MethodDataSource</c>: values, tuples, or functions that return them.</summary>
+    private static IEnumerable<object?[]> OfMethod(Attribute source, Type type, int parameters)
+    {
+        if (source.Get("MethodNameProvidingDataSource") is not string name
+            || (source.Get("ClassProvidingDataSource") as Type ?? type).GetMethod(name) is not { IsStatic: true } rows
+            || rows.Invoke(null, source.Get("Arguments") as object?[]) is not (IEnumerable all and not string))
+        {
+            throw TestRunner.Needs($"the data of [{source.GetType().Name}]");
+        }
+
+        return ItemsOf(all).Select(static row => row is Delegate create ? create.DynamicInvoke() : row)
+            .Select(row => row is ITuple tuple && parameters > 1
+                ? [.. Enumerable.Range(0, tuple.Length).Select(i => tuple[i])]
+                : row is object?[] values && parameters > 1 ? values : [row]);
+    }
+
+    /// <summary>NUnit builds its own rows, from the attributes of the method and of its parameters.</summary>
+    private static List<TheoryRow>? OfNUnit(Attribute attribute, Type type, MethodInfo method)
+    {
+        const string Internal = $"{TestFrameworks.NUnit}Internal.";
+        var nunit =
+            TestContexts.Find(type, "nunit.framework", $"{Internal}Test")?.Assembly ?? attribute.GetType().Assembly;
+        var wrapped = Create($"{Internal}MethodWrapper", type, method);
+        var builder = Create($"{Internal}Builders.DefaultTestCaseBuilder");
+        var built = Call(builder.GetType().GetMethod("BuildFrom", [wrapped.GetType()]), builder, wrapped);
+        return built.Get("IsSuite") is not true && Runs(built) && built.Get("HasExpectedResult") is not true ? null :
+        [
+            .. (built.Get("IsSuite") is true ? ItemsOf(built.Get("Tests")) : [built]).OfType<object>().Where(Runs)
+                .Select(static test => new TheoryRow(
+                    test.Get("Arguments") as object?[] ?? [],
+                    test.Get("HasExpectedResult") is true ? result => Expect(test, result) : null)),
+        ];
+
+        object Create(string name, params object[] arguments) =>
+            Activator.CreateInstance(nunit.GetType(name) ?? throw new MissingMemberException(name), arguments)
+            ?? throw new MissingMemberException(name);
+
+        static bool Runs(object test) => $"{test.Get("RunState")}" == "Runnable";
+
+        static void Expect(object test, object? result)
+        {
+            var nunit = test.GetType().Assembly;
+            var constraint = nunit.GetType($"{TestFrameworks.NUnit}Constraints.EqualConstraint");
+            var equal = constraint?.GetConstructor([typeof(object)])?.Invoke([test.Get("ExpectedResult")]);
+            var apply = constraint?.GetMethods().First(static one => one.Name == "ApplyTo"
+                && one.GetParameters() is [{ ParameterType.IsGenericParameter: true }])
+                .MakeGenericMethod(typeof(object));
+            if (apply?.Invoke(equal, [result])?.Get("IsSuccess") is not true)
+            {
+                throw new InvalidOperationException(
+                    $"The test returned {Describe(result)}; {Describe(test.Get("ExpectedResult"))} was expected.");
+            }
+        }
+    }
+
+    private static IEnumerable<object?> ItemsOf(object? list) => (list as IEnumerable)?.Cast<object?>() ?? [];
+
+    private static string Describe(TheoryRow row) => $"({string.Join(", ", row.Arguments.Select(Describe))})";
 
     private static string Describe(object? argument) => argument switch
     {

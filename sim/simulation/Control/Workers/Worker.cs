@@ -9,24 +9,42 @@ internal sealed class Worker(string host)
 {
     private const string Settings = ".runtimeconfig.json";
 
+    /// <summary>The exit code after SIGINT.</summary>
+    private const int Interrupted = 130;
+
     /// <summary>The same on every system.</summary>
     private const char DepsSeparator = ';';
 
     /// <summary>Runs a request.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="onProgress">Called with the number of executions so far; null for no callback.</param>
+    /// <param name="onProgress">Called at intervals; null for no callback.</param>
     /// <param name="stop">Kills the process.</param>
     /// <exception cref="ControlledTestException">The process ended without an answer.</exception>
     public async Task<WorkerAnswer> RunAsync(
-        WorkerRequest request, Action<int>? onProgress = null, CancellationToken stop = default)
+        WorkerRequest request, Action<WorkerProgress>? onProgress = null, CancellationToken stop = default)
     {
-        var mark = $"{Guid.NewGuid():n} ";
+        var folder = Directory.CreateTempSubdirectory("vigil-sim-").FullName;
+        try
+        {
+            return await AskAsync(request with { Mark = $"{Guid.NewGuid():n} ", Folder = folder }, onProgress, stop);
+        }
+        finally
+        {
+            TemporaryFiles.Delete(folder);
+        }
+    }
+
+    private async Task<WorkerAnswer> AskAsync(
+        WorkerRequest request, Action<WorkerProgress>? onProgress, CancellationToken stop)
+    {
+        var mark = request.Mark;
         using var process = Start(request.Assembly);
         await using var stopping = stop.Register(() => process.Kill(entireProcessTree: true));
         var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
         try
         {
-            await process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(request with { Mark = mark }));
+            await process.StandardInput.WriteLineAsync(
+                JsonSerializer.Serialize(request, WorkerJson.Default.WorkerRequest));
             await process.StandardInput.FlushAsync(CancellationToken.None);
         }
         catch (IOException)
@@ -43,13 +61,11 @@ internal sealed class Worker(string host)
                 continue;
             }
 
-            if (int.TryParse(line[mark.Length..], out var done))
+            var message = JsonSerializer.Deserialize(line[mark.Length..], WorkerJson.Default.WorkerMessage);
+            answer = message?.Answer;
+            if (message?.Progress is { } progress)
             {
-                onProgress?.Invoke(done);
-            }
-            else
-            {
-                answer = JsonSerializer.Deserialize<WorkerAnswer>(line[mark.Length..]);
+                onProgress?.Invoke(progress);
             }
         }
 
@@ -57,6 +73,12 @@ internal sealed class Worker(string host)
         process.StandardInput.Close();
         await process.WaitForExitAsync(CancellationToken.None);
         stop.ThrowIfCancellationRequested();
+        if (answer is null && process.ExitCode == Interrupted)
+        {
+            // Ctrl-C reaches all processes of a terminal, and may reach this one later.
+            throw new OperationCanceledException();
+        }
+
         return answer
             ?? throw new ControlledTestException(
                 $"The process of the test ended with {process.ExitCode}: {await errors}");

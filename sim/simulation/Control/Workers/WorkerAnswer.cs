@@ -18,6 +18,21 @@ internal sealed record WorkerAnswer
     /// <summary>The failure; null when there is none.</summary>
     public WorkerFailure? Failure { get; init; }
 
+    /// <summary>
+    /// The message of a failure that was not looked into: that of the execution before a search, of a plain run, or the
+    /// first one among traces. Null for none.
+    /// </summary>
+    public string? FirstFailure { get; init; }
+
+    /// <summary>Why the test can't be searched; null when it can.</summary>
+    public string? NotSearched { get; init; }
+
+    /// <summary>What was explored and what was not.</summary>
+    public string Explored { get; init; } = "";
+
+    /// <summary>The data races that did no harm in a search that escalates, without duplicates.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>What the test did that the search does not control.</summary>
     public IReadOnlyList<string> Uncontrolled { get; init; } = [];
 
@@ -53,7 +68,19 @@ internal sealed record AllSchedules(
 internal sealed record WorkerFailure(
     string Message, ulong Seed, bool FollowsFromSeed, string Text, string Schedule, ulong Hash)
 {
-    /// <summary>The story as an HTML page; empty if only traces were requested.</summary>
+    /// <summary>The stack trace of its exception; empty for none.</summary>
+    public string StackTrace { get; init; } = "";
+
+    /// <summary>True when the execution was ended by a data race.</summary>
+    public bool IsRace { get; init; }
+
+    /// <summary>True when no schedule was found under which the test passes.</summary>
+    public bool FailsAlways { get; init; }
+
+    /// <summary>True when it repeats with its schedule in the same process, while other schedules pass.</summary>
+    public bool NeedsItsSchedule { get; init; }
+
+    /// <summary>The story as an HTML page.</summary>
     public string Page { get; init; } = "";
 
     /// <summary>Describes the choice that decides it; null unless that was requested, and could be found.</summary>

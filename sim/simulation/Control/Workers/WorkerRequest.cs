@@ -12,8 +12,32 @@ internal sealed record WorkerRequest(string Assembly)
     /// <summary>The seed of the first execution.</summary>
     public ulong Seed { get; init; }
 
-    /// <summary>The maximum number of executions.</summary>
-    public int Executions { get; init; } = 1;
+    /// <summary>The maximum number of executions; null to leave it to the search.</summary>
+    public int? Executions { get; init; }
+
+    /// <summary>The real time after which the search stops; null for no limit.</summary>
+    public TimeSpan? Time { get; init; }
+
+    /// <summary>The real time after which shrinking stops.</summary>
+    public TimeSpan ShrinkTime { get; init; }
+
+    /// <summary>Whether the search decides by itself where threads switch, and whether the machine stalls.</summary>
+    public bool Escalates { get; init; }
+
+    /// <summary>True to run the test once without the simulation.</summary>
+    public bool RunsPlainly { get; init; }
+
+    /// <summary>Whether a replay whose schedule does not fit tries similar ones.</summary>
+    public bool SearchesNearby { get; init; }
+
+    /// <summary>Whether a replay waits for a debugger, and stops it at the step that decides.</summary>
+    public bool WaitsForDebugger { get; init; }
+
+    /// <summary>The fields and methods whose data races are harmless.</summary>
+    public IReadOnlyList<string> KnownRaces { get; init; } = [];
+
+    /// <summary>An empty folder for temporary files, which is deleted with the process.</summary>
+    public string Folder { get; init; } = "";
 
     /// <summary>The search strategy.</summary>
     public Strategy Strategy { get; init; }
@@ -52,4 +76,10 @@ internal sealed record WorkerRequest(string Assembly)
     /// search.
     /// </summary>
     public IReadOnlyList<ulong> Seeds { get; init; } = [];
+
+    /// <summary>What a search that does not escalate explores, and what it does not.</summary>
+    public string Explored =>
+        (FindsRaces ? "explored waits, locks, fields" : Locks ? "explored waits, locks" : "explored waits")
+        + (Faults == Faults.None ? "" : $", {Faults} faults".ToLowerInvariant())
+        + (FindsRaces ? "; not stalls" : Locks ? "; not fields, stalls" : "; not locks, fields, stalls");
 }

@@ -9,6 +9,11 @@ namespace Vigil.Sim.Engine.Scheduling;
 /// </summary>
 internal static class CodeNames
 {
+    private static readonly string? FrameworkFolder = Path.GetDirectoryName(typeof(object).Assembly.Location);
+
+    /// <summary>Weak references, so that assemblies can be unloaded.</summary>
+    private static readonly ConditionalWeakTable<Assembly, StrongBox<bool>> OfFramework = [];
+
     /// <summary>The method of a state machine or a lambda: <c>LockService.Acquire</c>.</summary>
     public static string Of(MethodBase method)
     {
@@ -33,7 +38,7 @@ internal static class CodeNames
             name = name.Length == 0 ? Inner(outer.Name) : name;
         }
 
-        return outer is null ? name : $"{Plain(outer.Name)}.{name}";
+        return outer is null ? name : $"{Plain(outer.Name)}.{name.Replace('-', '.')}";
     }
 
     /// <summary>The async method that a step resumes; empty when it resumes none.</summary>
@@ -72,12 +77,14 @@ internal static class CodeNames
     public static bool IsOfSimulation(MethodBase method) =>
         method.DeclaringType?.Namespace?.StartsWith("Vigil.Sim.Engine", StringComparison.Ordinal) == true;
 
-    /// <summary>True for code of .NET.</summary>
+    /// <summary>True for code of .NET's base library. Packages are not part of it, whatever they are named.</summary>
     public static bool IsOfFramework(MethodBase? method) =>
-        method?.DeclaringType is not { } type
-        // Code without a namespace is the user's, or is in an assembly that is named System.*.
-        || (type.Namespace ?? type.Module.Name) is nameof(System)
-        || (type.Namespace ?? type.Module.Name).StartsWith("System.", StringComparison.Ordinal);
+        method?.DeclaringType is not { } type || IsOfFramework(type);
+
+    /// <summary>The same for a type.</summary>
+    public static bool IsOfFramework(Type type) => OfFramework.GetOrAdd(
+        type.Assembly,
+        static assembly => new StrongBox<bool>(Path.GetDirectoryName(assembly.Location) == FrameworkFolder)).Value;
 
     private static bool IsOfTest(StackFrame frame) =>
         frame.GetMethod() is { } method && !IsOfFramework(method) && !IsOfSimulation(method);

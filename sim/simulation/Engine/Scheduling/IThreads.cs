@@ -6,17 +6,9 @@ internal interface IThreads
     /// <summary>Like <see cref="Scheduler.Run"/>. Exceptions thrown by steps are rethrown here.</summary>
     bool Run(Scheduler scheduler, Task end, int stepsMax);
 
-    /// <summary>
-    /// Describes the threads that were still waiting when the last run ended: their names, what they waited for, and
-    /// where.
-    /// </summary>
+    /// <summary>Describes the test and the threads that were still waiting when the last run ended.</summary>
     IReadOnlyList<string> Waiting { get; }
 
-    /// <summary>
-    /// Called with the affected component and a description of each injected fault; null for no callback.
-    /// </summary>
-    Action<string, string>? OnFault { get; set; }
-
-    /// <summary>Describes what a step does.</summary>
-    string Describe(Step step);
+    /// <summary>Called with the subject and the text of each line of the story; null for no story.</summary>
+    Action<string, string>? OnStory { get; set; }
 }

@@ -76,6 +76,18 @@ internal sealed class Scheduler(ChoiceStream choices)
     /// <summary>The number of steps taken so far.</summary>
     public int Steps { get; private set; }
 
+    /// <summary>The number of steps that were enabled so far; the next one has it as its sequence number.</summary>
+    internal long Posted => _sequence;
+
+    /// <summary>Whether any step is enabled, besides the one that is running.</summary>
+    internal bool HasEnabled => _enabled.Count > 0;
+
+    /// <summary>Whether any timer may be pending.</summary>
+    internal bool HasTimers => _timers.Count > 0;
+
+    /// <summary>Whether any timer may be due within some time.</summary>
+    internal bool IsDueWithin(TimeSpan time) => _timers.TryPeek(out _, out var at) && at.Due <= Now + time;
+
     /// <summary>Starts a process.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="drift">By how much its clock runs fast, as <see cref="SimClock.Drift"/>.</param>
@@ -174,7 +186,10 @@ internal sealed class Scheduler(ChoiceStream choices)
     /// Called between two steps. If all enabled steps only wait, advances time until another step is enabled; returns
     /// false if some step does more, or if no timer is left.
     /// </summary>
-    internal bool LetTimePass(Predicate<Step> waits) => _enabled.TrueForAll(waits) && Advance();
+    internal bool LetTimePass(Predicate<Step> waits) => AllEnabled(waits) && Advance();
+
+    /// <summary>Whether all enabled steps match.</summary>
+    internal bool AllEnabled(Predicate<Step> match) => _enabled.TrueForAll(match);
 
     /// <summary>True when code has come back from another thread.</summary>
     internal bool HasEscaped => _escaped is not null;

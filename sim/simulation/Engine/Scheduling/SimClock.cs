@@ -63,6 +63,12 @@ internal sealed class SimClock : TimeProvider
         return Drift == 0 ? wait : new TimeSpan(((wait.Ticks * 1000) + 999 + Drift) / (1000 + Drift));
     }
 
+    /// <summary>
+    /// The duration to ask for so that a timer does not fire early, as no sleep of a thread ends early.
+    /// </summary>
+    internal TimeSpan NotBefore(TimeSpan due) =>
+        due <= TimeSpan.FromMilliseconds(1) ? due : due + new TimeSpan(Elapsed.Ticks % Tick.Ticks);
+
     /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {

@@ -18,7 +18,8 @@ internal static class WaitDescription
 
     /// <summary>Describes the wait: the methods from the outermost, and what the innermost waits for.</summary>
     /// <param name="task">The task; null when it was never started.</param>
-    public static string Describe(Task? task)
+    /// <param name="nameOf">Names the method of a state machine; null for its name alone.</param>
+    public static string Describe(Task? task, Func<object, string>? nameOf = null)
     {
         List<string> methods = [];
         object? at = task;
@@ -27,7 +28,7 @@ internal static class WaitDescription
             var type = machine.GetType();
             if (type.Assembly != typeof(WaitDescription).Assembly)
             {
-                methods.Add(CodeNames.Of(type));
+                methods.Add(nameOf?.Invoke(machine) ?? CodeNames.Of(type));
             }
 
             at = AwaitedBy(machine);
@@ -44,7 +45,19 @@ internal static class WaitDescription
         };
     }
 
-    private static object? MachineOf(object? task) => task switch
+    /// <summary>A task, what it awaits, what that awaits, and so on.</summary>
+    public static IEnumerable<object> ChainOf(object task)
+    {
+        var at = (object?)task;
+        for (var depth = 0; depth < DepthMax && at is not null; depth++)
+        {
+            yield return at;
+            at = MachineOf(at) is { } machine ? AwaitedBy(machine) : null;
+        }
+    }
+
+    /// <summary>The state machine of an async method's task; null for anything else.</summary>
+    public static object? MachineOf(object? task) => task switch
     {
         null => null,
         IAsyncStateMachine iterator => iterator,
@@ -80,7 +93,9 @@ internal static class WaitDescription
         var name = type.Name.Split('`')[0];
         return name switch
         {
+            nameof(Task) when typeof(Task).GetField("m_action", Fields)?.GetValue(awaited) is not null => "Task.Run",
             nameof(Task) => "a TaskCompletionSource",
+            "UnwrapPromise" => "Task.Run",
             "TaskNode" => "SemaphoreSlim.WaitAsync",
             "DelayPromise" or "DelayPromiseWithCancellation" => "Task.Delay",
             "CancellationPromise" => "Task.WaitAsync",

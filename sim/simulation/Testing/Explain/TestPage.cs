@@ -5,8 +5,6 @@ namespace Vigil.Sim.Testing.Explain;
 /// <summary>Prepares the failure of a test for a page: a lane for each machine or thread.</summary>
 internal static class TestPage
 {
-    private const string Fault = "FAULT ";
-
     /// <summary>Creates the data of a page.</summary>
     /// <param name="failure">The failure. Of a long story, the end is shown.</param>
     /// <param name="cause">The ranking of causes; null for none.</param>
@@ -62,8 +60,8 @@ internal static class TestPage
     {
         if (line.Message is not var (message, words))
         {
-            yield return line.What.StartsWith(Fault, StringComparison.Ordinal)
-                ? At(line.Place, MomentKind.Fault, line.Who, line.What[Fault.Length..])
+            yield return line.IsOfSearch
+                ? At(line.Place, MomentKind.Fault, line.Who, line.What.Split(StoryLine.Fault, 2)[^1])
                 : At(line.Place, MomentKind.Note, line.Who, line.What);
             yield break;
         }

@@ -20,6 +20,9 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     /// </summary>
     private const int NameMax = 150;
 
+    /// <summary>Returns the arguments of <c>dotnet test</c> that select a test by its method.</summary>
+    public Func<string, string> Filter { get; init; } = ByName;
+
     /// <summary>Reads the settings of this process.</summary>
     public static TestSettings OfProcess() => new(
         Environment.GetEnvironmentVariable(ScheduleVariable) ?? "",
@@ -62,7 +65,7 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     {
         var path = PathOf(schedule, "schedule.json");
         File.WriteAllText(path, schedule.Write());
-        return PasteSchedule(path, schedule.Test);
+        return Paste(ScheduleVariable, path, schedule.Test, Filter);
     }
 
     /// <summary>Saves the HTML page of a failure.</summary>
@@ -75,11 +78,11 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     }
 
     /// <summary>The command that repeats the execution of a seed.</summary>
-    public static string PasteSeed(ulong seed, string test) =>
-        Paste(SeedVariable, string.Create(CultureInfo.InvariantCulture, $"0x{seed:x}"), test);
+    public string PasteSeed(ulong seed, string test) =>
+        Paste(SeedVariable, string.Create(CultureInfo.InvariantCulture, $"0x{seed:x}"), test, Filter);
 
     /// <summary>The command that replays a schedule file.</summary>
-    public static string PasteSchedule(string path, string test) => Paste(ScheduleVariable, path, test);
+    public static string PasteSchedule(string path, string test) => Paste(ScheduleVariable, path, test, ByName);
 
     /// <summary>
     /// A file name for a test, without an extension: short enough for every file system, and unique even for theories
@@ -100,11 +103,13 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
         return Path.Combine(Folder, $"{FileNameOf(schedule.Test)}-{schedule.Hash:x16}.{kind}");
     }
 
-    private static string Paste(string variable, string value, string test)
+    private static string ByName(string method) =>
+        $"--filter \"FullyQualifiedName{(method.Contains('.') ? "=" : "~.")}{method}\"";
+
+    private static string Paste(string variable, string value, string test, Func<string, string> select)
     {
         // Test filters don't know the arguments of a theory.
-        var method = test.Split('(')[0];
-        var filter = $"dotnet test --filter \"FullyQualifiedName{(method.Contains('.') ? "=" : "~.")}{method}\"";
+        var filter = $"dotnet test {select(test.Split('(')[0])}";
         return OperatingSystem.IsWindows()
             ? $"$env:{variable}='{value}'; {filter}; $env:{variable}=''"
             : $"{variable}='{value}' {filter}";

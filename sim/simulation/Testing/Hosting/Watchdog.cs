@@ -17,6 +17,8 @@ internal sealed class Watchdog
     /// <summary>Flows to the threads of all workers.</summary>
     private static readonly AsyncLocal<Watchdog?> Current = new();
 
+    private static int s_excused;
+
     /// <summary>The latest execution of each thread.</summary>
     private readonly ConcurrentDictionary<int, Watched> _watched = new();
 
@@ -28,6 +30,20 @@ internal sealed class Watchdog
     /// <param name="seed">Its seed; null if no seed determines it.</param>
     public static void Watch(Scheduler scheduler, ulong? seed) =>
         Current.Value?._watched[Environment.CurrentManagedThreadId] = new Watched(scheduler, seed);
+
+    /// <summary>Runs the simulator's own work inside a step. The time that it takes does not count.</summary>
+    public static T Excuse<T>(Func<T> work)
+    {
+        Interlocked.Increment(ref s_excused);
+        try
+        {
+            return work();
+        }
+        finally
+        {
+            Interlocked.Decrement(ref s_excused);
+        }
+    }
 
     /// <summary>Runs work until it ends, or until a step exceeds the limit.</summary>
     /// <param name="limit">The maximum real time of a step; zero to run on this thread without a watchdog.</param>
@@ -83,7 +99,8 @@ internal sealed class Watchdog
         public int Look()
         {
             var steps = scheduler.Steps;
-            _unchanged = steps == _steps && scheduler.Current is not null ? _unchanged + 1 : 0;
+            var isSame = steps == _steps && scheduler.Current is not null && Volatile.Read(ref s_excused) == 0;
+            _unchanged = isSame ? _unchanged + 1 : 0;
             _steps = steps;
             return _unchanged;
         }

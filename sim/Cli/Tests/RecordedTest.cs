@@ -5,7 +5,20 @@ using Vigil.Sim.Framework;
 using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Hosting;
 
-namespace Vigil.Sim.Cli;
+namespace Vigil.Sim.Cli.Tests;
+
+/// <summary>What the replay of a test does besides.</summary>
+internal enum ReplayMode
+{
+    /// <summary>Nothing.</summary>
+    Plain,
+
+    /// <summary>It searches for the choice that decides the failure.</summary>
+    RanksCauses,
+
+    /// <summary>It waits for a debugger.</summary>
+    Debugs,
+}
 
 /// <summary>Replays the schedule file of a user's own test; errors are reported on stderr.</summary>
 internal static class RecordedTest
@@ -27,12 +40,12 @@ internal static class RecordedTest
 
     /// <summary>Replays the test in the assembly that it was recorded with.</summary>
     /// <param name="path">The file.</param>
-    /// <param name="ranksCauses">Whether to search for the choice that decides the failure.</param>
+    /// <param name="mode">What to do besides.</param>
     /// <param name="then">Receives the failure and returns the exit code.</param>
     /// <param name="stop">Cancels the replay.</param>
     /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(
-        string path, bool ranksCauses, Func<WorkerFailure, int> then, CancellationToken stop)
+        string path, ReplayMode mode, Func<WorkerFailure, int> then, CancellationToken stop)
     {
         try
         {
@@ -48,7 +61,7 @@ internal static class RecordedTest
 
             var tests = await ControlledTests.OpenAsync(
                 place.Assembly, static step => Console.Error.WriteLine(step + " …"), lists: false, stop);
-            return await RunAsync(tests, place, schedule, ranksCauses, then, stop);
+            return await RunAsync(tests, place, schedule, mode, then, stop);
         }
         catch (ScheduleFormatException failure)
         {
@@ -70,12 +83,13 @@ internal static class RecordedTest
         ControlledTests tests,
         TestPlace place,
         SimulationSchedule schedule,
-        bool ranksCauses,
+        ReplayMode mode,
         Func<WorkerFailure, int> then,
         CancellationToken stop)
     {
-        tests.RacesIn = place.RacesIn;
-        if (await tests.ReplayAsync(place.Name, schedule.Write(), ranksCauses, stop) is { } failure)
+        Action<string>? onDebuggee = mode == ReplayMode.Debugs ? Console.Error.WriteLine : null;
+        var ranksCauses = mode == ReplayMode.RanksCauses;
+        if (await tests.ReplayAsync(place.Name, schedule, ranksCauses, onDebuggee, stop) is { } failure)
         {
             return then(failure);
         }
@@ -87,7 +101,7 @@ internal static class RecordedTest
     /// <summary>Prints a failure.</summary>
     public static int Print(WorkerFailure failure)
     {
-        Console.WriteLine(failure.Text);
+        Console.Write(failure.Text);
         return ExitCodes.Broken;
     }
 }

@@ -1,7 +1,7 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.Control.Search;
 
 /// <summary>
 /// Yields at each lock and field, for choosers that judge steps by what they touch: each step then begins with one

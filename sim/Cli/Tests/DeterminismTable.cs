@@ -1,7 +1,7 @@
 using System.Globalization;
 using Vigil.Sim.Control;
 
-namespace Vigil.Sim.Cli;
+namespace Vigil.Sim.Cli.Tests;
 
 /// <summary>Reports how many executions of a user's tests are identical in every process.</summary>
 internal static class DeterminismTable

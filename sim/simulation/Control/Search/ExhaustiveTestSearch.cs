@@ -5,7 +5,7 @@ using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Strategies.Exhaust;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Control;
+namespace Vigil.Sim.Control.Search;
 
 /// <summary>Runs a test under all schedules, or under one of each class of equivalent schedules.</summary>
 internal static class ExhaustiveTestSearch

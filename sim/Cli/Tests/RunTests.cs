@@ -1,0 +1,247 @@
+using System.CommandLine;
+using Vigil.Sim.Control;
+using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Framework;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Cli.Tests;
+
+/// <summary><c>sim run MyTests.dll</c>: runs a user's unmodified tests, each under many schedules.</summary>
+internal static class RunTests
+{
+    public static readonly Argument<string?> Assembly = new("tests")
+    {
+        Description = "An assembly of xunit, NUnit, MSTest or TUnit tests, such as bin/Release/net10.0/MyTests.dll.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    public static readonly Option<string> Filter = new("--filter")
+    {
+        Description = "Only tests whose name contains this.",
+        DefaultValueFactory = static _ => "",
+    };
+
+    public static readonly Option<TestsFormat> Output = new("--output")
+    {
+        Description = "The format of the results: text, or json with one line for each test.",
+    };
+
+    public static readonly Option<string> JUnit = new("--junit")
+    {
+        Description = "Also write the results to this file, as JUnit XML.",
+        HelpName = "file",
+    };
+
+    public static readonly Option<int> ShrinkSeconds = new("--shrink-seconds")
+    {
+        Description = "The maximum time to shrink a failure, in seconds.",
+        DefaultValueFactory = static _ => (int)new ScheduleOptions().ShrinkTime.TotalSeconds,
+    };
+
+    public static readonly Option<bool> NoEscalation = new("--no-escalation")
+    {
+        Description = "Switch threads only where they wait. By default the search goes on to locks, to what threads "
+            + "share in your code and in packages, and to short stalls of the machine; the next options and "
+            + "--strategy replace that too.",
+    };
+
+    public static readonly Option<bool> Locks = new("--locks")
+    {
+        Description = "Switch threads only where they wait, and where one enters a free lock.",
+    };
+
+    public static readonly Option<bool> Races = new("--races")
+    {
+        Description = "Like --locks, and where your own projects use fields; fail at any data race.",
+    };
+
+    public static readonly Option<string[]> RacesIn = new("--races-in")
+    {
+        Description = "Like --races, also in these assemblies of packages; give names without .dll.",
+        DefaultValueFactory = static _ => [],
+    };
+
+    public static readonly Option<string> Faults = new("--faults")
+    {
+        Description = "Faults to inject into tests: pause, clock, http and socket, separated by commas.",
+        DefaultValueFactory = static _ => "",
+    };
+
+    public static readonly Option<bool> ResetStatics = new("--reset-statics")
+    {
+        Description = "Reset static fields for each execution, by loading the test assembly again.",
+    };
+
+    public static readonly Option<bool> Exhaust = new("--exhaust")
+    {
+        Description = "Run all schedules of each test, except equivalent ones, with the switches of --races; -n is the "
+            + "limit.",
+    };
+
+    public static readonly Option<string> Schedule = new("--schedule")
+    {
+        Description = "Replay the failure in this file, and run only its test.",
+        DefaultValueFactory = static _ => "",
+    };
+
+    public static readonly Option<bool> Determinism = new("--determinism")
+    {
+        Description = "Don't search for bugs, but run the same seeds in several processes, and show how many "
+            + "executions of each test were equal.",
+    };
+
+    /// <summary>Refuses options that have no effect together.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="executions">The option for the number of executions.</param>
+    /// <param name="seed">The option for the first seed.</param>
+    /// <param name="strategy">The option for the search strategy.</param>
+    public static void AddRules(Command command, Option executions, Option seed, Option strategy)
+    {
+        Option[] ofSearch = [SearchOptions.Seconds, SearchOptions.Workers, ShrinkSeconds, Output, JUnit];
+        command.Excludes(
+            Schedule, "has no effect with --schedule, which replays one failure.",
+            [
+                executions, seed, strategy, Filter, NoEscalation, Races, RacesIn, Locks, Faults, ResetStatics, Exhaust,
+                Determinism, .. ofSearch,
+            ]);
+        command.Excludes(
+            Determinism, "can't be combined with --determinism.",
+            [Races, RacesIn, Faults, ResetStatics, Exhaust, .. ofSearch]);
+        command.Excludes(
+            Exhaust, "can't be combined with --exhaust, which runs all schedules.", seed, strategy, Faults,
+            SearchOptions.Seconds);
+    }
+
+    public static async Task<int> RunAsync(
+        string assembly, ParseResult parsed, int? count, Strategy strategy, CancellationToken stop)
+    {
+        if (ReadOptions(parsed, count, strategy) is not { } options)
+        {
+            return ExitCodes.Unusable;
+        }
+
+        return await OpenAsync(assembly, parsed, async (tests, chosen) =>
+        {
+            tests.RacesIn = parsed.GetValue(RacesIn) ?? [];
+            if (parsed.GetValue(Schedule) is { Length: > 0 } file)
+            {
+                return await ReplayAsync(tests, file, stop);
+            }
+
+            if (parsed.GetValue(Determinism))
+            {
+                return await DeterminismTable.PrintAsync(chosen, name => tests.CompareAsync(name, options, stop));
+            }
+
+            // The file is created first, so that a path that can't be written is refused before the search.
+            await using var junit = parsed.GetValue(JUnit) is { } path ? File.Create(path) : null;
+            var verdicts = await TestQueue.RunAsync(
+                chosen,
+                parsed.GetValue(SearchOptions.Workers),
+                (name, onProgress) => parsed.GetValue(Exhaust)
+                    ? tests.ExhaustAsync(name, options, onProgress, stop)
+                    : tests.SearchAsync(name, options, onProgress, stop),
+                parsed.GetValue(Output) == TestsFormat.Json ? TestsText.AsJson : TestsText.AsText,
+                stop);
+            if (junit is not null)
+            {
+                JUnitFile.Write(junit, Path.GetFileNameWithoutExtension(assembly), verdicts);
+            }
+
+            (parsed.GetValue(Output) == TestsFormat.Json ? Console.Error : Console.Out)
+                .Write(TestsText.Summary(verdicts, chosen.Count));
+            return TestVerdict.ExitCodeOf(verdicts, chosen.Count);
+        }, stop);
+    }
+
+    /// <summary>Opens an assembly and selects its tests; reports what prevents that, or what fails later.</summary>
+    /// <returns>The exit code.</returns>
+    public static async Task<int> OpenAsync(
+        string assembly,
+        ParseResult parsed,
+        Func<ControlledTests, List<string>, Task<int>> then,
+        CancellationToken stop)
+    {
+        if (SearchOptions.ReadWorkers(parsed) is null)
+        {
+            return ExitCodes.Unusable;
+        }
+
+        try
+        {
+            var tests = await ControlledTests.OpenAsync(
+                assembly, static step => Console.Error.WriteLine(step + " …"), stop: stop);
+            var filter = parsed.GetValue(Filter) ?? "";
+            var chosen = tests.Names.Where(name => name.Contains(filter, StringComparison.OrdinalIgnoreCase)).ToList();
+            return chosen.Count > 0 ? await then(tests, chosen) : SearchOptions.ReportError(tests.Names.Count == 0
+                ? $"{assembly} has no tests of {TestFrameworks.Names} that are not skipped."
+                : $"none of the {tests.Names.Count} tests in {assembly} has '{filter}' in its name.");
+        }
+        catch (Exception failure) when (failure is FrameworkException or ControlledTestException or IOException
+            or UnauthorizedAccessException or ScheduleFormatException)
+        {
+            return SearchOptions.ReportError(failure.Message);
+        }
+    }
+
+    /// <summary>Reads the options of the search; null, after an error message, when one is invalid.</summary>
+    private static ScheduleOptions? ReadOptions(ParseResult parsed, int? count, Strategy strategy)
+    {
+        if (SearchOptions.ReadSeed(parsed) is not { } seed || ReadFaults(parsed) is not { } faults)
+        {
+            return null;
+        }
+
+        var (seconds, shrinkSeconds) = (parsed.GetValue(SearchOptions.Seconds), parsed.GetValue(ShrinkSeconds));
+        if (count < 1 || seconds < 0 || shrinkSeconds < 0 || !Searches.All.Contains(strategy))
+        {
+            SearchOptions.ReportError(
+                "--executions must be at least 1, --seconds and --shrink-seconds at least 0, and --strategy one of "
+                + $"{string.Join(", ", Searches.All)}.");
+            return null;
+        }
+
+        return new ScheduleOptions
+        {
+            GivenExecutions = count,
+            Time = seconds > 0 ? TimeSpan.FromSeconds(seconds) : null,
+            ShrinkTime = TimeSpan.FromSeconds(shrinkSeconds),
+            Seed = seed,
+            Strategy = strategy,
+            Escalates = !parsed.GetValue(NoEscalation),
+            SwitchesAtLocks = parsed.GetValue(Locks),
+            FindsRaces = parsed.GetValue(Races) || parsed.GetValue(RacesIn) is [_, ..],
+            Faults = faults,
+            ResetsStatics = parsed.GetValue(ResetStatics),
+        };
+    }
+
+    /// <summary>Reads the faults to inject; null, after an error message, for an unknown one.</summary>
+    private static Faults? ReadFaults(ParseResult parsed)
+    {
+        var text = parsed.GetValue(Faults) ?? "";
+        if (text.Length == 0)
+        {
+            return Control.Faults.None;
+        }
+
+        if (!text.Any(char.IsDigit) && Enum.TryParse(text, ignoreCase: true, out Faults faults))
+        {
+            return faults;
+        }
+
+        SearchOptions.ReportError(
+            $"--faults: '{text}' must be a list of pause, clock, http and socket, separated by commas.");
+        return null;
+    }
+
+    private static async Task<int> ReplayAsync(ControlledTests tests, string file, CancellationToken stop)
+    {
+        var schedule = SimulationSchedule.Read(await File.ReadAllTextAsync(file, stop));
+        return schedule.Place is { } place && tests.Names.Contains(place.Name)
+            ? await RecordedTest.RunAsync(tests, place, schedule, ReplayMode.Plain, RecordedTest.Print, stop)
+            : SearchOptions.ReportError($"{file} is of the test '{schedule.Test}', which is not in that assembly.");
+    }
+}

@@ -1,0 +1,62 @@
+using NUnit.Framework;
+using NUnit.Framework.Interfaces;
+using NUnit.Framework.Internal;
+using NUnit.Framework.Internal.Commands;
+using Vigil.Sim.Control;
+using Vigil.Sim.Strategies;
+
+namespace Vigil.Simulation.NUnit;
+
+/// <summary>
+/// Replaces <c>[Test]</c>: the test runs under one schedule after another until it fails.
+/// </summary>
+/// <remarks>
+/// The search controls its tasks, threads, locks, timers, clocks and sockets, in virtual time and in a separate
+/// process. A failure has its story and a file that replays it. A test that can't be searched is skipped, with the
+/// reason.
+/// </remarks>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class SimulatedAttribute : TestAttribute, IWrapSetUpTearDown
+{
+    /// <inheritdoc cref="ScheduleOptions.Executions"/>
+    public int Executions { get; set; } = 1000;
+
+    /// <summary>The real time after which the search stops, in seconds; 0 for the default.</summary>
+    public int Seconds { get; set; }
+
+    /// <inheritdoc cref="ScheduleOptions.Seed"/>
+    public ulong Seed { get; set; } = 1;
+
+    /// <inheritdoc cref="ScheduleOptions.Escalates"/>
+    public bool Escalates { get; set; } = true;
+
+    /// <inheritdoc cref="ScheduleOptions.Strategy"/>
+    public Strategy Strategy { get; set; }
+
+    /// <inheritdoc cref="ScheduleOptions.SwitchesAtLocks"/>
+    public bool SwitchesAtLocks { get; set; }
+
+    /// <inheritdoc cref="ScheduleOptions.FindsRaces"/>
+    public bool FindsRaces { get; set; }
+
+    /// <inheritdoc cref="ScheduleOptions.Faults"/>
+    public Faults Faults { get; set; }
+
+    /// <inheritdoc cref="ScheduleOptions.ResetsStatics"/>
+    public bool ResetsStatics { get; set; }
+
+    TestCommand ICommandWrapper.Wrap(TestCommand command) => new SearchCommand(command.Test);
+
+    private sealed class SearchCommand(Test test) : TestCommand(test)
+    {
+        public override TestResult Execute(TestExecutionContext context)
+        {
+            var type = Test.TypeInfo?.Type ?? throw new InvalidOperationException("A test is in a class.");
+            var outcome = TestSearch.RunMarkedAsync(type, Test.MethodName ?? "", CancellationToken.None)
+                .GetAwaiter().GetResult();
+            context.CurrentResult.SetResult(
+                outcome.IsSearched ? ResultState.Success : ResultState.Ignored, outcome.Text);
+            return context.CurrentResult;
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using System.Globalization;
+using Vigil.Sim.Control.Races;
+using Vigil.Sim.Control.Reports;
+using Vigil.Sim.Control.Workers;
+
+namespace Vigil.Sim.Control;
+
+/// <summary>The result of searching a test.</summary>
+/// <param name="Test">The name of the test.</param>
+/// <param name="Executions">The number of executions, including the failing one.</param>
+/// <param name="Steps">The total number of steps in them.</param>
+internal sealed record ControlledResult(string Test, int Executions, long Steps)
+{
+    /// <summary>The most warnings that are listed.</summary>
+    private const int WarningsMax = 3;
+
+    /// <summary>The first failure; null when no execution failed.</summary>
+    public ControlledFailure? Failure { get; init; }
+
+    /// <summary>Why the test could not be searched; null when it was.</summary>
+    public string? NotSearched { get; init; }
+
+    /// <summary>What was explored and what was not, in one line.</summary>
+    public string Explored { get; init; } = "";
+
+    /// <summary>What the test did that the search does not control, such as watching files.</summary>
+    public IReadOnlyList<string> Uncontrolled { get; init; } = [];
+
+    /// <summary>The data races that a search for races has found, without duplicates.</summary>
+    public IReadOnlyList<string> Races { get; init; } = [];
+
+    /// <summary>The data races that did no harm in a search that escalates, without duplicates.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>Why the search began again with fresh static fields; null if it did not.</summary>
+    public string? Restart { get; init; }
+
+    /// <summary>The result of running all schedules; null for a search.</summary>
+    public AllSchedules? All { get; init; }
+
+    /// <summary>Whether the test failed, or has a race that counts as a failure.</summary>
+    public bool IsRed => Failure is not null || Races.Count > 0;
+
+    /// <summary>All that there is to say besides the outcome and the failure, one line each.</summary>
+    public IEnumerable<string> Remarks =>
+    [
+        .. Races.Select(static race => $"data race: {race}"),
+        .. Races.Count > 0 ? [$"list those that are harmless in {KnownRaces.FileName}"] : Array.Empty<string>(),
+        .. Warnings.Take(IsRed ? 0 : WarningsMax).Select(static race => $"data race that did no harm here: {race}"),
+        .. Warnings.Count > WarningsMax && !IsRed
+            ? [string.Create(CultureInfo.InvariantCulture, $"{Warnings.Count - WarningsMax} more: --races lists them")]
+            : Array.Empty<string>(),
+        .. Uncontrolled.Select(static what => $"not controlled by the search: {what}"),
+        .. Restart is null ? [] : new[] { $"searched with fresh static fields, since {Restart}" },
+    ];
+}
+
+/// <summary>A failing execution of a test, after shrinking.</summary>
+/// <param name="Found">The failure as its process has described it.</param>
+/// <param name="Doubt">Null when a fresh process had the same execution, otherwise how it differed.</param>
+internal sealed record ControlledFailure(WorkerFailure Found, string? Doubt)
+{
+    /// <summary>What went wrong.</summary>
+    public string Message => Found.Message;
+
+    /// <summary>The failure, its stack trace, the test's output and the story.</summary>
+    public string Text => Found.Text;
+
+    /// <summary>The schedule that replays it, as text.</summary>
+    public string Schedule => Found.Schedule;
+
+    /// <summary>The full report, including whether a fresh process had the same execution.</summary>
+    /// <param name="page">The path of the file that has the page.</param>
+    /// <param name="again">The commands that replay it.</param>
+    public string Tell(string page, params IEnumerable<string> again) =>
+        Text
+        + FailureReport.Section(
+            "fresh",
+            Doubt is not null
+                ? $"not the same in a new process: {Doubt}. Some state outlives an execution, such as a static "
+                    + "field or a file. ResetsStatics, or --reset-statics, resets static fields each time."
+                : Found.FailsAlways ? "the test fails under every schedule that was tried, and without the search too"
+                : "the failure is the same in a new process")
+        + FailureReport.Section("page", page)
+        + FailureReport.Section("replay", string.Join('\n', again)).TrimEnd();
+}

@@ -1,0 +1,74 @@
+using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Races;
+using Vigil.Sim.Engine.Choices;
+
+namespace Vigil.Sim.Control;
+
+/// <summary>What an execution explores, besides the order of threads that wait.</summary>
+internal sealed record ExecutionPlan
+{
+    /// <summary>Whether threads may switch before any free lock is entered.</summary>
+    public bool Locks { get; init; }
+
+    /// <summary>
+    /// Each lock needs a walk of the stack, which is slow in deep recursion. After this many frames in all, threads
+    /// don't switch at locks any more.
+    /// </summary>
+    public long FramesMax { get; init; } = long.MaxValue;
+
+    /// <summary>Whether threads may switch before any use of a field or a collection in instrumented code.</summary>
+    public bool Fields { get; init; }
+
+    /// <summary>Whether they may switch before any call of something thread-safe in instrumented code.</summary>
+    public bool Calls { get; init; }
+
+    /// <summary>The places at which threads may be paused, as <see cref="SharedUse.Site"/>; null for none.</summary>
+    public IReadOnlySet<string>? Focus { get; init; }
+
+    /// <summary>Whether a pause may last for a few milliseconds, in which timers become due.</summary>
+    public bool PausesTakeTime { get; init; }
+
+    /// <summary>The faults to inject.</summary>
+    public Faults Faults { get; init; }
+
+    /// <summary>The machine may be busy for a moment after one of this many first steps.</summary>
+    public int StallSteps { get; init; }
+
+    /// <summary>The wall clock at the beginning; null for that of the simulation.</summary>
+    public DateTimeOffset? Start { get; init; }
+
+    /// <summary>Whether each reading of a clock is a little later than the one before, as in reality.</summary>
+    public bool ReadingTakesTime { get; init; }
+
+    /// <summary>Whether GUIDs differ from those of other executions, even with the same choices.</summary>
+    public bool HasUniqueGuids { get; init; }
+
+    /// <summary>How much is recorded about what steps touch.</summary>
+    public FootprintDetail FootprintDetail { get; init; }
+
+    /// <summary>Collects the places that threads share; null for no collecting.</summary>
+    public SharedSites? Sites { get; init; }
+
+    /// <summary>Called with each data race; true ends the execution with it. Null to ignore races.</summary>
+    public Func<DataRace, bool>? IsFailure { get; init; }
+
+    /// <summary>The number of choices after which a debugger stops; null for never.</summary>
+    public int? BreaksAfter { get; init; }
+
+    /// <summary>This plan with the switches and faults that an execution had, according to its choices.</summary>
+    public ExecutionPlan For(IReadOnlyList<Choice> choices)
+    {
+        var sites = choices.Select(static choice => choice.Site).ToHashSet(StringComparer.Ordinal);
+        return this with
+        {
+            Locks = sites.Contains(Chance.LockSite),
+            Fields = sites.Contains(Chance.FieldSite),
+            Calls = sites.Contains(Chance.CallSite),
+            Focus = sites.Where(SharedUse.IsSite).ToHashSet(StringComparer.Ordinal),
+            PausesTakeTime = sites.Contains(SwitchPoints.TimeSite),
+            Faults = FaultInjector.In(choices),
+            StallSteps = choices.Where(static choice => choice.Site == FaultInjector.StallSite)
+                .Select(static choice => choice.Bound - 1).FirstOrDefault(),
+        };
+    }
+}

@@ -1,0 +1,47 @@
+namespace Vigil.Sim.Control.Races;
+
+/// <summary>
+/// The places in code at which threads were seen to share something, over all executions of a search.
+/// </summary>
+internal sealed class SharedSites
+{
+    private readonly Dictionary<string, SharedSite> _bySite = new(StringComparer.Ordinal);
+    private readonly List<SharedSite> _all = [];
+    private readonly HashSet<SharedUse> _uses = [];
+
+    /// <summary>The places, in the order in which they were found.</summary>
+    public IReadOnlyList<SharedSite> All => _all;
+
+    /// <summary>Whether a use has been added.</summary>
+    public bool Contains(SharedUse use) => _uses.Contains(use);
+
+    /// <summary>Adds the place of a use, unless it is known.</summary>
+    public SharedSite Add(SharedUse use)
+    {
+        _uses.Add(use);
+        if (!_bySite.TryGetValue(use.Site, out var site))
+        {
+            _bySite.Add(use.Site, site = new SharedSite(use));
+            _all.Add(site);
+        }
+
+        return site;
+    }
+
+    /// <summary>Adds both places of a race.</summary>
+    public void AddRace(DataRace race) => Add(race.One).HasRaced = Add(race.Other).HasRaced = true;
+}
+
+/// <summary>A place in code at which threads share something.</summary>
+/// <param name="use">One of the uses at that place.</param>
+internal sealed class SharedSite(SharedUse use)
+{
+    /// <summary>One of the uses at that place.</summary>
+    public SharedUse Use => use;
+
+    /// <summary>Whether it was part of a data race.</summary>
+    public bool HasRaced { get; set; }
+
+    /// <summary>The number of executions in which threads could be paused there.</summary>
+    public int Tries { get; set; }
+}

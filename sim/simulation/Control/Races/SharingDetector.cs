@@ -1,0 +1,114 @@
+using Vigil.Sim.Engine.Scheduling;
+
+namespace Vigil.Sim.Control.Races;
+
+/// <summary>
+/// Finds the places at which a pause can matter: two steps use the same object there at nearly the same time, one of
+/// them may write, and neither has led to the other.
+/// </summary>
+/// <remarks>
+/// It guides a search, so it may err either way. It remembers only the latest uses of each field, because a table of
+/// objects would give them hash codes, and so change the execution.
+/// </remarks>
+/// <param name="scheduler">The scheduler of one execution.</param>
+/// <param name="sites">Receives the places.</param>
+internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : IStepObserver
+{
+    /// <summary>The number of uses that are remembered for each field.</summary>
+    private const int Remembered = 32;
+
+    /// <summary>How many of them one step can take.</summary>
+    private const int RememberedPerStep = 12;
+
+    /// <summary>A step that is more causes away than this counts as unrelated.</summary>
+    private const int CausesMax = 200;
+
+    private readonly Dictionary<StepId, int> _numbers = [];
+    private readonly List<(int Cause, long Sequence, Lane Lane)> _steps = [];
+    private readonly Dictionary<int, Latest> _latest = [];
+    private TimeSpan _now;
+
+    /// <inheritdoc/>
+    public void Began(Step step)
+    {
+        if ((scheduler.Now - _now).TotalMilliseconds > SwitchPoints.PausedMax)
+        {
+            _latest.Clear();
+        }
+
+        _now = scheduler.Now;
+        _numbers[step.Id] = _steps.Count;
+        _steps.Add((_numbers.GetValueOrDefault(step.Cause, -1), step.Sequence, step.Lane));
+    }
+
+    /// <summary>Called when the current step uses something.</summary>
+    public void See(object? owner, SharedUse use)
+    {
+        if (!_latest.TryGetValue(use.Number, out var latest))
+        {
+            _latest.Add(use.Number, latest = new Latest());
+        }
+
+        var (step, mine) = (_steps.Count - 1, 0);
+        foreach (var earlier in latest.Uses)
+        {
+            var isSame = ReferenceEquals(earlier.Owner, owner);
+            if (earlier.Step == step && isSame && earlier.Use == use && earlier.Posted == scheduler.Posted)
+            {
+                return;
+            }
+
+            mine += earlier.Step == step ? 1 : 0;
+            if (isSame && earlier.Step != step && (use.MayWrite || earlier.Use.MayWrite)
+                && !(sites.Contains(use) && sites.Contains(earlier.Use)) && !HasLedTo(earlier, step))
+            {
+                sites.Add(earlier.Use);
+                sites.Add(use);
+            }
+        }
+
+        if (mine < RememberedPerStep)
+        {
+            latest.Add(new Seen(owner, use, step, scheduler.Posted));
+        }
+    }
+
+    /// <summary>Whether a step follows from what the earlier step did after its use.</summary>
+    private bool HasLedTo(Seen earlier, int step)
+    {
+        for (var causes = 0; causes < CausesMax && step > earlier.Step; causes++)
+        {
+            var (cause, sequence, lane) = _steps[step];
+            if (lane == _steps[earlier.Step].Lane || (cause == earlier.Step && sequence >= earlier.Posted))
+            {
+                return true;
+            }
+
+            step = cause;
+        }
+
+        return false;
+    }
+
+    /// <summary>A use in a step, with the number of steps that had been enabled before it.</summary>
+    private readonly record struct Seen(object? Owner, SharedUse Use, int Step, long Posted);
+
+    private sealed class Latest
+    {
+        private int _added;
+
+        public List<Seen> Uses { get; } = [];
+
+        public void Add(Seen seen)
+        {
+            if (Uses.Count < Remembered)
+            {
+                Uses.Add(seen);
+            }
+            else
+            {
+                Uses[_added++ % Remembered] = seen;
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using dnlib.DotNet;
+using dnlib.DotNet.Emit;
+
+namespace Vigil.Sim.Control.Races;
+
+/// <summary>
+/// Recognizes calls to the thread-safe types of .NET. Each call is atomic, but another thread may run between two.
+/// </summary>
+internal static class ThreadSafeCalls
+{
+    /// <summary>The name of a use that enters a lock.</summary>
+    public const string Lock = "a lock";
+
+    /// <summary>All calls count as using one object, since theirs is not known.</summary>
+    private const string What = "calls";
+
+    /// <summary>The beginnings of the full names of the types.</summary>
+    private static readonly string[] Types =
+    [
+        "System.Collections.Concurrent.", "System.Collections.Immutable.ImmutableInterlocked", "System.Lazy`1",
+        "System.Threading.Cancellation", "System.Threading.Channels.Channel", "System.Threading.CountdownEvent",
+        "System.Threading.EventWaitHandle", "System.Threading.Interlocked", "System.Threading.LazyInitializer",
+        "System.Threading.ManualResetEventSlim", "System.Threading.ReaderWriterLock", "System.Threading.Semaphore",
+        "System.Threading.SpinLock", "System.Threading.Tasks.Sources.Manual", "System.Threading.Timer",
+        "System.Threading.Tasks.TaskCompletionSource", "System.Threading.Volatile", "System.Threading.WaitHandle",
+    ];
+
+    /// <summary>Their members that no other thread can influence.</summary>
+    private static readonly string[] Constant =
+        [".ctor", "get_None", "get_Token", "get_Task", "get_CanBeCanceled", "op_Equality", "op_Inequality"];
+
+    /// <summary>The use that an instruction is; null if it is no such call.</summary>
+    public static SharedUse? Use(Instruction instruction, string where)
+    {
+        if (instruction.OpCode.Code is not (Code.Call or Code.Callvirt)
+            || instruction.Operand is not IMethod { DeclaringType.ScopeType.FullName: var type } called
+            || Constant.Contains(called.Name.String))
+        {
+            return null;
+        }
+
+        var method = called.Name.String;
+        var name = type switch
+        {
+            "System.Threading.Monitor" or "System.Threading.Lock" =>
+                method is "Enter" or "TryEnter" or "EnterScope" ? Lock : null,
+            "System.Threading.Tasks.Task" =>
+                method.StartsWith("get_Is", StringComparison.Ordinal) || method == "get_Status" ? Name() : null,
+            _ => Array.Exists(Types, one => type.StartsWith(one, StringComparison.Ordinal)) ? Name() : null,
+        };
+        return name is null ? null : new SharedUse(What, name, UseKind.Call, where);
+
+        string Name() =>
+            $"{type[(type.LastIndexOf('.') + 1)..].Split('`')[0]}.{method[(method.IndexOf('_') + 1)..]}";
+    }
+}

@@ -1,0 +1,118 @@
+using System.Globalization;
+using System.Text;
+using System.Text.RegularExpressions;
+using Vigil.Sim.Control.Races;
+using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Explain;
+
+namespace Vigil.Sim.Control.Reports;
+
+/// <summary>Writes the failure of an unmodified test as text and as a page.</summary>
+internal static class FailureReport
+{
+    /// <summary>The number of lines up to which a story is told in full.</summary>
+    private const int LinesMax = 40;
+
+    /// <summary>The number of lines that a longer one keeps at its end, and around each one that decides.</summary>
+    private const int LastLines = 12;
+
+    private const int LinesAround = 3;
+
+    private const string Indent = "          ";
+
+    /// <summary>Describes a failure whose story was the last one to be recorded.</summary>
+    /// <param name="failure">The failure.</param>
+    /// <param name="place">The location of the test.</param>
+    /// <param name="cause">The choice that decides the failure; null if it is not known.</param>
+    public static WorkerFailure Of(SimulationFailure failure, TestPlace place, CauseReport? cause)
+    {
+        var exception = failure.Report?.Broken?.Exception;
+        var isRace = exception is DataRaceException;
+        var message = failure.Report?.Broken is { } broken ? MessageOf(broken) : failure.Message;
+        failure = failure with { Lines = [.. failure.Lines.Select(line => WithoutName(line, place.Name))] };
+        var deciding =
+            Deciding(failure, cause is null || cause.From == cause.To ? place.DecidedAfter : cause.To.Choices);
+        var schedule = failure.Schedule with
+        {
+            Test = place.Name,
+            Message = message,
+            Place = deciding is [var first, ..]
+                ? place with { DecidedAfter = failure.Lines[first].Place.Choices }
+                : place,
+        };
+        var (stack, output) = (StackTraces.Of(exception), TestOutput.Text.TrimEnd());
+        var page = TestPage.Of(failure with { Schedule = schedule, Message = message }, cause);
+        var details = $"{message}\n{stack}".TrimEnd() + (output.Length > 0 ? $"\n\noutput:\n{output}" : "");
+        var text = Section(isRace ? "RACE" : "BROKEN", $"{message}\n{stack}") + Section("output", output)
+            + Story(failure, deciding);
+        return new WorkerFailure(message, failure.Seed, failure.FollowsFromSeed, text, schedule.Write(), schedule.Hash)
+        {
+            StackTrace = stack,
+            IsRace = isRace,
+            Page = PageWriter.Write(page with { Violations = [new PageViolation("", "", details, 1)] }),
+            Cause = page.Cause?.Text,
+        };
+    }
+
+    /// <summary>The message of a failure, without the name of the thread that it happened on.</summary>
+    public static string MessageOf(Broken broken) => broken.Exception switch
+    {
+        null => broken.Message,
+        DataRaceException race => $"data race: {race.Message}",
+        var thrown => $"{thrown.GetType().Name}: {thrown.Message}",
+    };
+
+    /// <summary>A heading with its lines beside it; empty if there are none.</summary>
+    public static string Section(string heading, string text) => text.Length == 0
+        ? ""
+        : $"{heading.PadRight(Indent.Length)}{text.TrimEnd().ReplaceLineEndings($"\n{Indent}")}\n";
+
+    /// <summary>
+    /// Leaves out the name of the test's method where its file and line follow: it is long, and known.
+    /// </summary>
+    private static StoryLine WithoutName(StoryLine line, string test)
+    {
+        var name = string.Join('.', test.Split('(')[0].Split('.', '+').TakeLast(2));
+        return line with { What = Regex.Replace(line.What, $@"{Regex.Escape(name)} \(([^()]+:\d+)\)", "$1") };
+    }
+
+    /// <summary>The pauses and faults that shrinking has left, or else the step after a number of choices.</summary>
+    private static List<int> Deciding(SimulationFailure failure, int decidedAfter)
+    {
+        var lines = failure.Lines.SkipLast(1).Index().ToList();
+        var ofSearch = lines.FindAll(static line => line.Item.IsOfSearch);
+        return
+        [
+            .. (ofSearch.Count > 0 || decidedAfter == 0
+                ? ofSearch
+                : lines.Where(line => line.Item.Place.Choices >= decidedAfter).Take(1))
+                .Select(static line => line.Index),
+        ];
+    }
+
+    private static string Story(SimulationFailure failure, List<int> deciding)
+    {
+        var count = failure.Lines.Count - 1;
+        var text = new StringBuilder(
+            count == 0 ? "" : deciding.Count == 0 ? "story\n" : "story     > marks what decides\n");
+        var leftOut = 0;
+        for (var i = 0; i < count; i++)
+        {
+            if (count > LinesMax && i >= LinesAround && i < count - LastLines
+                && !deciding.TakeLast(LinesMax / LinesAround).Any(line => Math.Abs(line - i) <= LinesAround))
+            {
+                leftOut++;
+                continue;
+            }
+
+            text.Append(leftOut == 0 ? "" : $"{Indent}… {leftOut} more, which the page shows\n");
+            text.Append(
+                CultureInfo.InvariantCulture, $"  {(deciding.Contains(i) ? '>' : ' ')} {i + 1,3} {failure.Lines[i]}\n");
+            leftOut = 0;
+        }
+
+        return text.ToString();
+    }
+}

@@ -1,0 +1,61 @@
+using System.Globalization;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using dnlib.DotNet;
+using dnlib.DotNet.Emit;
+using dnlib.DotNet.Pdb;
+using Vigil.Sim.Engine.Scheduling;
+
+namespace Vigil.Sim.Control.Reports;
+
+/// <summary>Finds the lines of code that is on no stack, in the symbols of its assembly.</summary>
+internal static class SourceLines
+{
+    /// <summary>The line of the instructions that the compiler has added.</summary>
+    private const int Hidden = 0xFEEFEE;
+
+    private static readonly Dictionary<string, ModuleDefMD> Modules = new(StringComparer.Ordinal);
+
+    /// <summary>The file and line of an instruction, as <c>Cache.cs:12</c>; null for one that has none.</summary>
+    public static string? Of(Instruction instruction) =>
+        instruction.SequencePoint is { StartLine: var line and < Hidden, Document.Url: var file }
+            ? string.Create(CultureInfo.InvariantCulture, $"{file[(file.LastIndexOfAny(['/', '\\']) + 1)..]}:{line}")
+            : null;
+
+    /// <summary>The file and line at which a method begins; null without symbols.</summary>
+    public static string? Of(MethodBase method) =>
+        Find(method.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType is { } its ? MoveNextOf(its) : method)
+            ?.Body.Instructions.Select(Of).FirstOrDefault(static line => line is not null);
+
+    /// <summary>The async method of a state machine, with the line of the await at which it stands.</summary>
+    public static string OfStateMachine(object machine)
+    {
+        var type = machine.GetType();
+        var method = Find(MoveNextOf(type));
+        var awaits = method?.CustomDebugInfos.OfType<PdbAsyncMethodCustomDebugInfo>().FirstOrDefault()?.StepInfos;
+        var line = type.GetField("<>1__state")?.GetValue(machine) is int state && state >= 0 && state < awaits?.Count
+            ? method?.Body.Instructions.TakeWhile(one => one != awaits[state].YieldInstruction).Select(Of)
+                .LastOrDefault(static line => line is not null)
+            : null;
+        return line is null ? CodeNames.Of(type) : $"{CodeNames.Of(type)} ({line})";
+    }
+
+    /// <summary>The method that has the code of a state machine.</summary>
+    public static MethodInfo? MoveNextOf(Type machine) => machine.GetMethod(
+        nameof(IAsyncStateMachine.MoveNext), BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);
+
+    private static MethodDef? Find(MethodBase? method)
+    {
+        if (method is null || CodeNames.IsOfFramework(method) || method.Module.Assembly.Location is not [_, ..] file)
+        {
+            return null;
+        }
+
+        if (!Modules.TryGetValue(file, out var module))
+        {
+            module = Modules[file] = ModuleDefMD.Load(file, new ModuleCreationOptions { TryToLoadPdbFromDisk = true });
+        }
+
+        return module.ResolveToken(method.MetadataToken) is MethodDef { HasBody: true } found ? found : null;
+    }
+}

@@ -1,0 +1,140 @@
+using System.Globalization;
+using Vigil.Sim.Control.Races;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Control.Search;
+
+/// <summary>
+/// Plans the executions of a search that needs no options. The first ones only vary the order of threads that wait.
+/// Later ones take turns: threads are paused at locks, or at a few of the places where earlier executions saw them
+/// share something, or the machine is busy for a moment.
+/// </summary>
+/// <remarks>The plans follow from the seeds and from the earlier executions, never from real time.</remarks>
+/// <param name="basis">What all plans have in common.</param>
+internal sealed class Escalation(ExecutionPlan basis)
+{
+    /// <summary>The number of executions by default, unless more show promise.</summary>
+    public const int ExecutionsDefault = 1000;
+
+    /// <summary>The maximum number of executions by default.</summary>
+    private const int ExecutionsMax = 10_000;
+
+    /// <summary>Its <see cref="ExecutionPlan.FramesMax"/>: enough for thousands of locks.</summary>
+    public const int FramesMax = 200_000;
+
+    private const int ExecutionsPerSite = 200;
+    private const int OnlyWaits = 8;
+
+    /// <summary>Packages are left alone for this many executions, if the test's own code shares anything.</summary>
+    private const int OnlyOwnCode = 40;
+
+    /// <summary>A test that had a single order in this many executions is taken to be sequential.</summary>
+    private const int UntilSequential = 24;
+
+    /// <summary>The number of steps of a test that never waits, and starts nothing.</summary>
+    private const int StepsOfStart = 3;
+
+    private static readonly Stage[] Turns =
+    [
+        Stage.Sites, Stage.Locks, Stage.Sites, Stage.Stall, Stage.Sites, Stage.Waits, Stage.Sites, Stage.Sites,
+    ];
+
+    private readonly SharedSites _sites = new();
+    private readonly HashSet<Stage> _reached = [];
+    private int _executions;
+    private int _steps = 1;
+    private bool _isConcurrent;
+
+    private enum Stage
+    {
+        Waits,
+        Locks,
+        Stall,
+        Sites,
+    }
+
+    /// <summary>Whether the seed alone has determined the latest execution.</summary>
+    public bool FollowsFromSeed => _executions < OnlyWaits;
+
+    /// <summary>Whether further executions would be like the earlier ones.</summary>
+    public bool IsSequential =>
+        _executions >= (_steps > StepsOfStart ? UntilSequential : 2) && !_isConcurrent && _sites.All.Count == 0;
+
+    /// <summary>The number of executions that is worth running: more for each shared place, and for races.</summary>
+    public int Worthwhile => Math.Clamp(
+        ExecutionsPerSite * _sites.All.Sum(static site => site.HasRaced ? 4 : 1), ExecutionsDefault, ExecutionsMax);
+
+    /// <summary>Plans the next execution.</summary>
+    public (ExecutionPlan Plan, IChooser Chooser) Begin(ulong seed)
+    {
+        var plan = basis with { Sites = _sites };
+        var chance = new RandomWalk(~seed);
+        var stage = _executions < OnlyWaits ? Stage.Waits : Turns[_executions % Turns.Length];
+        stage = stage == Stage.Sites && _sites.All.Count == 0 ? (Stage)Draw(chance, (int)Stage.Sites) : stage;
+        _reached.Add(stage);
+        return stage switch
+        {
+            Stage.Sites => (
+                plan with { Focus = DrawSites(chance), PausesTakeTime = Draw(chance, 3) == 0 },
+                new PausingChooser(seed)),
+            Stage.Locks => (plan with { Locks = true }, new PausingChooser(seed)),
+            Stage.Stall => (plan with { StallSteps = _steps }, new RandomWalk(seed)),
+            _ when _executions >= OnlyWaits && Draw(chance, 2) == 0 =>
+                (plan, new PctChooser(seed, depth: 3, _steps, isFair: true)),
+            _ => (plan, new RandomWalk(seed)),
+        };
+    }
+
+    /// <summary>Learns from an execution that has passed.</summary>
+    public void End(TestReport report)
+    {
+        _steps = _executions++ < OnlyWaits ? Math.Max(_steps, report.Steps) : _steps;
+        _isConcurrent = _isConcurrent || report.Elapsed > TimeSpan.FromMilliseconds(FaultInjector.Stalls[^1])
+            || report.Choices.Any(static choice => choice.Site == "step");
+    }
+
+    /// <summary>Says in one line what was explored, and what was not.</summary>
+    public override string ToString()
+    {
+        if (IsSequential)
+        {
+            return "nothing in it runs concurrently";
+        }
+
+        var tried = _sites.All.Where(static site => site.Tries > 0).ToList();
+        var ofPackages = tried.Count(static site => !site.Use.IsOwn);
+        (bool IsExplored, string What)[] all =
+        [
+            (true, "waits"),
+            (_reached.Contains(Stage.Locks), "locks"),
+            (tried.Count > 0, tried.Count == 0 && _sites.All.Count == 0 ? "" : string.Create(
+                CultureInfo.InvariantCulture,
+                $"{(tried.Count > 0 && tried.Count < _sites.All.Count ? $"{tried.Count:n0} of " : "")}"
+                + $"{_sites.All.Count:n0} shared places{(ofPackages > 0 ? $" ({ofPackages:n0} in packages)" : "")}")),
+            (_reached.Contains(Stage.Stall), $"stalls to {FaultInjector.Stalls[^1]} ms"),
+            (false, "--faults"),
+        ];
+        return $"explored {Join(isExplored: true)}; not {Join(isExplored: false)}";
+
+        string Join(bool isExplored) => string.Join(
+            ", ", all.Where(one => one.IsExplored == isExplored && one.What.Length > 0).Select(static one => one.What));
+    }
+
+    private static int Draw(RandomWalk chance, int bound) => chance.Choose(ChoiceKind.Step, "", bound);
+
+    /// <summary>Draws 1, 2, 4 or more places, and prefers those that have raced or were seldom tried.</summary>
+    private HashSet<string> DrawSites(RandomWalk chance)
+    {
+        var own = _sites.All.Where(static site => site.Use.IsOwn).ToList();
+        var sites = own.Count > 0 && (_executions < OnlyOwnCode || Draw(chance, 4) == 0) ? own : _sites.All;
+        var count = 1 << Draw(chance, 2 + int.Log2(sites.Count));
+
+        // Weighted sampling without replacement (Efraimidis and Spirakis 2006).
+        var drawn = sites.OrderBy(site => -Math.Log((1.0 + Draw(chance, int.MaxValue)) / int.MaxValue)
+            / ((site.HasRaced ? 4 : 1) + (8.0 / (1 + site.Tries)))).Take(count).ToList();
+        drawn.ForEach(static site => site.Tries++);
+        return [.. drawn.Select(static site => site.Use.Site)];
+    }
+}

@@ -1,0 +1,336 @@
+using System.Diagnostics;
+using System.Globalization;
+using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Races;
+using Vigil.Sim.Control.Reports;
+using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
+
+namespace Vigil.Sim.Control.Search;
+
+/// <summary>Runs the executions that a request asks for, in the process of the controlled framework.</summary>
+/// <param name="request">The request.</param>
+/// <param name="find">Returns the test for an execution.</param>
+/// <param name="tell">Sends progress to the caller.</param>
+internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find, Action<WorkerProgress> tell)
+{
+    /// <summary>The maximum number of executions to shrink a failure: each may start a whole host.</summary>
+    private const int ShrinkMax = 300;
+
+    /// <summary>A test that takes more steps than this when it passes may reach the limit without any bug.</summary>
+    private const int StepsOfLongTest = 10_000;
+
+    /// <summary>The maximum number of executions that look for a failure whose schedule does not fit.</summary>
+    private const int NearbyMax = 300;
+
+    private static readonly TimeSpan NearbyTimeMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan BetweenProgress = TimeSpan.FromMilliseconds(50);
+
+    private readonly SortedDictionary<string, bool> _races = new(StringComparer.Ordinal);
+    private long _told = TimeProvider.System.GetTimestamp();
+
+    /// <summary>Searches the test, until it fails or the budget is spent.</summary>
+    public WorkerAnswer Search()
+    {
+        var plan = Basis() with
+        {
+            Start = Soon(),
+            FootprintDetail = request.ExhaustiveMode != ExhaustiveMode.None ? FootprintDetail.Code
+                : request.Strategy == Strategy.Random ? FootprintDetail.None
+                : FootprintDetail.Hooks,
+        };
+        var options = new SimulationOptions
+        {
+            Seed = request.Seed,
+            Executions = request.Executions ?? Escalation.ExecutionsDefault,
+            Time = request.Time,
+            Strategy = request.Strategy,
+            ShrinkExecutionsMax = ShrinkMax,
+            OnProgress = Progress,
+        };
+        var first = request.Escalates || request.Locks || request.FindsRaces ? WarmUp(plan, ~request.Seed) : null;
+        if (first is { Report: null or { Broken.Key: Broken.Uncontrolled } })
+        {
+            return new WorkerAnswer { NotSearched = first.Message };
+        }
+
+        ControlledThreads.Plan = plan with
+        {
+            Locks = request.Locks || request.FindsRaces,
+            Fields = request.FindsRaces,
+            Calls = request.FindsRaces,
+            Faults = request.Faults,
+        };
+        if (request.Seeds.Count > 0)
+        {
+            return Trace(options);
+        }
+
+        var analysis = new FailureAnalysis(RunAsync, options, request.ShrinkTime);
+        var escalation = request.Escalates ? new Escalation(plan) : null;
+        var (result, all) = Search(
+            options with
+            {
+                Describe = (found, seed, execution) =>
+                {
+                    tell(new WorkerProgress(execution) { IsShrinking = true });
+                    return analysis.Describe(found, seed, execution);
+                },
+            },
+            escalation);
+        var answer = new WorkerAnswer
+        {
+            Executions = result.Executions,
+            Steps = result.Steps,
+            Hash = result.Hash,
+            All = all,
+            Explored = escalation?.ToString() ?? request.Explored,
+            Races = [.. _races.Where(static race => race.Value).Select(static race => race.Key)],
+            Warnings = [.. _races.Where(static race => !race.Value).Select(static race => race.Key)],
+            FirstFailure = first?.Message,
+        };
+        return result.Failure is not { } failure ? answer
+            : WhyNotSearched(failure, result, analysis.FailsAlways) is { } why ? answer with { NotSearched = why }
+            : answer with
+            {
+                Failure = FailureReport.Of(failure, Place(), analysis.Cause) with
+                {
+                    FollowsFromSeed = escalation?.FollowsFromSeed ?? failure.FollowsFromSeed,
+                    FailsAlways = analysis.FailsAlways,
+                    NeedsItsSchedule = analysis.NeedsItsSchedule,
+                },
+            };
+    }
+
+    /// <summary>Replays a schedule; then once more under a debugger, if the request is for one.</summary>
+    public WorkerAnswer Replay(SimulationSchedule schedule)
+    {
+        var place = schedule.Place ?? Place();
+        var plan = Basis() with { Start = place.Start, HasUniqueGuids = place.HasUniqueGuids };
+        var recorded = plan.For(schedule.Choices);
+        if (request.Escalates || recorded.Locks || recorded.Fields || recorded.Calls)
+        {
+            WarmUp(plan, ~request.Seed);
+        }
+
+        ControlledThreads.Plan = recorded;
+        var replay = Simulation.Replay(schedule, RunAsync);
+        var failure =
+            replay.IsExact || !request.SearchesNearby ? replay.Failure : SearchNearby(schedule, replay.Failure);
+        var answer = new WorkerAnswer { Executions = 1, Hash = replay.Hash };
+        if (failure is not null)
+        {
+            var cause = request.RanksCauses ? TestFailures.RankCauses(failure.Schedule, RunAsync) : null;
+            place = place with { Assembly = request.Assembly, DecidedAfter = replay.IsExact ? place.DecidedAfter : 0 };
+            answer = answer with { Failure = FailureReport.Of(failure, place, cause) };
+        }
+
+        if (request.WaitsForDebugger)
+        {
+            tell(new WorkerProgress(0) { Debuggee = Environment.ProcessId });
+            SpinWait.SpinUntil(static () => Debugger.IsAttached);
+            var shown = answer.Failure is null ? schedule : SimulationSchedule.Read(answer.Failure.Schedule);
+            ControlledThreads.Plan = ControlledThreads.Plan with { BreaksAfter = shown.Place?.DecidedAfter };
+            shown.Run(RunAsync, new ReplayChooser(shown.Choices, isStrict: false));
+        }
+
+        return answer;
+    }
+
+    /// <summary>
+    /// Looks for a failure whose schedule does not fit exactly: the code has changed, or its pools and caches are not
+    /// as full as they were. Threads are paused at the same places, in other orders.
+    /// </summary>
+    /// <param name="schedule">The schedule.</param>
+    /// <param name="adapted">The failure under the adapted schedule; null for none.</param>
+    private SimulationFailure? SearchNearby(SimulationSchedule schedule, SimulationFailure? adapted)
+    {
+        if (IsSame(adapted?.Report))
+        {
+            return adapted;
+        }
+
+        ControlledThreads.Plan = ControlledThreads.Plan with { HasUniqueGuids = true };
+        var options = new SimulationOptions { ShrinkExecutionsMax = ShrinkMax };
+        var isOver = FailureAnalysis.After(NearbyTimeMax);
+        SimulationFailure? found = null;
+        Watchdog.Run(options.StepTimeMax, () => found = Enumerable.Range(0, NearbyMax).TakeWhile(_ => !isOver())
+            .Select(IChooser (i) => i == 0 ? new SiteChooser(schedule.Choices) : new PausingChooser((ulong)i))
+            .Select(chooser => schedule.Run(RunAsync, chooser))
+            .FirstOrDefault(IsSame) is { } report
+            ? TestFailures.Shrink(report, schedule.Seed, options, RunAsync, execution: 0, isOver)
+            : null);
+        return found ?? (adapted is null ? null : Simulation.Replay(schedule, RunAsync).Failure);
+
+        bool IsSame(TestReport? report) => report?.Broken is { } broken
+            && FailureReport.MessageOf(broken).Split(':')[0] == schedule.Message.Split(':')[0];
+    }
+
+    /// <summary>
+    /// The beginning of the next minute. Files and certificates are never newer than that, and code that looks at the
+    /// seconds does the same on every run.
+    /// </summary>
+    private static DateTimeOffset Soon() => new(
+        ((DateTime.UtcNow.Ticks / TimeSpan.TicksPerMinute) + 1) * TimeSpan.TicksPerMinute, TimeSpan.Zero);
+
+    /// <summary>Says why a failure is a limit of the search, and no bug of the test; null if it is one.</summary>
+    private static string? WhyNotSearched(SimulationFailure failure, SimulationResult result, bool failsAlways) =>
+        failure.Report switch
+        {
+            null => failure.Execution == 1 ? failure.Message : null,
+            { Broken.Key: Broken.Uncontrolled } => failure.Message,
+            { Broken.Key: Broken.StepLimit, Elapsed.TotalMinutes: < 1, Steps: var steps }
+                when failsAlways || result.Steps - steps > (long)StepsOfLongTest * (result.Executions - 1) =>
+                string.Create(CultureInfo.InvariantCulture, $"The test takes more than {steps:n0} steps."),
+            { Broken.Exception: { } thrown } when failsAlways && StackTraces.Of(thrown).Length == 0 =>
+                $"The test can't be started: {failure.Message}",
+            _ => null,
+        };
+
+    private ExecutionPlan Basis() => request.Escalates
+        ? new ExecutionPlan { IsFailure = IsFailure, ReadingTakesTime = true, FramesMax = Escalation.FramesMax }
+        : new ExecutionPlan { IsFailure = IsFailure };
+
+    private TestPlace Place() => new(request.Assembly, request.Test, request.RacesIn)
+    {
+        ResetsStatics = request.ResetsStatics,
+        Escalates = request.Escalates,
+        HasUniqueGuids = ControlledThreads.Plan.HasUniqueGuids,
+        Start = ControlledThreads.Plan.Start,
+    };
+
+    /// <summary>The test starts on the pool, without a synchronization context, as its code may expect.</summary>
+    private async Task RunAsync(SimWorld world)
+    {
+        try
+        {
+            var test = find();
+            var running = await Task.Factory.StartNew(
+                () => ControlledThreads.Test = test.RunAsync(),
+                CancellationToken.None,
+                TaskCreationOptions.DenyChildAttach,
+                TaskScheduler.Default);
+            await running;
+        }
+        catch (UncontrolledException refused)
+        {
+            world.Break(new Broken(Broken.Uncontrolled, refused.Message));
+        }
+    }
+
+    /// <summary>
+    /// Before threads may switch anywhere, runs one execution in which all code is loaded and compiled: the runtime
+    /// holds locks of its own for that, and a thread that has one must not be switched away from.
+    /// </summary>
+    /// <returns>Its failure; null for none.</returns>
+    private SimulationFailure? WarmUp(ExecutionPlan plan, ulong seed)
+    {
+        ControlledThreads.Plan = plan with { FootprintDetail = FootprintDetail.None };
+        var options = new SimulationOptions { Seed = seed, Executions = 1 };
+        var unshrunk = options with { Describe = (found, _, _) => TestFailures.Unshrunk(found, seed, options, 1) };
+        var failure = Simulation.Search(unshrunk, RunAsync).Failure;
+        TemporaryFiles.Keep();
+        return failure;
+    }
+
+    private (SimulationResult Result, AllSchedules? All) Search(SimulationOptions options, Escalation? escalation) =>
+        request.ExhaustiveMode != ExhaustiveMode.None
+            ? ExhaustiveTestSearch.Run(
+                options,
+                RunAsync,
+                reduces: request.ExhaustiveMode != ExhaustiveMode.AllToTheEnd,
+                continuesAfterFailure: request.ExhaustiveMode != ExhaustiveMode.Classes)
+            : (Simulation.Search(options, RunAsync, tally =>
+            {
+                if (escalation is not null)
+                {
+                    Escalate(escalation, options, tally);
+                }
+                else
+                {
+                    // These strategies depend on all yield points.
+                    tally.RunAll(options.Strategy is Strategy.Pos or Strategy.Surw
+                        ? static one => new YieldEverywhereChooser(one)
+                        : null);
+                }
+            }), null);
+
+    private void Escalate(Escalation escalation, SimulationOptions options, SearchTally tally)
+    {
+        var begin = TimeProvider.System.GetTimestamp();
+        for (var done = 0; done < (request.Executions ?? escalation.Worthwhile) && !escalation.IsSequential; done++)
+        {
+            var seed = unchecked(options.Seed + (ulong)done);
+            var (plan, chooser) = escalation.Begin(seed);
+            ControlledThreads.Plan = plan with { Start = Soon() };
+            var report = tally.Run(chooser, seed);
+            if (report.Broken is not null)
+            {
+                return;
+            }
+
+            escalation.End(report);
+            if (TimeProvider.System.GetElapsedTime(begin) >= options.Time)
+            {
+                return;
+            }
+        }
+    }
+
+    /// <summary>Runs each seed once for its trace, and does not stop at failures.</summary>
+    private WorkerAnswer Trace(SimulationOptions options)
+    {
+        var traces = new Dictionary<ulong, ulong>();
+        var begin = TimeProvider.System.GetTimestamp();
+        var result = Simulation.Search(options with { ShrinkExecutionsMax = 0 }, RunAsync, tally =>
+        {
+            foreach (var seed in request.Seeds)
+            {
+                traces[seed] = tally.Run(Searches.Create(options.Strategy).Begin(seed), seed).Hash;
+            }
+        });
+        return new WorkerAnswer
+        {
+            Executions = traces.Count,
+            Steps = result.Steps,
+            Hash = result.Hash,
+            FirstFailure = result.Failure?.Message,
+            Traces = traces,
+            Seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds,
+        };
+    }
+
+    /// <summary>
+    /// Notes a race. A search that was asked for races reports them all at its end. One that escalates fails at those
+    /// that corrupt a collection, and warns of the others in the user's code.
+    /// </summary>
+    private bool IsFailure(DataRace race)
+    {
+        if (race.Names.Any(request.KnownRaces.Contains))
+        {
+            return false;
+        }
+
+        if (!request.Escalates || (race.IsOwn && !race.Corrupts))
+        {
+            _races[$"{race}"] = !request.Escalates;
+        }
+
+        return request.Escalates && race.Corrupts;
+    }
+
+    /// <summary>Reports the number of executions at intervals, since reading it takes processor time too.</summary>
+    private void Progress(int done)
+    {
+        if (TimeProvider.System.GetElapsedTime(_told) >= BetweenProgress)
+        {
+            _told = TimeProvider.System.GetTimestamp();
+            tell(new WorkerProgress(done));
+        }
+    }
+}

@@ -1,0 +1,296 @@
+using System.Net;
+using System.Net.Sockets;
+using static Vigil.Sim.Control.Sockets.SocketInternals;
+
+namespace Vigil.Sim.Control.Sockets;
+
+/// <summary>
+/// Answers the native calls of .NET's sockets from a <see cref="LoopbackNetwork"/>. Everything above them, from
+/// <see cref="Socket"/> to Kestrel, runs as it is; each event of a socket is a work item of the pool.
+/// </summary>
+/// <remarks>Called only by the thread that has the turn.</remarks>
+internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjector faults, PoolWork pool)
+{
+    private readonly LoopbackNetwork _network = new();
+    private readonly Dictionary<nint, SimSocket> _sockets = [];
+
+    /// <summary>The sockets that are not for TCP, with their descriptions.</summary>
+    private readonly Dictionary<nint, string> _others = [];
+
+    /// <summary>Answers a call, or leaves it to the system.</summary>
+    /// <param name="me">The thread that has the turn.</param>
+    /// <param name="name">One of <see cref="Framework.HookedMethods.SocketCalls"/>.</param>
+    /// <param name="a">The first argument, which is the socket in most calls.</param>
+    /// <param name="b">The second.</param>
+    /// <param name="c">The third.</param>
+    /// <param name="d">The fourth.</param>
+    /// <param name="e">The fifth.</param>
+    public int Call(ControlledThread me, string name, nint a, nint b, nint c, nint d, nint e)
+    {
+        scheduler.Footprints.TouchAnything();
+        var result = name switch
+        {
+            "Socket" => Open((AddressFamily)a, (SocketType)b, (ProtocolType)c, (nint*)d),
+            "Close" when _others.Remove(a) => null,
+            "Bind" or "Connect" or "SendMessage" when _others.TryGetValue(a, out var other) =>
+                throw scheduler.Refuse($"uses {other}"),
+            "Bind" => _network.Bind(Find(a), Read(c, d)),
+            "Listen" => Listen(Find(a)),
+            "Connect" => Connect(Find(a), Read(b, c)),
+            "Poll" => Poll(me, (Polled*)a, (int)b, (int)c, (int*)d),
+            "TryChangeSocketEventRegistration" => Register(b, e),
+            "Connectx" or "SendFile" or "Select" => throw scheduler.Refuse($"uses a socket's function {name}"),
+
+            // Pipes come here too, and sockets of earlier executions, which the system knows as not connected.
+            _ => _sockets.TryGetValue(a, out var socket) ? Call(name, socket, a, b, c, d, e) : null,
+        };
+        return (int?)result ?? Controller.Passes;
+    }
+
+    private Errno? Call(string name, SimSocket socket, nint a, nint b, nint c, nint d, nint e)
+    {
+        switch (name)
+        {
+            case "Accept":
+                return Accept(socket, b, c, (nint*)d);
+            case "Send":
+                return Send(socket, new Span<byte>((void*)b, (int)c), out *(int*)e);
+            case "SendMessage":
+                return Send(socket, (Message*)b, out *(long*)d);
+            case "Receive":
+                return socket.Receive(new Span<byte>((void*)b, (int)c), Peeks(d), out *(int*)e);
+            case "ReceiveMessage":
+                return Receive(socket, (Message*)b, Peeks(c), out *(long*)d);
+            case "Shutdown":
+                var how = (SocketShutdown)b;
+                return socket.Shutdown(reads: how != SocketShutdown.Send, writes: how != SocketShutdown.Receive);
+            case "GetSockName":
+                return socket.Local is { } local ? Write(local, b, c) : null;
+            case "GetPeerName":
+                return LoopbackNetwork.RemoteOf(socket) is { } remote ? Write(remote, b, c) : null;
+            case "GetBytesAvailable":
+                *(int*)b = socket.Available;
+                return Errno.Success;
+            case "GetSocketErrorOption":
+                *(Errno*)b = socket.TakeError();
+                return Errno.Success;
+            case "SetLingerOption":
+                socket.ResetsOnClose = new Span<int>((void*)b, 2) is [not 0, 0];
+                return null;
+            case "Disconnect":
+                socket.Reset();
+                return Errno.Success;
+            case "Close":
+                _network.Close(socket);
+                _sockets.Remove(a);
+                return null;
+            default:
+                throw new InvalidOperationException($"{name} is not a hooked function of sockets.");
+        }
+    }
+
+    private static bool Peeks(nint flags) => ((SocketFlags)flags).HasFlag(SocketFlags.Peek);
+
+    private SimSocket Find(nint handle)
+    {
+        if (!_sockets.TryGetValue(handle, out var socket))
+        {
+            _sockets.Add(handle, socket = new SimSocket());
+        }
+
+        socket.IsDualMode = IsDualMode(handle);
+        return socket;
+    }
+
+    private Errno Open(AddressFamily family, SocketType type, ProtocolType protocol, nint* handle)
+    {
+        var result = Create(family, type, protocol, handle);
+        if (result != Errno.Success)
+        {
+            return result;
+        }
+
+        // .NET opens other sockets only to learn what the system supports, so they are refused when they are used.
+        _sockets.Remove(*handle);
+        _others.Remove(*handle);
+        if (type == SocketType.Stream && family is AddressFamily.InterNetwork or AddressFamily.InterNetworkV6)
+        {
+            _sockets.Add(*handle, new SimSocket());
+        }
+        else
+        {
+            _others.Add(
+                *handle, family == AddressFamily.Unix ? "a Unix domain socket or a named pipe" : $"a {type} socket");
+        }
+
+        return result;
+    }
+
+    private Errno Listen(SimSocket socket)
+    {
+        if (socket.Local is null)
+        {
+            _network.Bind(socket, new IPEndPoint(socket.IsDualMode ? IPAddress.IPv6Any : IPAddress.Any, 0));
+        }
+
+        return _network.Listen(socket);
+    }
+
+    private Errno Connect(SimSocket socket, IPEndPoint to)
+    {
+        if (!LoopbackNetwork.IsOwn(to.Address))
+        {
+            throw scheduler.Refuse($"connects to {to}, which is not the loopback address");
+        }
+
+        if (socket.Peer is not null)
+        {
+            return Errno.IsConnected;
+        }
+
+        if (!_network.Connect(socket, to))
+        {
+            ControlledThreads.Note("connections to ports on which the test itself does not listen are refused");
+            socket.Error = Errno.ConnectionRefused;
+        }
+
+        return Errno.InProgress;
+    }
+
+    private Errno Accept(SimSocket listener, nint address, nint length, nint* handle)
+    {
+        if (listener is not { Backlog: { } backlog, Local: { } local })
+        {
+            return Errno.Invalid;
+        }
+
+        if (backlog.Count == 0)
+        {
+            return Errno.WouldBlock;
+        }
+
+        var result = Create(local.AddressFamily, SocketType.Stream, ProtocolType.Tcp, handle);
+        return result != Errno.Success
+            ? result
+            : Write(LoopbackNetwork.RemoteOf(_sockets[*handle] = backlog.Dequeue()) ?? local, address, length);
+    }
+
+    private Errno? Register(nint handle, nint number)
+    {
+        if (!_sockets.TryGetValue(handle, out var socket))
+        {
+            return null;
+        }
+
+        var events = new SocketEvents(EventsOf(number), pool);
+        socket.OnChange = events.Raise;
+        if (socket.IsReadable || socket.IsWritable)
+        {
+            events.Raise();
+        }
+
+        return Errno.Success;
+    }
+
+    private Errno Send(SimSocket socket, Message* message, out long sent)
+    {
+        List<byte> all = [];
+        for (var i = 0; i < message->PartCount; i++)
+        {
+            all.AddRange(message->Parts[i].Bytes);
+        }
+
+        var result = Send(socket, [.. all], out var count);
+        sent = count;
+        return result;
+    }
+
+    private Errno Send(SimSocket socket, Span<byte> bytes, out int sent)
+    {
+        if (socket is { Peer: { } peer, IsWritable: true } && bytes.Length > 0 && !scheduler.IsOver
+            && faults.BeforeSend($"from port {socket.Local?.Port} to {peer.Local?.Port}", bytes.Length) is { } fault)
+        {
+            if (fault.Late is not { } late)
+            {
+                socket.Reset();
+            }
+            else
+            {
+                peer.Hold(fault.First);
+                scheduler.Scheduler.Current?.Process.Clock.CreateTimer(
+                    _ => ControlledThread.RunInside(peer.Release), null, late, Timeout.InfiniteTimeSpan);
+            }
+        }
+
+        return socket.Send(bytes, out sent);
+    }
+
+    private static Errno Receive(SimSocket socket, Message* message, bool peeks, out long received)
+    {
+        var parts = new Span<Part>(message->Parts, message->PartCount).ToArray();
+        var all = new byte[Math.Min(parts.Sum(static part => (long)part.Length), socket.Available)];
+        var result = socket.Receive(all, peeks, out var count);
+        var left = all.AsSpan(0, count);
+        foreach (var part in parts)
+        {
+            var length = Math.Min(part.Bytes.Length, left.Length);
+            left[..length].CopyTo(part.Bytes);
+            left = left[length..];
+        }
+
+        (message->AddressLength, message->ControlLength, message->Flags, received) = (0, 0, SocketFlags.None, count);
+        return result;
+    }
+
+    private Errno? Poll(ControlledThread me, Polled* polled, int count, int milliseconds, int* ready)
+    {
+        if (Enumerable.Range(0, count).Any(i => !_sockets.ContainsKey(polled[i].Socket)))
+        {
+            return null;
+        }
+
+        if (!IsReady() && milliseconds != 0)
+        {
+            scheduler.Wait(me, "a socket", milliseconds, IsReady);
+            IsReady();
+        }
+
+        return Errno.Success;
+
+        bool IsReady()
+        {
+            *ready = 0;
+            for (var i = 0; i < count; i++)
+            {
+                var socket = _sockets[polled[i].Socket];
+                polled[i].Happened = (socket.Error == Errno.Success ? PollEvents.None : PollEvents.Error)
+                    | (polled[i].Wanted & ((socket.IsReadable ? PollEvents.Read : PollEvents.None)
+                        | (socket.IsWritable ? PollEvents.Write : PollEvents.None)));
+                *ready += polled[i].Happened == PollEvents.None ? 0 : 1;
+            }
+
+            return *ready > 0;
+        }
+    }
+
+    /// <summary>Tells .NET that a socket has changed; once for all changes until that has run.</summary>
+    private sealed class SocketEvents(Action handle, PoolWork pool) : IThreadPoolWorkItem
+    {
+        private bool _isQueued;
+
+        public void Raise()
+        {
+            if (!_isQueued)
+            {
+                _isQueued = true;
+                pool.Enqueue(this);
+            }
+        }
+
+        public void Execute()
+        {
+            _isQueued = false;
+            handle();
+        }
+    }
+}

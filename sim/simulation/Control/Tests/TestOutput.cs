@@ -1,0 +1,53 @@
+using System.Text;
+
+namespace Vigil.Sim.Control.Tests;
+
+/// <summary>
+/// What a test writes to the console and to its framework. It is kept only for the execution that a report tells, and
+/// only its end.
+/// </summary>
+internal sealed class TestOutput : TextWriter
+{
+    private const int LengthMax = 16_000;
+
+    private static readonly StringBuilder Kept = new();
+    private static bool s_isKept;
+    private static bool s_isCut;
+
+    private TestOutput()
+    {
+    }
+
+    /// <summary>The writer. Call it only through the console, which has a lock.</summary>
+    public static TestOutput Instance { get; } = new();
+
+    /// <summary>The output of the last execution for which it was kept.</summary>
+    public static string Text => s_isCut ? $"…{Kept}" : $"{Kept}";
+
+    /// <inheritdoc/>
+    public override Encoding Encoding => Encoding.UTF8;
+
+    /// <summary>Called before each execution.</summary>
+    public static void Begin(bool isKept)
+    {
+        s_isKept = isKept;
+        if (isKept)
+        {
+            Kept.Clear();
+            s_isCut = false;
+        }
+    }
+
+    /// <inheritdoc/>
+    public override void Write(char value) => Write(s_isKept ? $"{value}" : null);
+
+    /// <inheritdoc/>
+    public override void Write(string? value)
+    {
+        if (s_isKept && Kept.Append(value).Length > 2 * LengthMax)
+        {
+            Kept.Remove(0, Kept.Length - LengthMax);
+            s_isCut = true;
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using System.Text.Json.Serialization;
+
+namespace Vigil.Sim.Control.Workers;
+
+/// <summary>A line from a process in the controlled framework. One of its parts is set.</summary>
+/// <param name="Progress">How far the request has come.</param>
+/// <param name="Answer">The answer, which is the last line.</param>
+internal sealed record WorkerMessage(WorkerProgress? Progress, WorkerAnswer? Answer);
+
+/// <summary>How far a request has come.</summary>
+/// <param name="Executions">The number of executions so far.</param>
+internal sealed record WorkerProgress(int Executions)
+{
+    /// <summary>True when the last of them has failed, and is being shrunk.</summary>
+    public bool IsShrinking { get; init; }
+
+    /// <summary>The ID of the process if it now waits for a debugger; otherwise null.</summary>
+    public int? Debuggee { get; init; }
+}
+
+/// <summary>Generated serializers, because reflection would take a good part of the life of each process.</summary>
+[JsonSerializable(typeof(WorkerRequest))]
+[JsonSerializable(typeof(WorkerMessage))]
+internal sealed partial class WorkerJson : JsonSerializerContext;

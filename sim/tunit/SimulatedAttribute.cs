@@ -1,0 +1,70 @@
+using TUnit.Core;
+using TUnit.Core.Exceptions;
+using TUnit.Core.Interfaces;
+using Vigil.Sim.Control;
+using Vigil.Sim.Strategies;
+
+namespace Vigil.Simulation.TUnit;
+
+/// <summary>
+/// Stands beside <c>[Test]</c>: the test runs under one schedule after another until it fails.
+/// </summary>
+/// <remarks>
+/// The search controls its tasks, threads, locks, timers, clocks and sockets, in virtual time and in a separate
+/// process. A failure has its story and a file that replays it. A test that can't be searched is skipped, with the
+/// reason.
+/// </remarks>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class SimulatedAttribute : Attribute, ITestRegisteredEventReceiver, ITestExecutor
+{
+    /// <inheritdoc cref="ScheduleOptions.Executions"/>
+    public int Executions { get; set; } = 1000;
+
+    /// <summary>The real time after which the search stops, in seconds; 0 for the default.</summary>
+    public int Seconds { get; set; }
+
+    /// <inheritdoc cref="ScheduleOptions.Seed"/>
+    public ulong Seed { get; set; } = 1;
+
+    /// <inheritdoc cref="ScheduleOptions.Escalates"/>
+    public bool Escalates { get; set; } = true;
+
+    /// <inheritdoc cref="ScheduleOptions.Strategy"/>
+    public Strategy Strategy { get; set; }
+
+    /// <inheritdoc cref="ScheduleOptions.SwitchesAtLocks"/>
+    public bool SwitchesAtLocks { get; set; }
+
+    /// <inheritdoc cref="ScheduleOptions.FindsRaces"/>
+    public bool FindsRaces { get; set; }
+
+    /// <inheritdoc cref="ScheduleOptions.Faults"/>
+    public Faults Faults { get; set; }
+
+    /// <inheritdoc cref="ScheduleOptions.ResetsStatics"/>
+    public bool ResetsStatics { get; set; }
+
+    int IEventReceiver.Order => 0;
+
+    ValueTask ITestRegisteredEventReceiver.OnTestRegistered(TestRegisteredContext context)
+    {
+        context.SetTestExecutor(this);
+        return ValueTask.CompletedTask;
+    }
+
+    async ValueTask ITestExecutor.ExecuteTest(TestContext context, Func<ValueTask> action)
+    {
+        var test = context.Metadata.TestDetails;
+        var outcome = await TestSearch.RunMarkedAsync(
+            test.ClassType,
+            test.MethodName,
+            context.Execution.CancellationToken,
+            _ => $"--treenode-filter \"/*/*/{test.ClassType.Name}/{test.MethodName}\"");
+        if (!outcome.IsSearched)
+        {
+            throw new SkipTestException(outcome.Text);
+        }
+
+        context.Output.WriteLine(outcome.Text);
+    }
+}
