@@ -23,7 +23,7 @@ public sealed class EscalationTests
         @"^  > +\d .*the test: resumes in BugTests.cs:\d+$")]
     [InlineData(
         "Two_semaphores_in_either_order",
-        @"(still waits in .*TakeBothAsync \(BugTests.cs:\d+\) for SemaphoreSlim.WaitAsync\n.*){2}")]
+        @"(lambda at .* waits in .*TakeBothAsync \(BugTests.cs:\d+\) for SemaphoreSlim.WaitAsync\n.*){2}")]
     [InlineData("Lost_update", @"^  > .*PAUSED before BugTests._count is written in BugTests.cs:\d+$")]
     [InlineData("Lost_update_in_a_database_with_a_random_name", @"^  > .*PAUSED before BugTests._count is written")]
     [InlineData(

@@ -26,7 +26,7 @@ public sealed class SnippetTests
     [Fact]
     public void The_testing_guides_show_the_code_and_output_of_the_samples() => Assert.Equal(
         [
-            "samples/unchanged/SimpleLock.cs", "samples/simulated/AutosaveTests.cs", "samples/simulated/output.txt",
+            "samples/unchanged/output.txt", "samples/simulated/AutosaveTests.cs", "samples/simulated/output.txt",
             "samples/locks/LockTest.cs", "samples/locks/xunit/LockTests.cs", "samples/locks/Program.cs",
             "samples/locks/output.txt",
         ],

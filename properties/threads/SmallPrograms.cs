@@ -232,12 +232,13 @@ public static class SmallPrograms
     /// <summary>A semaphore, and which task had it first.</summary>
     public static async Task Semaphore()
     {
-        var (gate, shared) = (new SemaphoreSlim(1), new Shared());
-        await Task.WhenAll(Task.Run(() => WriteAsync(1)), Task.Run(() => WriteAsync(2)));
-        End(shared.Count);
+        var both = (Gate: new SemaphoreSlim(1), Shared: new Shared());
+        await Task.WhenAll(Task.Run(() => WriteAsync(both, 1)), Task.Run(() => WriteAsync(both, 2)));
+        End(both.Shared.Count);
 
-        async Task WriteAsync(int count)
+        static async Task WriteAsync((SemaphoreSlim, Shared) both, int count)
         {
+            var (gate, shared) = both;
             await gate.WaitAsync();
             shared.Count = count;
             gate.Release();

@@ -9,6 +9,7 @@ public sealed class PriceApi(bool isFixed)
 {
     private readonly ConcurrentDictionary<string, int> _store = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, int> _cache = new(StringComparer.Ordinal);
+    private readonly object _gate = new();
     private int _changes;
 
     /// <summary>Adds the routes.</summary>
@@ -35,9 +36,12 @@ public sealed class PriceApi(bool isFixed)
         await Task.Delay(1);
 
         // The bug: the price may have changed in the meantime, and nothing removes the old one from the cache.
-        if (!isFixed || changes == Volatile.Read(ref _changes))
+        lock (_gate)
         {
-            _cache[item] = price;
+            if (!isFixed || changes == Volatile.Read(ref _changes))
+            {
+                _cache[item] = price;
+            }
         }
 
         return price;
@@ -47,7 +51,10 @@ public sealed class PriceApi(bool isFixed)
     {
         await Task.Delay(1);
         _store[item] = price;
-        Interlocked.Increment(ref _changes);
-        _cache.TryRemove(item, out _);
+        lock (_gate)
+        {
+            Interlocked.Increment(ref _changes);
+            _cache.TryRemove(item, out _);
+        }
     }
 }

@@ -74,6 +74,7 @@ internal sealed record ControlledFailure(WorkerFailure Found, string? Doubt)
     /// <param name="again">The commands that replay it.</param>
     public string Tell(string page, params IEnumerable<string> again) =>
         Text
+        + FailureReport.Section("shrunk", Found.IsCutShort ? "until its time was up: --shrink-seconds gives more" : "")
         + FailureReport.Section(
             "fresh",
             Doubt is not null

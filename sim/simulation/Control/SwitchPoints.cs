@@ -28,6 +28,12 @@ internal sealed class SwitchPoints
     /// <summary>The number of uses that a thread-safe call or a volatile read counts as, if it is repeated.</summary>
     private const int UsesPerPoll = 50;
 
+    /// <summary>
+    /// After this many spins, threads are not paused at shared places any more: others may be spinning until they go
+    /// on, which takes real time.
+    /// </summary>
+    private const int SpinsMax = 20;
+
     private readonly ThreadScheduler _scheduler;
     private readonly Chance _chance;
     private readonly ExecutionPlan _plan;
@@ -37,6 +43,7 @@ internal sealed class SwitchPoints
     private SharedUse? _lastPoll;
     private int _paused;
     private long _frames;
+    private int _spins;
     private int _step;
     private int _uses;
 
@@ -125,7 +132,7 @@ internal sealed class SwitchPoints
         (use.Kind == UseKind.Call ? _plan.Calls : _plan.Fields)
             ? !(_plan.Locks && use.Name == ThreadSafeCalls.Lock)
                 && _chance.Switches(use.Kind == UseKind.Call ? Chance.CallSite : Chance.FieldSite)
-            : _plan.Focus is { Count: > 0 } focus && use.IsIn(focus) && CouldOthersRun
+            : _plan.Focus is { Count: > 0 } focus && use.IsIn(focus) && CouldOthersRun && _spins < SpinsMax
                 && _scheduler.Scheduler.Choices.Next(ChoiceKind.Step, use.Site, 2) == 1;
 
     private void Pause(ControlledThread me, object? owner, SharedUse use)
@@ -151,6 +158,7 @@ internal sealed class SwitchPoints
         if (_uses >= UsesPerSpin)
         {
             _uses = 0;
+            _spins++;
             _scheduler.Spin(me);
         }
     }

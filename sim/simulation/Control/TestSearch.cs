@@ -104,17 +104,17 @@ internal sealed record TestSearch(ScheduleOptions Options)
                 : new TestOutcome(true, $"{label} passes with this schedule.");
         }
 
-        var result =
-            await tests.SearchAsync(name, Options with { Seed = Settings.ReadSeed() ?? Options.Seed }, stop: stop);
+        var seed = Settings.ReadSeed() ?? Options.Seed;
+        var result = await tests.SearchAsync(name, Options with { Seed = seed }, stop: stop);
         var remarks = string.Concat(result.Remarks.Select(static remark => $"\n{remark}"));
         if (result.Failure is { Found: var found } failure)
         {
             var schedule = SimulationSchedule.Read(failure.Schedule) with { Test = label };
-            string[] bySeed = found.FollowsFromSeed && result.Restart is null
-                ? [Settings.PasteSeed(found.Seed, label) + "    # the original failure"]
-                : [];
+            var bySeed = found.FollowsFromSeed && result.Restart is null
+                ? Settings.PasteSeed(found.Seed, label) + "    # the original failure"
+                : Settings.PasteSeed(seed, label) + "    # the same search";
             throw new ControlledTestFailedException(
-                failure.Tell(Settings.SavePage(schedule, found.Page), [Settings.Save(schedule), .. bySeed]) + remarks,
+                failure.Tell(Settings.SavePage(schedule, found.Page), Settings.Save(schedule), bySeed) + remarks,
                 found.StackTrace);
         }
 

@@ -36,7 +36,8 @@ internal static class UserStack
     {
         var inside = new StackTrace(fNeedFileInfo: false).GetFrames().Select(static frame => frame.GetMethod())
             .SkipWhile(static method => !CodeNames.IsOfFramework(method)).TakeWhile(CodeNames.IsOfFramework).ToList();
-        var name = inside.LastOrDefault() is { IsPublic: true, DeclaringType: var type } called && !Locks.Contains(type)
+        var name = inside.LastOrDefault() is { IsPublic: true, DeclaringType: { IsVisible: true } type } called
+            && !Locks.Contains(type)
             ? CodeNames.Of(called).Replace(".get_", ".", StringComparison.Ordinal)
             : inside.Exists(static method => method?.DeclaringType == typeof(Task)) ? "Task.Wait"
             : null;

@@ -12,7 +12,7 @@ namespace Vigil.Sim.Control.Reports;
 /// <summary>Writes the failure of an unmodified test as text and as a page.</summary>
 internal static class FailureReport
 {
-    /// <summary>The number of lines up to which a story is told in full.</summary>
+    /// <summary>The number of lines up to which a story, or the output, is told in full.</summary>
     private const int LinesMax = 40;
 
     /// <summary>The number of lines that a longer one keeps at its end, and around each one that decides.</summary>
@@ -31,7 +31,11 @@ internal static class FailureReport
         var exception = failure.Report?.Broken?.Exception;
         var isRace = exception is DataRaceException;
         var message = failure.Report?.Broken is { } broken ? MessageOf(broken) : failure.Message;
-        failure = failure with { Lines = [.. failure.Lines.Select(line => WithoutName(line, place.Name))] };
+        var lines =
+            failure.Lines.ToLookup(static line => line.What.StartsWith(Narrator.Still, StringComparison.Ordinal));
+        message += string.Concat(
+            lines[true].Select(static line => $"\n   {line.Who} {line.What[Narrator.Still.Length..]}"));
+        failure = failure with { Lines = [.. lines[false].Select(line => WithoutName(line, place.Name))] };
         var deciding =
             Deciding(failure, cause is null || cause.From == cause.To ? place.DecidedAfter : cause.To.Choices);
         var schedule = failure.Schedule with
@@ -45,7 +49,7 @@ internal static class FailureReport
         var (stack, output) = (StackTraces.Of(exception), TestOutput.Text.TrimEnd());
         var page = TestPage.Of(failure with { Schedule = schedule, Message = message }, cause);
         var details = $"{message}\n{stack}".TrimEnd() + (output.Length > 0 ? $"\n\noutput:\n{output}" : "");
-        var text = Section(isRace ? "RACE" : "BROKEN", $"{message}\n{stack}") + Section("output", output)
+        var text = Section(isRace ? "RACE" : "BROKEN", $"{message}\n{stack}") + Section("output", EndOf(output))
             + Story(failure, deciding);
         return new WorkerFailure(message, failure.Seed, failure.FollowsFromSeed, text, schedule.Write(), schedule.Hash)
         {
@@ -77,6 +81,10 @@ internal static class FailureReport
         var name = string.Join('.', test.Split('(')[0].Split('.', '+').TakeLast(2));
         return line with { What = Regex.Replace(line.What, $@"{Regex.Escape(name)} \(([^()]+:\d+)\)", "$1") };
     }
+
+    private static string EndOf(string output) => output.Split('\n') is { Length: > LinesMax } lines
+        ? string.Join('\n', lines[^LinesMax..].Prepend("… the page shows more"))
+        : output;
 
     /// <summary>The pauses and faults that shrinking has left, or else the step after a number of choices.</summary>
     private static List<int> Deciding(SimulationFailure failure, int decidedAfter)

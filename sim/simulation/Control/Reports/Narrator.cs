@@ -14,6 +14,9 @@ namespace Vigil.Sim.Control.Reports;
 /// <param name="tell">Called with the subject and the text of each line.</param>
 internal sealed class Narrator(Action<string, string> tell) : IStepObserver
 {
+    /// <summary>The beginning of the lines that tell what still waits at the end.</summary>
+    public const string Still = "still ";
+
     /// <summary>Later steps are not told: an execution that is so long repeats itself.</summary>
     private const int StepsMax = 3000;
 
@@ -28,10 +31,14 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
     private int _repeats;
     private int _steps;
 
+    /// <summary>What runs after the test has ended has no part in its result.</summary>
+    private bool Tells => _steps is >= 0 and <= StepsMax;
+
     /// <inheritdoc/>
     public void Began(Step step)
     {
-        var (subject, text) = ++_steps > StepsMax ? default
+        _steps = ControlledThreads.Test is { IsCompleted: true } ? -1 : _steps + 1;
+        var (subject, text) = !Tells ? default
             : step.State is Wakeup wakeup ? Resume(wakeup)
             : step.State is { } item and not SimTimer ? Begin(item)
             : default;
@@ -42,7 +49,7 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
     /// <inheritdoc/>
     public void Stopping(Wakeup wakeup)
     {
-        if (_steps > StepsMax)
+        if (!Tells)
         {
             return;
         }
@@ -102,7 +109,7 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
         {
             if (subject.Task is { IsCompleted: false } task && WaitDescription.MachineOf(task) is not null)
             {
-                tell(subject.Name, $"still {WaitDescription.Describe(task, SourceLines.OfStateMachine)}");
+                tell(subject.Name, Still + WaitDescription.Describe(task, SourceLines.OfStateMachine));
             }
         }
     }

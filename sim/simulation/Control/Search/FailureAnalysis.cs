@@ -20,6 +20,9 @@ internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptio
     /// <summary>Whether the first execution and all others that were tried have failed.</summary>
     public bool FailsAlways { get; private set; }
 
+    /// <summary>Whether shrinking has used up its time.</summary>
+    public bool IsCutShort { get; private set; }
+
     /// <summary>
     /// Whether the failure repeats with its schedule, while other schedules still pass: then state that executions have
     /// left behind is not enough to cause it.
@@ -53,6 +56,7 @@ internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptio
         FailsAlways = execution == 1 && FailsUnderAll(seed, After(time / 2));
         var isOver = After(FailsAlways ? time / 10 : time);
         var failure = TestFailures.Shrink(Narrow(found, isOver), seed, options, test, execution, isOver);
+        IsCutShort = !FailsAlways && isOver();
         NeedsItsSchedule = failure.IsDeterministic && !FailsAlways && !FailsUnderAll(seed, After(time / 2))
             && Run(new ReplayChooser(failure.Schedule.Choices, isStrict: true)).Broken?.Key == found.Broken?.Key;
         Cause = FailsAlways || failure.Lines.Any(static line => line.IsOfSearch)
@@ -82,34 +86,49 @@ internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptio
             && Run(new RandomWalk(seed ^ (ulong)probe)).Broken is not null);
 
     /// <summary>
-    /// Removes places to pause at, many at a time first. The old order of steps does not fit without them, so others
-    /// are tried too.
+    /// Removes places to pause at, many at a time first. The other steps keep their order if they can; since that may
+    /// not fit without the pauses, other orders are tried too.
     /// </summary>
     private TestReport Narrow(TestReport found, Func<bool> isOver)
     {
-        var (smallest, plan, seed) = (found, ControlledThreads.Plan, 0UL);
-        for (var length = PausesIn(smallest).Count; length >= 1; length /= 2)
+        var (plan, seed) = (ControlledThreads.Plan, 0UL);
+
+        // Without the places at which no thread was paused, the execution is the same, and has fewer choices.
+        if (plan.Focus is null || Fails(PausesIn(found), new SiteChooser(found.Choices)) is not { } smallest)
         {
-            for (var start = 0; PausesIn(smallest) is var sites && start < sites.Count && !isOver();)
+            ControlledThreads.Plan = plan;
+            return found;
+        }
+
+        foreach (var tries in (int[])[1, TriesPerFocus])
+        {
+            for (var length = PausesIn(smallest.Report).Count; length >= 1; length /= 2)
             {
-                ControlledThreads.Plan =
-                    plan with { Focus = sites.Take(start).Concat(sites.Skip(start + length)).ToHashSet() };
-                var smaller = Enumerable.Range(0, TriesPerFocus).TakeWhile(_ => !isOver())
-                    .Select(i => Run(i == 0 ? new SiteChooser(smallest.Choices) : new PausingChooser(++seed)))
-                    .FirstOrDefault(report => report.Broken?.Key == found.Broken?.Key);
-                (smallest, start) = smaller is null ? (smallest, start + length) : (smaller, start);
+                for (var start = 0; PausesIn(smallest.Report) is var sites && start < sites.Count && !isOver();)
+                {
+                    var smaller = Enumerable.Range(0, tries).TakeWhile(_ => !isOver())
+                        .Select(i => Fails(sites.Take(start).Concat(sites.Skip(start + length)), i == 0
+                            ? new EventChooser(smallest.Order, smallest.Report.Choices, deviation: null)
+                            : new PausingChooser(++seed)))
+                        .FirstOrDefault(static failure => failure is not null);
+                    (smallest, start) = smaller is null ? (smallest, start + length) : (smaller, start);
+                }
             }
         }
 
-        // Without the places at which no thread was paused, the execution is the same, and has fewer choices.
-        ControlledThreads.Plan = plan with { Focus = PausesIn(smallest).ToHashSet() };
-        if (plan.Focus is not null && Run(new SiteChooser(smallest.Choices)) is var same
-            && same.Broken?.Key == found.Broken?.Key)
-        {
-            return same;
-        }
+        var same = Fails(PausesIn(smallest.Report), new SiteChooser(smallest.Report.Choices))?.Report;
+        ControlledThreads.Plan = same is null ? plan : ControlledThreads.Plan;
+        return same ?? found;
 
-        ControlledThreads.Plan = plan;
-        return found;
+        Recorded? Fails(IEnumerable<string> sites, IChooser chooser)
+        {
+            ControlledThreads.Plan = plan with { Focus = sites.ToHashSet() };
+            var recorder = new EventRecorder(chooser);
+            return Run(recorder) is var report && report.Broken?.Key == found.Broken?.Key
+                ? new Recorded(report, recorder.Order)
+                : null;
+        }
     }
+
+    private sealed record Recorded(TestReport Report, EventOrder Order);
 }

@@ -102,6 +102,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
                 {
                     FollowsFromSeed = escalation?.FollowsFromSeed ?? failure.FollowsFromSeed,
                     FailsAlways = analysis.FailsAlways,
+                    IsCutShort = analysis.IsCutShort,
                     NeedsItsSchedule = analysis.NeedsItsSchedule,
                 },
             };

@@ -99,6 +99,10 @@ internal sealed class Worker(string host)
         };
         start.ArgumentList.Add("exec");
 
+        // Tests that were built for an earlier .NET run on this one.
+        start.ArgumentList.Add("--roll-forward");
+        start.ArgumentList.Add("Major");
+
         // The frameworks that the tests need or, if they don't say, those of this program.
         string[] settings =
         [

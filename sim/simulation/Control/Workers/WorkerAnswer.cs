@@ -80,6 +80,9 @@ internal sealed record WorkerFailure(
     /// <summary>True when it repeats with its schedule in the same process, while other schedules pass.</summary>
     public bool NeedsItsSchedule { get; init; }
 
+    /// <summary>True when shrinking has used up its time, so that fewer steps may be enough.</summary>
+    public bool IsCutShort { get; init; }
+
     /// <summary>The story as an HTML page.</summary>
     public string Page { get; init; } = "";
 

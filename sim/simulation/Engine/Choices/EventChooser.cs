@@ -40,7 +40,7 @@ internal sealed class EventChooser : IChooser
 
         foreach (var choice in choices)
         {
-            if (choice.Kind != ChoiceKind.Step)
+            if (choice is not { Kind: ChoiceKind.Step, Site: "step" })
             {
                 if (!_answers.TryGetValue((choice.Kind, choice.Site), out var queue))
                 {

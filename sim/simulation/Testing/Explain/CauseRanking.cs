@@ -75,7 +75,10 @@ internal sealed class CauseRanking(
         var (from, to) = (points[0], points[0]);
         for (var i = 1; i < points.Length; i++)
         {
-            if (points[i].Share - points[i - 1].Share > to.Share - from.Share)
+            // A seed of random numbers is drawn whether the code uses any or not, and shares vary by chance.
+            var rise = points[i].Share - points[i - 1].Share;
+            var isOfSeed = points[i].Choices == 1 && recorded[0].Kind == ChoiceKind.Entropy;
+            if (rise > to.Share - from.Share && !(isOfSeed && rise < 0.5))
             {
                 (from, to) = (points[i - 1], points[i]);
             }

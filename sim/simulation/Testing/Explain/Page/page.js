@@ -17,7 +17,7 @@ function renderVerdict() {
 function failedTest(violation) {
   return [
     element("h1", { class: "test" }, element("span", { class: "law" }, data.test), " failed"),
-    element("div", { class: "broken-law" }, element("pre", {}, violation.message)),
+    element("div", { class: "broken-law" }, element("pre", { tabindex: "0" }, violation.message)),
   ];
 }
 
