@@ -10,6 +10,11 @@ internal interface IStepObserver
     /// <summary>Called when a step has been chosen, before it runs.</summary>
     void Began(Step step);
 
+    /// <summary>Called when the current step queues a work item.</summary>
+    void Queued(object item)
+    {
+    }
+
     /// <summary>Called on the thread of the current step when it waits, yields or is paused.</summary>
     void Stopping(Wakeup wakeup)
     {

@@ -34,6 +34,7 @@ internal sealed class PoolWork
         if (!_scheduler.IsOver)
         {
             var lane = LaneOf(item);
+            _scheduler.Observer?.Queued(item);
             lane.Post(_run, item, _scheduler.Footprints.Before(lane));
         }
 

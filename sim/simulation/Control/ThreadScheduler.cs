@@ -60,6 +60,9 @@ internal sealed class ThreadScheduler(
     /// <summary>Records what the steps touch.</summary>
     public Footprints Footprints => footprints;
 
+    /// <summary>Follows the steps; null for none.</summary>
+    public IStepObserver? Observer => observer;
+
     /// <summary>True once the execution has ended. Threads that still wait are unwound.</summary>
     public bool IsOver { get; private set; }
 

@@ -47,6 +47,18 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
     }
 
     /// <inheritdoc/>
+    /// <remarks>
+    /// Tasks of the same name are numbered as they were started, which shows if one overtakes another.
+    /// </remarks>
+    public void Queued(object item)
+    {
+        if (Tells && _all.Count > 0 && item is Task && WaitDescription.MachineOf(item) is null)
+        {
+            Begin(item);
+        }
+    }
+
+    /// <inheritdoc/>
     public void Stopping(Wakeup wakeup)
     {
         if (!Tells)
