@@ -35,7 +35,7 @@ public sealed class FrameworkTests : IDisposable
         var file = Path.Combine(_folder, "file");
         await File.WriteAllTextAsync(file, "");
         var refused = await Assert.ThrowsAsync<FrameworkException>(
-            () => ControlledFramework.GetAsync(file, onStep: null, CancellationToken.None));
+            () => ControlledFramework.GetAsync(InstalledRuntime.Mine, file, onStep: null, CancellationToken.None));
         Assert.Contains(ControlledFramework.CacheVariable, refused.Message, StringComparison.Ordinal);
     }
 
@@ -43,12 +43,13 @@ public sealed class FrameworkTests : IDisposable
     [Fact]
     public async Task Concurrent_processes_create_the_framework_only_once()
     {
-        var root = ControlledFramework.RootIn(_folder);
+        var root = ControlledFramework.RootIn(_folder, InstalledRuntime.Mine);
         var waits = new TaskCompletionSource();
         Task<ControlledFramework> second;
         await using (new FileStream(root + ".lock", FileMode.Create, FileAccess.Write, FileShare.None))
         {
-            second = ControlledFramework.GetAsync(_folder, _ => waits.TrySetResult(), CancellationToken.None);
+            second = ControlledFramework.GetAsync(
+                InstalledRuntime.Mine, _folder, _ => waits.TrySetResult(), CancellationToken.None);
             await waits.Task;
             Assert.False(second.IsCompleted);
             Directory.CreateDirectory(root);

@@ -131,10 +131,10 @@ public abstract class Controller
     public virtual int Starting(object thread) => Passes;
 
     /// <summary>Called on a new thread when it begins. Any result but <see cref="Passes"/> ends it at once.</summary>
-    public virtual int Began(object thread) => Passes;
+    public virtual int Began() => Passes;
 
     /// <summary>Called on a thread when it ends.</summary>
-    public virtual int Ended(object thread) => Passes;
+    public virtual int Ended() => Passes;
 
     /// <summary>Called before the thread runs a class constructor, or waits for the thread that runs it.</summary>
     public virtual int EnteringClass(nint methodTable) => Passes;

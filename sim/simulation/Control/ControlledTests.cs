@@ -64,7 +64,7 @@ internal sealed class ControlledTests
                 $"{path} is not an assembly. Build the tests, and name their .dll, as in bin/Debug/net10.0.");
         }
 
-        var framework = await ControlledFramework.GetAsync(onStep, stop);
+        var framework = await ControlledFramework.GetAsync(InstalledRuntime.For(path), onStep, stop);
         var worker = new Worker(framework.Host);
         if (!lists)
         {

@@ -130,7 +130,7 @@ internal sealed class ControlledThreads : IThreads
         }
 
         // The thread ends here, so it must pass its turn on.
-        Controller.Current?.Ended(Thread.CurrentThread);
+        Controller.Current?.Ended();
         return true;
     }
 }

@@ -217,11 +217,11 @@ internal sealed class Hooks(
 
     public override int Starting(object thread) => Do(_ => _threads.Starting((Thread)thread));
 
-    public override int Began(object thread) => _threads.Began((Thread)thread);
+    public override int Began() => _threads.Began(Thread.CurrentThread);
 
-    public override int Ended(object thread) => Do(me =>
+    public override int Ended() => Do(me =>
     {
-        _handles.Ending((Thread)thread);
+        _handles.Ending(Thread.CurrentThread);
         return _threads.Ended(me);
     });
 

@@ -38,7 +38,7 @@ internal static class Program
     {
         try
         {
-            await ControlledFramework.GetAsync(static step => Console.WriteLine($"{step} …"));
+            await ControlledFramework.GetAsync(InstalledRuntime.Mine, static step => Console.WriteLine($"{step} …"));
             return 0;
         }
         catch (FrameworkException failure)

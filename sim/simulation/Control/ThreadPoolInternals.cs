@@ -10,6 +10,8 @@ internal static class ThreadPoolInternals
 
     private const string PoolName = "System.Threading.PortableThreadPool";
 
+    private static readonly bool IsSince11 = Environment.Version.Major >= 11;
+
     private static readonly Type PoolType = typeof(object).Assembly.GetType(PoolName)
         ?? throw new MissingMemberException(PoolName);
 
@@ -33,13 +35,17 @@ internal static class ThreadPoolInternals
     /// <summary>Runs a work item as a pool thread does.</summary>
     public static void Execute(object item, Thread thread)
     {
-        if (item is Task task)
+        if (item is not Task task)
         {
-            Execute(task, thread);
+            ((IThreadPoolWorkItem)item).Execute();
+        }
+        else if (IsSince11)
+        {
+            ExecuteSince11(task, thread);
         }
         else
         {
-            ((IThreadPoolWorkItem)item).Execute();
+            Execute(task, thread);
         }
 
         ResetContext(null, thread);
@@ -92,6 +98,9 @@ internal static class ThreadPoolInternals
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "ExecuteFromThreadPool")]
     private static extern void Execute(Task task, Thread thread);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "ExecuteDirectly")]
+    private static extern void ExecuteSince11(Task task, Thread thread);
 
     [UnsafeAccessor(UnsafeAccessorKind.StaticMethod, Name = "ResetThreadPoolThread")]
     private static extern void ResetContext(ExecutionContext? type, Thread thread);

@@ -24,21 +24,21 @@ internal sealed class ControlledFramework
     /// <summary>The path of its <c>dotnet</c> host.</summary>
     public string Host => Path.Combine(Root, OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet");
 
-    /// <summary>
-    /// Returns the framework for the .NET that runs this program, and builds it first if it is missing.
-    /// </summary>
+    /// <summary>Returns the copy of an installed .NET, and builds it first if it is missing.</summary>
+    /// <param name="runtime">The installed .NET.</param>
     /// <param name="onStep">Called with a description of each step that takes long; null for no callback.</param>
     /// <param name="stop">Cancels the build, and removes its incomplete results.</param>
     /// <exception cref="FrameworkException">It can't be built. The message says why, and what to do.</exception>
     public static Task<ControlledFramework> GetAsync(
-        Action<string>? onStep = null, CancellationToken stop = default) => GetAsync(
+        InstalledRuntime runtime, Action<string>? onStep = null, CancellationToken stop = default) => GetAsync(
+            runtime,
             Environment.GetEnvironmentVariable(CacheVariable) is { Length: > 0 } named ? named : DefaultCache(),
             onStep,
             stop);
 
     /// <summary>The same with a given cache folder.</summary>
     internal static async Task<ControlledFramework> GetAsync(
-        string cache, Action<string>? onStep, CancellationToken stop)
+        InstalledRuntime runtime, string cache, Action<string>? onStep, CancellationToken stop)
     {
         if (OperatingSystem.IsWindows())
         {
@@ -47,7 +47,7 @@ internal sealed class ControlledFramework
                 + "ways than the simulator controls. Run them in WSL or in a Linux container.");
         }
 
-        var root = RootIn(cache);
+        var root = RootIn(cache, runtime);
         if (Directory.Exists(root))
         {
             return new ControlledFramework(root);
@@ -65,7 +65,7 @@ internal sealed class ControlledFramework
                     Directory.Delete(left, recursive: true);
                 }
 
-                await MakeAsync(InstalledRuntime.Mine, root, onStep, stop);
+                await MakeAsync(runtime, root, onStep, stop);
             }
 
             return new ControlledFramework(root);
@@ -82,8 +82,8 @@ internal sealed class ControlledFramework
     /// <summary>
     /// The folder of the framework in a cache: a different one for each release of .NET and of the hooks.
     /// </summary>
-    internal static string RootIn(string cache) => Path.Combine(
-        cache, $"{InstalledRuntime.Mine.Version}-{RuntimeInformation.RuntimeIdentifier}-{Release()}");
+    internal static string RootIn(string cache, InstalledRuntime runtime) =>
+        Path.Combine(cache, $"{runtime.Version}-{RuntimeInformation.RuntimeIdentifier}-{Release()}");
 
     /// <summary>Identifies the hooks, because a framework with other hooks can't be used.</summary>
     private static string Release()

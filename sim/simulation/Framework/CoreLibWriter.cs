@@ -31,7 +31,9 @@ internal sealed class CoreLibWriter
     {
         using var module = ModuleDefMD.Load(from);
         var writer = new CoreLibWriter(module);
-        foreach (var hooked in HookedMethods.All)
+        var version = module.Assembly.Version.Major;
+        foreach (var hooked in HookedMethods.All.Where(
+            one => version >= one.Versions.First && version <= one.Versions.Last))
         {
             if (writer.Find(hooked.Type, hooked.Name, hooked.Parameters) is { } method)
             {

@@ -10,6 +10,9 @@ internal sealed record HookedMethod(string Type, string Name, string Hook, param
     /// <summary>The types of its parameters if it has overloads; otherwise null.</summary>
     public string[]? Parameters { get; init; }
 
+    /// <summary>The major versions of .NET that it is hooked in.</summary>
+    public (int First, int Last) Versions { get; init; } = (0, int.MaxValue);
+
     /// <summary>True to call the hook at the end of the method, where its result is ignored.</summary>
     public bool IsAtEnd { get; init; }
 

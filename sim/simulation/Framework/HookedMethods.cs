@@ -17,6 +17,9 @@ internal static class HookedMethods
     private const string Monitor = Threading + "Monitor";
     private const string WaitHandle = Threading + "WaitHandle";
 
+    private static readonly (int, int) Until10 = (0, 10);
+    private static readonly (int, int) Since11 = (11, int.MaxValue);
+
     public static IReadOnlyList<HookedMethod> All { get; } =
     [
         new(Threading + "ThreadPoolWorkQueue", "Enqueue", "Enqueue", 1),
@@ -33,20 +36,25 @@ internal static class HookedMethods
         new(Thread, "Interrupt", "Interrupt", 0) { Parameters = [] },
         new(Thread, "get_ThreadState", "StateOf", 0),
         new(Thread, "StartCore", "Starting", 0),
-        new(Thread, "StartCallback", "Ended", 0) { IsAtEnd = true },
-        new(Thread, "StartCallback", "Began", 0),
+        new(Thread + "+StartHelper", "Run", "Ended") { IsAtEnd = true },
+        new(Thread + "+StartHelper", "Run", "Began"),
+
+        // A later hook of a method is called first. Since .NET 11, monitors have no slow path of their own.
+        new(Monitor, "Enter", "Enter", 0) { Parameters = ["Object"], Versions = Since11 },
+        new(Monitor, "TryEnter", "TryEnter", 0, 1) { Parameters = ["Object", "Int32"], Versions = Since11 },
         new(Monitor, "Enter", "EnteringLock", 0) { Parameters = ["Object"], IgnoresAnswer = true },
         new(Monitor, "Enter", "EnteringLock", 0)
         {
             Parameters = ["Object", "Boolean&"],
             IgnoresAnswer = true,
+            Versions = Until10,
         },
         new(Monitor, "TryEnter", "EnteringLock", 0) { Parameters = ["Object", "Int32"], IgnoresAnswer = true },
-        new(Monitor, "TryEnter_Timeout_WithLockTaken", "EnteringLock", 0) { IgnoresAnswer = true },
+        new(Monitor, "TryEnter_Timeout_WithLockTaken", "EnteringLock", 0) { IgnoresAnswer = true, Versions = Until10 },
         new(Threading + "Lock", "Enter", "EnteringLock", 0) { IgnoresAnswer = true },
         new(Threading + "Lock", "EnterAndGetCurrentThreadId", "EnteringLock", 0) { IgnoresAnswer = true },
-        new(Monitor, "Enter_Slowpath", "Enter", 0) { Parameters = ["Object"] },
-        new(Monitor, "TryEnter_Slowpath", "TryEnter", 0, 1) { Parameters = ["Object", "Int32"] },
+        new(Monitor, "Enter_Slowpath", "Enter", 0) { Parameters = ["Object"], Versions = Until10 },
+        new(Monitor, "TryEnter_Slowpath", "TryEnter", 0, 1) { Parameters = ["Object", "Int32"], Versions = Until10 },
         new(Monitor, "Wait", "Wait", 0, 1) { Parameters = ["Object", "Int32"] },
         new(Monitor, "Pulse", "Pulse", 0) { Parameters = ["Object"] },
         new(Monitor, "PulseAll", "PulseAll", 0) { Parameters = ["Object"] },

@@ -1,11 +1,13 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
 
 namespace Vigil.Sim.Framework;
 
 /// <summary>An installed shared framework of .NET.</summary>
 /// <param name="Root">The root folder of .NET, which has the <c>dotnet</c> host.</param>
 /// <param name="Version">The framework's version: <c>10.0.12</c>.</param>
-internal sealed record InstalledRuntime(string Root, string Version)
+internal sealed partial record InstalledRuntime(string Root, string Version)
 {
     private const string Framework = "Microsoft.NETCore.App";
 
@@ -24,6 +26,30 @@ internal sealed record InstalledRuntime(string Root, string Version)
         }
     }
 
+    /// <summary>
+    /// The framework for the tests in an assembly: <see cref="Mine"/>, unless they were built for a later major
+    /// version.
+    /// </summary>
+    /// <exception cref="FrameworkException">That version is not installed.</exception>
+    public static InstalledRuntime For(string assembly)
+    {
+        var settings = Path.ChangeExtension(assembly, ".runtimeconfig.json");
+        var wanted = File.Exists(settings) ? TargetFramework().Match(File.ReadAllText(settings)).Groups[1].Value : "";
+        if (!int.TryParse(wanted, CultureInfo.InvariantCulture, out var major) || major <= Environment.Version.Major)
+        {
+            return Mine;
+        }
+
+        var newest = new DirectoryInfo(Path.Combine(Mine.Root, "shared", Framework)).GetDirectories($"{major}.*")
+            .MaxBy(static folder => (System.Version.Parse(folder.Name.Split('-')[0]), !folder.Name.Contains('-')));
+        return Mine with
+        {
+            Version = newest?.Name
+                ?? throw new FrameworkException(
+                    $"{assembly} needs .NET {major}, which is not in {Mine.Root}. Install it."),
+        };
+    }
+
     /// <summary>The folder of the framework's assemblies.</summary>
     public string Folder => Path.Combine(Root, "shared", Framework, Version);
 
@@ -32,4 +58,7 @@ internal sealed record InstalledRuntime(string Root, string Version)
 
     /// <summary>The path of the <c>dotnet</c> host.</summary>
     public string Host => Path.Combine(Root, OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet");
+
+    [GeneratedRegex(@"""tfm""\s*:\s*""net(\d+)\.")]
+    private static partial Regex TargetFramework();
 }

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using System.Text.Json;
 
 namespace Vigil.Sim.Framework;
 
@@ -10,7 +9,8 @@ namespace Vigil.Sim.Framework;
 /// </summary>
 internal sealed class NativeCompiler(InstalledRuntime runtime, string scratch)
 {
-    private const string Package = "ResolvedCrossgen2Pack";
+    /// <summary>The ID of its package for this system, in lower case as in NuGet's folders.</summary>
+    private const string Package = "microsoft.netcore.app.crossgen2.$(NETCoreSdkPortableRuntimeIdentifier)";
 
     /// <summary>Compiles an assembly.</summary>
     /// <exception cref="FrameworkException">The compiler is not available, or it fails.</exception>
@@ -33,7 +33,9 @@ internal sealed class NativeCompiler(InstalledRuntime runtime, string scratch)
         }
     }
 
-    /// <summary>Lets the SDK choose and restore the matching compiler; returns the folder of its package.</summary>
+    /// <summary>
+    /// Lets the SDK restore the compiler of the runtime's release; returns the folder of its package.
+    /// </summary>
     private async Task<string> RestoreAsync(CancellationToken stop)
     {
         var project = Path.Combine(scratch, "compiler.csproj");
@@ -42,23 +44,23 @@ internal sealed class NativeCompiler(InstalledRuntime runtime, string scratch)
             $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
-                <TargetFramework>net{Environment.Version.Major}.0</TargetFramework>
-                <RuntimeIdentifier>{RuntimeInformation.RuntimeIdentifier}</RuntimeIdentifier>
-                <SelfContained>false</SelfContained>
-                <PublishReadyToRun>true</PublishReadyToRun>
+                <TargetFramework>net$(BundledNETCoreAppTargetFrameworkVersion)</TargetFramework>
               </PropertyGroup>
+              <ItemGroup>
+                <PackageDownload Include="{Package}" Version="[{runtime.Version}]" />
+              </ItemGroup>
+              <Target Name="Find">
+                <PropertyGroup>
+                  <Folder>$(NuGetPackageRoot)/{Package}/{runtime.Version}</Folder>
+                </PropertyGroup>
+              </Target>
             </Project>
             """,
             stop);
-        string[] arguments =
-            ["build", project, "-restore", "-t:ResolveFrameworkReferences", $"-getItem:{Package}", "-v:q", "-nologo"];
-        var printed = "";
         try
         {
-            printed = await RunAsync(runtime.Host, arguments, stop);
-            using var items = JsonDocument.Parse(printed);
-            return items.RootElement.GetProperty("Items").GetProperty(Package)[0].GetProperty("PackageDirectory")
-                .GetString() ?? throw new KeyNotFoundException();
+            string[] arguments = ["build", project, "-restore", "-t:Find", "-getProperty:Folder", "-v:q", "-nologo"];
+            return (await RunAsync(runtime.Host, arguments, stop)).Trim();
         }
         catch (FrameworkException failure)
         {
@@ -66,12 +68,6 @@ internal sealed class NativeCompiler(InstalledRuntime runtime, string scratch)
                 $"The compiler of .NET {runtime.Version}, crossgen2, is needed once, and the SDK does not get it from "
                 + $"NuGet. {failure.Message}",
                 failure);
-        }
-        catch (Exception failure) when (failure is JsonException or KeyNotFoundException or InvalidOperationException
-            or IndexOutOfRangeException)
-        {
-            throw new FrameworkException(
-                $"The SDK does not say where its compiler crossgen2 is. It printed: {printed}", failure);
         }
     }
 
