@@ -20,7 +20,7 @@ public sealed partial class SeamTests
         "sim/Cli",
         "sim/verification/Audit/Files", "sim/verification/Audit/Hosting", "sim/verification/Audit/Rounds",
         "sim/verification/Audit/Servers", "sim/verification/Audit/Wires",
-        "sim/mutation", "sim/simulation/Framework", "sim/simulation/Control", "sim/xunit",
+        "sim/mutation", "sim/simulation/Framework", "sim/simulation/Control", "sim/xunit", "sim/mstest",
         "sim/simulation/Testing/Hosting", "sim/simulation/Engine/Network/Grpc",
     ];
 

@@ -16,7 +16,7 @@ internal static class CheckCommand
     {
         var command = new Command(
             "check",
-            "Tells for each of your tests whether `run` can search it, and what the search would not control. It runs "
+            "Tells for each test whether `run` can search it, and what the search would not control. It runs "
             + "each test a few times.")
         {
             Assembly, RunTests.Filter, SearchOptions.Workers,
