@@ -47,7 +47,7 @@ public sealed class ExhaustTests
     [InlineData("ThreadLocalData", 2, 6)]
     [InlineData("Answer", 2, 8)]
     [InlineData("Dictionary", 2, 9)]
-    [InlineData("Semaphore", 2, 400)]
+    [InlineData("Semaphore", 2, 700)]
     [InlineData("Constructor", 2, 20)]
     [InlineData("Copy", 2, 20)]
     [InlineData("Chance", 2, 8)]
