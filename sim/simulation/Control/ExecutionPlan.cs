@@ -49,6 +49,9 @@ internal sealed record ExecutionPlan
     /// <summary>Collects the places that threads share; null for no collecting.</summary>
     public SharedSites? Sites { get; init; }
 
+    /// <summary>Called whenever the code under test draws random bytes.</summary>
+    public Action? OnRandom { get; init; }
+
     /// <summary>Called with each data race; true ends the execution with it. Null to ignore races.</summary>
     public Func<DataRace, bool>? IsFailure { get; init; }
 

@@ -62,6 +62,7 @@ internal sealed class Hooks(
         // The order of draws decides which thread gets which number.
         scheduler.Footprints.Touch(owner: null, "random");
         chance.Fill(buffer, length);
+        plan.OnRandom?.Invoke();
         return 1;
     }
 

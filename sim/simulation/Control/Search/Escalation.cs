@@ -46,6 +46,7 @@ internal sealed class Escalation(ExecutionPlan basis)
     private int _executions;
     private int _steps = 1;
     private bool _isConcurrent;
+    private bool _isRandom;
 
     private enum Stage
     {
@@ -60,7 +61,8 @@ internal sealed class Escalation(ExecutionPlan basis)
 
     /// <summary>Whether further executions would be like the earlier ones.</summary>
     public bool IsSequential =>
-        _executions >= (_steps > StepsOfStart ? UntilSequential : 2) && !_isConcurrent && _sites.All.Count == 0;
+        _executions >= (_steps > StepsOfStart ? UntilSequential : 2) && !_isConcurrent && !_isRandom
+        && _sites.All.Count == 0;
 
     /// <summary>The number of executions that is worth running: more for each shared place, and for races.</summary>
     public int Worthwhile => Math.Clamp(
@@ -69,7 +71,7 @@ internal sealed class Escalation(ExecutionPlan basis)
     /// <summary>Plans the next execution.</summary>
     public (ExecutionPlan Plan, IChooser Chooser) Begin(ulong seed)
     {
-        var plan = basis with { Sites = _sites };
+        var plan = basis with { Sites = _sites, OnRandom = OnRandom };
         var chance = new RandomWalk(~seed);
         var stage = _executions < OnlyWaits ? Stage.Waits : Turns[_executions % Turns.Length];
         stage = stage == Stage.Sites && _sites.All.Count == 0 ? (Stage)Draw(chance, (int)Stage.Sites) : stage;
@@ -121,6 +123,9 @@ internal sealed class Escalation(ExecutionPlan basis)
         string Join(bool isExplored) => string.Join(
             ", ", all.Where(one => one.IsExplored == isExplored && one.What.Length > 0).Select(static one => one.What));
     }
+
+    /// <summary>What only the first execution draws is one-time work, such as the seed of hash codes.</summary>
+    private void OnRandom() => _isRandom |= _executions > 0;
 
     private static int Draw(RandomWalk chance, int bound) => chance.Choose(ChoiceKind.Step, "", bound);
 
