@@ -15,7 +15,7 @@ public class OrderQueueTests
         var orders = Enumerable.Range(1, 3).Select(
             order => Task.Run(async () => await queue.OrderAsync(order) ? order : 0));
         var taken = Task.WhenAll(orders);
-        await Task.Delay(2);
+        await Task.Delay(3);
         await queue.CloseAsync();
         Assert.Equal((await taken).Where(order => order > 0).Order(), queue.Shipped.Order());
     }
