@@ -25,6 +25,9 @@ public sealed class EscalationTests
         "Two_semaphores_in_either_order",
         @"(lambda at .* waits in .*TakeBothAsync \(BugTests.cs:\d+\) for SemaphoreSlim.WaitAsync\n.*){2}")]
     [InlineData("Lost_update", @"^  > .*PAUSED before BugTests._count is written in BugTests.cs:\d+$")]
+    [InlineData(
+        "Lost_update_that_ends_the_process",
+        @"^BROKEN .*Environment.FailFast is called, in .*\(BugTests.cs:\d+\): An update is lost.$")]
     [InlineData("Lost_update_in_a_database_with_a_random_name", @"^  > .*PAUSED before BugTests._count is written")]
     [InlineData(
         "Check_then_act_on_a_concurrent_dictionary", @"^  > .*PAUSED before ConcurrentDictionary.Item is called")]
@@ -57,6 +60,7 @@ public sealed class EscalationTests
     [InlineData("Data_is_found_beside_the_assembly")]
     [InlineData("Spin_until_another_thread_is_ready")]
     [InlineData("Spin_lock")]
+    [InlineData("Worker_that_ends_the_process_on_any_exception")]
     [InlineData("Abandoned_mutex")]
     [InlineData("Sleep_never_ends_early_and_code_takes_time")]
     [InlineData("Generous_time_limit")]
@@ -85,6 +89,10 @@ public sealed class EscalationTests
         Assert.StartsWith("the test passes by itself", result.Restart, StringComparison.Ordinal);
         Assert.Equal("nothing in it runs concurrently", result.Explored);
     }
+
+    [Fact]
+    public async Task A_sequential_test_that_draws_random_numbers_gets_all_executions() =>
+        Assert.Equal(200, (await SearchAsync("Random_number")).Executions);
 
     private static async Task<ControlledResult> SearchAsync(string test) => await (await Opened.Value).SearchAsync(
         $"{Tests}.CorrectTests.{test}", new ScheduleOptions { Executions = 200 });

@@ -33,6 +33,16 @@ public sealed class BugTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task Lost_update_that_ends_the_process()
+    {
+        await TwiceAsync(() => _count++);
+        if (_count != 2)
+        {
+            Environment.FailFast("An update is lost.");
+        }
+    }
+
+    [Fact]
     public async Task Lost_update()
     {
         await TwiceAsync(() => _count++);

@@ -111,6 +111,26 @@ public sealed class CorrectTests
     }
 
     [Fact]
+    public async Task Worker_that_ends_the_process_on_any_exception()
+    {
+        _ = Task.Run(static () =>
+        {
+            try
+            {
+                Thread.Sleep(Timeout.Infinite);
+            }
+            catch (Exception failure)
+            {
+                Environment.FailFast("The worker failed.", failure);
+            }
+        });
+        await Task.Delay(10);
+    }
+
+    [Fact]
+    public void Random_number() => Assert.InRange(Random.Shared.Next(10), 0, 9);
+
+    [Fact]
     public void Static_counter() => Assert.Equal(1, ++s_runs);
 
     internal static void CreateDatabase() => Assert.True(Databases.Add(Guid.NewGuid()), "The database exists.");

@@ -110,6 +110,9 @@ public abstract class Controller
     /// </summary>
     public virtual int SignalAndWait(object signalled, object awaited, int milliseconds) => Passes;
 
+    /// <summary>Called before the process is ended by <c>Environment.FailFast</c>, with the message.</summary>
+    public virtual int FailingFast(object? message) => Passes;
+
     /// <summary>Called before another process is started.</summary>
     public virtual int StartingProcess() => Passes;
 

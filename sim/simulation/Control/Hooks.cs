@@ -186,6 +186,18 @@ internal sealed class Hooks(
         return other.WaitOne(milliseconds) ? 1 : 0;
     }
 
+    /// <remarks>Code that ends its process on any exception also does so on the one that unwinds it.</remarks>
+    public override int FailingFast(object? message) => Do(_ =>
+    {
+        if (!scheduler.IsOver)
+        {
+            scheduler.Fail(
+                new InvalidOperationException($"Environment.FailFast is called{UserStack.Here()}: {message}"));
+        }
+
+        throw new ExecutionOverException();
+    });
+
     public override int StartingProcess() => Do(_ => throw scheduler.Refuse("starts another process"));
 
     public override int SocketCall(object name, nint first, nint second, nint third, nint fourth, nint fifth) =>

@@ -68,6 +68,12 @@ internal static class HookedMethods
         new(Threading + "EventWaitHandle", "Set", "Signal", 0) { Parameters = ["SafeWaitHandle"], IsAtEnd = true },
         new(Threading + "Semaphore", "ReleaseCore", "Signal", 0) { IsAtEnd = true },
         new(Threading + "Mutex", "ReleaseMutex", "Signal", 0) { IsAtEnd = true },
+        new("System.Environment", "FailFast", "FailingFast", 0) { Parameters = ["String"], IgnoresAnswer = true },
+        new("System.Environment", "FailFast", "FailingFast", 0)
+        {
+            Parameters = ["String", "Exception"],
+            IgnoresAnswer = true,
+        },
         new("System.Runtime.CompilerServices.RuntimeHelpers", "GetHashCode", "HashCode", 0),
         new("Interop", "GetRandomBytes", "FillRandom", 0, 1),
         new("Interop", "GetCryptographicallySecureRandomBytes", "FillRandom", 0, 1),
