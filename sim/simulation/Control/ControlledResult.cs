@@ -14,6 +14,10 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     /// <summary>The most warnings that are listed.</summary>
     private const int WarningsMax = 3;
 
+    /// <summary>The number of executions, in words.</summary>
+    public string Counted => Executions == 1 ? "1 execution"
+        : string.Create(CultureInfo.InvariantCulture, $"{Executions:n0} executions");
+
     /// <summary>The first failure; null when no execution failed.</summary>
     public ControlledFailure? Failure { get; init; }
 

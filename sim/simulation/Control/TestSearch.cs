@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
@@ -118,7 +117,7 @@ internal sealed record TestSearch(ScheduleOptions Options)
                 found.StackTrace);
         }
 
-        var counts = string.Create(CultureInfo.InvariantCulture, $"{result.Executions:n0} executions");
+        var counts = result.Counted;
         return result.IsRed ? throw new ControlledTestFailedException($"The test itself passed in {counts}.{remarks}")
             : result.NotSearched is { } why ? new TestOutcome(false, $"{label} is not searched. {why}{remarks}")
             : new TestOutcome(true, $"{label}: {counts}; {result.Explored}{remarks}");

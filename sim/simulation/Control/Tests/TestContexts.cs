@@ -11,6 +11,7 @@ internal static class TestContexts
     private const MethodAttributes Overrides = MethodAttributes.Public | MethodAttributes.Virtual;
 
     private static readonly ConditionalWeakTable<Type, Type> OfMSTest = [];
+    private static readonly ConditionalWeakTable<Assembly, AssemblyName[]> References = [];
 
     /// <summary>Sets the ambient context of xunit 3 or NUnit, for the calling method and all that it starts.</summary>
     /// <returns>Writes the output that the context has collected to the console; null if it collects none.</returns>
@@ -47,7 +48,9 @@ internal static class TestContexts
 
     /// <summary>A type of a framework that the test's assembly refers to; null for none.</summary>
     public static Type? Find(Type test, string assembly, string type) =>
-        Array.Find(test.Assembly.GetReferencedAssemblies(), one => one.Name == assembly) is { } name
+        Array.Find(
+            References.GetOrAdd(test.Assembly, static one => one.GetReferencedAssemblies()),
+            one => one.Name == assembly) is { } name
             ? AssemblyLoadContext.GetLoadContext(test.Assembly)?.LoadFromAssemblyName(name).GetType(type)
             : null;
 
