@@ -17,16 +17,14 @@ internal sealed class Cluster : IDisposable
 
     private readonly DirectoryInfo _folder;
     private readonly string _initialCluster;
+    private readonly IReadOnlyList<string> _command;
 
     private Cluster(string folder, int members, IReadOnlyList<string> command, IReadOnlyList<string> flags)
     {
         _folder = Directory.CreateDirectory(
             Path.Combine(folder, $"{Environment.ProcessId}-{Interlocked.Increment(ref _made)}"));
-        Members =
-        [
-            .. Enumerable.Range(0, members).Select(i => (char)('a' + i)).Select(name =>
-                new Server(command, $"{name}", Path.Combine(_folder.FullName, $"{name}"), FreePorts(), flags)),
-        ];
+        _command = command;
+        Members = [.. Enumerable.Range(0, members).Select(i => Create($"{(char)('a' + i)}", flags))];
         _initialCluster = string.Join(',', Members.Select(member => $"{member.Name}={member.PeerUrl}"));
         foreach (var member in Members)
         {
@@ -61,6 +59,10 @@ internal sealed class Cluster : IDisposable
     /// <summary>Starts etcd members.</summary>
     public static Cluster OfEtcd(Plan plan, int members, params IReadOnlyList<string> flags) =>
         new(plan.Folder, members, ["etcd"], flags);
+
+    /// <summary>Creates a server of the same kind in this folder, which is not started.</summary>
+    public Server Create(string name, params IReadOnlyList<string> flags) =>
+        new(_command, name, Path.Combine(Folder, name), FreePorts(), flags);
 
     public void Start(Server member) => member.Start(_initialCluster);
 

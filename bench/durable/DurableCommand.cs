@@ -12,7 +12,8 @@ internal static class DurableCommand
         {
             Console.Error.WriteLine(
                 "usage: durable <vigil.dll> [rounds] [part] [members]: build impl/cli in Release first, and install "
-                + "etcd-server; parts are puts, recovery, elections, starts, memory, securing and observing");
+                + "etcd-server; parts are puts, recovery, elections, starts, memory, sizes, securing and observing, "
+                + "and on request large, which needs 45 GB of disk");
             return 2;
         }
 
@@ -44,6 +45,16 @@ internal static class DurableCommand
         if (part is "" or "memory")
         {
             await Memory.CompareAsync(plan);
+        }
+
+        if (part is "" or "sizes")
+        {
+            await Sizes.CompareAsync(plan);
+        }
+
+        if (part is "large")
+        {
+            await Sizes.ShowLargeAsync(plan);
         }
 
         if (part is "" or "securing")
