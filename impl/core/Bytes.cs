@@ -42,6 +42,9 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     internal static Bytes Part(byte[] array, int offset, int length) =>
         2L * length > array.Length ? new(array, offset, length) : Copy(array.AsSpan(offset, length));
 
+    /// <summary>References a part of an array that is no longer modified, and keeps all of it alive.</summary>
+    internal static Bytes Slice(byte[] array, int offset, int length) => new(array, offset, length);
+
     /// <summary>The UTF-8 encoding of <paramref name="text"/>.</summary>
     public static Bytes Utf8(string text) => Wrap(Encoding.UTF8.GetBytes(text));
 

@@ -10,7 +10,7 @@ public enum EventType
     Delete = 1,
 }
 
-/// <summary>A change to a key. Immutable; created with the write, and shared by all watchers.</summary>
+/// <summary>A change to a key. Immutable; the watchers that are up to date share it.</summary>
 public sealed class Event
 {
     internal Event(KeyValue kv, KeyValue? prevKv, int sub)

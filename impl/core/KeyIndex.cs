@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Vigil.Seams;
 
 namespace Vigil.Core;
@@ -20,7 +21,9 @@ namespace Vigil.Core;
 /// </remarks>
 internal sealed class KeyIndex(Bytes key)
 {
-    private Event[] _versions = new Event[2];
+    /// <summary>Most keys have one version, which needs no array.</summary>
+    private KeyVersion _only;
+    private KeyVersion[]? _several;
     private int _count;
 
     public Bytes Key { get; } = key;
@@ -29,102 +32,99 @@ internal sealed class KeyIndex(Bytes key)
     public bool IsEmpty => _count == 0;
 
     /// <summary>All retained versions, oldest first.</summary>
-    public ReadOnlySpan<Event> Versions => _versions.AsSpan(0, _count);
+    public ReadOnlySpan<KeyVersion> Versions => Room[.._count];
 
-    /// <summary>The current key-value pair; null if the key does not exist.</summary>
-    public KeyValue? Live => _count == 0 ? null : LiveOrNull(_versions[_count - 1].Kv);
+    /// <summary>Whether the key exists, and not only in history.</summary>
+    public bool IsLive => _count > 0 && !Room[_count - 1].IsTombstone;
 
-    /// <summary>
-    /// The key-value pair as of <paramref name="revision"/>, inclusive; null if the key did not exist.
-    /// </summary>
-    public KeyValue? At(long revision)
+    /// <summary>The current version; null if the key does not exist.</summary>
+    public IndexEntry? Live => LiveBefore(_count);
+
+    private Span<KeyVersion> Room => _several ?? MemoryMarshal.CreateSpan(ref _only, 1);
+
+    /// <summary>The version as of <paramref name="revision"/>, inclusive; null if the key did not exist.</summary>
+    public IndexEntry? At(long revision) => LiveBefore(FirstAfter(revision));
+
+    /// <summary>The version before the one at <paramref name="place"/>; null if the key did not exist.</summary>
+    public IndexEntry? LiveBefore(int place) =>
+        place == 0 || Room[place - 1].IsTombstone ? null : new IndexEntry(Key, Room[place - 1]);
+
+    /// <summary>The place of a version in <see cref="Versions"/>; -1 if it is not retained.</summary>
+    public int Find(Revision revision)
     {
-        var after = FirstAfter(revision);
-        return after == 0 ? null : LiveOrNull(_versions[after - 1].Kv);
-    }
-
-    public void Append(Event change)
-    {
-        Invariant.Holds(
-            _count == 0 || _versions[_count - 1].Revision < change.Revision,
-            "A key's history grows at its end.");
-        if (_count == _versions.Length)
+        var place = FirstAfter(revision.Main) - 1;
+        while (place >= 0 && Room[place].Revision > revision)
         {
-            Array.Resize(ref _versions, _count * 2);
+            place--;
         }
 
-        _versions[_count++] = change;
+        return place >= 0 && Room[place].Revision == revision ? place : -1;
     }
+
+    public void Append(in KeyVersion version)
+    {
+        Invariant.Holds(
+            _count == 0 || Room[_count - 1].Revision < version.Revision, "A key's history grows at its end.");
+        if (_count == Room.Length)
+        {
+            Resize(from: 0, _count * 2);
+        }
+
+        Room[_count++] = version;
+    }
+
+    /// <summary>Replaces a version with its copy in another segment.</summary>
+    public void Replace(int place, in KeyVersion moved) => Room[place] = moved;
 
     /// <summary>
     /// Removes the versions that no reader at <paramref name="revision"/> or later, and no watcher from it, can see.
     /// </summary>
     /// <param name="revision">The compacted revision.</param>
-    /// <returns>The freed memory in bytes.</returns>
-    public long Compact(long revision)
+    /// <param name="segments">Is told which versions are removed.</param>
+    /// <returns>The <see cref="IndexEntry.KeptBytes"/> of the removed versions, and those of their values.</returns>
+    public (long Kept, long Values) Compact(long revision, ValueSegments segments)
     {
         var keepFrom = KeepFrom(revision);
-        var dropped = 0L;
+        var dropped = (Kept: 0L, Values: 0L);
         for (var i = 0; i < keepFrom; i++)
         {
-            dropped += _versions[i].Kv.KeptBytes;
+            var entry = new IndexEntry(Key, Room[i]);
+            dropped = (dropped.Kept + entry.KeptBytes, dropped.Values + entry.Version.Length);
+            segments.Free(entry);
         }
 
-        DropBefore(keepFrom);
-        for (var i = 0; i < _count && _versions[i].Revision.Main <= revision; i++)
+        if (keepFrom > 0)
         {
-            _versions[i] = _versions[i].After(revision);
+            Resize(keepFrom, _count - keepFrom);
         }
 
         return dropped;
     }
 
     /// <summary>
-    /// Adds to <paramref name="events"/> the versions that remain after a compaction at
+    /// Adds to <paramref name="entries"/> the versions that remain after a compaction at
     /// <paramref name="compactRevision"/>, even if the others have not been removed yet.
     /// </summary>
-    /// <param name="events">The list to append to.</param>
+    /// <param name="entries">The list to append to.</param>
     /// <param name="compactRevision">0 if nothing was compacted.</param>
     /// <param name="last">The last revision to include.</param>
-    public void CopyTo(List<Event> events, long compactRevision, long last = long.MaxValue)
+    public void CopyTo(List<IndexEntry> entries, long compactRevision, long last = long.MaxValue)
     {
         foreach (var version in Versions[KeepFrom(compactRevision)..])
         {
-            if (version.Revision.Main <= last)
+            if (version.ModRevision <= last)
             {
-                events.Add(version.After(compactRevision));
+                entries.Add(new IndexEntry(Key, version));
             }
         }
-    }
-
-    private int KeepFrom(long revision)
-    {
-        var last = FirstAfter(revision) - 1;
-        if (last < 0)
-        {
-            return 0;
-        }
-
-        var newest = _versions[last];
-        if (newest.Kv.IsTombstone && newest.Revision.Main < revision)
-        {
-            return last + 1;
-        }
-
-        // Nested transactions can put and delete a key at one revision; a watcher from it must receive both.
-        while (last > 0 && _versions[last - 1].Revision.Main == revision)
-        {
-            last--;
-        }
-
-        return last;
     }
 
     /// <summary>The index of the first version above <paramref name="revision"/>.</summary>
     public int FirstAfter(long revision)
     {
         // Fast path: most readers request the current revision.
-        if (_count == 0 || _versions[_count - 1].Revision.Main <= revision)
+        var versions = Versions;
+        if (_count == 0 || versions[^1].ModRevision <= revision)
         {
             return _count;
         }
@@ -133,7 +133,7 @@ internal sealed class KeyIndex(Bytes key)
         while (low < high)
         {
             var middle = (low + high) / 2;
-            if (_versions[middle].Revision.Main <= revision)
+            if (versions[middle].ModRevision <= revision)
             {
                 low = middle + 1;
             }
@@ -146,28 +146,39 @@ internal sealed class KeyIndex(Bytes key)
         return low;
     }
 
-    private static KeyValue? LiveOrNull(KeyValue kv) => kv.IsTombstone ? null : kv;
-
-    private void DropBefore(int place)
+    private int KeepFrom(long revision)
     {
-        if (place == 0)
+        var last = FirstAfter(revision) - 1;
+        if (last < 0)
         {
-            return;
+            return 0;
         }
 
-        var kept = _count - place;
-        if (kept <= _versions.Length / 4)
+        var newest = Room[last];
+        if (newest.IsTombstone && newest.ModRevision < revision)
         {
-            var smaller = new Event[Math.Max(2, kept)];
-            Array.Copy(_versions, place, smaller, 0, kept);
-            _versions = smaller;
-        }
-        else
-        {
-            Array.Copy(_versions, place, _versions, 0, kept);
-            Array.Clear(_versions, kept, place);
+            return last + 1;
         }
 
-        _count = kept;
+        // Nested transactions can put and delete a key at one revision; a watcher from it must receive both.
+        while (last > 0 && Room[last - 1].ModRevision == revision)
+        {
+            last--;
+        }
+
+        return last;
+    }
+
+    /// <summary>Keeps the versions from a place on, with room for <paramref name="capacity"/>.</summary>
+    private void Resize(int from, int capacity)
+    {
+        var kept = Versions[from..];
+        var several = capacity > 1 ? new KeyVersion[capacity] : null;
+        if (several is not null)
+        {
+            kept.CopyTo(several);
+        }
+
+        (_only, _several, _count) = (several is null && !kept.IsEmpty ? kept[0] : default, several, kept.Length);
     }
 }

@@ -23,8 +23,26 @@ internal sealed class KeyTree
 
     public int Count { get; private set; }
 
-    /// <summary>The number of keys that exist, and not only in history.</summary>
-    public long Live => _root.Live;
+    public KeyIndex? Find(Bytes key) => Seek(key).TryNext(out var index) && index.Key == key ? index : null;
+
+    /// <summary>Records a change of a key. Its index is added with the first one.</summary>
+    public void Append(KeyIndex index, in KeyVersion version)
+    {
+        var (isNew, wasLive) = (index.IsEmpty, index.IsLive);
+        index.Append(version);
+        if (isNew)
+        {
+            Add(index);
+        }
+        else if (wasLive == version.IsTombstone)
+        {
+            AddLive(index.Key, wasLive ? -1 : 1);
+        }
+    }
+
+    /// <summary>Counts the existing keys of a range, which is neither empty nor a single key.</summary>
+    public long CountLive(KeyRange range) =>
+        (range.IsOpenEnded ? _root.Live : LiveBelow(range.End)) - LiveBelow(range.Key);
 
     /// <summary>Adds a key, which must not be in the tree.</summary>
     public void Add(KeyIndex index)
@@ -60,7 +78,7 @@ internal sealed class KeyTree
     }
 
     /// <summary>Records that a key of the tree was created (1) or deleted (-1).</summary>
-    public void CountLive(Bytes key, int change)
+    private void AddLive(Bytes key, int change)
     {
         var node = _root;
         for (node.Live += change; node.Children is { } children; node.Live += change)
@@ -70,7 +88,7 @@ internal sealed class KeyTree
     }
 
     /// <summary>Counts the existing keys below <paramref name="key"/>.</summary>
-    public long LiveBelow(Bytes key)
+    private long LiveBelow(Bytes key)
     {
         var below = 0L;
         var node = _root;
@@ -100,7 +118,7 @@ internal sealed class KeyTree
     {
         if (node.Children is { } children)
         {
-            node.Live += index.Live is null ? 0 : 1;
+            node.Live += index.IsLive ? 1 : 0;
             var place = node.ChildFor(index.Key);
             var sibling = Insert(children[place], index);
             if (sibling is null)
@@ -282,7 +300,7 @@ internal sealed class KeyTree
             MakeRoom(place, index.Key);
             Array.Copy(Values, place, Values, place + 1, Count - 1 - place);
             Values[place] = index;
-            Live += index.Live is null ? 0 : 1;
+            Live += index.IsLive ? 1 : 0;
         }
 
         /// <summary>Counts the existing keys in the values or children before a place.</summary>
@@ -291,7 +309,7 @@ internal sealed class KeyTree
             var live = 0L;
             for (var i = 0; i < place; i++)
             {
-                live += Children is { } children ? children[i].Live : Values[i].Live is null ? 0 : 1;
+                live += Children is { } children ? children[i].Live : Values[i].IsLive ? 1 : 0;
             }
 
             return live;

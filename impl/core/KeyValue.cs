@@ -1,6 +1,6 @@
 namespace Vigil.Core;
 
-/// <summary>A version of a key. Immutable, and shared by all readers and watchers.</summary>
+/// <summary>A version of a key. Immutable.</summary>
 /// <remarks>A deletion creates a tombstone: a version with only a key and a modification revision.</remarks>
 public sealed class KeyValue
 {
@@ -36,13 +36,6 @@ public sealed class KeyValue
     public bool IsTombstone => Version == 0;
 
     internal int SizeBytes => Key.Length + Value.Length;
-
-    /// <summary>
-    /// The memory of a retained version in bytes, including object overhead and its entries in the index and the log.
-    /// </summary>
-    internal int KeptBytes => 192 + SizeBytes;
-
-    internal KeyValue WithoutValue() => new(Key, default, CreateRevision, ModRevision, Version, Lease);
 
     internal static KeyValue Tombstone(Bytes key, long modRevision) => new(key, default, 0, modRevision, 0, 0);
 

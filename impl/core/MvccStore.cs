@@ -1,11 +1,13 @@
 using System.Runtime.InteropServices;
 using Vigil.Seams;
+using Change = Vigil.Core.RevisionIndex.Change;
 
 namespace Vigil.Core;
 
 /// <summary>The keys and their history since the compacted revision.</summary>
 /// <remarks>
-/// Not thread-safe: <see cref="WatchableStore"/> guards it with its lock. Source: etcd <c>server/storage/mvcc</c>.
+/// The index is in memory, and the values are in <see cref="Segments"/>. Not thread-safe: <see cref="WatchableStore"/>
+/// guards it with its lock. Source: etcd <c>server/storage/mvcc</c>.
 /// </remarks>
 internal sealed class MvccStore
 {
@@ -25,19 +27,27 @@ internal sealed class MvccStore
     /// </summary>
     public const long LeaseSecondsMax = 9_000_000_000;
 
-    private readonly SortedKeys _keys;
+    private readonly KeyTree _keys;
     private readonly StoreScale _scale;
-    private EventLog _log;
+    private readonly ValueReader _values = new();
+    private RevisionIndex _log;
     private readonly List<Event> _changes = [];
+
+    /// <summary>The keys of <see cref="_changes"/>.</summary>
+    private readonly List<Change> _changed = [];
     private readonly int _opsMax;
     private bool _isWriting;
     private long _keptBytes;
+    private long _valueBytes;
 
     /// <summary>The next revision whose keys must be scrubbed.</summary>
     private long _scrubNext = FirstWriteRevision;
 
     /// <summary>The compacted revision up to which scrubbing is complete.</summary>
     private long _scrubbed;
+
+    /// <summary>The rest of the segment in memory that is being compacted; null if none is.</summary>
+    private Queue<IndexEntry>? _moving;
 
     /// <param name="options">The store's limits.</param>
     /// <param name="counts">The counts of the store that this one replaces; null for a new store.</param>
@@ -46,12 +56,16 @@ internal sealed class MvccStore
         Counts = counts ?? new OpCounts();
         _opsMax = options.TxnOpsMax;
         _scale = options.Scale;
-        _keys = new SortedKeys(_scale.IndexOrder);
-        _log = new EventLog(FirstWriteRevision, _scale.HistorySegment);
+        _keys = new KeyTree(_scale.IndexOrder);
+        _log = new RevisionIndex(FirstWriteRevision, _scale.HistoryChunk);
+        Segments = new ValueSegments(_scale);
     }
 
     /// <summary>The number of operations by kind.</summary>
     public OpCounts Counts { get; }
+
+    /// <summary>The values of all versions.</summary>
+    public ValueSegments Segments { get; }
 
     /// <summary>The revision of the last write; 1 before the first.</summary>
     public long CurrentRevision { get; private set; } = 1;
@@ -59,18 +73,35 @@ internal sealed class MvccStore
     /// <summary>Revisions below this one can't be read; 0 before the first compaction.</summary>
     public long CompactRevision { get; private set; }
 
-    /// <summary>The changes of the last write. Valid until the next write.</summary>
+    /// <summary>The changes of the last write, without previous pairs. Valid until the next write.</summary>
     public ReadOnlySpan<Event> LastChanges => CollectionsMarshal.AsSpan(_changes);
 
     /// <summary>The number of keys with retained versions, including deleted ones.</summary>
     public int KeyCount => _keys.Count;
 
     /// <summary>
-    /// The memory of all retained versions and of the leases, in bytes. At least the size of a snapshot.
+    /// The size of all retained versions and of the leases, in bytes. At least the size of a snapshot.
     /// </summary>
     public long SizeBytes => _keptBytes + (Leases.Count * LeaseBytes);
 
+    /// <summary>The part of <see cref="SizeBytes"/> that is always in memory: all but the values.</summary>
+    public long IndexBytes => SizeBytes - _valueBytes;
+
     private long WriteRevision => CurrentRevision + 1;
+
+    /// <summary>
+    /// Throws again if a value could not be read: a write or a delivery to a watcher may have been left half done.
+    /// </summary>
+    public void ThrowIfFailed() => _values.ThrowIfFailed();
+
+    /// <summary>One of <see cref="LastChanges"/>, with its previous pair.</summary>
+    public Event WithPrevious(Event change)
+    {
+        var index = _changed[change.Revision.Sub].Index;
+        return index.LiveBefore(index.Find(change.Revision)) is { } before
+            ? new Event(change.Kv, _values.Read(before), change.Revision.Sub)
+            : change;
+    }
 
     public Result<PutResult> Put(PutOp op)
     {
@@ -120,6 +151,7 @@ internal sealed class MvccStore
     private void ForgetChanges()
     {
         _changes.Clear();
+        _changed.Clear();
     }
 
     private void Commit()
@@ -127,7 +159,7 @@ internal sealed class MvccStore
         _isWriting = false;
         if (_changes.Count > 0)
         {
-            _log.Append(LastChanges);
+            _log.Append(CollectionsMarshal.AsSpan(_changed));
             CurrentRevision++;
         }
     }
@@ -142,14 +174,15 @@ internal sealed class MvccStore
         Counts.Puts++;
         var index = _keys.Find(op.Key) ?? new KeyIndex(op.Key);
         var before = index.Live;
-        var value = op.IgnoreValue && before is not null ? before.Value : op.Value;
-        var lease = op.IgnoreLease && before is not null ? before.Lease : op.Lease;
-        var created = before?.CreateRevision ?? WriteRevision;
-        var version = (before?.Version ?? 0) + 1;
+        var previous = (op.PrevKv || op.IgnoreValue) && before is { } live ? _values.Read(live) : null;
+        var value = op.IgnoreValue && previous is not null ? previous.Value : op.Value;
+        var lease = op.IgnoreLease && before is not null ? before.Value.Version.Lease : op.Lease;
+        var created = before?.Version.CreateRevision ?? WriteRevision;
+        var version = (before?.Version.Number ?? 0) + 1;
 
         var kv = new KeyValue(index.Key, value, created, WriteRevision, version, lease);
-        Record(index, kv, before);
-        return new PutResult(WriteRevision, op.PrevKv ? before : null);
+        Record(index, kv);
+        return new PutResult(WriteRevision, op.PrevKv ? previous : null);
     }
 
     private DeleteRangeResult Apply(DeleteRangeOp op)
@@ -158,7 +191,7 @@ internal sealed class MvccStore
         var deleted = new List<KeyIndex>();
         if (op.Range.IsSingle)
         {
-            if (_keys.Find(op.Range.Key) is { Live: not null } index)
+            if (_keys.Find(op.Range.Key) is { IsLive: true } index)
             {
                 deleted.Add(index);
             }
@@ -168,7 +201,7 @@ internal sealed class MvccStore
             var cursor = _keys.Seek(op.Range.Key);
             while (cursor.TryNext(out var index) && op.Range.Contains(index.Key))
             {
-                if (index.Live is not null)
+                if (index.IsLive)
                 {
                     deleted.Add(index);
                 }
@@ -178,31 +211,36 @@ internal sealed class MvccStore
         var before = new List<KeyValue>(op.PrevKv ? deleted.Count : 0);
         foreach (var index in deleted)
         {
-            var live = index.Live;
-            if (op.PrevKv && live is not null)
+            if (op.PrevKv && index.Live is { } live)
             {
-                before.Add(live);
+                before.Add(_values.Read(live));
             }
 
-            Record(index, KeyValue.Tombstone(index.Key, WriteRevision), live);
+            Record(index, KeyValue.Tombstone(index.Key, WriteRevision));
         }
 
         return new DeleteRangeResult(_changes.Count > 0 ? WriteRevision : CurrentRevision, deleted.Count, before);
     }
 
-    private void Record(KeyIndex index, KeyValue kv, KeyValue? before)
+    private void Record(KeyIndex index, KeyValue kv)
     {
-        var change = new Event(kv, before, _changes.Count);
-        _keys.Append(index, change);
-        _changes.Add(change);
-        _keptBytes += change.Kv.KeptBytes;
-        Leases.Move(index.Key, before?.Lease ?? 0, kv.Lease);
+        var (leased, sub) = (index.Live?.Version.Lease ?? 0, _changes.Count);
+        var entry = new IndexEntry(index.Key, Segments.Append(kv, sub));
+        _keys.Append(index, entry.Version);
+        _changes.Add(new Event(kv, prevKv: null, sub));
+        _changed.Add(new Change(index, sub));
+        Count(entry);
+        Leases.Move(index.Key, leased, kv.Lease);
     }
+
+    private void Count(in IndexEntry entry) =>
+        (_keptBytes, _valueBytes) = (_keptBytes + entry.KeptBytes, _valueBytes + entry.Version.Length);
 
     // --- Reads a range of keys, at the current or an earlier revision.
 
     /// <summary>
-    /// Finds the key-value pairs of a range. Filtering and sorting them doesn't need the store, and so happens later.
+    /// Begins to find the versions of a range; <see cref="Collect(FoundRange, int)"/> finds them. Filtering, sorting
+    /// and reading them doesn't need the store, and so happens later.
     /// </summary>
     public Result<FoundRange> Find(RangeOp op)
     {
@@ -215,14 +253,16 @@ internal sealed class MvccStore
         return error == StoreError.None ? Read(op) : error;
     }
 
-    public StoreError CheckRevision(long revision)
+    public StoreError CheckRevision(long revision) => CheckRevision(revision, CurrentRevision, CompactRevision);
+
+    public static StoreError CheckRevision(long revision, long current, long compacted)
     {
-        if (revision > CurrentRevision)
+        if (revision > current)
         {
             return StoreError.FutureRevision;
         }
 
-        return revision > 0 && revision < CompactRevision ? StoreError.Compacted : StoreError.None;
+        return revision > 0 && revision < compacted ? StoreError.Compacted : StoreError.None;
     }
 
     private FoundRange Read(RangeOp op)
@@ -233,63 +273,43 @@ internal sealed class MvccStore
         var now = _isWriting && _changes.Count > 0 ? WriteRevision : CurrentRevision;
         var revision = op.Revision > 0 ? op.Revision : now;
 
-        var isLimitedNow = op.Limit > 0 && !FoundRange.IsLimitedLate(op);
-        var keep = op.CountOnly ? 0 : isLimitedNow ? op.Limit : long.MaxValue;
-        var kvs = new List<KeyValue>();
-        var isWhole = Collect(op, revision, keep, kvs, out var count);
-        if (!isWhole && !op.SkipsCount)
-        {
-            count = CountByIndex(op.Range, revision);
-        }
-
-        return new FoundRange(op, now, kvs, count);
+        var beyond = op.SkipsCount || op.Range.IsSingle ? 0 : ChangesAfter(revision);
+        return new FoundRange(op, now, revision) { Beyond = beyond };
     }
 
-    /// <summary>Collects the first pairs of a range.</summary>
-    /// <param name="op">The request.</param>
-    /// <param name="revision">The revision to read.</param>
-    /// <param name="keep">The maximum number of pairs.</param>
-    /// <param name="kvs">The list to append to.</param>
-    /// <param name="count">
-    /// The number of keys in the range; if the result is false, only that there are more than <paramref name="keep"/>.
-    /// </param>
-    /// <returns>Whether the whole range was visited, because counting it in another way would not be faster.</returns>
-    private bool Collect(RangeOp op, long revision, long keep, List<KeyValue> kvs, out long count)
+    /// <summary>Visits up to <paramref name="keysMax"/> more keys of a range at a readable revision.</summary>
+    public FoundRange Collect(FoundRange found, int keysMax)
     {
-        count = 0;
-        if (op.Range.IsSingle)
+        var (range, keep) = (found.Op.Range, found.Keep);
+        var cursor = _keys.Seek(found.Next ?? throw Invariant.Unreachable("A range is searched until it is complete."));
+        found.Next = null;
+        while (cursor.TryNext(out var index) && range.Contains(index.Key))
         {
-            if (_keys.Find(op.Range.Key)?.At(revision) is { } only)
+            if (keysMax-- == 0)
             {
-                count = 1;
-                kvs.AddRange(keep > 0 ? [only] : []);
+                found.Next = index.Key;
+                break;
             }
 
-            return true;
-        }
+            if (index.At(found.Revision) is { } entry && ++found.Count <= keep)
+            {
+                found.Entries.Add(entry);
+            }
 
-        var cursor = _keys.Seek(op.Range.Key);
+            if (range.IsSingle)
+            {
+                break;
+            }
 
-        var beyond = op.SkipsCount ? 0 : ChangesAfter(revision);
-        while (cursor.TryNext(out var index) && op.Range.Contains(index.Key))
-        {
             Counts.Visited++;
-            if (index.At(revision) is { } kv)
+            if (found.Count > keep && found.Beyond-- <= 0)
             {
-                count++;
-                if (kvs.Count < keep)
-                {
-                    kvs.Add(kv);
-                }
-            }
-
-            if (count > keep && beyond-- <= 0)
-            {
-                return false;
+                found.Count = found.Op.SkipsCount ? found.Count : CountByIndex(range, found.Revision);
+                break;
             }
         }
 
-        return true;
+        return found;
     }
 
     /// <summary>The number of changes that a read at <paramref name="revision"/> does not see.</summary>
@@ -305,22 +325,25 @@ internal sealed class MvccStore
         var count = _keys.CountLive(range);
         for (var later = revision + 1; later <= CurrentRevision; later++)
         {
-            count -= CountCreated(_log[later], range);
+            count -= CountCreated(later, _log[later], range);
         }
 
-        return _isWriting && revision <= CurrentRevision ? count - CountCreated(LastChanges, range) : count;
+        return _isWriting && revision <= CurrentRevision
+            ? count - CountCreated(WriteRevision, CollectionsMarshal.AsSpan(_changed), range)
+            : count;
     }
 
     /// <summary>The number of keys of a range that changes have created, less those that they have deleted.</summary>
-    private int CountCreated(ReadOnlySpan<Event> changes, KeyRange range)
+    private int CountCreated(long revision, ReadOnlySpan<Change> changes, KeyRange range)
     {
         var created = 0;
-        foreach (var change in changes)
+        foreach (var (index, sub) in changes)
         {
             Counts.Visited++;
-            if (range.Contains(change.Kv.Key))
+            if (range.Contains(index.Key))
             {
-                created += change.IsCreate ? 1 : change.Kv.IsTombstone ? -1 : 0;
+                var version = index.Versions[index.Find(new Revision(revision, sub))];
+                created += version.Number == 1 ? 1 : version.IsTombstone ? -1 : 0;
             }
         }
 
@@ -378,7 +401,7 @@ internal sealed class MvccStore
     {
         if (compare.Range.IsSingle)
         {
-            return compare.HoldsFor(_keys.Find(compare.Range.Key)?.Live);
+            return compare.HoldsFor(_keys.Find(compare.Range.Key)?.Live is { } only ? Operand(only) : null);
         }
 
         var isAny = false;
@@ -388,7 +411,7 @@ internal sealed class MvccStore
             if (index.Live is { } live)
             {
                 isAny = true;
-                if (!compare.HoldsFor(live))
+                if (!compare.HoldsFor(Operand(live)))
                 {
                     return false;
                 }
@@ -396,6 +419,9 @@ internal sealed class MvccStore
         }
 
         return isAny || compare.HoldsFor(null);
+
+        KeyValue Operand(IndexEntry entry) =>
+            compare.Target == CompareTarget.Value ? _values.Read(entry) : entry.With(default);
     }
 
     private StoreError Check(Plan plan)
@@ -429,7 +455,7 @@ internal sealed class MvccStore
             {
                 PutOp put => Apply(put),
                 DeleteRangeOp delete => Apply(delete),
-                RangeOp range => Read(range).Arrange(),
+                RangeOp range => Collect(Read(range), int.MaxValue).Arrange(_values),
                 _ => Apply(plan.Nested[next++]),
             });
         }
@@ -475,9 +501,9 @@ internal sealed class MvccStore
         var keys = lease.Keys.ToArray();
         foreach (var key in keys)
         {
-            if (_keys.Find(key) is { Live: { } live } index)
+            if (_keys.Find(key) is { IsLive: true } index)
             {
-                Record(index, KeyValue.Tombstone(index.Key, WriteRevision), live);
+                Record(index, KeyValue.Tombstone(index.Key, WriteRevision));
             }
         }
 
@@ -491,7 +517,7 @@ internal sealed class MvccStore
     private StoreError CheckLease(PutOp op) =>
         op.Lease == 0 || Leases.Find(op.Lease) is not null ? StoreError.None : StoreError.LeaseNotFound;
 
-    // --- Serves watchers that are behind. Each change references the previous key-value pair: Event.PrevKv.
+    // --- Serves watchers that are behind.
 
     /// <summary>
     /// Copies matching events from history to the watcher's buffer, from its next revision on, until the buffer is
@@ -510,11 +536,9 @@ internal sealed class MvccStore
             var versions = index.Versions;
             for (var i = index.FirstAfter(watcher.NextRevision - 1); i < versions.Length; i++)
             {
-                var revision = versions[i].Revision.Main;
-                var hasOther = i + 1 < versions.Length && versions[i + 1].Revision.Main == revision;
-
-                var isCut = stepsMax-- <= 0 && versions[i - 1].Revision.Main != revision;
-                if (isCut || !Offer(watcher, versions[i]))
+                var revision = versions[i].ModRevision;
+                var isCut = stepsMax-- <= 0 && versions[i - 1].ModRevision != revision;
+                if (isCut || !Offer(watcher, index, i))
                 {
                     return revision;
                 }
@@ -531,9 +555,10 @@ internal sealed class MvccStore
         var last = Math.Min(CurrentRevision, first + stepsMax - 1);
         for (var revision = first; revision <= last; revision++)
         {
-            foreach (var change in _log[revision])
+            foreach (var (index, sub) in _log[revision])
             {
-                if (watcher.Options.Range.Contains(change.Kv.Key) && !Offer(watcher, change))
+                if (watcher.Options.Range.Contains(index.Key)
+                    && !Offer(watcher, index, index.Find(new Revision(revision, sub))))
                 {
                     return revision;
                 }
@@ -543,19 +568,25 @@ internal sealed class MvccStore
         return last + 1;
     }
 
-    private bool Offer(Watcher watcher, Event change)
+    private bool Offer(Watcher watcher, KeyIndex index, int place)
     {
-        var isWanted = watcher.Wants(change);
+        var version = index.Versions[place];
+        if (!watcher.Wants(version.IsTombstone ? EventType.Delete : EventType.Put))
+        {
+            return true;
+        }
 
         // The same before and after the memory is freed, as on every other member.
-        var compacted = CompactRevision;
-        return !isWanted || watcher.Buffer.TryAdd(change.After(compacted));
+        var hasPrevious = watcher.WantsPrevious && version.ModRevision > CompactRevision;
+        var previous = hasPrevious && index.LiveBefore(place) is { } before ? _values.Read(before) : null;
+        var kv = _values.Read(new IndexEntry(index.Key, version));
+        return watcher.Buffer.TryAdd(new Event(kv, previous, version.Sub));
     }
 
     // --- Compaction: revisions become unreadable at once, and their memory is freed in small steps.
 
     /// <summary>True while compacted history still takes memory.</summary>
-    public bool NeedsScrub => CompactRevision > _scrubbed;
+    public bool NeedsScrub => CompactRevision > _scrubbed || _moving is not null;
 
     /// <summary>
     /// Makes every revision below <paramref name="revision"/> unreadable. <see cref="Scrub"/> frees the memory.
@@ -585,28 +616,74 @@ internal sealed class MvccStore
     /// <summary>
     /// Frees the memory of up to <paramref name="revisionsMax"/> compacted revisions. The cost depends on the changes
     /// in them, not on the number of keys: only keys that changed since the last compaction can have versions to
-    /// remove.
+    /// remove. After that, each call moves as many versions out of a segment in memory that is mostly garbage.
     /// </summary>
     public void Scrub(int revisionsMax)
     {
-        if (!NeedsScrub)
+        if (CompactRevision > _scrubbed)
         {
-            return;
+            ScrubRevisions(revisionsMax);
         }
 
+        if (CompactRevision == _scrubbed)
+        {
+            CompactSegment(revisionsMax);
+        }
+    }
+
+    /// <summary>Appends a version again, if it is still needed where it was read.</summary>
+    public void Move(KeyValue kv, in KeyVersion from)
+    {
+        if (Locate(kv.Key, from) is var (index, place))
+        {
+            index.Replace(place, Segments.Append(kv, from.Sub));
+            Segments.Free(new IndexEntry(kv.Key, from));
+        }
+    }
+
+    private (KeyIndex Index, int Place)? Locate(Bytes key, in KeyVersion version) =>
+        _keys.Find(key) is { } index && index.Find(version.Revision) is >= 0 and var place
+        && index.Versions[place].Segment == version.Segment
+            ? (index, place)
+            : null;
+
+    private void CompactSegment(int versionsMax)
+    {
+        var bytes = 0L;
+        while (versionsMax-- > 0 && bytes < _scale.MovedAtOnce && _moving?.TryDequeue(out var entry) == true)
+        {
+            if (!entry.Version.Segment.IsInMemory)
+            {
+                // It was flushed since, and is compacted outside the lock.
+                _moving = null;
+            }
+            else if (Locate(entry.Key, entry.Version) is not null)
+            {
+                Move(_values.Read(entry), entry.Version);
+                bytes += entry.KeptBytes;
+            }
+        }
+
+        if (_moving is null or { Count: 0 })
+        {
+            _moving = Segments.FindWastefulInMemory() is { } next ? new Queue<IndexEntry>(next.ReadIndex()) : null;
+        }
+    }
+
+    private void ScrubRevisions(int revisionsMax)
+    {
         var stop = Math.Min(CompactRevision, _scrubNext + revisionsMax - 1);
         for (; _scrubNext <= stop; _scrubNext++)
         {
             foreach (var change in _log[_scrubNext])
             {
-                ScrubKey(change.Kv.Key);
+                ScrubKey(change.Index);
             }
         }
 
         if (_scrubNext > CompactRevision)
         {
-            // The last write's changes still reference the pairs that they replaced.
-            _log.ForgetPrevious(CompactRevision);
+            // The last write's changes may reference keys that were removed.
             ForgetChanges();
 
             // A tombstone at the compacted revision is kept for watchers from there; the next compaction visits it
@@ -618,14 +695,15 @@ internal sealed class MvccStore
         _log.TrimBefore(_scrubNext);
     }
 
-    private void ScrubKey(Bytes key)
+    private void ScrubKey(KeyIndex index)
     {
-        if (_keys.Find(key) is { } index)
+        if (!index.IsEmpty)
         {
-            _keptBytes -= index.Compact(CompactRevision);
+            var freed = index.Compact(CompactRevision, Segments);
+            (_keptBytes, _valueBytes) = (_keptBytes - freed.Kept, _valueBytes - freed.Values);
             if (index.IsEmpty)
             {
-                _keys.Remove(index);
+                _keys.Remove(index.Key);
             }
         }
     }
@@ -636,9 +714,9 @@ internal sealed class MvccStore
     /// <param name="from">The first key, inclusive.</param>
     /// <param name="revision">The last revision to include.</param>
     /// <param name="keysMax">At least 1.</param>
-    /// <param name="events">The list to append to.</param>
+    /// <param name="entries">The list to append to.</param>
     /// <returns>The key to continue from; null at the end.</returns>
-    public Bytes? Collect(Bytes from, long revision, int keysMax, List<Event> events)
+    public Bytes? Collect(Bytes from, long revision, int keysMax, List<IndexEntry> entries)
     {
         var cursor = _keys.Seek(from);
         while (cursor.TryNext(out var index))
@@ -648,55 +726,81 @@ internal sealed class MvccStore
                 return index.Key;
             }
 
-            index.CopyTo(events, CompactRevision, revision);
+            index.CopyTo(entries, CompactRevision, revision);
         }
 
         return null;
     }
 
-    /// <summary>Loads a snapshot; the store must be new.</summary>
+    /// <summary>Builds the index of a new store from segments, which no other store may have.</summary>
     /// <exception cref="InvalidDataException">A revision is missing in the snapshot.</exception>
-    public void Restore(StoreSnapshot snapshot)
+    public void Restore(Manifest manifest)
     {
         Invariant.Holds(CurrentRevision == 1, "Only a new store is restored.");
 
-        CompactRevision = _scrubbed = snapshot.CompactRevision;
-        CurrentRevision = snapshot.Revision;
-        foreach (var lease in snapshot.Leases)
+        var mark = manifest.Mark;
+        CompactRevision = _scrubbed = mark.CompactRevision;
+        CurrentRevision = mark.Revision;
+        foreach (var lease in mark.Leases)
         {
             Leases.Add(new Lease(lease.Id, lease.Seconds, lease.Grant));
         }
 
-        Leases.Grants = snapshot.Grants;
-
-        // Snapshots of earlier releases have previous pairs that were compacted.
-        var first = _scrubNext = Math.Max(FirstWriteRevision, CompactRevision);
-        var events = snapshot.Events.Select(change => change.After(CompactRevision));
-        foreach (var change in events)
+        Leases.Grants = mark.Grants;
+        foreach (var state in manifest.Segments)
         {
-            var index = _keys.Find(change.Kv.Key) ?? new KeyIndex(change.Kv.Key);
-            Leases.Move(index.Key, index.Live?.Lease ?? 0, change.Kv.Lease);
-
-            _keys.Append(index, change);
-            _keptBytes += change.Kv.KeptBytes;
+            Segments.Add(state.Segment);
         }
 
-        _log = new EventLog(first, _scale.HistorySegment);
-        if (first == CompactRevision && events.All(change => change.Revision.Main != first))
+        _scrubNext = Math.Max(FirstWriteRevision, CompactRevision);
+        var (revisions, keys) = (new List<Revision>(), new List<KeyIndex>());
+        foreach (var index in manifest.ReadKeys())
+        {
+            index.Compact(CompactRevision, Segments);
+            foreach (var version in index.Versions)
+            {
+                Count(new IndexEntry(index.Key, version));
+                if (version.ModRevision >= _scrubNext)
+                {
+                    revisions.Add(version.Revision);
+                    keys.Add(index);
+                }
+            }
+
+            if (!index.IsEmpty)
+            {
+                _keys.Add(index);
+                Leases.Move(index.Key, 0, index.Live?.Version.Lease ?? 0);
+            }
+        }
+
+        RestoreLog(CollectionsMarshal.AsSpan(revisions), CollectionsMarshal.AsSpan(keys));
+    }
+
+    private void RestoreLog(Span<Revision> revisions, Span<KeyIndex> keys)
+    {
+        revisions.Sort(keys);
+        _log = new RevisionIndex(_scrubNext, _scale.HistoryChunk);
+        if (_scrubNext == CompactRevision && (revisions.IsEmpty || revisions[0].Main != _scrubNext))
         {
             // etcd retains no delete at the compacted revision, so that revision may have no changes left.
             _log.Append([]);
         }
 
-        var written = events.Where(change => change.Revision.Main >= first).OrderBy(change => change.Revision);
-        foreach (var changes in written.GroupBy(change => change.Revision.Main))
+        var changes = new List<Change>();
+        for (var i = 0; i < revisions.Length; changes.Clear())
         {
-            if (changes.Key != _log.Next)
+            for (; i < revisions.Length && revisions[i].Main == _log.Next; i++)
+            {
+                changes.Add(new Change(keys[i], revisions[i].Sub));
+            }
+
+            if (changes.Count == 0)
             {
                 throw new InvalidDataException($"The snapshot has nothing of revision {_log.Next}.");
             }
 
-            _log.Append(changes.ToArray());
+            _log.Append(CollectionsMarshal.AsSpan(changes));
         }
 
         if (_log.Next != CurrentRevision + 1)

@@ -12,16 +12,20 @@ internal sealed record StoreScale
     /// <summary>Thresholds so low that a few writes, keys and watchers cross each of them.</summary>
     public static StoreScale Small { get; } = new()
     {
-        HistorySegment = 2,
+        HistoryChunk = 2,
         IndexOrder = 4,
         WatcherTable = 1,
         CollectedAtOnce = 1,
         RenewalsKept = 0,
         LeasesAtOnce = 1,
+        SegmentBytes = 2000,
+        ChunkBytes = 64,
+        GarbageBytes = 1,
+        MovedAtOnce = 1,
     };
 
-    /// <summary>The number of revisions in a segment of the event log. At least 1.</summary>
-    public int HistorySegment { get; init; } = 1024;
+    /// <summary>The number of revisions in a chunk of the index by revision. At least 1.</summary>
+    public int HistoryChunk { get; init; } = 1024;
 
     /// <summary>
     /// The maximum number of children of an inner node of the index, and of keys in a leaf. At least 4.
@@ -33,7 +37,7 @@ internal sealed record StoreScale
     /// </summary>
     public int WatcherTable { get; init; } = 16;
 
-    /// <summary>The number of keys that a snapshot collects before it releases the lock. At least 1.</summary>
+    /// <summary>The keys that a range or a snapshot visits before it releases the lock. At least 1.</summary>
     public int CollectedAtOnce { get; init; } = 1024;
 
     /// <summary>
@@ -43,4 +47,16 @@ internal sealed record StoreScale
 
     /// <summary>The number of leases that expire before a pause: etcd's rate. At least 1.</summary>
     public int LeasesAtOnce { get; init; } = 500;
+
+    /// <summary>The size at which a segment of values is sealed, in bytes. At least 1.</summary>
+    public int SegmentBytes { get; init; } = 32 << 20;
+
+    /// <summary>The bytes by which a segment grows in memory; below the size of large objects. At least 1.</summary>
+    public int ChunkBytes { get; init; } = 32 << 10;
+
+    /// <summary>The bytes of garbage below which a segment is not worth compacting. At least 1.</summary>
+    public int GarbageBytes { get; init; } = 1 << 20;
+
+    /// <summary>The bytes that compacting a segment moves before it releases the lock. At least 1.</summary>
+    public int MovedAtOnce { get; init; } = 128 << 10;
 }

@@ -25,7 +25,7 @@ public sealed record StoreStats(
     public int Leases { get; init; }
 
     /// <summary>
-    /// The memory of all retained versions in bytes, including compacted ones that are not yet freed.
+    /// The size of all retained versions in bytes, including compacted ones that are not yet freed.
     /// </summary>
     public long SizeBytes { get; init; }
 

@@ -49,6 +49,9 @@ public sealed class WatchableStore
     /// <summary>The thresholds at which the store changes its algorithms.</summary>
     internal StoreScale Scale => _options.Scale;
 
+    /// <summary>Who reads values outside the lock.</summary>
+    internal ReadPins Pins { get; } = new();
+
     /// <summary>The revision of the last write; 1 before the first.</summary>
     public long CurrentRevision
     {
@@ -74,7 +77,7 @@ public sealed class WatchableStore
     }
 
     /// <summary>
-    /// The memory of all retained versions in bytes, including compacted ones that are not yet freed.
+    /// The size of all retained versions in bytes, including compacted ones that are not yet freed.
     /// </summary>
     public long SizeBytes
     {
@@ -83,6 +86,18 @@ public sealed class WatchableStore
             lock (_gate)
             {
                 return _mvcc.SizeBytes;
+            }
+        }
+    }
+
+    /// <inheritdoc cref="MvccStore.IndexBytes"/>
+    internal long IndexBytes
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _mvcc.IndexBytes;
             }
         }
     }
@@ -98,16 +113,34 @@ public sealed class WatchableStore
     public Result<TxnResult> Txn(TxnOp op) => Write(op, static (mvcc, op) => mvcc.Txn(op));
 
     /// <summary>Reads the keys of a range, at the current or an earlier revision.</summary>
+    /// <remarks>The store serves other requests while it reads a large range.</remarks>
     public Result<RangeResult> Range(RangeOp op)
     {
-        Result<FoundRange> found;
-        lock (_gate)
+        using var pin = Pins.Take();
+        FoundRange? found = null;
+        while (found is null or { Next: not null })
         {
-            found = _mvcc.Find(op);
+            lock (_gate)
+            {
+                _mvcc.ThrowIfFailed();
+
+                // History is immutable, so the steps are consistent with each other unless it was compacted meanwhile.
+                if (found is null || found.Revision < _mvcc.CompactRevision)
+                {
+                    var begun = _mvcc.Find(op);
+                    if (!begun.IsOk)
+                    {
+                        return begun.Error;
+                    }
+
+                    found = begun.Value;
+                }
+
+                _mvcc.Collect(found, _options.Scale.CollectedAtOnce);
+            }
         }
 
-        // Key-value pairs are immutable, so they are filtered, sorted and copied outside the lock.
-        return found.IsOk ? found.Value.Arrange() : found.Error;
+        return found.Arrange(new ValueReader());
     }
 
     /// <summary>
@@ -201,6 +234,7 @@ public sealed class WatchableStore
         WakeList wakes;
         lock (_gate)
         {
+            _mvcc.ThrowIfFailed();
             var before = _mvcc.CurrentRevision;
             result = write(_mvcc, op);
             if (_mvcc.CurrentRevision > before)
@@ -311,27 +345,24 @@ public sealed class WatchableStore
     // --- Exports and restores the whole retained history, for hashes, backups and new members.
 
     /// <summary>Creates a store from a snapshot.</summary>
-    /// <param name="snapshot">Shared with the new store, not copied.</param>
+    /// <param name="snapshot">The content of the new store.</param>
     /// <param name="options">The store's limits; null for the defaults.</param>
     /// <exception cref="InvalidDataException">A revision is missing in the snapshot.</exception>
     public WatchableStore(StoreSnapshot snapshot, StoreOptions? options = null)
-        : this(options) => _mvcc.Restore(snapshot);
+        : this(options) => _mvcc.Restore(SnapshotImport.Of(snapshot, Scale));
 
     /// <summary>
     /// Replaces the store's content with a snapshot. Existing watchers stay: they receive what they missed from the
     /// snapshot's history, or are canceled if it was compacted.
     /// </summary>
-    /// <param name="snapshot">From the same history, and not older than this store. Shared, not copied.</param>
-    /// <param name="built">What <see cref="Build"/> returned for it; null to build it now.</param>
-    /// <exception cref="InvalidDataException">A revision is missing in the snapshot; nothing was changed.</exception>
-    internal void Install(StoreSnapshot snapshot, MvccStore? built = null)
+    /// <param name="mvcc">From <see cref="Build"/>; of the same history, and not older than this store.</param>
+    internal void Install(MvccStore mvcc)
     {
-        var mvcc = built ?? Build(snapshot);
         WakeList wakes;
         lock (_gate)
         {
             var before = _mvcc.CurrentRevision;
-            Invariant.Holds(snapshot.Revision >= before, "A store is not replaced by an older one.");
+            Invariant.Holds(mvcc.CurrentRevision >= before, "A store is not replaced by an older one.");
             _mvcc = mvcc;
             FallBehind(before + 1);
             wakes = TakeWakes();
@@ -345,10 +376,10 @@ public sealed class WatchableStore
     /// is done in advance where others would wait. Thread-safe.
     /// </summary>
     /// <exception cref="InvalidDataException">A revision is missing in the snapshot.</exception>
-    internal MvccStore Build(StoreSnapshot snapshot)
+    internal MvccStore Build(Manifest manifest)
     {
         var mvcc = new MvccStore(_options, _mvcc.Counts);
-        mvcc.Restore(snapshot);
+        mvcc.Restore(manifest);
         return mvcc;
     }
 
@@ -381,6 +412,17 @@ public sealed class WatchableStore
     /// </remarks>
     public Result<StoreSnapshot> ReadSnapshot(long revision = 0)
     {
+        using var pin = Pins.Take();
+        var snapshot = OpenSnapshot(revision);
+        return snapshot.IsOk ? new StoreSnapshot(snapshot.Value.Mark, snapshot.Value.Events) : snapshot;
+    }
+
+    /// <summary>
+    /// Like <see cref="ReadSnapshot"/>, but values are only read when the snapshot is enumerated. Until then, the
+    /// caller must hold one of the <see cref="Pins"/>.
+    /// </summary>
+    internal Result<StoreSnapshot> OpenSnapshot(long revision = 0)
+    {
         while (true)
         {
             SnapshotMark mark;
@@ -392,38 +434,22 @@ public sealed class WatchableStore
                     return error;
                 }
 
-                mark = MarkSnapshot();
+                mark = revision > 0 ? Mark() with { Revision = revision } : Mark();
             }
 
-            if (ReadSnapshot(revision > 0 ? mark with { Revision = revision } : mark) is { } snapshot)
+            if (Collect(mark.Revision, mark.CompactRevision) is { } entries)
             {
-                return snapshot;
+                return StoreSnapshot.Of(mark, entries);
             }
         }
     }
-
-    /// <summary>Marks the current state, so that a snapshot of it can be read later. Cheap.</summary>
-    internal SnapshotMark MarkSnapshot()
-    {
-        lock (_gate)
-        {
-            return new SnapshotMark(
-                _mvcc.CurrentRevision, _mvcc.CompactRevision, ListLeases(), _mvcc.Leases.Grants);
-        }
-    }
-
-    /// <summary>Reads the snapshot of a marked state, regardless of later writes.</summary>
-    /// <returns>Null if history was compacted since.</returns>
-    internal StoreSnapshot? ReadSnapshot(SnapshotMark mark) =>
-        Collect(mark.Revision, mark.CompactRevision) is { } events
-        ? new StoreSnapshot(mark.Revision, mark.CompactRevision, events, mark.Leases, mark.Grants)
-        : null;
 
     /// <summary>Hashes the history up to a revision. Stores with the same history return the same hash.</summary>
     /// <param name="revision">Inclusive; 0 or below for the current one.</param>
     public Result<HashResult> Hash(long revision = 0)
     {
-        var snapshot = ReadSnapshot(revision);
+        using var pin = Pins.Take();
+        var snapshot = OpenSnapshot(revision);
         return snapshot.IsOk
             ? new HashResult(
                 CurrentRevision,
@@ -433,10 +459,12 @@ public sealed class WatchableStore
             : snapshot.Error;
     }
 
+    private SnapshotMark Mark() => new(_mvcc.CurrentRevision, _mvcc.CompactRevision, ListLeases(), _mvcc.Leases.Grants);
+
     /// <summary>Returns null if history was compacted meanwhile.</summary>
-    private List<Event>? Collect(long revision, long compacted)
+    private List<IndexEntry>? Collect(long revision, long compacted)
     {
-        var events = new List<Event>();
+        var entries = new List<IndexEntry>();
         for (Bytes? from = Bytes.Empty; from is not null;)
         {
             lock (_gate)
@@ -447,26 +475,83 @@ public sealed class WatchableStore
                 }
 
                 // History up to the revision is immutable, so the parts are consistent with each other.
-                from = _mvcc.Collect(from.Value, revision, _options.Scale.CollectedAtOnce, events);
+                from = _mvcc.Collect(from.Value, revision, _options.Scale.CollectedAtOnce, entries);
             }
         }
 
-        return events;
+        return entries;
+    }
+
+    // --- Segments: what a durable member flushes to files, and compacts.
+
+    /// <summary>
+    /// The bytes that were appended to segments since the last <see cref="Checkpoint"/>, and whether compacting
+    /// segments and another checkpoint would free much.
+    /// </summary>
+    internal (long AppendedBytes, bool HasGarbage) Backlog
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return (_mvcc.Segments.AppendedBytes, _mvcc.Segments.HasGarbage && !_mvcc.NeedsScrub);
+            }
+        }
+    }
+
+    /// <summary>Seals the segments, and returns the current state. Takes no time for what has not changed.</summary>
+    internal Manifest Checkpoint()
+    {
+        lock (_gate)
+        {
+            _mvcc.ThrowIfFailed();
+            return new Manifest(Mark(), _mvcc.Segments.Mark());
+        }
+    }
+
+    /// <inheritdoc cref="ValueSegments.CountBytes"/>
+    internal (long InMemory, long InFiles) CountSegmentBytes()
+    {
+        lock (_gate)
+        {
+            return _mvcc.Segments.CountBytes();
+        }
+    }
+
+    /// <inheritdoc cref="ValueSegments.FindCompactable"/>
+    internal SegmentState? FindCompactable()
+    {
+        lock (_gate)
+        {
+            return _mvcc.Segments.FindCompactable();
+        }
+    }
+
+    /// <summary>Appends versions again, if they are still needed where they were read.</summary>
+    internal void Move(List<(KeyValue Kv, KeyVersion From)> versions)
+    {
+        lock (_gate)
+        {
+            foreach (var (kv, from) in versions)
+            {
+                _mvcc.Move(kv, from);
+            }
+        }
     }
 
     // --- Watch streams and watchers: creation, cancellation, progress, and waiting for responses.
 
     /// <summary>Opens a stream for watchers. The caller must dispose it.</summary>
-    public WatchStream OpenStream() => OpenStream(int.MaxValue);
+    public WatchStream OpenStream() => OpenStream(int.MaxValue, hasAllPrevious: true);
 
     /// <summary>
     /// Opens a stream for up to <paramref name="watchersMax"/> watchers at a time; further ones are rejected.
     /// </summary>
-    internal WatchStream OpenStream(int watchersMax)
+    internal WatchStream OpenStream(int watchersMax, bool hasAllPrevious = false)
     {
         lock (_gate)
         {
-            var stream = new WatchStream(this, ++_streamsOpened, watchersMax);
+            var stream = new WatchStream(this, ++_streamsOpened, watchersMax) { HasAllPrevious = hasAllPrevious };
             _streams.Add(stream);
             return stream;
         }
@@ -763,6 +848,7 @@ public sealed class WatchableStore
         WakeList wakes;
         lock (_gate)
         {
+            _mvcc.ThrowIfFailed();
             isRead = ReadNext(stream, out response);
 
             // To make room for events, watchers of other streams may have released theirs.
@@ -817,13 +903,14 @@ public sealed class WatchableStore
 
         foreach (var change in _mvcc.LastChanges)
         {
+            Event? withPrevious = null;
             foreach (var watchers in _synced.Matching(change.Kv.Key))
             {
                 for (var place = 0; place < watchers.Length; place++)
                 {
                     if (watchers[place] is { } watcher)
                     {
-                        Notify(watcher, change);
+                        Notify(watcher, watcher.WantsPrevious ? withPrevious ??= _mvcc.WithPrevious(change) : change);
                     }
                 }
             }
@@ -874,7 +961,7 @@ public sealed class WatchableStore
     private void Notify(Watcher watcher, Event change)
     {
         var revision = change.Revision.Main;
-        if (watcher.State != WatcherState.Synced || revision < watcher.NextRevision || !watcher.Wants(change))
+        if (watcher.State != WatcherState.Synced || revision < watcher.NextRevision || !watcher.Wants(change.Type))
         {
             return;
         }

@@ -13,6 +13,14 @@ public interface IDiskFile : IDisposable
     ValueTask<int> ReadAsync(long offset, Memory<byte> buffer);
 
     /// <summary>
+    /// Like <see cref="ReadAsync"/>, but on the calling thread. Any number of threads may call it at once on a file
+    /// that is not being changed.
+    /// </summary>
+    /// <exception cref="NotSupportedException">The implementation reads only asynchronously.</exception>
+    int Read(long offset, Span<byte> buffer) =>
+        throw new NotSupportedException($"{GetType()} does not implement {nameof(IDiskFile)}.{nameof(Read)}.");
+
+    /// <summary>
     /// Writes <paramref name="bytes"/> at <paramref name="offset"/>, and extends the file if necessary.
     /// </summary>
     /// <exception cref="IOException">

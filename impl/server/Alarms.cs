@@ -2,17 +2,17 @@ using Vigil.Api;
 
 namespace Vigil.Server;
 
-/// <summary>The raised alarms of all members, until an operator disarms them. Thread-safe.</summary>
+/// <summary>The raised alarms of all members. Thread-safe.</summary>
 /// <remarks>
-/// The quota is checked elsewhere: <see cref="LocalMember"/> raises NOSPACE when a write would exceed
-/// <see cref="ServerLimits.QuotaBytes"/>, and refuses writes while that alarm is raised. Source: etcd
-/// <c>server/etcdserver/api/v3alarm</c>.
+/// <see cref="Upkeep.SpaceCheck"/> raises and disarms NOSPACE, and <see cref="LocalMember"/> refuses writes while it is
+/// raised. Source: etcd <c>server/etcdserver/api/v3alarm</c>.
 /// </remarks>
 internal sealed class Alarms
 {
-    /// <summary>Guards <see cref="_raised"/>.</summary>
+    /// <summary>Guards the fields below.</summary>
     private readonly object _gate = new();
     private readonly SortedSet<(AlarmType Type, ulong MemberId)> _raised = [];
+    private SortedSet<(AlarmType Type, ulong MemberId)> _recovered = [];
 
     /// <summary>Whether any member has raised NOSPACE: nothing may be added.</summary>
     public bool IsNoSpace => Has(AlarmType.Nospace);
@@ -28,6 +28,24 @@ internal sealed class Alarms
         lock (_gate)
         {
             return _raised.Contains((type, memberId));
+        }
+    }
+
+    /// <summary>Whether an alarm has been raised since before this process started.</summary>
+    public bool IsRecovered(ulong memberId, AlarmType type)
+    {
+        lock (_gate)
+        {
+            return _recovered.Contains((type, memberId));
+        }
+    }
+
+    /// <summary>Notes that the raised alarms are from before this process started.</summary>
+    public void MarkRecovered()
+    {
+        lock (_gate)
+        {
+            _recovered = [.. _raised];
         }
     }
 
@@ -47,9 +65,8 @@ internal sealed class Alarms
     {
         lock (_gate)
         {
-            var wasRaised = _raised.Remove((type, memberId));
-
-            return wasRaised;
+            _recovered.Remove((type, memberId));
+            return _raised.Remove((type, memberId));
         }
     }
 
@@ -93,6 +110,7 @@ internal sealed class Alarms
         {
             _raised.Clear();
             _raised.UnionWith(alarms.Select(alarm => (alarm.Alarm, alarm.MemberID)));
+            _recovered.IntersectWith(_raised);
         }
     }
 

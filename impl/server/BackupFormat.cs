@@ -39,32 +39,38 @@ internal static class BackupFormat
         return part;
     }
 
-    /// <summary>Reads the store and the users.</summary>
-    /// <param name="bytes">The file's content without the SHA-256 at the end.</param>
+    /// <summary>Reads the users, and checks the store, which is read again whenever it is enumerated.</summary>
+    /// <param name="read">Reads a number of bytes from an offset, in parts that are valid until the next one.</param>
+    /// <param name="length">The file's length without the SHA-256 at the end.</param>
     /// <exception cref="InvalidDataException">
     /// The data is not a snapshot, or is damaged; the message says where.
     /// </exception>
-    public static (StoreSnapshot Store, AuthSnapshot? Auth) Read(ReadOnlySpan<byte> bytes)
+    public static (StoreSnapshot Store, AuthSnapshot? Auth) Read(
+        Func<long, long, IEnumerable<ReadOnlyMemory<byte>>> read, long length)
     {
-        if (!bytes.EndsWith(Magic))
+        var end = Last(Math.Min(length, EndBytes));
+        if (end.Length < EndBytes || !end.AsSpan().EndsWith(Magic))
         {
-            return (SnapshotFormat.Read(bytes), null);
+            return (SnapshotFormat.Read(read(0, length), length), null);
         }
 
-        var length = BinaryPrimitives.ReadInt32LittleEndian(bytes[^EndBytes..]);
-        var partLength = (length + (long)EndBytes + Alignment - 1) / Alignment * Alignment;
-        if (length < 0 || partLength > bytes.Length)
-        {
-            throw Damaged();
-        }
-
-        var part = bytes[^(int)partLength..];
-        if (BinaryPrimitives.ReadUInt32LittleEndian(part[^12..]) != StoreHash.Add(0, part[..^12]))
+        var authLength = BinaryPrimitives.ReadInt32LittleEndian(end);
+        var partLength = (authLength + (long)EndBytes + Alignment - 1) / Alignment * Alignment;
+        if (authLength < 0 || partLength > Math.Min(length, Array.MaxLength))
         {
             throw Damaged();
         }
 
-        return (SnapshotFormat.Read(bytes[..^part.Length]), AuthSnapshot.Parser.ParseFrom(part[..length]));
+        var part = Last(partLength);
+        if (BinaryPrimitives.ReadUInt32LittleEndian(part.AsSpan(^12)) != StoreHash.Add(0, part.AsSpan(..^12)))
+        {
+            throw Damaged();
+        }
+
+        length -= partLength;
+        return (SnapshotFormat.Read(read(0, length), length), AuthSnapshot.Parser.ParseFrom(part, 0, authLength));
+
+        byte[] Last(long bytes) => [.. read(length - bytes, bytes).SelectMany(static one => one.ToArray())];
     }
 
     private static InvalidDataException Damaged() => new("The snapshot's users are damaged: their checksum is wrong.");

@@ -1,12 +1,14 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Api;
+using Vigil.Storage;
 
 namespace Vigil.Server;
 
 /// <summary>
 /// Checks every client call before it reaches its service: whether a learner may serve it, and whether there is a
-/// leader if the client requires one. Thread-safe.
+/// leader if the client requires one. A call that meets a damaged or closed file is told that the member stops, which
+/// reports the cause itself. Thread-safe.
 /// </summary>
 /// <remarks>
 /// A learner may be far behind, so it only serves calls that accept stale data. A refused call has no effect. Source:
@@ -15,11 +17,18 @@ namespace Vigil.Server;
 internal sealed class CallAdmission(LocalMember member) : Interceptor
 {
     /// <inheritdoc/>
-    public override Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
+    public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
     {
         Admit(context, isForLearners: request is StatusRequest or RangeRequest { Serializable: true });
-        return continuation(request, context);
+        try
+        {
+            return await continuation(request, context);
+        }
+        catch (StorageException)
+        {
+            throw EtcdErrors.Stopped.ToException();
+        }
     }
 
     /// <inheritdoc/>
@@ -30,7 +39,7 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         ServerStreamingServerMethod<TRequest, TResponse> continuation)
     {
         Admit(context, isForLearners: request is SnapshotRequest);
-        return continuation(request, responseStream, context);
+        return EndAsync(continuation(request, responseStream, context));
     }
 
     /// <inheritdoc/>
@@ -41,7 +50,19 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         DuplexStreamingServerMethod<TRequest, TResponse> continuation)
     {
         Admit(context, isForLearners: false);
-        return continuation(requestStream, responseStream, context);
+        return EndAsync(continuation(requestStream, responseStream, context));
+    }
+
+    private static async Task EndAsync(Task call)
+    {
+        try
+        {
+            await call;
+        }
+        catch (StorageException)
+        {
+            throw EtcdErrors.Stopped.ToException();
+        }
     }
 
     private void Admit(ServerCallContext context, bool isForLearners)

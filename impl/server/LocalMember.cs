@@ -3,6 +3,7 @@ using Vigil.Api;
 using Vigil.Core;
 using Vigil.Seams;
 using Vigil.Server.Auth;
+using Vigil.Server.Upkeep;
 
 namespace Vigil.Server;
 
@@ -47,6 +48,7 @@ internal sealed class LocalMember
         Identity = identity;
         Limits = limits;
         Supervisor = supervisor;
+        Space = new SpaceCheck(this);
     }
 
     /// <summary>The key-value store.</summary>
@@ -72,6 +74,9 @@ internal sealed class LocalMember
 
     /// <summary>The raised alarms.</summary>
     public Alarms Alarms { get; }
+
+    /// <summary>Decides whether there is room for a write.</summary>
+    public SpaceCheck Space { get; }
 
     internal Supervisor Supervisor { get; }
 
@@ -194,10 +199,7 @@ internal sealed class LocalMember
         }
     }
 
-    /// <summary>
-    /// Refuses a write that would exceed <see cref="ServerLimits.QuotaBytes"/>, and any that adds data while NOSPACE
-    /// is raised.
-    /// </summary>
+    /// <summary>Refuses a write for which there is no room, and any that adds data while NOSPACE is raised.</summary>
     private void CheckQuota(long bytes)
     {
         if (bytes == 0)
@@ -205,9 +207,8 @@ internal sealed class LocalMember
             return;
         }
 
-        if (Limits.QuotaBytes > 0 && Store.SizeBytes + bytes > Limits.QuotaBytes)
+        if (!Space.TryAdmit(bytes))
         {
-            Cluster.RaiseNoSpace();
             throw EtcdErrors.NoSpace.ToException();
         }
 

@@ -104,7 +104,8 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
         // The users are read first. A user that is added between the two reads may have written keys of the snapshot
         // and is missing from it, which is harmless: keys do not refer to users.
         var auth = BackupFormat.WriteAuth(_member.Auth.Keep());
-        var snapshot = _member.Store.ReadSnapshot().ValueOrThrow();
+        using var pin = _member.Store.Pins.Take();
+        var snapshot = _member.Store.OpenSnapshot().ValueOrThrow();
         using var sha = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var remaining = SnapshotFormat.SizeOf(snapshot) + auth.Length;
         foreach (var chunk in SnapshotFormat.Write(snapshot).Concat(auth.Length > 0 ? [auth] : []))

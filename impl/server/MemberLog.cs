@@ -15,6 +15,9 @@ internal sealed record MemberLog(LogStore Storage, Recovered Recovered, IPeerCon
     /// <inheritdoc cref="NodeParts.KnownPeers"/>
     public IReadOnlyList<Api.Member> KnownPeers { get; init; } = [];
 
+    /// <inheritdoc cref="Upkeep.SpaceCheck.ReadDisk"/>
+    public Func<(long Free, long Total)>? ReadDisk { get; init; }
+
     /// <summary>The secret that the members share; null for none.</summary>
     public PeerSecret? Secret { get; init; }
 

@@ -39,11 +39,16 @@ public sealed record ServerLimits
     public int ValueBytesMax { get; init; } = int.MaxValue;
 
     /// <summary>
-    /// The maximum memory for keys and their history, in bytes. A request that would exceed it raises the alarm
-    /// <c>NOSPACE</c>; then nothing can be added until an operator has freed space and disarmed the alarm. 0 or below
-    /// for no limit. At most 2 GiB with a data directory, which is the maximum size of a snapshot.
+    /// The maximum size of keys, values and their history, in bytes. A request that would exceed it raises the alarm
+    /// <c>NOSPACE</c>; then nothing can be added until a tenth is free again. 0 or below for no limit.
     /// </summary>
     public long QuotaBytes { get; init; } = 2L * 1024 * 1024 * 1024;
+
+    /// <summary>
+    /// The memory that the member may use, in bytes; 0 or below for no limit. A third of it limits what its store keeps
+    /// in memory, like <see cref="QuotaBytes"/>: the index with a data directory, and all data without one.
+    /// </summary>
+    public long MemoryBudgetBytes { get; init; }
 
     /// <summary>
     /// The interval of progress notifications for idle watches that request them. Up to a tenth is added at random,

@@ -10,6 +10,7 @@ internal static class FileNames
 
     private const string LogEnd = ".wal";
     private const string SnapshotEnd = ".snap";
+    private const string ValuesEnd = ".val";
     private const string TemporaryEnd = ".tmp";
     private const int Digits = 16;
 
@@ -23,16 +24,18 @@ internal static class FileNames
     /// </summary>
     public static string Snapshot(long index, long term) => $"{Number(index)}-{Number(term)}{SnapshotEnd}";
 
+    /// <summary>The name of a file of values: its number in hexadecimal.</summary>
+    public static string Values(long number) => $"{Number(number)}{ValuesEnd}";
+
     /// <summary>
     /// The temporary name of a file that is being written. The number distinguishes concurrent writers.
     /// </summary>
     public static string Temporary(string name, int number) =>
         string.Create(CultureInfo.InvariantCulture, $"{name}.{number}{TemporaryEnd}");
 
-    public static long? ReadSegment(string name) =>
-        name.Length == Digits + LogEnd.Length && name.EndsWith(LogEnd, StringComparison.Ordinal)
-            ? ReadNumber(name.AsSpan(0, Digits))
-            : null;
+    public static long? ReadSegment(string name) => ReadNumbered(name, LogEnd);
+
+    public static long? ReadValues(string name) => ReadNumbered(name, ValuesEnd);
 
     public static (long Index, long Term)? ReadSnapshot(string name) =>
         name.Length == (2 * Digits) + 1 + SnapshotEnd.Length
@@ -52,7 +55,12 @@ internal static class FileNames
     public static bool IsOurs(string name) => IsWhole(name) || IsTemporary(name);
 
     private static bool IsWhole(string name) =>
-        name == Identity || ReadSegment(name) is not null || ReadSnapshot(name) is not null;
+        name == Identity || (ReadSegment(name) ?? ReadValues(name)) is not null || ReadSnapshot(name) is not null;
+
+    private static long? ReadNumbered(string name, string end) =>
+        name.Length == Digits + end.Length && name.EndsWith(end, StringComparison.Ordinal)
+            ? ReadNumber(name.AsSpan(0, Digits))
+            : null;
 
     private static string Number(long number) => number.ToString("x16", CultureInfo.InvariantCulture);
 

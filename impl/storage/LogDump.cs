@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Vigil.Seams;
 
 namespace Vigil.Storage;
@@ -8,7 +9,7 @@ namespace Vigil.Storage;
 /// </summary>
 internal static class LogDump
 {
-    /// <summary>Reads a directory: its identity, its snapshots, and then the log in order.</summary>
+    /// <summary>Reads a directory: its identity, snapshots and files of values, and then the log in order.</summary>
     /// <param name="disk">The directory.</param>
     /// <param name="report">Called for each item, in the order of the files.</param>
     /// <exception cref="IOException">The disk can't be read. Corruption is reported, not thrown.</exception>
@@ -23,6 +24,18 @@ internal static class LogDump
         foreach (var (index, term) in names.Select(FileNames.ReadSnapshot).OfType<(long Index, long Term)>())
         {
             await ReadSnapshotAsync(disk, index, term, report);
+        }
+
+        foreach (var name in names.Where(static name => FileNames.ReadValues(name) is not null))
+        {
+            try
+            {
+                await ReadValuesAsync(disk, name, report);
+            }
+            catch (FileNotFoundException)
+            {
+                // A running member has deleted it since it was listed.
+            }
         }
 
         var sequences = names.Select(FileNames.ReadSegment).OfType<long>().Order().ToArray();
@@ -66,6 +79,25 @@ internal static class LogDump
             Term = term,
             Bytes = file.Trouble is null ? file.Length : 0,
             Text = file.Trouble ?? file.Snapshot.Conf.ToString(),
+        });
+    }
+
+    private static async ValueTask ReadValuesAsync(IDisk disk, string name, Action<LogFrame> report)
+    {
+        var scale = StorageScale.Default;
+        using var file = new FileWindow(await disk.OpenAsync(name, create: false), scale);
+        var (sum, end) = (uint.MaxValue, file.Length - ValueFile.SumBytes);
+        for (var at = 0L; at < end; at += scale.WindowBytes)
+        {
+            sum = Checksum.Add(sum, (await file.ReadAsync(at, (int)Math.Min(end - at, scale.WindowBytes))).Span);
+        }
+
+        var isRight = end > 0
+            && BinaryPrimitives.ReadUInt32LittleEndian((await file.ReadAsync(end, ValueFile.SumBytes)).Span) == ~sum;
+        report(new LogFrame(name, 0, isRight ? LogFrameKind.Values : LogFrameKind.Damage)
+        {
+            Bytes = file.Length,
+            Text = isRight ? "" : "its checksum is wrong",
         });
     }
 

@@ -11,6 +11,9 @@ internal enum LogFrameKind
     /// <summary>A snapshot, with its index, its term and the size of its data.</summary>
     Snapshot,
 
+    /// <summary>A file of values, with its size.</summary>
+    Values,
+
     /// <summary>
     /// The header of a segment, with the hard state that it repeats. The index is that of the next entry when it was
     /// created.

@@ -25,6 +25,9 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
     /// <summary>The snapshots, both readable and corrupt.</summary>
     public SnapshotFiles Snapshots { get; } = new();
 
+    /// <summary>The numbers of the files of values.</summary>
+    public IReadOnlyList<long> Values { get; private set; } = [];
+
     /// <summary>The log; available after <see cref="ReadAsync"/>.</summary>
     public LogTail Tail => _tail ?? throw Invariant.Unreachable("The log is read before it is used.");
 
@@ -34,6 +37,7 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
     {
         var names = await disk.ListAsync();
         _leftovers.AddRange(names.Where(FileNames.IsTemporary));
+        Values = [.. names.Select(FileNames.ReadValues).OfType<long>()];
         await ReadLogAsync(names);
         var snapshot = await ReadSnapshotAsync(names);
         return new Recovered(

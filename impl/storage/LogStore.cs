@@ -3,12 +3,12 @@ using Vigil.Seams;
 
 namespace Vigil.Storage;
 
-/// <summary>A member's persistent state: its hard state and its log in segments, and its snapshots.</summary>
+/// <summary>A member's persistent state: its hard state, its log, its snapshots and the files of values.</summary>
 /// <remarks>
 /// <para>
 /// <see cref="AppendAsync"/>, <see cref="InstallSnapshotAsync"/> and <see cref="CompactAsync"/> must not be called
-/// concurrently. <c>SaveSnapshotAsync</c> and <see cref="OpenSnapshotAsync"/> may run concurrently with them, and
-/// different snapshots may be saved at the same time.
+/// concurrently. <see cref="SaveSnapshotAsync"/> may run concurrently with them, and different snapshots may be saved
+/// at the same time.
 /// </para>
 /// <para>
 /// After the first disk failure, the store has failed: it is unknown whether the operation took effect, and a later
@@ -18,9 +18,6 @@ namespace Vigil.Storage;
 /// </remarks>
 internal sealed class LogStore : IDisposable
 {
-    /// <summary>The maximum size of a snapshot's data in bytes, since a backup is read into a single array.</summary>
-    public const long SnapshotBytesMax = 2_147_400_000;
-
     private readonly IDisk _disk;
     private readonly StorageOptions _options;
     private readonly IDisposable _lock;
@@ -55,6 +52,7 @@ internal sealed class LogStore : IDisposable
         _lock = held;
         _atomicWriter = atomicWriter;
         Identity = identity;
+        Values = new ValueFiles(disk, atomicWriter);
         _files = found.Snapshots;
         _segments = [.. found.Segments];
         _writer = writer;
@@ -67,6 +65,9 @@ internal sealed class LogStore : IDisposable
     /// <summary>The identity of the store's owner.</summary>
     public StorageIdentity Identity { get; }
 
+    /// <summary>The files that the snapshots name.</summary>
+    public ValueFiles Values { get; }
+
     /// <summary>
     /// The number of bytes appended since the latest snapshot; after a start, the size of the entries after it.
     /// Thread-safe.
@@ -77,6 +78,7 @@ internal sealed class LogStore : IDisposable
     public void Dispose()
     {
         _writer.Dispose();
+        Values.Dispose();
         _lock.Dispose();
     }
 
@@ -113,7 +115,7 @@ internal sealed class LogStore : IDisposable
     /// <summary>Gets the identity of the store on a disk. Read-only, and needs no lock.</summary>
     /// <returns>
     /// Null if there is no store: the disk is empty, or has the remains of an unfinished creation, in which nothing
-    /// was acknowledged yet. <see cref="CreateAsync"/> may be called then.
+    /// was acknowledged yet. <c>CreateAsync</c> may be called then.
     /// </returns>
     /// <exception cref="StorageException">
     /// The disk has other files, or the store is corrupt or has a newer format.
@@ -154,8 +156,22 @@ internal sealed class LogStore : IDisposable
     /// <param name="options">The configuration.</param>
     /// <exception cref="StorageException">The disk is not empty, or another process uses it.</exception>
     /// <exception cref="IOException">The disk failed, and has no store.</exception>
+    public static ValueTask<LogStore> CreateAsync(
+        IDisk disk, StorageIdentity identity, HardState hardState, Snapshot? founding, StorageOptions options) =>
+        CreateAsync(disk, identity, _ => new((hardState, founding)), options);
+
+    /// <summary>Creates a store whose first snapshot has files of values.</summary>
+    /// <param name="disk">Empty, or with the remains of an unfinished creation.</param>
+    /// <param name="identity">The identity of the store's owner.</param>
+    /// <param name="begin">Writes the files, and returns the initial hard state and the snapshot.</param>
+    /// <param name="options">The configuration.</param>
+    /// <exception cref="StorageException">The disk is not empty, or another process uses it.</exception>
+    /// <exception cref="IOException">The disk failed, and has no store.</exception>
     public static async ValueTask<LogStore> CreateAsync(
-        IDisk disk, StorageIdentity identity, HardState hardState, Snapshot? founding, StorageOptions options)
+        IDisk disk,
+        StorageIdentity identity,
+        Func<ValueFiles, ValueTask<(HardState, Snapshot?)>> begin,
+        StorageOptions options)
     {
         Invariant.Holds(identity is { ClusterId: not 0, MemberId: not 0 }, "A store has an owner.");
         var held = await LockAsync(disk);
@@ -166,13 +182,10 @@ internal sealed class LogStore : IDisposable
                 throw Refusals.Used(disk);
             }
 
-            foreach (var name in await disk.ListAsync())
-            {
-                await disk.DeleteAsync(name);
-            }
-
+            await ClearAsync(disk);
             var atomicWriter = new AtomicFileWriter(disk, options);
             await atomicWriter.SyncNamesAsync();
+            var (hardState, founding) = await BeginAsync(disk, atomicWriter, begin);
             if (founding is not null)
             {
                 await SnapshotFile.WriteAsync(atomicWriter, identity.ClusterId, founding);
@@ -241,7 +254,42 @@ internal sealed class LogStore : IDisposable
         var recovered = await recovery.ReadAsync();
         var atomicWriter = new AtomicFileWriter(disk, options);
         var writer = await recovery.RepairAsync(atomicWriter);
-        return (new LogStore(disk, identity, options, held, atomicWriter, recovery, writer), recovered);
+        var store = new LogStore(disk, identity, options, held, atomicWriter, recovery, writer);
+        try
+        {
+            await store.Values.OpenAsync(recovery.Values);
+            return (store, recovered);
+        }
+        catch
+        {
+            store.Values.Dispose();
+            writer.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Leaves no file if the initial state turns out to be invalid.</summary>
+    private static async ValueTask<(HardState, Snapshot?)> BeginAsync(
+        IDisk disk, AtomicFileWriter atomicWriter, Func<ValueFiles, ValueTask<(HardState, Snapshot?)>> begin)
+    {
+        try
+        {
+            using var values = new ValueFiles(disk, atomicWriter);
+            return await begin(values);
+        }
+        catch (InvalidDataException)
+        {
+            await ClearAsync(disk);
+            throw;
+        }
+    }
+
+    private static async ValueTask ClearAsync(IDisk disk)
+    {
+        foreach (var name in await disk.ListAsync())
+        {
+            await disk.DeleteAsync(name);
+        }
     }
 
     private static async ValueTask<IDisposable> LockAsync(IDisk disk) =>
@@ -350,7 +398,7 @@ internal sealed class LogStore : IDisposable
     /// Saves a snapshot of the applied state. This does not change the log; <see cref="CompactAsync"/> does.
     /// </summary>
     /// <param name="snapshot">
-    /// At an index that is durable in the log. If it already exists, it is not written again.
+    /// At an index that is durable in the log. It replaces one at the same index, whose state is the same.
     /// </param>
     /// <exception cref="IOException">The disk failed, now or earlier.</exception>
     public async ValueTask SaveSnapshotAsync(Snapshot snapshot)
@@ -411,7 +459,6 @@ internal sealed class LogStore : IDisposable
     /// latest.
     /// </summary>
     /// <param name="keepFrom">The first entry to keep. Entries after the latest snapshot are always kept.</param>
-    /// <remarks>Snapshots that are being read are deleted the next time.</remarks>
     /// <exception cref="IOException">The disk failed, now or earlier.</exception>
     public async ValueTask CompactAsync(long keepFrom)
     {
@@ -439,42 +486,9 @@ internal sealed class LogStore : IDisposable
         }
     }
 
-    /// <summary>Opens a snapshot to read it. It is not deleted before the reader is disposed.</summary>
-    /// <returns>Null if it no longer exists.</returns>
-    /// <exception cref="IOException">The disk can't be read.</exception>
-    public async ValueTask<SnapshotFileReader?> OpenSnapshotAsync(long index, long term)
-    {
-        if (!_files.Borrow(index, term))
-        {
-            return null;
-        }
-
-        try
-        {
-            return await SnapshotFileReader.OpenAsync(
-                _disk, Identity.ClusterId, index, term, _options.Scale, () => _files.Return(index, term));
-        }
-        catch (Exception e)
-        {
-            _files.Return(index, term);
-            if (e is FileNotFoundException)
-            {
-                return null;
-            }
-
-            throw;
-        }
-    }
-
     private async ValueTask WriteSnapshotAsync(Snapshot snapshot)
     {
         Invariant.Holds(snapshot is { Index: > 0, Term: > 0 }, "A snapshot has the index and the term of an entry.");
-        // An existing file may be in use, and has the same content: a state is identified by its index and its term.
-        if (_files.Contains(snapshot.Index, snapshot.Term))
-        {
-            return;
-        }
-
         try
         {
             await SnapshotFile.WriteAsync(_atomicWriter, Identity.ClusterId, snapshot);

@@ -10,7 +10,7 @@ namespace Vigil.Storage;
 ///   magic "VIGILSTA" 8 | version 4 | voters 4 | learners 4 | index 8 | term 8 | cluster 8 | data length 8
 ///   ids of the voters and of the learners, 8 each | data | sum of all before 4
 /// </code>
-/// Little-endian.
+/// Little-endian. The data of version 1 have all keys and values; those of version 2 name files of values.
 /// </remarks>
 internal static class SnapshotFile
 {
@@ -20,7 +20,7 @@ internal static class SnapshotFile
     /// <summary>No cluster has as many voters or learners.</summary>
     public const int MembersMax = 1 << 20;
 
-    private const int Version = 1;
+    private const int Version = 2;
 
     private static ReadOnlySpan<byte> Magic => "VIGILSTA"u8;
 
@@ -46,25 +46,20 @@ internal static class SnapshotFile
         }
 
         return atomicWriter.WriteAsync(
-            FileNames.Snapshot(snapshot.Index, snapshot.Term), Summed(head, length, snapshot.Parts));
+            FileNames.Snapshot(snapshot.Index, snapshot.Term), Checksum.Append(Counted(head, length, snapshot.Parts)));
     }
 
-    private static IEnumerable<ReadOnlyMemory<byte>> Summed(
+    private static IEnumerable<ReadOnlyMemory<byte>> Counted(
         byte[] head, long length, IEnumerable<ReadOnlyMemory<byte>> data)
     {
-        var sum = Checksum.Add(uint.MaxValue, head);
         yield return head;
         foreach (var part in data)
         {
-            sum = Checksum.Add(sum, part.Span);
             length -= part.Length;
             yield return part;
         }
 
         Invariant.Holds(length == 0, "A snapshot has the length that it was announced with.");
-        var end = new byte[SumBytes];
-        BinaryPrimitives.WriteUInt32LittleEndian(end, ~sum);
-        yield return end;
     }
 
     /// <summary>Why a header can't be read; null if it can.</summary>

@@ -10,15 +10,13 @@ namespace Vigil.Storage;
 /// </summary>
 internal sealed class SnapshotFileReader : IDisposable
 {
-    private readonly IDisk _disk;
     private readonly FileWindow _file;
     private readonly StorageScale _scale;
-    private readonly Action? _onDispose;
     private long _at;
     private uint _sum = uint.MaxValue;
 
-    private SnapshotFileReader(IDisk disk, FileWindow file, Snapshot snapshot, StorageScale scale, Action? onDispose) =>
-        (_disk, _file, Snapshot, _scale, _onDispose) = (disk, file, snapshot, scale, onDispose);
+    private SnapshotFileReader(FileWindow file, Snapshot snapshot, StorageScale scale) =>
+        (_file, Snapshot, _scale) = (file, snapshot, scale);
 
     /// <summary>The snapshot without its data. It has no members if its header is damaged.</summary>
     public Snapshot Snapshot { get; private set; }
@@ -35,16 +33,14 @@ internal sealed class SnapshotFileReader : IDisposable
     /// <param name="index">The snapshot's index.</param>
     /// <param name="term">The snapshot's term.</param>
     /// <param name="scale">The sizes to read in.</param>
-    /// <param name="onDispose">Called when the reader is disposed, but not if this method throws.</param>
     /// <exception cref="FileNotFoundException">The snapshot does not exist.</exception>
     public static async ValueTask<SnapshotFileReader> OpenAsync(
-        IDisk disk, ulong? cluster, long index, long term, StorageScale scale, Action? onDispose = null)
+        IDisk disk, ulong? cluster, long index, long term, StorageScale scale)
     {
         var file = new FileWindow(await disk.OpenAsync(FileNames.Snapshot(index, term), create: false), scale);
         try
         {
-            var reader = new SnapshotFileReader(
-                disk, file, new Snapshot(index, term, ConfState.Empty, default), scale, onDispose);
+            var reader = new SnapshotFileReader(file, new Snapshot(index, term, ConfState.Empty, default), scale);
             reader.Trouble = await reader.BeginAsync(cluster);
             return reader;
         }
@@ -56,10 +52,9 @@ internal sealed class SnapshotFileReader : IDisposable
     }
 
     /// <summary>Reads the next part of the data, which is valid until the next call.</summary>
-    /// <param name="bytesMax">The most bytes to return, at least 1; null for a suitable number.</param>
     /// <returns>Null at the end, or if there is <see cref="Trouble"/>.</returns>
     /// <exception cref="IOException">The disk can't be read.</exception>
-    public async ValueTask<ReadOnlyMemory<byte>?> NextAsync(int? bytesMax = null)
+    public async ValueTask<ReadOnlyMemory<byte>?> NextAsync()
     {
         var left = _file.Length - SnapshotFile.SumBytes - _at;
         if (Trouble is null && left == 0)
@@ -74,7 +69,7 @@ internal sealed class SnapshotFileReader : IDisposable
             return null;
         }
 
-        var part = await _file.ReadAsync(_at, (int)Math.Min(left, bytesMax ?? _scale.WindowBytes));
+        var part = await _file.ReadAsync(_at, (int)Math.Min(left, _scale.WindowBytes));
         if (part.IsEmpty)
         {
             Trouble = "it ended while it was read";
@@ -98,20 +93,7 @@ internal sealed class SnapshotFileReader : IDisposable
         return Trouble is null ? data : null;
     }
 
-    /// <exception cref="StorageException">There is <see cref="Trouble"/>.</exception>
-    public void ThrowIfDamaged()
-    {
-        if (Trouble is not null)
-        {
-            throw Refusals.Damaged(_disk, FileNames.Snapshot(Snapshot.Index, Snapshot.Term), 0, Trouble);
-        }
-    }
-
-    public void Dispose()
-    {
-        _file.Dispose();
-        _onDispose?.Invoke();
-    }
+    public void Dispose() => _file.Dispose();
 
     private async ValueTask<string?> BeginAsync(ulong? cluster)
     {

@@ -1,12 +1,12 @@
 namespace Vigil.Storage;
 
-/// <summary>Tracks the existing snapshots and which of them are being read. Thread-safe.</summary>
+/// <summary>Tracks the existing snapshots. Thread-safe.</summary>
 internal sealed class SnapshotFiles
 {
     private readonly object _lock = new();
 
-    /// <summary>The durable snapshots in ascending order, with the number of readers of each.</summary>
-    private readonly SortedDictionary<(long Index, long Term), int> _whole = [];
+    /// <summary>The durable snapshots in ascending order.</summary>
+    private readonly SortedSet<(long Index, long Term)> _whole = [];
 
     /// <summary>The corrupt snapshots; they are deleted together with older ones.</summary>
     private readonly SortedSet<(long Index, long Term)> _damaged = [];
@@ -18,7 +18,7 @@ internal sealed class SnapshotFiles
         {
             lock (_lock)
             {
-                return _whole.Count > 0 ? _whole.Keys.Last() : null;
+                return _whole.Count > 0 ? _whole.Max : null;
             }
         }
     }
@@ -28,7 +28,7 @@ internal sealed class SnapshotFiles
         lock (_lock)
         {
             _damaged.Remove((index, term));
-            _whole.TryAdd((index, term), 0);
+            _whole.Add((index, term));
         }
     }
 
@@ -40,34 +40,7 @@ internal sealed class SnapshotFiles
         }
     }
 
-    public bool Contains(long index, long term)
-    {
-        lock (_lock)
-        {
-            return _whole.ContainsKey((index, term));
-        }
-    }
-
-    /// <summary>
-    /// Protects a snapshot from deletion until <see cref="Return"/>; returns false if it does not exist.
-    /// </summary>
-    public bool Borrow(long index, long term)
-    {
-        lock (_lock)
-        {
-            return _whole.TryGetValue((index, term), out var readers) && Set((index, term), readers + 1);
-        }
-    }
-
-    public void Return(long index, long term)
-    {
-        lock (_lock)
-        {
-            Set((index, term), _whole[(index, term)] - 1);
-        }
-    }
-
-    /// <summary>Removes all snapshots before the latest that have no readers, and returns them for deletion.</summary>
+    /// <summary>Removes all snapshots before the latest, and returns them for deletion.</summary>
     public IReadOnlyList<(long Index, long Term)> TakeOlder()
     {
         lock (_lock)
@@ -77,10 +50,10 @@ internal sealed class SnapshotFiles
                 return [];
             }
 
-            var latest = _whole.Keys.Last();
+            var latest = _whole.Max;
             (long, long)[] older =
             [
-                .. _whole.Where(pair => pair.Value == 0 && pair.Key != latest).Select(pair => pair.Key),
+                .. _whole.Where(place => place != latest),
                 .. _damaged.Where(place => place.Index < latest.Index),
             ];
             foreach (var place in older)
@@ -91,11 +64,5 @@ internal sealed class SnapshotFiles
 
             return older;
         }
-    }
-
-    private bool Set((long Index, long Term) place, int readers)
-    {
-        _whole[place] = readers;
-        return true;
     }
 }

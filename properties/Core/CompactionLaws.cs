@@ -13,6 +13,8 @@ namespace Vigil.Properties.Core;
 /// </summary>
 public sealed class CompactionLaws
 {
+    private const int ValueBytes = 1 << 20;
+
     private static readonly KeyRange Everything = KeyRange.All;
 
     /// <summary>What a version takes besides its key and its value.</summary>
@@ -103,15 +105,15 @@ public sealed class CompactionLaws
         }
 
         GC.Collect();
-        Assert.Equal([false, false, true], old.Select(value => value.IsAlive));
-        GC.KeepAlive(store);
+        Assert.DoesNotContain(old, value => value.IsAlive);
+        Assert.InRange(store.CountSegmentBytes().InMemory, ValueBytes, ValueBytes + 100);
     }
 
     /// <returns>A value that is overwritten, one that is deleted by the last write, and one that remains.</returns>
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static WeakReference[] Replace(WatchableStore store)
     {
-        var values = Enumerable.Range(0, 3).Select(_ => new byte[100]).ToArray();
+        var values = Enumerable.Range(0, 3).Select(_ => new byte[ValueBytes]).ToArray();
         store.Put(new PutOp("a", Bytes.Wrap(values[0])));
         store.Put(new PutOp("b", Bytes.Wrap(values[1])));
         store.Put(new PutOp("a", Bytes.Wrap(values[2])));

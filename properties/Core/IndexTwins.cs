@@ -44,7 +44,8 @@ public sealed class IndexTwins
     public Property The_keys_of_a_range_are_counted_like_in_a_sorted_set(int seed)
     {
         var walk = new RandomWalk(unchecked((uint)seed));
-        var keys = new SortedKeys(order: 4);
+        var keys = new KeyTree(order: 4);
+        var values = new ValueSegments(StoreScale.Default);
         var twin = new SortedSet<Bytes>();
         for (var revision = 2; revision < 3000; revision++)
         {
@@ -54,14 +55,14 @@ public sealed class IndexTwins
             if (isPut)
             {
                 twin.Add(key);
-                keys.Append(index, new Event(new KeyValue(key, default, revision, revision, 1, 0), null, 0));
+                keys.Append(index, values.Append(new KeyValue(key, default, revision, revision, 1, 0), sub: 0));
             }
             else if (twin.Remove(key))
             {
-                keys.Append(index, new Event(KeyValue.Tombstone(key, revision), null, 0));
+                keys.Append(index, values.Append(KeyValue.Tombstone(key, revision), sub: 0));
                 if (walk.Choose(ChoiceKind.Workload, "compact", 2) == 0)
                 {
-                    keys.Remove(index);
+                    keys.Remove(key);
                 }
             }
 

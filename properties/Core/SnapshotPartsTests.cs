@@ -55,14 +55,6 @@ public sealed class SnapshotPartsTests
     private static byte[] BytesOf(StoreSnapshot snapshot) =>
         [.. SnapshotFormat.Write(snapshot).SelectMany(part => part.ToArray())];
 
-    private static StoreSnapshot Read(byte[] bytes, int length)
-    {
-        var reader = new SnapshotReader(bytes.Length);
-        foreach (var part in bytes.Chunk(length))
-        {
-            reader.Add(part);
-        }
-
-        return reader.End();
-    }
+    private static StoreSnapshot Read(byte[] bytes, int length) =>
+        SnapshotFormat.Read(bytes.Chunk(length).Select(static part => (ReadOnlyMemory<byte>)part), bytes.Length);
 }

@@ -319,8 +319,7 @@ public sealed class ForgedTests
         var (id, leader) = (stage.Node.Id, stage.Peers[0].Id);
         var begin = new MemberState { Applied = 9 };
         begin.Members.Add(stage.Node.Members);
-        byte[] data = [.. new MemberSnapshot(begin, new WatchableStore().ReadSnapshot().Value)
-            .Write().SelectMany(part => part.ToArray())];
+        byte[] data = [.. new MemberSnapshot(begin, Manifest.Empty).Export().Parts.SelectMany(part => part.ToArray())];
         data = what switch
         {
             "five bytes" or "longer than announced" => [1, 2, 3, 4, 5],
@@ -338,7 +337,7 @@ public sealed class ForgedTests
             Size = what switch
             {
                 "negative size" => -1,
-                "above the maximum size" => int.MaxValue,
+                "above the maximum size" => (1L << 40) + 1,
                 "announced but not sent" => 1_900_000_000,
                 "longer than announced" => 4,
                 _ => data.Length,

@@ -28,14 +28,9 @@ internal sealed class NodeStage
     private readonly SimNetwork _network;
 
     /// <param name="voters">The number of initial members, including the node.</param>
-    /// <param name="snapshotBytesMax">The maximum size of a snapshot; null for the default, and no snapshots.</param>
     /// <param name="secret">The members' shared peer secret; null for none.</param>
     /// <param name="snapshotAfterEntries">As <see cref="NodeOptions.SnapshotAfterEntries"/>.</param>
-    public NodeStage(
-        int voters,
-        long? snapshotBytesMax = null,
-        PeerSecret? secret = null,
-        long? snapshotAfterEntries = null)
+    public NodeStage(int voters, PeerSecret? secret = null, long? snapshotAfterEntries = null)
     {
         var network = new SimNetwork(_scheduler, new LinkOptions());
         var founders = Enumerable.Range(0, voters)
@@ -51,11 +46,6 @@ internal sealed class NodeStage
             OnForged = (what, _) => Reports.Add(what),
         };
         plan = plan with { Node = plan.Node with { SnapshotAfterEntries = snapshotAfterEntries } };
-        if (snapshotBytesMax is { } bytes)
-        {
-            plan = plan with { Node = plan.Node with { SnapshotAfterBytes = 1, SnapshotBytesMax = bytes } };
-        }
-
         var identity = new ServerIdentity(founding.ClusterId, founding.IdOf(founders[0]))
         {
             Name = founders[0].Name,
@@ -130,7 +120,7 @@ internal sealed class NodeStage
     public Task StopAsync() => _host.StopAsync();
 
     /// <summary>Delivers a message from another member to the node.</summary>
-    public void Say(Message message) => Node.Receive(message);
+    public void Say(Message message) => Node.Receive(new PeerMessage(message, Stream: null));
 
     public Task SleepAsync(int milliseconds) => Task.Delay(TimeSpan.FromMilliseconds(milliseconds), _test.Clock);
 

@@ -133,33 +133,11 @@ public sealed class NodeTests
         });
     }
 
-    /// <summary>A snapshot that nobody could load is not written; the cluster raises NOSPACE instead.</summary>
+    /// <summary>A snapshot costs what has changed, so it is also taken after few entries in a large store.</summary>
     [Theory]
-    [InlineData(100, true)]
-    [InlineData(1_000_000, false)]
-    public void A_state_too_large_for_a_snapshot_raises_NOSPACE(long bytesMax, bool isFull)
-    {
-        var stage = new NodeStage(voters: 1, snapshotBytesMax: bytesMax);
-        stage.Run(async () =>
-        {
-            await stage.UntilAsync(() => stage.Node.Status.Leader == stage.Node.Id);
-            await ProposeAsync(stage, "value");
-            await stage.SleepAsync(2_000);
-            var get = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Get };
-            var alarms = await stage.Node.AlarmAsync(get, default);
-            Assert.Equal(isFull, alarms.Any(alarm => alarm.Alarm == AlarmType.Nospace));
-            Assert.Equal(isFull, stage.Node.Stats.SnapshotsSaved == 0);
-        });
-    }
-
-    /// <summary>
-    /// A snapshot contains all keys: if it is larger than the log since then, so few entries don't justify another
-    /// one.
-    /// </summary>
-    [Theory]
-    [InlineData("v", true)]
-    [InlineData("a value that is longer than all that comes after it", false)]
-    public void A_snapshot_is_taken_after_the_configured_number_of_entries(string first, bool isSoonTakenAgain)
+    [InlineData("v")]
+    [InlineData("a value that is longer than all that comes after it")]
+    public void A_snapshot_is_taken_after_the_configured_number_of_entries(string first)
     {
         // The initial membership is a snapshot at the first index.
         const int founding = 1;
@@ -184,7 +162,7 @@ public sealed class NodeTests
             }
 
             await stage.SleepAsync(2_000);
-            Assert.Equal(isSoonTakenAgain ? 2 : 1, stage.Node.Stats.SnapshotsSaved);
+            Assert.Equal(2, stage.Node.Stats.SnapshotsSaved);
         });
     }
 

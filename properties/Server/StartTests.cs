@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Vigil.Raft;
 using Vigil.Scenarios.Cluster;
-using Vigil.Server;
 using Vigil.Server.Hosting;
 using Vigil.Storage;
 using Vigil.Seams.Hosting;
@@ -18,20 +17,6 @@ public sealed class StartTests : IDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-start-");
 
     public void Dispose() => _folder.Delete(recursive: true);
-
-    [Theory]
-    [InlineData((2L << 30) + 1, true)]
-    [InlineData(2L << 30, false)]
-    [InlineData(0, false)]
-    public void A_quota_above_the_maximum_snapshot_size_is_refused(long quota, bool isRefused)
-    {
-        var validator = new VigilServerOptionsValidator();
-        var options = Options() with { Limits = new ServerLimits { QuotaBytes = quota } };
-        var result = validator.Validate(null, options);
-        Assert.Equal(isRefused, result.Failed);
-        Assert.Equal(isRefused, result.FailureMessage?.Contains("snapshot", StringComparison.Ordinal) ?? false);
-        Assert.False(validator.Validate(null, options with { DataDir = null }).Failed);
-    }
 
     /// <summary>The file's checksum is right, but its contents aren't a member's state.</summary>
     [Theory]

@@ -59,12 +59,6 @@ public sealed class FailureTests
             await Assert.ThrowsAsync<IOException>(async () => await store.CompactAsync(20));
             await Assert.ThrowsAsync<IOException>(
                 async () => await store.InstallSnapshotAsync(OnDisk.Snapshot(30), new HardState(4, 0, 30)));
-            using (var file = await store.OpenSnapshotAsync(12, 1))
-            {
-                Assert.NotNull(file);
-                Assert.NotNull(await file.ReadAllAsync());
-            }
-
             store.Dispose();
         });
         OnDisk.Open(image);

@@ -28,36 +28,6 @@ public sealed class SnapshotPartsTests
         CheckWhole(reader);
     }
 
-    [Fact]
-    public void A_snapshot_for_another_member_is_read_in_parts_and_kept_meanwhile()
-    {
-        var reader = new Parts();
-        OnDisk.Run(Image(), async disk =>
-        {
-            var (store, _) = await LogStore.OpenAsync(disk, OnDisk.Identity, Small);
-            using (var file = await store.OpenSnapshotAsync(20, 1))
-            {
-                Assert.NotNull(file);
-                await store.AppendAsync(null, [OnDisk.Entry(21)], sync: true);
-                await store.SaveSnapshotAsync(OnDisk.Snapshot(21));
-                await store.CompactAsync(21);
-                reader.Begin(file.Length);
-                while (await file.NextAsync(300) is { } part)
-                {
-                    Assert.InRange(part.Length, 1, 300);
-                    reader.Add(part.Span);
-                }
-
-                file.ThrowIfDamaged();
-            }
-
-            await store.CompactAsync(21);
-            Assert.Null(await store.OpenSnapshotAsync(20, 1));
-            store.Dispose();
-        });
-        CheckWhole(reader);
-    }
-
     /// <summary>The damage is in the last part, so all others were read before.</summary>
     [Fact]
     public void A_damaged_snapshot_is_not_used()

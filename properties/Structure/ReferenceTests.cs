@@ -18,7 +18,7 @@ public sealed class ReferenceTests
         ["impl/core"] = ["impl/seams"],
         ["impl/client"] = ["impl/api", "impl/seams"],
         ["impl/raft"] = ["impl/seams"],
-        ["impl/storage"] = ["impl/raft", "impl/seams"],
+        ["impl/storage"] = ["impl/core", "impl/raft", "impl/seams"],
         ["impl/server"] = ["impl/api", "impl/core", "impl/raft", "impl/seams", "impl/storage"],
         ["impl/cli"] = ["impl/client", "impl/server", "impl/storage"],
         ["sim/hooks"] = [],

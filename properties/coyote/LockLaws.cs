@@ -41,6 +41,10 @@ public sealed class LockLaws(ITestOutputHelper output)
         output);
 
     [Fact]
+    public void A_range_that_is_read_in_steps_shows_one_revision() =>
+        Search.Holds(nameof(Programs.CompactAgainstRange), Programs.CompactAgainstRange(), output);
+
+    [Fact]
     public void Progress_is_notified_after_all_events_that_it_covers() =>
         Search.Holds(nameof(Programs.ProgressAgainstPut), Programs.ProgressAgainstPut(),
         output);

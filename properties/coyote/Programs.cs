@@ -92,6 +92,26 @@ internal static class Programs
             delivered.Count <= 2 && SmallStore.IsWhole(delivered, 2, 1 + delivered.Count), "what came before is whole");
     };
 
+    /// <summary>Keys are written, compacted and moved to other segments between the steps of a range.</summary>
+    public static Func<ICoyoteRuntime, Task> CompactAgainstRange() => async runtime =>
+    {
+        var store = new WatchableStore(new StoreOptions { Scale = StoreScale.Small });
+        PutAll("old");
+        var writing = Task.Run(() =>
+        {
+            store.Compact(PutAll("new"));
+            store.Scrub(100);
+        });
+        var range = await Task.Run(() => store.Range(new RangeOp(KeyRange.All)).Value);
+        await writing;
+        var read = $"{range.Count}: {string.Join(' ', range.Kvs.Select(kv => kv.Value))} at {range.Revision}";
+        runtime.Assert(read is "3: old old old at 2" or "3: new new new at 3", $"read {read}");
+
+        long PutAll(string value) =>
+            store.Txn(new TxnOp([], [new PutOp("a", value), new PutOp("b", value), new PutOp("c", value)], []))
+                .Value.Revision;
+    };
+
     /// <summary>Progress is requested while writes are delivered.</summary>
     public static Func<ICoyoteRuntime, Task> ProgressAgainstPut() => async runtime =>
     {

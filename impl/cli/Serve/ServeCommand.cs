@@ -37,6 +37,11 @@ internal static class ServeCommand
             using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
             try
             {
+                if (syntax.ReadBudget(parsed) is { } budget)
+                {
+                    MemoryBudget.Apply(budget);
+                }
+
                 return await ServeAsync(syntax.Read(parsed), syntax.ReadTraces(parsed), terminal, stopping.Token);
             }
             catch (OperationCanceledException) when (stopping.IsCancellationRequested)
@@ -69,7 +74,8 @@ internal static class ServeCommand
             terminal.WriteLine($"Warning: {warning}");
         }
 
-        if (MemoryTrouble.FindWarning(options.Limits.QuotaBytes) is { } tooLarge)
+        if (options.Limits is { MemoryBudgetBytes: 0, QuotaBytes: var quota }
+            && MemoryTrouble.FindWarning(quota) is { } tooLarge)
         {
             terminal.WriteLine($"Warning: {tooLarge}");
         }

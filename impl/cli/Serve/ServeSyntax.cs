@@ -9,6 +9,9 @@ namespace Vigil.Cli.Serve;
 /// <summary>The flags of <c>serve</c>, the same as etcd's if etcd has them.</summary>
 internal sealed class ServeSyntax
 {
+    /// <summary>The default quota with a data directory: the most that etcd suggests.</summary>
+    private const long DurableQuotaBytes = 8L << 30;
+
     private const string Mode = "--auto-compaction-mode";
     private const string Retention = "--auto-compaction-retention";
 
@@ -52,8 +55,10 @@ internal sealed class ServeSyntax
         "--max-txn-ops", "Maximum number of operations in a transaction", new StoreOptions().TxnOpsMax);
     private readonly Option<long> _quota = ServeFlag.Number(
         "--quota-backend-bytes",
-        "Maximum size of keys and history in memory, in bytes; 0 means 2 GiB, a negative value no limit",
+        "Maximum size of keys and history, in bytes; 0 means 8 GiB with --data-dir and else 2 GiB, below 0 no limit",
         0L);
+    private readonly Option<long> _budget = ServeFlag.Number(
+        MemoryBudget.Flag, "Maximum memory of this process, in bytes; 0 means what its container or machine has", 0L);
     private readonly Option<long> _watchBytes = ServeFlag.Number(
         "--watch-buffers-bytes",
         "Maximum size of the events that watchers have not read yet, in bytes",
@@ -67,8 +72,8 @@ internal sealed class ServeSyntax
 
     private IEnumerable<Option> All =>
     [
-        _urls, _advertise, _name, _version, _requestBytes, _txnOps, _quota, _watchBytes, _mode, _retention, _progress,
-        _cors, _logLevel, _logFormat, _config,
+        _urls, _advertise, _name, _version, _requestBytes, _txnOps, _quota, _budget, _watchBytes, _mode, _retention,
+        _progress, _cors, _logLevel, _logFormat, _config,
     ];
 
     public void AddTo(Command command)
@@ -90,7 +95,8 @@ internal sealed class ServeSyntax
     {
         var durable = _cluster.Read(parsed);
         var (clientTls, peerTls) = _tls.Read(parsed);
-        var quota = parsed.GetValue(_quota);
+        var (quota, budget) = (parsed.GetValue(_quota), ReadBudget(parsed));
+        var watchBytes = ServeFlag.AtLeastOne(_watchBytes.Name, parsed.GetValue(_watchBytes));
         return new VigilServerOptions
         {
             ListenClientUrls = ServeClusterSyntax.Split(_urls.Name, parsed.GetRequiredValue(_urls)),
@@ -111,17 +117,27 @@ internal sealed class ServeSyntax
             Limits = new ServerLimits
             {
                 RequestBytesMax = (int)ServeFlag.AtLeastOne(_requestBytes.Name, parsed.GetValue(_requestBytes)),
-                QuotaBytes = quota == 0 ? new ServerLimits().QuotaBytes : quota,
+                QuotaBytes = quota != 0 ? quota : durable is null ? new ServerLimits().QuotaBytes : DurableQuotaBytes,
+                MemoryBudgetBytes = budget ?? (durable is null ? 0 : MemoryTrouble.Available),
                 ProgressInterval = ServeFlag.Duration(_progress.Name, parsed.GetRequiredValue(_progress)),
             },
             Store = new StoreOptions
             {
                 TxnOpsMax = (int)ServeFlag.AtLeastOne(_txnOps.Name, parsed.GetValue(_txnOps)),
-                BuffersBytesMax = ServeFlag.AtLeastOne(_watchBytes.Name, parsed.GetValue(_watchBytes)),
+                BuffersBytesMax = Math.Min(watchBytes, budget / 8 ?? long.MaxValue),
             },
             AutoCompaction = ReadPolicy(parsed.GetRequiredValue(_mode), parsed.GetRequiredValue(_retention)),
         };
     }
+
+    /// <summary>The memory budget in bytes; null if none is given.</summary>
+    public long? ReadBudget(ParseResult parsed) => parsed.GetValue(_budget) switch
+    {
+        0 => null,
+        >= MemoryBudget.BytesMin and var bytes => bytes,
+        var bytes => throw CliException.BadFlag(
+            $"{MemoryBudget.Flag} is {bytes}: give at least {MemoryBudget.BytesMin} bytes, or 0 for no budget"),
+    };
 
     /// <inheritdoc cref="ServeObservingSyntax.ReadTraces"/>
     public TraceExport? ReadTraces(ParseResult parsed) => _observing.ReadTraces(parsed);

@@ -1,70 +1,82 @@
 namespace Vigil.Core;
 
 /// <summary>
-/// The key-value pairs that a range request found, before they are filtered and sorted. Needs no lock: the pairs are
-/// immutable, and the list is not shared.
+/// The versions that a range request has found, before they are filtered and sorted and their values are read. The
+/// store adds to them in steps. Not shared, so the rest needs no lock.
 /// </summary>
-/// <param name="Op">The request.</param>
-/// <param name="Revision">The store's revision.</param>
-/// <param name="Kvs">In key order. Already limited if the limit can be applied during the search.</param>
-/// <param name="Count">The number of keys in the range.</param>
-internal sealed record FoundRange(RangeOp Op, long Revision, List<KeyValue> Kvs, long Count)
+/// <param name="op">The request.</param>
+/// <param name="now">The store's revision.</param>
+/// <param name="revision">The revision to read.</param>
+internal sealed class FoundRange(RangeOp op, long now, long revision)
 {
+    public RangeOp Op => op;
+
+    public long Revision => revision;
+
+    /// <summary>In key order. Already limited if the limit can be applied during the search.</summary>
+    public List<IndexEntry> Entries { get; } = [];
+
+    /// <summary>The number of keys in the range, as far as it was searched.</summary>
+    public long Count { get; set; }
+
+    /// <summary>The key to continue from; null when the search is complete.</summary>
+    public Bytes? Next { get; set; } = op.Range.Key;
+
+    /// <summary>The keys to visit after the limit, before counting them by the index would have been faster.</summary>
+    public long Beyond { get; set; }
+
+    /// <summary>The maximum number of versions to collect.</summary>
+    public long Keep => op.CountOnly ? 0 : op.Limit > 0 && !IsLimitedLate(op) ? op.Limit : long.MaxValue;
+
     /// <summary>Whether the limit must be applied after filtering and sorting.</summary>
     public static bool IsLimitedLate(RangeOp op) => op.IsSorted || op.IsFiltered;
 
     /// <summary>
-    /// Filters, sorts and limits the pairs and removes their values, as requested. Must be called only once.
+    /// Filters, sorts and limits the versions and reads their values, as requested. Must be called only once.
     /// </summary>
-    public RangeResult Arrange()
+    public RangeResult Arrange(ValueReader reader)
     {
-        var kvs = Kvs;
-        var more = !Op.CountOnly && Op.Limit > 0 && Count > kvs.Count && !IsLimitedLate(Op);
+        var entries = Entries;
+        var more = !Op.CountOnly && Op.Limit > 0 && Count > entries.Count && !IsLimitedLate(Op);
         if ((Op.IsSorted || Op.IsFiltered) && !Op.CountOnly)
         {
-            kvs = Order(Op, kvs);
-            if (Op.Limit > 0 && kvs.Count > Op.Limit)
+            entries = Order(Op, entries, reader);
+            if (Op.Limit > 0 && entries.Count > Op.Limit)
             {
-                kvs.RemoveRange((int)Op.Limit, kvs.Count - (int)Op.Limit);
+                entries.RemoveRange((int)Op.Limit, entries.Count - (int)Op.Limit);
                 more = true;
             }
         }
 
-        if (Op.KeysOnly)
+        var kvs = new List<KeyValue>(entries.Count);
+        foreach (var entry in entries)
         {
-            for (var i = 0; i < kvs.Count; i++)
-            {
-                kvs[i] = kvs[i].WithoutValue();
-            }
+            kvs.Add(Op.KeysOnly ? entry.With(default) : reader.Read(entry));
         }
 
-        return new RangeResult(Revision, kvs, Count, more);
+        return new RangeResult(now, kvs, Count, more);
     }
 
     private static bool IsBound(long max) => max != 0;
 
-    private static List<KeyValue> Order(RangeOp op, List<KeyValue> kvs)
+    private static List<IndexEntry> Order(RangeOp op, List<IndexEntry> entries, ValueReader reader)
     {
-        kvs.RemoveAll(kv =>
-            kv.ModRevision < op.MinModRevision
-            || (IsBound(op.MaxModRevision) && kv.ModRevision > op.MaxModRevision)
-            || kv.CreateRevision < op.MinCreateRevision
-            || (IsBound(op.MaxCreateRevision) && kv.CreateRevision > op.MaxCreateRevision));
-        if (!op.IsSorted)
+        entries.RemoveAll(entry =>
+            entry.Version.ModRevision < op.MinModRevision
+            || (IsBound(op.MaxModRevision) && entry.Version.ModRevision > op.MaxModRevision)
+            || entry.Version.CreateRevision < op.MinCreateRevision
+            || (IsBound(op.MaxCreateRevision) && entry.Version.CreateRevision > op.MaxCreateRevision));
+        return !op.IsSorted ? entries : op.SortTarget switch
         {
-            return kvs;
-        }
+            SortTarget.Version => By(static entry => entry.Version.Number),
+            SortTarget.Create => By(static entry => entry.Version.CreateRevision),
+            SortTarget.Mod => By(static entry => entry.Version.ModRevision),
+            SortTarget.Value => By(entry => reader.Read(entry.Version)),
+            _ => By(static entry => entry.Key),
+        };
 
         // A stable sort keeps pairs with equal targets in key order.
-        Comparison<KeyValue> by = op.SortTarget switch
-        {
-            SortTarget.Version => (a, b) => a.Version.CompareTo(b.Version),
-            SortTarget.Create => (a, b) => a.CreateRevision.CompareTo(b.CreateRevision),
-            SortTarget.Mod => (a, b) => a.ModRevision.CompareTo(b.ModRevision),
-            SortTarget.Value => (a, b) => a.Value.CompareTo(b.Value),
-            _ => (a, b) => a.Key.CompareTo(b.Key),
-        };
-        var order = Comparer<KeyValue>.Create(by);
-        return (op.SortOrder == SortOrder.Descend ? kvs.OrderDescending(order) : kvs.Order(order)).ToList();
+        List<IndexEntry> By<T>(Func<IndexEntry, T> target) =>
+            [.. op.SortOrder == SortOrder.Descend ? entries.OrderByDescending(target) : entries.OrderBy(target)];
     }
 }

@@ -1,10 +1,9 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Vigil.Seams;
 
 namespace Vigil.Core;
 
-/// <summary>The binary format of snapshots, for files and for other members.</summary>
+/// <summary>The binary format of snapshots, for backups and for other members.</summary>
 /// <remarks>
 /// <code>
 ///   magic "VIGILSN2" | revision | compacted | leases | events | grants   6 x 8 bytes; all is little-endian
@@ -14,7 +13,7 @@ namespace Vigil.Core;
 ///   zeros            up to a multiple of 512, less 4 bytes
 ///   CRC-32C of all before                                                4 bytes
 /// </code>
-/// The previous pair of an event is only included (2) if the preceding event does not have it (1), because it was
+/// The previous pair of an event is that of the preceding event (1). Earlier releases included it (2) if it was
 /// compacted.
 /// </remarks>
 public static class SnapshotFormat
@@ -36,34 +35,20 @@ public static class SnapshotFormat
     internal static bool Begins(ReadOnlySpan<byte> bytes) => bytes.StartsWith(Magic);
 
     /// <summary>Computes the size of the serialized snapshot in bytes.</summary>
-    public static long SizeOf(StoreSnapshot snapshot)
-    {
-        var size = HeaderBytes + ((long)LeaseBytes * snapshot.Leases.Count);
-        var events = snapshot.Events;
-        for (var i = 0; i < events.Count; i++)
-        {
-            size += 9 + events[i].Kv.Key.Length + PairBytes + events[i].Kv.Value.Length;
-            if (PrevKindOf(events, i) == 2)
-            {
-                size += PairBytes + (events[i].PrevKv?.Value.Length ?? 0);
-            }
-        }
-
-        return (size + SumBytes + Alignment - 1) / Alignment * Alignment;
-    }
+    public static long SizeOf(StoreSnapshot snapshot) => Measure(snapshot).Bytes;
 
     /// <summary>Serializes a snapshot in chunks. Each chunk is only valid until the next one is requested.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Write(StoreSnapshot snapshot)
     {
-        var size = SizeOf(snapshot);
+        var (count, size) = Measure(snapshot);
 
         // Small snapshots get a small buffer: arrays above 85,000 bytes are only freed by a full garbage collection.
         var buffer = new ArrayBufferWriter<byte>((int)Math.Min(2 * ChunkBytes, size));
         var (crc, written) = (0u, 0L);
-        WriteHeader(buffer, snapshot);
-        for (var i = 0; i < snapshot.Events.Count; i++)
+        WriteHeader(buffer, snapshot, count);
+        foreach (var change in snapshot.Stream)
         {
-            WriteEvent(buffer, snapshot.Events, i);
+            WriteEvent(buffer, change, snapshot.CompactRevision);
             if (buffer.WrittenCount >= ChunkBytes)
             {
                 crc = StoreHash.Add(crc, buffer.WrittenSpan);
@@ -87,24 +72,60 @@ public static class SnapshotFormat
     /// </exception>
     public static StoreSnapshot Read(ReadOnlySpan<byte> bytes)
     {
-        var reader = new SnapshotReader(bytes.Length);
+        var events = new List<Event>();
+        var reader = new SnapshotReader(bytes.Length, events.Add);
         reader.Add(bytes);
-        return reader.End();
+        return new StoreSnapshot(reader.End(), events);
     }
 
-    internal static int PrevKindOf(IReadOnlyList<Event> events, int place)
+    /// <summary>Checks a snapshot that need not fit in memory. It is read again whenever it is enumerated.</summary>
+    /// <param name="parts">The complete snapshot; each part is only valid until the next one is requested.</param>
+    /// <param name="length">The length of all parts in bytes.</param>
+    /// <exception cref="InvalidDataException">The bytes are not a snapshot, or are corrupt.</exception>
+    internal static StoreSnapshot Read(IEnumerable<ReadOnlyMemory<byte>> parts, long length)
     {
-        var prev = events[place].PrevKv;
-        return prev is null ? 0 : place > 0 && ReferenceEquals(events[place - 1].Kv, prev) ? 1 : 2;
+        var (count, bytes) = (0L, 0L);
+        var check = new SnapshotReader(length, change => (count, bytes) = (count + 1, bytes + change.Kv.SizeBytes));
+        foreach (var part in parts)
+        {
+            check.Add(part.Span);
+        }
+
+        return new StoreSnapshot(check.End(), Stream()) { Measured = (count, bytes) };
+
+        IEnumerable<Event> Stream()
+        {
+            var events = new Queue<Event>();
+            var reader = new SnapshotReader(length, events.Enqueue);
+            foreach (var part in parts)
+            {
+                reader.Add(part.Span);
+                while (events.TryDequeue(out var change))
+                {
+                    yield return change;
+                }
+            }
+
+            reader.End();
+        }
     }
 
-    private static void WriteHeader(ArrayBufferWriter<byte> buffer, StoreSnapshot snapshot)
+    /// <summary>The number of events, and the size of the serialized snapshot in bytes.</summary>
+    internal static (long Count, long Bytes) Measure(StoreSnapshot snapshot)
+    {
+        var (count, bytes) = snapshot.Measured ?? snapshot.Stream.Aggregate(
+            (Count: 0L, Bytes: 0L), static (sum, change) => (sum.Count + 1, sum.Bytes + change.Kv.SizeBytes));
+        bytes += HeaderBytes + ((long)LeaseBytes * snapshot.Leases.Count) + (count * (9 + PairBytes));
+        return (count, (bytes + SumBytes + Alignment - 1) / Alignment * Alignment);
+    }
+
+    private static void WriteHeader(ArrayBufferWriter<byte> buffer, StoreSnapshot snapshot, long events)
     {
         buffer.Write(Magic);
         Write(buffer, snapshot.Revision);
         Write(buffer, snapshot.CompactRevision);
         Write(buffer, snapshot.Leases.Count);
-        Write(buffer, (long)snapshot.Events.Count);
+        Write(buffer, events);
         Write(buffer, snapshot.Grants);
         foreach (var lease in snapshot.Leases)
         {
@@ -114,20 +135,13 @@ public static class SnapshotFormat
         }
     }
 
-    private static void WriteEvent(ArrayBufferWriter<byte> buffer, IReadOnlyList<Event> events, int place)
+    private static void WriteEvent(ArrayBufferWriter<byte> buffer, Event change, long compacted)
     {
-        var change = events[place];
         Write(buffer, change.Kv.Key.Length, bytes: 4);
         Write(buffer, change.Revision.Sub, bytes: 4);
         buffer.Write(change.Kv.Key.Span);
         WritePair(buffer, change.Kv);
-        var kind = PrevKindOf(events, place);
-        Write(buffer, kind, bytes: 1);
-        if (kind == 2)
-        {
-            Invariant.Holds(change.PrevKv is not null, "This kind of event has a previous pair.");
-            WritePair(buffer, change.PrevKv);
-        }
+        Write(buffer, change.After(compacted).PrevKv is null ? 0 : 1, bytes: 1);
     }
 
     private static void WritePair(ArrayBufferWriter<byte> buffer, KeyValue kv)

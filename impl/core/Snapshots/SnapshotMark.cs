@@ -1,8 +1,6 @@
 namespace Vigil.Core;
 
-/// <summary>
-/// A marked state of a store: what must be recorded immediately so that its snapshot can be read later.
-/// </summary>
+/// <summary>The state of a store at one moment, except for its keys.</summary>
 /// <param name="Revision">The store's revision, and the last one in the snapshot.</param>
 /// <param name="CompactRevision">The store's compacted revision.</param>
 /// <param name="Leases">The leases that existed.</param>

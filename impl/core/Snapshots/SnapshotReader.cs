@@ -10,10 +10,15 @@ namespace Vigil.Core;
 /// never allocates more than it was given, and reports what it can't read in <see cref="End"/>.
 /// </remarks>
 /// <param name="length">The length of the complete snapshot in bytes.</param>
-internal sealed class SnapshotReader(long length)
+/// <param name="onEvent">Called with each event, before it is known whether the snapshot is damaged.</param>
+internal sealed class SnapshotReader(long length, Action<Event> onEvent)
 {
+    /// <summary>Leaves room in an array for the part that completes an item.</summary>
+    private const int ItemBytesMax = 2_000_000_000;
+
     private readonly List<LeaseInfo> _leases = [];
-    private readonly List<Event> _events = [];
+    private long _events;
+    private Event? _last;
 
     /// <summary>The beginning of an item that was not complete yet.</summary>
     private byte[] _begun = [];
@@ -29,7 +34,7 @@ internal sealed class SnapshotReader(long length)
 
     /// <summary>Whether everything that counts was read; only zeros and the checksum follow.</summary>
     private bool IsComplete =>
-        _header is { } header && _leases.Count == header.Leases && _events.Count == header.Events;
+        _header is { } header && _leases.Count == header.Leases && _events == header.Events;
 
     /// <summary>Reads the next part.</summary>
     public void Add(ReadOnlySpan<byte> part)
@@ -56,7 +61,8 @@ internal sealed class SnapshotReader(long length)
             if (item > rest.Length)
             {
                 // An item that is longer than the snapshot is damaged; don't wait for it.
-                _trouble = item > rest.Length + Math.Max(0, length - SnapshotFormat.SumBytes - _given)
+                var coming = Math.Max(0, length - SnapshotFormat.SumBytes - _given);
+                _trouble = item > Math.Min(rest.Length + coming, ItemBytesMax)
                     ? "The snapshot ends in the middle of an entry."
                     : null;
                 break;
@@ -79,11 +85,11 @@ internal sealed class SnapshotReader(long length)
         }
     }
 
-    /// <summary>Returns the snapshot after its last part.</summary>
+    /// <summary>Returns the revisions and the leases, after the last part.</summary>
     /// <exception cref="InvalidDataException">
     /// The bytes are not a snapshot, or are corrupt; the message has the details.
     /// </exception>
-    public StoreSnapshot End()
+    public SnapshotMark End()
     {
         if (length < SnapshotFormat.HeaderBytes + SnapshotFormat.SumBytes || _trouble == SnapshotFormat.Foreign)
         {
@@ -96,7 +102,7 @@ internal sealed class SnapshotReader(long length)
         }
 
         return _header is { } header && IsComplete
-            ? new StoreSnapshot(header.Revision, header.Compacted, _events, _leases, header.Grants)
+            ? new SnapshotMark(header.Revision, header.Compacted, _leases, header.Grants)
             : throw new InvalidDataException(_trouble ?? "The snapshot ends in the middle of an entry.");
     }
 
@@ -155,13 +161,14 @@ internal sealed class SnapshotReader(long length)
         {
             _leases.Add(new LeaseInfo(item.Number(), item.Number()) { Grant = item.Number() });
         }
-        else if (item.Event(_events.Count > 0 ? _events[^1] : null) is { } change)
+        else if (item.Event(_last) is { } change)
         {
-            _events.Add(change);
+            (_last, _events) = (change, _events + 1);
+            onEvent(change);
         }
         else
         {
-            _trouble = $"The snapshot has an event, number {_events.Count + 1}, that can't be read.";
+            _trouble = $"The snapshot has an event, number {_events + 1}, that can't be read.";
         }
     }
 }

@@ -16,10 +16,11 @@ internal static class StoreHash
     /// </summary>
     public const int Kind = 2;
 
-    public static uint Of(StoreSnapshot snapshot)
+    /// <summary>Hashes the changes of a snapshot up to the revision <paramref name="last"/>.</summary>
+    public static uint Of(StoreSnapshot snapshot, long last = long.MaxValue)
     {
         var crc = Add(0, snapshot.CompactRevision);
-        foreach (var change in snapshot.Events)
+        foreach (var change in snapshot.Stream.Where(change => change.Revision.Main <= last))
         {
             var kv = change.Kv;
             crc = Add(crc, change.Revision.Main);

@@ -1,36 +1,36 @@
 namespace Vigil.Core;
 
-/// <summary>The complete state of a store at one revision. Immutable; shares its events with the store.</summary>
+/// <summary>The complete state of a store at one revision. Immutable.</summary>
 public sealed class StoreSnapshot
 {
-    internal StoreSnapshot(
-        long revision,
-        long compactRevision,
-        IReadOnlyList<Event> events,
-        IReadOnlyList<LeaseInfo> leases,
-        long grants)
-    {
-        Revision = revision;
-        CompactRevision = compactRevision;
-        Events = events;
-        Leases = leases;
-        Grants = grants;
-    }
+    /// <param name="mark">The revisions and the leases.</param>
+    /// <param name="stream">The events; may be enumerated several times, and from several threads.</param>
+    internal StoreSnapshot(SnapshotMark mark, IEnumerable<Event> stream) => (Mark, Stream) = (mark, stream);
 
     /// <summary>The revision of the snapshot, inclusive.</summary>
-    public long Revision { get; }
+    public long Revision => Mark.Revision;
 
     /// <summary>Lower revisions are not in the snapshot; 0 if history was never compacted.</summary>
-    public long CompactRevision { get; }
+    public long CompactRevision => Mark.CompactRevision;
 
     /// <summary>All retained changes, ordered by key and then by revision.</summary>
-    public IReadOnlyList<Event> Events { get; }
+    public IReadOnlyList<Event> Events => field ??= Stream as IReadOnlyList<Event> ?? [.. Stream];
 
     /// <summary>All leases by ID, without their keys: each key-value pair has its lease.</summary>
-    public IReadOnlyList<LeaseInfo> Leases { get; }
+    public IReadOnlyList<LeaseInfo> Leases => Mark.Leases;
 
     /// <summary>The number of leases that were ever granted.</summary>
-    public long Grants { get; }
+    public long Grants => Mark.Grants;
+
+    internal SnapshotMark Mark { get; }
+
+    /// <summary>The events, read as they are enumerated: they need not fit in memory.</summary>
+    internal IEnumerable<Event> Stream { get; }
+
+    /// <summary>
+    /// The number of events and the bytes of their keys and values, if these are known without reading them.
+    /// </summary>
+    internal (long Count, long Bytes)? Measured { get; init; }
 
     /// <summary>
     /// Creates a snapshot with the same key-value pairs at a later revision, and with all earlier history compacted.
@@ -42,10 +42,43 @@ public sealed class StoreSnapshot
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(by, 1);
         var revision = Revision + by;
-        var kept = Events.Where((change, i) => !change.Kv.IsTombstone
-            && (i + 1 == Events.Count || !Events[i + 1].Kv.Key.Equals(change.Kv.Key)))
-            .Select(change => change.After(revision))
-            .ToList();
-        return new StoreSnapshot(revision, revision, kept, Leases, Grants);
+        return new StoreSnapshot(Mark with { Revision = revision, CompactRevision = revision }, Live(revision));
+    }
+
+    /// <summary>Creates a snapshot that reads its values when it is enumerated.</summary>
+    /// <param name="mark">The revisions and the leases.</param>
+    /// <param name="entries">The retained versions, ordered by key and then by revision.</param>
+    internal static StoreSnapshot Of(SnapshotMark mark, List<IndexEntry> entries) =>
+        new(mark, Read(entries, mark.CompactRevision))
+        {
+            Measured = (entries.Count, entries.Sum(static entry => (long)entry.Key.Length + entry.Version.Length)),
+        };
+
+    private static IEnumerable<Event> Read(List<IndexEntry> entries, long compacted)
+    {
+        var reader = new ValueReader();
+        KeyValue? before = null;
+        foreach (var entry in entries)
+        {
+            var kv = reader.Read(entry);
+            var follows = kv.ModRevision > compacted && before is { IsTombstone: false } && before.Key == kv.Key;
+            yield return new Event(kv, follows ? before : null, entry.Version.Sub);
+            before = kv;
+        }
+    }
+
+    /// <summary>The last change of each key that exists, as it remains after a compaction.</summary>
+    private IEnumerable<Event> Live(long compacted)
+    {
+        Event? before = null;
+        foreach (var change in Stream.Append<Event?>(null))
+        {
+            if (before is { Kv.IsTombstone: false } && (change is null || change.Kv.Key != before.Kv.Key))
+            {
+                yield return before.After(compacted);
+            }
+
+            before = change;
+        }
     }
 }

@@ -142,6 +142,9 @@ public sealed class WatchStream : IDisposable
     /// <summary>The maximum number of watchers at a time.</summary>
     internal int WatchersMax { get; }
 
+    /// <summary>Whether events have their previous pairs even if their watcher did not request them.</summary>
+    internal bool HasAllPrevious { get; init; }
+
     /// <summary>Set while the reader waits.</summary>
     internal WaitingReader? Reader { get; set; }
 

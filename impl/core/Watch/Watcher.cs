@@ -96,8 +96,10 @@ internal sealed class Watcher
         : State != WatcherState.Synced ? NextRevision
         : long.MaxValue;
 
-    public bool Wants(Event change) =>
-        change.Type == EventType.Put ? !Options.NoPut : !Options.NoDelete;
+    /// <summary>Whether its events have their previous pairs, which cost a read each.</summary>
+    public bool WantsPrevious => Options.PrevKv || Stream.HasAllPrevious;
+
+    public bool Wants(EventType type) => type == EventType.Put ? !Options.NoPut : !Options.NoDelete;
 
     public void BecomeSynced(long nextRevision)
     {

@@ -24,6 +24,17 @@ internal sealed class FileDiskFile(SafeFileHandle handle, string path) : IDiskFi
         return total;
     }
 
+    public int Read(long offset, Span<byte> buffer)
+    {
+        var total = 0;
+        while (total < buffer.Length && RandomAccess.Read(handle, buffer[total..], offset + total) is > 0 and var read)
+        {
+            total += read;
+        }
+
+        return total;
+    }
+
     /// <remarks>Synchronous, because writing to the system's cache takes less time than switching threads.</remarks>
     public ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> bytes)
     {

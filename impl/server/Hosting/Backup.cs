@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
 using Vigil.Api.Peers;
 using Vigil.Core;
+using Vigil.Raft;
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting.Migration;
@@ -23,9 +24,11 @@ internal sealed class Backup
     /// <summary>The size of the chunks in which the checksum is computed.</summary>
     private const int PartBytes = 1024 * 1024;
 
+    private const string EndedEarly = "the file ended while it was read: does another process write to it?";
+
     private Backup(StoreSnapshot snapshot) => Snapshot = snapshot;
 
-    /// <summary>The store's snapshot.</summary>
+    /// <summary>The store's snapshot. That of a file of Vigil is read from the file when it is enumerated.</summary>
     public StoreSnapshot Snapshot { get; }
 
     /// <summary>The users and roles; null for none.</summary>
@@ -105,9 +108,10 @@ internal sealed class Backup
             return Read(bolt, database, log);
         }
 
-        var bytes = await File.ReadAllBytesAsync(path, cancellationToken);
-        return SnapshotFormat.Begins(bytes)
-            ? Read(bytes, length)
+        var first = new byte[Alignment];
+        await RandomAccess.ReadAsync(file, first, 0, cancellationToken);
+        return SnapshotFormat.Begins(first)
+            ? Read(path, length, RandomAccess.GetLength(file), cancellationToken)
             : throw new InvalidDataException(
                 "it is not a snapshot, neither of etcd nor of Vigil: give the file that snapshot save wrote; to import"
                 + " etcd's data directory use vigil migrate");
@@ -126,7 +130,9 @@ internal sealed class Backup
     public static async Task<HashResult> HashAsync(string path, long revision, CancellationToken cancellationToken)
     {
         var store = (await ReadAsync(path, SumCheck.IfPresent, cancellationToken)).Snapshot;
-        var hash = new WatchableStore(store).Hash(revision).ValueOrThrow();
+        var last = revision > 0 ? revision : store.Revision;
+        MvccStore.CheckRevision(revision, store.Revision, store.CompactRevision).ThrowIfAny();
+        var hash = new HashResult(store.Revision, StoreHash.Of(store, last), store.CompactRevision, last);
         using var file = File.OpenHandle(path);
         return BoltFile.Open(file) is { } bolt
             ? hash with { Hash = EtcdHash.Of(bolt, store, hash.HashRevision) }
@@ -141,24 +147,33 @@ internal sealed class Backup
     /// The number of revisions to advance the store by, which also compacts all history before; 0 to leave it
     /// unchanged.
     /// </param>
-    /// <exception cref="InvalidDataException">The file's content is inconsistent or too large.</exception>
+    /// <exception cref="InvalidDataException">The file's content is inconsistent.</exception>
     /// <exception cref="StorageException">The directory is not empty.</exception>
     public async Task RestoreAsync(IDisk disk, InitialCluster cluster, Api.Member member, long bump)
     {
         var store = bump > 0 ? Snapshot.Bump(bump) : Snapshot;
-        if (SnapshotFormat.SizeOf(store) is var size && size > LogStore.SnapshotBytesMax)
-        {
-            throw new InvalidDataException(
-                $"it has {size} bytes of keys and history, and a member takes at most {LogStore.SnapshotBytesMax}:"
-                + " compact the source store, and save it again");
-        }
-
-        // Nothing is written that a member could not start from.
-        var revision = new WatchableStore(store).CurrentRevision;
-        Invariant.Holds(revision == store.Revision, "A store goes on from its snapshot.");
-        var (hardState, founding) = cluster.Founding(store, Auth);
         var identity = new StorageIdentity(cluster.ClusterId, member.ID);
-        using var storage = await LogStore.CreateAsync(disk, identity, hardState, founding, new StorageOptions());
+        using var storage = await LogStore.CreateAsync(disk, identity, BeginAsync, new StorageOptions());
+
+        async ValueTask<(HardState, Snapshot?)> BeginAsync(ValueFiles files)
+        {
+            var import = new SnapshotImport(StoreScale.Default);
+            foreach (var change in store.Stream)
+            {
+                import.Add(change);
+                if (import.Full.TryDequeue(out var full))
+                {
+                    await files.FlushAsync(full);
+                }
+            }
+
+            var manifest = import.End(store.Mark);
+            await files.FlushAsync(manifest.Unflushed);
+
+            // No member is created that could not start.
+            _ = new WatchableStore().Build(manifest);
+            return cluster.Founding(manifest, Auth);
+        }
     }
 
     private static Backup Read(BoltFile bolt, EtcdDatabase database, string? log)
@@ -181,17 +196,32 @@ internal sealed class Backup
         };
     }
 
-    private static Backup Read(byte[] file, long length)
+    private static Backup Read(string path, long length, long fileLength, CancellationToken cancellationToken)
     {
-        var (snapshot, auth) = BackupFormat.Read(file.AsSpan(0, (int)length));
+        var (snapshot, auth) =
+            BackupFormat.Read((offset, bytes) => ReadParts(path, offset, bytes, cancellationToken), length);
         return new Backup(snapshot)
         {
             Auth = auth,
-            Bytes = file.Length,
+            Bytes = fileLength,
             Hash = StoreHash.Of(snapshot),
             Revision = snapshot.Revision,
-            TotalKeys = snapshot.Events.Count,
+            TotalKeys = SnapshotFormat.Measure(snapshot).Count,
         };
+    }
+
+    private static IEnumerable<ReadOnlyMemory<byte>> ReadParts(
+        string path, long offset, long bytes, CancellationToken cancellationToken)
+    {
+        using var file = File.OpenHandle(path);
+        var part = new byte[Math.Min(bytes, PartBytes)];
+        for (var end = offset + bytes; offset < end;)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var count = RandomAccess.Read(file, part.AsSpan(0, (int)Math.Min(part.Length, end - offset)), offset);
+            offset += count > 0 ? count : throw new InvalidDataException(EndedEarly);
+            yield return part.AsMemory(0, count);
+        }
     }
 
     private static async Task CheckSumAsync(
@@ -205,7 +235,7 @@ internal sealed class Backup
             var count = await RandomAccess.ReadAsync(file, room, at, cancellationToken);
             if (count == 0)
             {
-                throw new InvalidDataException("the file ended while it was read: does another process write to it?");
+                throw new InvalidDataException(EndedEarly);
             }
 
             onRead?.Invoke(count);

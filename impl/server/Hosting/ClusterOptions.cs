@@ -76,13 +76,13 @@ public sealed record ClusterOptions
     public bool StrictReconfigCheck { get; set; } = true;
 
     /// <summary>
-    /// The bytes of log after which a snapshot is taken, unless the last snapshot was larger. At least 1.
+    /// The bytes of log or of values after which a snapshot is taken, unless the last manifest was larger. At least 1.
     /// </summary>
-    public long SnapshotAfterBytes { get; set; } = 64 << 20;
+    public long SnapshotAfterBytes { get; set; } = 16 << 20;
 
     /// <summary>
     /// The number of entries after which a snapshot is taken even if their size is below
-    /// <see cref="SnapshotAfterBytes"/>, unless the last snapshot was larger than they are. At least 1; null for no
+    /// <see cref="SnapshotAfterBytes"/>, unless the last manifest was larger than they are. At least 1; null for no
     /// such limit.
     /// </summary>
     public long? SnapshotAfterEntries { get; set; }

@@ -20,7 +20,8 @@ internal sealed class DurableMember : IDisposable
     {
         (Identity, _log, _storage, _peers, IsNew) = (identity, log, log.Storage, peers, isNew);
         var recovered = log.Recovered;
-        (EntriesRecovered, SnapshotBytes) = (recovered.Entries.Count, recovered.Snapshot?.Length ?? 0);
+        EntriesRecovered = recovered.Entries.Count;
+        SnapshotBytes = recovered.Snapshot is { } one ? one.Length + MemberSnapshot.Of(one).Store.Bytes : 0;
         (CutBytes, DamagedSnapshots) = (recovered.CutBytes, recovered.DamagedSnapshots);
     }
 
@@ -99,9 +100,10 @@ internal sealed class DurableMember : IDisposable
                 recovered = new Recovered(first.HardState, first.Snapshot, [], 0);
             }
 
-            var log = new MemberLog(storage, recovered, peers, NodeOptionsOf(options.Cluster))
+            var log = new MemberLog(storage, recovered, peers, NodeOptionsOf(options.Cluster, options.Limits))
             {
                 KnownPeers = knownPeers,
+                ReadDisk = () => MemberDirectory.SpaceOf(disk),
                 Secret = secret,
                 OnRefused = onRefused,
                 OnForged = onForged,
@@ -188,8 +190,11 @@ internal sealed class DurableMember : IDisposable
             PeerUrls = options.Cluster.AdvertisePeerUrls ?? options.Cluster.ListenPeerUrls,
         };
 
-    private static NodeOptions NodeOptionsOf(ClusterOptions cluster) => new()
+    private static NodeOptions NodeOptionsOf(ClusterOptions cluster, ServerLimits limits) => new()
     {
+        CatchUpBytesMax = Math.Min(
+            new NodeOptions().CatchUpBytesMax,
+            limits.MemoryBudgetBytes > 0 ? limits.MemoryBudgetBytes / 8 : long.MaxValue),
         TickInterval = cluster.HeartbeatInterval,
         ElectionTicks = (int)(cluster.ElectionTimeout / cluster.HeartbeatInterval),
         SnapshotAfterBytes = cluster.SnapshotAfterBytes,

@@ -4,7 +4,6 @@ using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Server.Mapping;
 using Vigil.Server.Node.Peers;
 using Vigil.Storage;
 
@@ -98,7 +97,7 @@ internal sealed class FirstStart(VigilServerOptions options, IPeerConnector peer
             }
         }
 
-        var (hardState, snapshot) = initial.Founding(new WatchableStore().ReadSnapshot().ValueOrThrow());
+        var (hardState, snapshot) = initial.Founding(Manifest.Empty);
         return new FirstState(new StorageIdentity(initial.ClusterId, self.ID), hardState, snapshot, []);
     }
 

@@ -92,7 +92,7 @@ internal sealed class InitialCluster
     /// <summary>The initial state of every member.</summary>
     /// <param name="store">The initial keys.</param>
     /// <param name="auth">The initial users and roles; null for none.</param>
-    public (HardState HardState, Snapshot Snapshot) Founding(StoreSnapshot store, AuthSnapshot? auth = null) =>
+    public (HardState HardState, Snapshot Snapshot) Founding(Manifest store, AuthSnapshot? auth = null) =>
         new Founding(_token, [.. Members.Select(member => new Founder(member.Name, member.PeerURLs))])
             .Begin(store, auth);
 

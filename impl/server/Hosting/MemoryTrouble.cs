@@ -5,23 +5,21 @@ namespace Vigil.Server.Hosting;
 /// <summary>Explains a lack of memory in one line, with the limit and a remedy.</summary>
 internal static class MemoryTrouble
 {
-    /// <summary>
-    /// How much memory a member may need for each byte of its quota: its data, and as much again for the entries of the
-    /// log that replaced older data since the last snapshot.
-    /// </summary>
+    /// <summary>How much memory a member without a data directory may need for each byte of its quota.</summary>
     private const int BytesPerByte = 2;
 
     /// <summary>
     /// The memory that this process may use, in bytes: the limit of its heap, which .NET sets to 75 % of its
     /// container's memory, or else the memory of the machine.
     /// </summary>
-    private static long Available => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    public static long Available => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     /// <summary>Explains that this process has run out of memory.</summary>
     public static string Explain() => string.Create(
         CultureInfo.InvariantCulture,
         $"out of memory: this process may use {Available >> 20} MiB. Nothing that was acknowledged is lost: raise the"
-        + $" memory limit of its container or service, or DOTNET_GCHeapHardLimit if that is set, and start again");
+        + $" memory limit of its container or service, or --memory-budget or DOTNET_GCHeapHardLimit if one is set, and"
+        + $" start again");
 
     /// <summary>Warns of a quota that the memory can't hold; returns null if it can.</summary>
     /// <param name="quotaBytes">The quota.</param>

@@ -6,9 +6,6 @@ namespace Vigil.Server.Hosting;
 /// <summary>Validates the documented limits of the options when the host starts.</summary>
 internal sealed class VigilServerOptionsValidator : IValidateOptions<VigilServerOptions>
 {
-    /// <summary>The maximum quota of a durable member: etcd's default, and the most that a snapshot can hold.</summary>
-    private const long DurableQuotaBytesMax = 2L * 1024 * 1024 * 1024;
-
     public ValidateOptionsResult Validate(string? name, VigilServerOptions options)
     {
         var checks = new Checks();
@@ -41,7 +38,6 @@ internal sealed class VigilServerOptionsValidator : IValidateOptions<VigilServer
         checks.AtLeast(1, options.Tls?.SelfSignedYears ?? 1);
         checks.AtLeast(1, options.Cluster.Tls?.SelfSignedYears ?? 1);
         checks.IsEtcds(options.EtcdVersion);
-        checks.CanBeKept(options);
         return checks.Result;
     }
 
@@ -51,18 +47,6 @@ internal sealed class VigilServerOptionsValidator : IValidateOptions<VigilServer
 
         public ValidateOptionsResult Result =>
             _failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(_failures);
-
-        /// <remarks>A snapshot is at most as large as the quota, and has to fit into a single array.</remarks>
-        public void CanBeKept(VigilServerOptions options)
-        {
-            if (options.DataDir is not null && options.Limits.QuotaBytes > DurableQuotaBytesMax)
-            {
-                _failures.Add(
-                    $"{nameof(VigilServerOptions)}.Limits.QuotaBytes must be at most {DurableQuotaBytesMax} for a"
-                    + $" member with a data directory, and is {options.Limits.QuotaBytes}: its snapshot must fit into"
-                    + " one piece of memory. Give a lower --quota-backend-bytes, or 0 for 2 GiB.");
-            }
-        }
 
         public void IsEtcds(string version)
         {

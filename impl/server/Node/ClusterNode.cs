@@ -52,6 +52,7 @@ internal sealed class ClusterNode : ICluster
     /// <param name="recovered">The result of <see cref="LogStore.OpenAsync"/>.</param>
     /// <param name="options">Its configuration.</param>
     /// <exception cref="InvalidDataException">The recovered snapshot is damaged.</exception>
+    /// <exception cref="StorageException">One of its files is missing or damaged.</exception>
     public ClusterNode(NodeParts parts, Recovered recovered, NodeOptions options)
     {
         _parts = parts;
@@ -60,6 +61,7 @@ internal sealed class ClusterNode : ICluster
             parts.Store, parts.Lessor, parts.Alarms, parts.Auth, new Membership(), options.Version);
         if (recovered.Snapshot is { } snapshot)
         {
+            parts.Storage.Values.Attach(MemberSnapshot.Of(snapshot).Store);
             _machine.Install(snapshot);
         }
 
@@ -67,6 +69,7 @@ internal sealed class ClusterNode : ICluster
         _machine.Begin(recovered.Entries, _raft.Log.Last);
         _waiters = new Waiters(parts.Time);
         _mailbox = new Mailbox<INodeMail>();
+        parts.Storage.Values.OnFailure = failure => _mailbox.Add(new StorageFailed(failure));
         _supervisor = new Supervisor(parts.Spawner, parts.OnFault);
         _watch = new LoopWatchdog(parts.Time, options.ElectionTimeout);
         _leadership = new Leadership(_raft, options, _leaderless, parts.Time);
@@ -80,7 +83,7 @@ internal sealed class ClusterNode : ICluster
 
         _refusals = new PeerRefusals(parts.Time, parts.OnForged);
         _senders = new Senders(_machine.Membership, parts, options, _waiters, _mailbox);
-        _links = new PeerLinks(ClusterId, parts, options, _mailbox, _supervisor, _refusals);
+        _links = new PeerLinks(ClusterId, parts, options, _mailbox, _supervisor, _refusals, _snapshots);
         _changes = new MemberChanges(this, _proposals, parts, options);
         _leader = new LeaderOperations(this, parts, options, _machine, _reads, _changes, _waiters, _mailbox);
         _noSpace = new NoSpaceAlarm(Id, parts.Alarms, _proposals, _supervisor);
@@ -108,7 +111,6 @@ internal sealed class ClusterNode : ICluster
             Watch = _watch,
             Observer = parts.Observer,
             OnStatus = Publish,
-            OnTooLarge = _noSpace.Raise,
         };
     }
 
@@ -201,6 +203,7 @@ internal sealed class ClusterNode : ICluster
             await ticking.DisposeAsync();
             _links.Stop();
             await _supervisor.IdleAsync();
+            await _parts.Storage.Values.StopAsync();
             _parts.Storage.Dispose();
         }
     }
@@ -316,11 +319,9 @@ internal sealed class ClusterNode : ICluster
     internal NodeOptions Options => _options;
 
     /// <summary>Passes a message from another member to the loop.</summary>
-    /// <param name="message">A message that <see cref="PeerRules"/> has accepted.</param>
-    /// <param name="stream">The stream that it arrived on; null if there is none to refuse.</param>
-    /// <param name="revision">The store revision of the snapshot that it carries, if any.</param>
-    internal void Receive(Message message, PeerStream? stream = null, long revision = long.MaxValue) =>
-        _mailbox.Add(new PeerMessage(message, stream, revision), _options.MessagesMax);
+    /// <param name="mail">A message that <see cref="PeerRules"/> has accepted.</param>
+    /// <returns>False if it was dropped.</returns>
+    internal bool Receive(PeerMessage mail) => _mailbox.Add(mail, _options.MessagesMax) == EnqueueResult.Taken;
 
     /// <summary>Describes the state of Raft. Call it only while nothing else runs: in the simulation.</summary>
     internal string Describe() =>

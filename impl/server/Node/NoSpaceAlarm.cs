@@ -7,11 +7,7 @@ using Vigil.Server.Node.Waiting;
 namespace Vigil.Server.Node;
 
 /// <summary>Raises the NOSPACE alarm for this member, one proposal at a time. Thread-safe.</summary>
-/// <remarks>
-/// Only this member's own conditions raise it: a write that would exceed its quota, which <see cref="LocalMember"/>
-/// checks before it proposes the write, or a state too large for a snapshot. Alarms of other members neither raise
-/// nor suppress it.
-/// </remarks>
+/// <remarks>Alarms of other members neither raise nor suppress it.</remarks>
 internal sealed class NoSpaceAlarm(ulong member, Alarms alarms, Proposals proposals, Supervisor supervisor)
 {
     /// <summary>1 while the alarm is being proposed: every write that would exceed the quota requests it.</summary>

@@ -23,6 +23,9 @@ internal sealed class NodeLoop
     private readonly NodeOptions _options;
     private readonly TimeProvider _time;
     private readonly List<PendingProposal> _proposed = [];
+
+    /// <summary>The pins of the snapshots that this iteration has received.</summary>
+    private readonly List<IDisposable> _received = [];
     private List<PendingRead> _read = [];
     private long _ticks;
 
@@ -63,9 +66,6 @@ internal sealed class NodeLoop
 
     public required LoopWatchdog Watch { get; init; }
 
-    /// <summary>Called when the state is too large for a snapshot.</summary>
-    public required Action OnTooLarge { get; init; }
-
     /// <summary>Called after each iteration's work, before requests that depend on the leader are answered.</summary>
     public required Action OnStatus { get; init; }
 
@@ -98,6 +98,7 @@ internal sealed class NodeLoop
                 return NodeEnd.Stopped;
             }
 
+            var ticks = _ticks;
             Feed();
             if (Raft.HasReady)
             {
@@ -111,6 +112,7 @@ internal sealed class NodeLoop
             Reconfig.Answer(_ticks);
             Snapshots.BeginIfDue();
             await Snapshots.CompactStorageAsync();
+            ReleaseFiles(hasTicked: _ticks > ticks);
             if (RemovedMemberShutdown.IsOver(_ticks))
             {
                 return NodeEnd.Removed;
@@ -151,8 +153,9 @@ internal sealed class NodeLoop
             case PeerMet met: Links.Meet(met.Peer); break;
             case PeerUnreachable lost: Raft.ReportUnreachable(lost.Member); break;
             case SnapshotSent sent: End(sent); break;
-            case SnapshotDamaged damaged: throw new StorageException(damaged.Cause.Message, damaged.Cause);
-            case SnapshotEnded ended: End(ended); break;
+            case StorageFailed failed: throw failed.ToException();
+            case SegmentsCompacted: Snapshots.Prepared(); break;
+            case SnapshotSaved saved: End(saved); break;
             case RemovalReported: RemovedMemberShutdown.Begin(_ticks); break;
             case LeaseNotEnded lease: Leases.NotEnded(lease); break;
             case AttributesProposed: Attributes.Proposed(); break;
@@ -173,21 +176,30 @@ internal sealed class NodeLoop
         }
     }
 
-    private void End(SnapshotEnded snapshot)
+    private void End(SnapshotSaved saved)
     {
-        if (Snapshots.Ended(snapshot))
-        {
-            OnTooLarge();
-        }
+        Snapshots.Ended(saved);
+        Observer?.SnapshotSaved(saved.Snapshot.Index, saved.Bytes);
+    }
 
-        if (snapshot.Outcome == SaveOutcome.Saved)
+    /// <summary>By now, each snapshot that was received has been installed or ignored.</summary>
+    private void ReleaseFiles(bool hasTicked)
+    {
+        _received.ForEach(static pin => pin.Dispose());
+        _received.Clear();
+        if (hasTicked)
         {
-            Observer?.SnapshotSaved(snapshot.Snapshot.Index, snapshot.Bytes);
+            Snapshots.DeleteUnused();
         }
     }
 
     private void Step(PeerMessage mail)
     {
+        if (mail.Pin is { } pin)
+        {
+            _received.Add(pin);
+        }
+
         if (PeerAdmission.Step(mail) is { } reason)
         {
             Refusals.Add(reason, isForged: true);
@@ -223,7 +235,7 @@ internal sealed class NodeLoop
             await Storage.InstallSnapshotAsync(snapshot, ready.HardState ?? default);
             Applier.Install(snapshot, _ticks);
             Snapshots.Installed(snapshot);
-            Observer?.SnapshotInstalled(snapshot.Index, snapshot.Length);
+            Observer?.SnapshotInstalled(snapshot.Index, snapshot.Length + MemberSnapshot.Of(snapshot).Store.Bytes);
         }
 
         // A new commit index alone is not worth a write: it is learned again after a restart.

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Raft;
@@ -15,7 +16,11 @@ internal interface INodeMail;
 /// <param name="Message">The Raft message.</param>
 /// <param name="Stream">The stream that it arrived on, which is ended if the message is refused; null for none.</param>
 /// <param name="Revision">The store revision of the snapshot that it carries; meaningless without one.</param>
-internal sealed record PeerMessage(Message Message, PeerStream? Stream, long Revision) : INodeMail;
+internal sealed record PeerMessage(Message Message, PeerStream? Stream, long Revision = long.MaxValue) : INodeMail
+{
+    /// <summary>Keeps the files of the snapshot that it carries until that is installed; null without one.</summary>
+    public IDisposable? Pin { get; init; }
+}
 
 /// <summary>A member that this one's log may not list yet has sent messages, or was configured.</summary>
 internal sealed record PeerMet(Api.Member Peer) : INodeMail;
@@ -26,18 +31,26 @@ internal sealed record PeerUnreachable(ulong Member) : INodeMail;
 /// <summary>The transfer of a snapshot to another member has ended, successfully or not.</summary>
 internal sealed record SnapshotSent(ulong Member, long Term, bool HasArrived) : INodeMail;
 
-/// <summary>The snapshot on this member's disk can't be read.</summary>
-internal sealed record SnapshotDamaged(StorageException Cause) : INodeMail;
+/// <summary>Work beside the loop has found a file damaged, could not write one, or has a bug.</summary>
+internal sealed record StorageFailed(Exception Cause) : INodeMail
+{
+    /// <summary>The exception that ends the member.</summary>
+    public Exception ToException() => Cause switch
+    {
+        StorageException => new StorageException(Cause.Message, Cause),
+        IOException => new IOException($"A snapshot could not be written: {Cause.Message}", Cause),
+        _ => new UnreachableException("A snapshot could not be taken.", Cause),
+    };
+}
 
-/// <summary>A snapshot was saved, or could not be.</summary>
-/// <param name="Snapshot">The snapshot's position in the log, without its data.</param>
-/// <param name="Bytes">Its size in bytes.</param>
-/// <param name="Outcome">The outcome.</param>
-/// <param name="Failure">
-/// The disk's error, or a bug; null if the outcome is not <see cref="SaveOutcome.Failed"/>.
-/// </param>
-internal sealed record SnapshotEnded(Snapshot Snapshot, long Bytes, SaveOutcome Outcome, Exception? Failure = null)
-    : INodeMail;
+/// <summary>Segments were compacted for the next snapshot.</summary>
+internal sealed record SegmentsCompacted : INodeMail;
+
+/// <summary>A snapshot was saved.</summary>
+/// <param name="Snapshot">The snapshot, with its state.</param>
+/// <param name="Bytes">The bytes that were written for it.</param>
+/// <param name="Pin">Keeps its files until it is the latest snapshot.</param>
+internal sealed record SnapshotSaved(Snapshot Snapshot, long Bytes, IDisposable Pin) : INodeMail;
 
 /// <summary>Another member reports that this one was removed.</summary>
 internal sealed record RemovalReported : INodeMail;
@@ -97,20 +110,4 @@ internal sealed class PendingProposal : Waiter<ApplyResult>, INodeMail
 
     /// <summary>The term in which it was last proposed; 0 before. Used by the node's loop only.</summary>
     public long Term { get; set; }
-}
-
-/// <summary>The outcome of saving a snapshot.</summary>
-internal enum SaveOutcome
-{
-    /// <summary>The snapshot is on the disk.</summary>
-    Saved,
-
-    /// <summary>The state exceeds the maximum size of a snapshot.</summary>
-    TooLarge,
-
-    /// <summary>A compaction removed some of the state meanwhile.</summary>
-    Overtaken,
-
-    /// <summary>The disk failed.</summary>
-    Failed,
 }

@@ -1,5 +1,4 @@
 using Vigil.Raft;
-using Vigil.Storage;
 
 namespace Vigil.Server.Node;
 
@@ -27,22 +26,16 @@ internal sealed record NodeOptions
     public int MessagesMax { get; init; } = 100_000;
 
     /// <summary>
-    /// The bytes of log after which a snapshot is taken, unless the last snapshot was larger. At least 1.
+    /// The bytes of log or of values after which a snapshot is taken, unless the last manifest was larger. At least 1.
     /// </summary>
-    public long SnapshotAfterBytes { get; init; } = 64 << 20;
+    public long SnapshotAfterBytes { get; init; } = 16 << 20;
 
     /// <summary>
     /// The number of entries after which a snapshot is taken even if their size is below
-    /// <see cref="SnapshotAfterBytes"/>, unless the last snapshot was larger than they are. At least 1; null for no
+    /// <see cref="SnapshotAfterBytes"/>, unless the last manifest was larger than they are. At least 1; null for no
     /// such limit.
     /// </summary>
     public long? SnapshotAfterEntries { get; init; }
-
-    /// <summary>
-    /// The maximum size of a snapshot in bytes; a larger state raises the NOSPACE alarm. At most
-    /// <see cref="LogStore.SnapshotBytesMax"/>.
-    /// </summary>
-    internal long SnapshotBytesMax { get; init; } = LogStore.SnapshotBytesMax;
 
     /// <summary>
     /// The number of entries before a snapshot that are kept, for members that are slightly behind. At least 0.
@@ -53,6 +46,11 @@ internal sealed record NodeOptions
     /// The most bytes of entries before a snapshot that are kept: they are in memory, beside the state. At least 0.
     /// </summary>
     internal long KeepBytes { get; init; } = 16 << 20;
+
+    /// <summary>
+    /// The most bytes of entries that a leader keeps for a follower that is behind, and at most an eighth of the store.
+    /// </summary>
+    internal long CatchUpBytesMax { get; init; } = 256 << 20;
 
     /// <summary>The size of the chunks in which a snapshot is sent to another member, in bytes. At least 1.</summary>
     public int ChunkBytes { get; init; } = 1 << 20;

@@ -48,20 +48,27 @@ internal sealed class CorruptionCheck(
     /// <returns>Whether the comparison had a result.</returns>
     private async Task<bool> TryAsync(CancellationToken ending)
     {
+        HashResult own;
+        TimeSpan took;
         try
         {
             await member.Cluster.ConfirmReadAsync(ending);
+            var begin = time.GetTimestamp();
+            own = member.Store.Hash().Value;
+            took = time.GetElapsedTime(begin);
         }
-        catch (RpcException)
+        catch (Exception e) when (e is RpcException or StorageException)
         {
+            // The node itself reports a file that can't be read, and stops.
             return false;
         }
 
+        // The others read as much as this member has, and may do so for several callers at once.
+        var timeout = options.RequestTimeout + (4 * took);
         var members = member.Cluster.Members;
-        var own = member.Store.Hash().Value;
         var others = await Task.WhenAll(members
             .Where(other => other.ID != member.Identity.MemberId)
-            .Select(other => HashOfAsync(other, own, ending)));
+            .Select(other => HashOfAsync(other, own, timeout, ending)));
         var known = others.OfType<uint>().ToList();
         var (hash, count) = known.Append(own.Hash).CountBy(hash => hash).MaxBy(pair => pair.Value);
         var isMajority = count >= Majority.Of(members.Count);
@@ -83,9 +90,9 @@ internal sealed class CorruptionCheck(
 
     /// <summary>Gets another member's hash of the same history.</summary>
     /// <returns>Null if the member can't be reached, is behind, or was compacted at another revision.</returns>
-    private async Task<uint?> HashOfAsync(Api.Member other, HashResult own, CancellationToken ending)
+    private async Task<uint?> HashOfAsync(Api.Member other, HashResult own, TimeSpan timeout, CancellationToken ending)
     {
-        using var patience = LongTimers.CancelAfter(options.RequestTimeout, time);
+        using var patience = LongTimers.CancelAfter(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, ending);
         try
         {

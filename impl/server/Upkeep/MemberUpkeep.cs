@@ -29,6 +29,7 @@ internal sealed class MemberUpkeep(
             Keep("member.scrub", new Scrubber(member, time).RunAsync);
         }
 
+        member.Space.Begin(() => Keep("member.space", ending => member.Space.RunAsync(time, ending)));
         if (compaction is not null)
         {
             Keep("member.compact", new Compactor(member, compaction, time).RunAsync);

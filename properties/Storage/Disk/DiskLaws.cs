@@ -30,6 +30,8 @@ internal static class DiskLaws
             Assert.Equal(3, await file.ReadAsync(3, bytes));
             Assert.Equal([7, 0, 0], bytes[..3]);
             await file.SyncAsync();
+            Assert.Equal((4, 0), (file.Read(2, bytes), file.Read(9, bytes)));
+            Assert.Equal([0, 7, 0, 0], bytes[..4]);
         }
 
         (await disk.OpenAsync("b", create: true)).Dispose();

@@ -31,7 +31,8 @@ internal static class TestsText
     public static string AsText(TestVerdict verdict)
     {
         var result = verdict.Result;
-        var counts = string.Create(CultureInfo.InvariantCulture, $"{result.Counted}, {verdict.Took.TotalSeconds:0.0} s");
+        var counts =
+            string.Create(CultureInfo.InvariantCulture, $"{result.Counted}, {verdict.Took.TotalSeconds:0.0} s");
         var first = verdict.Outcome switch
         {
             Outcome.Passed => $"passed  {result.Test}: {counts}; {Explored(verdict)}",

@@ -343,14 +343,14 @@ internal sealed class Execution
             HashCheck.Note(name, store, _history);
         }
 
-        if (_servers is ClusterHost cluster)
-        {
-            await EndClusterAsync(cluster);
-        }
-
         foreach (var store in _servers.Stores)
         {
             MemoryCheck.Check(store, hasRested: _servers is ServerHost { WasKilled: false }, Fail);
+        }
+
+        if (_servers is ClusterHost cluster)
+        {
+            await EndClusterAsync(cluster);
         }
 
         MemoryCheck.Check(_servers.Totals, _workload.World.BuffersBytesMax, Fail);
@@ -364,9 +364,11 @@ internal sealed class Execution
         var compacts = _workload.World is not { KeepsMs: 0, KeepsRevisions: 0 };
         AgreementCheck.Check(cluster, compacts, Fail);
         LeakCheck.CheckMembers(cluster, compacts, Fail);
+        await DirectoryCheck.CheckSpaceAsync(cluster, _driver.Clock, Fail);
         foreach (var member in cluster.Members.Where(member => member.IsRunning))
         {
             await WithinAsync(member.StopAsync(), _times.Healing, $"the stop of {member.Name}");
+            await DirectoryCheck.NoteSnapshotAsync(member, _driver, _history);
         }
 
         // The connections are closed by now; this gives the other ends time to notice.

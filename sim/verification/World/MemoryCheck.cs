@@ -33,8 +33,13 @@ internal static class MemoryCheck
             fail(Law.MemoryFreed, $"A store with {least} bytes of keys and values reports {store.SizeBytes}.");
         }
 
-        var anew = new WatchableStore();
-        anew.Install(content);
+        var (inMemory, inFiles) = store.CountSegmentBytes();
+        if (inFiles == 0 && inMemory > (1.5 * (least + (48 * content.Events.Count))) + store.Scale.GarbageBytes)
+        {
+            fail(Law.MemoryFreed, $"A store with {least} bytes of keys and values has {inMemory} in segments.");
+        }
+
+        var anew = new WatchableStore(content);
         if (anew.SizeBytes != store.SizeBytes)
         {
             fail(

@@ -63,6 +63,10 @@ internal static class MutantScopes
         "SaveAhead" or "SkipLeadingTombstone"
             or "RevisionFromKeys" =>
             WithSnapshots(Under(40, 500, FaultKind.PowerCut, FaultKind.Restart)),
+        "KeepValueFiles" or "KeepGarbage" or "ForgetDeadBits" => WithSnapshots(WorkloadScope.Clusters),
+        "IgnorePins" or "ShareDeadBits" =>
+            WithSnapshots(Under(40, 20_000, FaultKind.SlowDisk, FaultKind.FrozenDisk, FaultKind.PeerPartition)),
+        "TrustValues" => WithSnapshots(Under(40, 20_000, FaultKind.FailingDisk)),
         "ApplyUnsynced" =>
             Under(100, 500, 1, FaultKind.PowerCut, FaultKind.Restart, FaultKind.SlowDisk),
         "ServeAtLeaderLoss" =>

@@ -171,6 +171,12 @@ internal readonly record struct Mutants(string? Name)
         ("ApplyUnsynced", [Law.LinearizableRevisions, Law.MembersAgree, Law.InvariantHeld]),
         ("CampaignUnapplied", [Law.InvariantHeld]),
         ("SkipSync", [Law.LinearizableRevisions, Law.MembersAgree, Law.InvariantHeld]),
+        ("KeepValueFiles", [Law.MemoryFreed]),
+        ("KeepGarbage", [Law.MemoryFreed]),
+        ("IgnorePins", [Law.InvariantHeld, Law.Convergence]),
+        ("ShareDeadBits", [Law.InvariantHeld, Law.HashRight, Law.MembersAgree, Law.Convergence]),
+        ("ForgetDeadBits", [Law.InvariantHeld, Law.HashRight, Law.MembersAgree]),
+        ("TrustValues", [Law.LinearizableRevisions, Law.HashRight, Law.MembersAgree, Law.Reliable, Law.PrevKvRight]),
     ];
 
     /// <summary>The names that <c>--mutant</c> accepts in addition for clusters.</summary>

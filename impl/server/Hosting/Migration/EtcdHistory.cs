@@ -15,6 +15,7 @@ internal sealed class EtcdHistory
     private const int RevisionBytes = 17;
 
     private readonly Dictionary<Bytes, KeyIndex> _keys = [];
+    private readonly ValueSegments _values = new(StoreScale.Default);
 
     /// <summary>The last revision with missing changes, which is only valid if it was compacted.</summary>
     private long _incomplete;
@@ -23,7 +24,7 @@ internal sealed class EtcdHistory
     public Revision Last { get; private set; }
 
     /// <summary>The number of keys that exist at the last revision.</summary>
-    public long LiveKeys => _keys.Values.Count(index => index.Live is not null);
+    public long LiveKeys => _keys.Values.Count(index => index.IsLive);
 
     /// <summary>Adds the next version.</summary>
     /// <exception cref="InvalidDataException">
@@ -66,21 +67,23 @@ internal sealed class EtcdHistory
             throw new InvalidDataException($"a change of revision {_incomplete} is missing");
         }
 
-        var events = new List<Event>();
+        var entries = new List<IndexEntry>();
         foreach (var index in _keys.Values.OrderBy(index => index.Key))
         {
             // A compaction may have been scheduled but not finished.
-            var first = events.Count;
-            index.CopyTo(events, compacted);
-            if (events.Count > first && events[first] is { PrevKv: null, Kv.Version: > 1 } oldest
-                && oldest.Revision.Main > compacted)
+            var first = entries.Count;
+            index.CopyTo(entries, compacted);
+            if (entries.Count > first && entries[first].Version is { Number: > 1 } oldest
+                && oldest.ModRevision > compacted)
             {
-                throw new InvalidDataException($"the version before {oldest.Kv} is missing");
+                var kv = new ValueReader().Read(entries[first]);
+                throw new InvalidDataException($"the version before {kv} is missing");
             }
         }
 
         // Revision 1 is the empty store.
-        return new StoreSnapshot(Math.Max(1, Math.Max(Last.Main, compacted)), compacted, events, leases, leases.Count);
+        var revision = Math.Max(1, Math.Max(Last.Main, compacted));
+        return StoreSnapshot.Of(new SnapshotMark(revision, compacted, leases, leases.Count), entries);
     }
 
     private void Add(Revision revision, bool isTombstone, Api.KeyValue stored)
@@ -99,7 +102,7 @@ internal sealed class EtcdHistory
             _keys.Add(key, index = new KeyIndex(key));
         }
 
-        var before = index.Live;
+        var before = index.Live?.With(default);
         var kv = isTombstone ? KeyValue.Tombstone(index.Key, revision.Main) : new KeyValue(
             index.Key, stored.Value.ToStore(), stored.CreateRevision, stored.ModRevision, stored.Version, stored.Lease);
         if (kv.ModRevision != revision.Main || (!isTombstone && !Follows(kv, before)))
@@ -107,7 +110,7 @@ internal sealed class EtcdHistory
             throw new InvalidDataException($"revision {revision} has {kv}, which does not follow what was before");
         }
 
-        index.Append(new Event(kv, before, revision.Sub));
+        index.Append(_values.Append(kv, revision.Sub));
     }
 
     /// <remarks>The previous version may have been compacted.</remarks>

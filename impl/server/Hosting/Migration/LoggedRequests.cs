@@ -60,7 +60,7 @@ internal sealed class LoggedRequests(EtcdDatabase database)
         if (_store is null)
         {
             _store = new MvccStore(new StoreOptions { TxnOpsMax = int.MaxValue });
-            _store.Restore(database.Store);
+            _store.Restore(SnapshotImport.Of(database.Store, StoreScale.Default));
         }
 
         var before = _store.CurrentRevision;

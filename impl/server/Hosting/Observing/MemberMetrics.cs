@@ -15,7 +15,7 @@ internal static class MemberMetrics
 {
     private static readonly Metric[] All =
     [
-        new("etcd_mvcc_db_total_size_in_bytes", "Memory of all keys and their history.", false, s => s.Store.SizeBytes),
+        new("etcd_mvcc_db_total_size_in_bytes", "Size of all keys and their history.", false, s => s.Store.SizeBytes),
         new("etcd_mvcc_db_total_size_in_use_in_bytes", "The same, since there is nothing to defragment.", false,
             s => s.Store.SizeBytes),
         new("etcd_mvcc_put_total", "Puts on this member.", true, s => s.Store.PutsTotal),
@@ -46,8 +46,16 @@ internal static class MemberMetrics
         new("vigil_leases", "Leases.", false, s => s.Store.Leases),
         new("etcd_debugging_lease_granted_total", "Leases that were granted.", true, s => s.Store.GrantsTotal),
         new("etcd_debugging_lease_revoked_total", "Leases that have ended.", true, s => s.Store.RevokesTotal),
-        new("etcd_server_quota_backend_bytes", "The limit on memory for keys and history; 0 or below for none.", false,
+        new("etcd_server_quota_backend_bytes", "The limit on the size of keys and history; 0 or below for none.", false,
             s => s.Member.Limits.QuotaBytes),
+        new("vigil_memory_budget_bytes", "The memory that this member may use; 0 for no limit.", false,
+            s => s.Member.Limits.MemoryBudgetBytes),
+        new("vigil_store_index_bytes", "Memory of the index of keys and history.", false,
+            s => s.Member.Store.IndexBytes),
+        new("vigil_store_segment_memory_bytes", "Segments of values that are in memory.", false,
+            s => s.Member.Store.CountSegmentBytes().InMemory),
+        new("vigil_store_segment_file_bytes", "Segments of values that are in files.", false,
+            s => s.Member.Store.CountSegmentBytes().InFiles),
         new("etcd_server_has_leader", "Whether this member knows a leader.", false, s => s.Status.Leader == 0 ? 0 : 1),
         new("etcd_server_is_leader", "Whether this member is the leader.", false,
             s => s.Status.Leader == s.Member.Identity.MemberId ? 1 : 0),

@@ -10,7 +10,9 @@ namespace Vigil.Server.Node.Machine;
 
 /// <summary>Reads a <see cref="MemberSnapshot"/> from a file or from another member, in parts.</summary>
 /// <param name="length">The length of the complete snapshot in bytes.</param>
-internal sealed class MemberSnapshotReader(long length) : ISnapshotStateReader
+/// <param name="import">Takes the keys and values, if the snapshot has them.</param>
+/// <param name="isOwn">Whether it is from this member's disk, so that it may name files there instead.</param>
+internal sealed class MemberSnapshotReader(long length, SnapshotImport import, bool isOwn) : ISnapshotStateReader
 {
     private const int LengthBytes = 4;
 
@@ -24,12 +26,13 @@ internal sealed class MemberSnapshotReader(long length) : ISnapshotStateReader
     private SnapshotReader? _store;
 
     /// <summary>For <see cref="StorageOptions.StateReader"/>.</summary>
-    public static ISnapshotStateReader Create(long length) => new MemberSnapshotReader(length);
+    public static ISnapshotStateReader Create(long length) =>
+        new MemberSnapshotReader(length, new SnapshotImport(StoreScale.Default), isOwn: true);
 
     /// <inheritdoc/>
     public void Add(ReadOnlySpan<byte> part)
     {
-        while (_store is null && _headEnd <= length && !part.IsEmpty)
+        while (_store is null && _headEnd <= Math.Min(length, Array.MaxLength) && !part.IsEmpty)
         {
             var taken = (int)Math.Min(part.Length, _headEnd - _head.WrittenCount);
             _head.Write(part[..taken]);
@@ -42,7 +45,7 @@ internal sealed class MemberSnapshotReader(long length) : ISnapshotStateReader
 
             if (_head.WrittenCount == _headEnd)
             {
-                _store = new SnapshotReader(length - _headEnd);
+                _store = new SnapshotReader(length - _headEnd, import.Add);
             }
         }
 
@@ -61,7 +64,10 @@ internal sealed class MemberSnapshotReader(long length) : ISnapshotStateReader
         try
         {
             var head = MemberState.Parser.ParseFrom(_head.WrittenSpan[LengthBytes..]);
-            return new MemberSnapshot(head, _store.End());
+            var kept = head.Store;
+            head.Store = null;
+            return new MemberSnapshot(
+                head, isOwn && kept is not null ? ManifestFormat.Read(kept) : import.End(_store.End()));
         }
         catch (InvalidProtocolBufferException e)
         {

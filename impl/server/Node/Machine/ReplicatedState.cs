@@ -5,6 +5,7 @@ using Vigil.Raft;
 using Vigil.Seams;
 using Vigil.Server.Auth;
 using Vigil.Server.Node.Members;
+using Vigil.Storage;
 
 namespace Vigil.Server.Node.Machine;
 
@@ -47,6 +48,7 @@ internal sealed class ReplicatedState(
     public void Begin(IReadOnlyList<Entry> entries, long last)
     {
         _old = last;
+        alarms.MarkRecovered();
         if (entries.Any(EntryContent.ChangesUsers))
         {
             auth.Begin();
@@ -74,7 +76,13 @@ internal sealed class ReplicatedState(
         switch (proposal.CommandCase)
         {
             case Proposal.CommandOneofCase.Alarm:
-                return new ApplyResult(default, alarms.Apply(proposal.Alarm));
+                var changed = alarms.Apply(proposal.Alarm);
+                if (IsOld(entry))
+                {
+                    alarms.MarkRecovered();
+                }
+
+                return new ApplyResult(default, changed);
             case Proposal.CommandOneofCase.Member:
                 TakeAttributes(proposal.Member);
                 membership.SetVersion(proposal.Member.ID, Math.Max(1, proposal.Version));
@@ -158,13 +166,13 @@ internal sealed class ReplicatedState(
         return null;
     }
 
-    /// <summary>Marks the current state for a snapshot; its keys can be read later.</summary>
-    public (MemberState Head, SnapshotMark Store) Mark()
+    /// <summary>Marks the current state for a snapshot; its segments are flushed later.</summary>
+    public MemberSnapshot Mark()
     {
         var head = new MemberState { Applied = Applied, Auth = auth.Keep() };
         membership.Keep(head);
         head.Alarms.Add(alarms.List(AlarmType.None));
-        return (head, store.MarkSnapshot());
+        return new MemberSnapshot(head, store.Checkpoint());
     }
 
     /// <summary>
@@ -177,7 +185,8 @@ internal sealed class ReplicatedState(
     {
         CheckVersion(snapshot.Head.Version, known);
         if (snapshot.Head.Members.Any(member => member.ID == 0)
-            || snapshot.Store.Leases.Any(lease => lease.Id == 0 || lease.Seconds is < 1 or > MvccStore.LeaseSecondsMax))
+            || snapshot.Store.Mark.Leases.Any(
+                lease => lease.Id == 0 || lease.Seconds is < 1 or > MvccStore.LeaseSecondsMax))
         {
             throw new InvalidDataException("The member's snapshot has a member or a lease that can't exist.");
         }
@@ -186,13 +195,13 @@ internal sealed class ReplicatedState(
         {
             snapshot.Built = store.Build(snapshot.Store);
         }
-        catch (Exception e) when (e is not (InvalidDataException or OutOfMemoryException))
+        catch (Exception e) when (e is not (InvalidDataException or OutOfMemoryException or StorageException))
         {
             // The checksum is right, but the events contradict each other. The half-built store is discarded.
             throw new InvalidDataException($"The member's snapshot contradicts itself: {e.Message}", e);
         }
 
-        return snapshot.Store.Revision;
+        return snapshot.Store.Mark.Revision;
     }
 
     /// <summary>Replaces the whole state with a snapshot.</summary>
@@ -205,7 +214,7 @@ internal sealed class ReplicatedState(
 
         // Before the store: its watchers are woken, and must not read what they are no longer allowed to.
         auth.Replace(head.Auth);
-        store.Install(state.Store, state.Built);
+        store.Install(state.Built ?? store.Build(state.Store));
 
         // The lessor still has the times of the previous leases.
         lessor.Promote(TimeSpan.Zero);

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Seams;
@@ -9,9 +7,13 @@ using Vigil.Storage;
 namespace Vigil.Server.Node.Machine;
 
 /// <summary>
-/// Saves snapshots of this member's state, so that its log can be compacted. Used by the node's loop only, except for
-/// <see cref="Saved"/>.
+/// Saves snapshots of this member's state, so that its log, its memory and its files of values can be freed. Used by
+/// the node's loop only, except for <see cref="Saved"/>.
 /// </summary>
+/// <remarks>
+/// A snapshot takes three steps beside the loop: segments with much garbage are compacted, those in memory are flushed,
+/// and the manifest is saved. Then the log before it is deleted, and so are the files that it does not name.
+/// </remarks>
 internal sealed class SnapshotSaver(
     RaftNode raft,
     ReplicatedState machine,
@@ -20,31 +22,18 @@ internal sealed class SnapshotSaver(
     Mailbox<INodeMail> mailbox,
     Supervisor supervisor)
 {
-    /// <summary>The size of the last snapshot, in bytes.</summary>
+    /// <summary>The size of the latest snapshot without its files of values, in bytes.</summary>
     private long _bytes;
 
-    /// <summary>The bytes of log at which the state was last found too large for a snapshot; 0 if it was not.</summary>
-    private long _passedAt;
+    /// <summary>Whether the next snapshot is due in any case, and need not wait for segments to be compacted.</summary>
+    private bool _isPrepared;
 
     /// <summary>The index of the first entry that storage has to keep, if that has changed; otherwise 0.</summary>
     private long _keepFrom;
     private long _saved;
 
-    /// <summary>
-    /// Whether enough has been logged since the last snapshot, in bytes or in entries. A snapshot contains all keys,
-    /// so the log must also have grown by at least the size of the last one, or of the store if that has shrunk:
-    /// snapshots then never write more than the log does.
-    /// </summary>
-    private bool IsDue
-    {
-        get
-        {
-            var bytes = storage.BytesSinceSnapshot - _passedAt;
-            return (bytes >= options.SnapshotAfterBytes
-                    || machine.Applied - (raft.Log.Snapshot?.Index ?? 0) >= options.SnapshotAfterEntries)
-                && (bytes >= _bytes || bytes >= machine.Store.SizeBytes);
-        }
-    }
+    /// <summary>The latest durable snapshot, with its state; null while this member waits for its first one.</summary>
+    public Snapshot? Latest { get; private set; }
 
     /// <summary>Whether a snapshot is being saved.</summary>
     public bool IsSaving { get; private set; }
@@ -52,67 +41,79 @@ internal sealed class SnapshotSaver(
     /// <summary>The number of saved snapshots. Thread-safe.</summary>
     public long Saved => Interlocked.Read(ref _saved);
 
+    /// <summary>
+    /// Whether there is much garbage, or enough has been written since the latest snapshot, in bytes or in entries. The
+    /// log must have grown by at least the size of its manifest: manifests then never cost more than the log does.
+    /// </summary>
+    private bool IsDue
+    {
+        get
+        {
+            var (appended, hasGarbage) = machine.Store.Backlog;
+            var bytes = Math.Max(storage.BytesSinceSnapshot, appended);
+            var entries = machine.Applied - (Latest?.Index ?? 0);
+            return hasGarbage || (entries > 0 && bytes >= _bytes
+                && (bytes >= options.SnapshotAfterBytes || entries >= options.SnapshotAfterEntries));
+        }
+    }
+
     /// <summary>The state was recovered from a snapshot, and the log reaches back to the beginning of a file.</summary>
     public void Recovered(Snapshot snapshot)
     {
         Installed(snapshot);
         raft.Compact(snapshot, KeepFrom(snapshot.Index));
+
+        // A snapshot of format 1 has its values in itself; it is replaced at once.
+        _isPrepared = MemberSnapshot.Of(snapshot).Store.Unflushed.Any();
     }
 
-    /// <summary>A snapshot from a leader has replaced the state.</summary>
-    public void Installed(Snapshot snapshot) => (_bytes, _passedAt) = (snapshot.Length, 0);
+    /// <summary>A snapshot has become the latest one.</summary>
+    public void Installed(Snapshot snapshot) => (Latest, _bytes) = (snapshot, snapshot.Length);
 
-    /// <summary>Starts to save a snapshot if one is due.</summary>
-    /// <remarks>
-    /// The state is marked between two entries, so that the snapshot has exactly one index. It is then read and
-    /// written in parts, concurrently with the loop. If a compaction removes some of the marked state meanwhile, the
-    /// next iteration starts again.
-    /// </remarks>
+    /// <summary>Starts the next step of a snapshot if one is due.</summary>
+    /// <remarks>The state is marked between two entries, so that the snapshot has exactly one index.</remarks>
     public void BeginIfDue()
     {
-        if (IsSaving || !IsDue)
+        if (IsSaving || !(_isPrepared || IsDue))
         {
+            return;
+        }
+
+        if (!_isPrepared && machine.Store.FindCompactable() is not null)
+        {
+            Begin("node.segments", CompactSegmentsAsync);
             return;
         }
 
         var index = machine.Applied;
-        if (index <= (raft.Log.Snapshot?.Index ?? 0) || raft.Log.TermAt(index) is not { } term)
+        if (index < (Latest?.Index ?? 1) || raft.Log.TermAt(index) is not { } term)
         {
             return;
         }
 
-        var (head, mark) = machine.Mark();
-        var snapshot = new Snapshot(index, term, raft.Conf, default);
-        IsSaving = true;
-        supervisor.Run("node.snapshot", async () => mailbox.Add(await SaveAsync(snapshot, head, mark)));
+        var pin = machine.Store.Pins.Take();
+        var state = machine.Mark();
+        var snapshot = new Snapshot(index, term, raft.Conf, default) { State = state };
+        _isPrepared = false;
+        Begin("node.snapshot", () => SaveAsync(snapshot, pin));
     }
 
-    /// <summary>Takes the outcome of a save.</summary>
-    /// <returns>Whether the state is too large for a snapshot, which raises the NOSPACE alarm.</returns>
-    /// <exception cref="IOException">The disk failed.</exception>
-    public bool Ended(SnapshotEnded mail)
+    /// <summary>The segments were compacted for the next snapshot.</summary>
+    public void Prepared() => (IsSaving, _isPrepared) = (false, true);
+
+    /// <summary>A snapshot was saved.</summary>
+    public void Ended(SnapshotSaved mail)
     {
+        using var pin = mail.Pin;
         IsSaving = false;
-        switch (mail.Outcome)
+        Interlocked.Increment(ref _saved);
+
+        // Unless a newer snapshot from a leader was installed meanwhile.
+        if (mail.Snapshot.Index >= (Latest?.Index ?? 0))
         {
-            case SaveOutcome.Saved:
-                Interlocked.Increment(ref _saved);
-                Compact(mail.Snapshot, mail.Bytes);
-                return false;
-            case SaveOutcome.TooLarge:
-                // Such a snapshot could not be read back. Deletions and compactions are still allowed while the log
-                // grows; the size is checked again when as much log has been written again.
-                (_bytes, _passedAt) = (mail.Bytes, storage.BytesSinceSnapshot);
-                return true;
-            case SaveOutcome.Failed when mail.Failure is { } bug and not IOException:
-                throw new UnreachableException($"The snapshot at {mail.Snapshot.Index} could not be taken.", bug);
-            case SaveOutcome.Failed:
-                throw new IOException(
-                    $"The snapshot at {mail.Snapshot.Index} could not be written: {mail.Failure?.Message}",
-                    mail.Failure);
-            case SaveOutcome.Overtaken:
-            default:
-                return false;
+            Installed(mail.Snapshot);
+            _keepFrom = KeepFrom(mail.Snapshot.Index);
+            raft.Compact(mail.Snapshot, _keepFrom);
         }
     }
 
@@ -127,51 +128,71 @@ internal sealed class SnapshotSaver(
         }
     }
 
-    private async Task<SnapshotEnded> SaveAsync(Snapshot snapshot, MemberState head, SnapshotMark mark)
+    /// <summary>Starts to delete the files of values that nobody needs.</summary>
+    public void DeleteUnused()
     {
-        try
+        var latest = Latest is null ? Manifest.Empty : MemberSnapshot.Of(Latest).Store;
+        if (storage.Values.TakeUnused(latest, machine.Store.Pins) is [_, ..] unused)
         {
-            if (machine.Store.ReadSnapshot(mark) is not { } store)
-            {
-                return new SnapshotEnded(snapshot, 0, SaveOutcome.Overtaken);
-            }
-
-            var state = new MemberSnapshot(head, store);
-            var bytes = state.Length;
-            if (bytes > options.SnapshotBytesMax)
-            {
-                return new SnapshotEnded(snapshot, bytes, SaveOutcome.TooLarge);
-            }
-
-            await storage.SaveSnapshotAsync(snapshot with { State = state });
-            return new SnapshotEnded(snapshot, bytes, SaveOutcome.Saved);
-        }
-        catch (Exception e)
-        {
-            // The loop has to learn of any failure, or it would wait for this snapshot forever.
-            return new SnapshotEnded(snapshot, 0, SaveOutcome.Failed, e);
+            supervisor.Run("node.delete", () => storage.Values.DeleteAsync(unused));
         }
     }
 
-    private void Compact(Snapshot snapshot, long bytes)
+    private void Begin(string name, Func<Task<INodeMail>> step)
     {
-        if (snapshot.Index <= (raft.Log.Snapshot?.Index ?? 0))
+        IsSaving = true;
+        supervisor.Run(name, async () =>
         {
-            // A newer snapshot from a leader was installed meanwhile.
-            return;
+            try
+            {
+                mailbox.Add(await step());
+            }
+            catch (Exception e)
+            {
+                // The loop has to learn of any failure, or it would wait for this snapshot forever.
+                mailbox.Add(new StorageFailed(e));
+            }
+        });
+    }
+
+    /// <remarks>It moves as much as may be written between two snapshots, so it keeps up with the writes.</remarks>
+    private async Task<INodeMail> CompactSegmentsAsync()
+    {
+        foreach (var _ in SegmentCompaction.Run(machine.Store, options.SnapshotAfterBytes))
+        {
+            await Task.Yield();
         }
 
-        (_bytes, _passedAt) = (bytes, 0);
-        _keepFrom = KeepFrom(snapshot.Index);
-        raft.Compact(snapshot, _keepFrom);
+        return new SegmentsCompacted();
+    }
+
+    private async Task<INodeMail> SaveAsync(Snapshot snapshot, IDisposable pin)
+    {
+        List<ValueSegment> unflushed = [.. MemberSnapshot.Of(snapshot).Store.Unflushed];
+        await storage.Values.FlushAsync(unflushed);
+        await storage.SaveSnapshotAsync(snapshot);
+        return new SnapshotSaved(snapshot, snapshot.Length + unflushed.Sum(static segment => segment.Bytes), pin);
     }
 
     /// <summary>The first entry to keep after a snapshot at <paramref name="index"/>.</summary>
     private long KeepFrom(long index)
     {
+        var usual = KeepFrom(index, index + 1 - options.KeepEntries, options.KeepBytes);
+
+        // A follower that is sent a large store must find the entries after it, or it would need another snapshot.
+        var bytesMax = Math.Min(options.CatchUpBytesMax, machine.Store.SizeBytes / 8);
+        return raft.Conf.Voters.Concat(raft.Conf.Learners).Select(raft.ProgressOf).OfType<Progress>()
+            .Select(static one => one.State == ProgressState.Replicate ? one.Match + 1
+                : Math.Max(one.Next, one.PendingSnapshot + 1))
+            .Where(needed => needed < usual && KeepFrom(index, needed, bytesMax) == needed)
+            .Append(usual).Min();
+    }
+
+    /// <summary>The first entry from <paramref name="wanted"/> on after which at most so many bytes follow.</summary>
+    private long KeepFrom(long index, long wanted, long bytesMax)
+    {
         var (first, bytes) = (index + 1, 0L);
-        while (first > raft.Log.First && index + 1 - first < options.KeepEntries
-            && (bytes += raft.Log[first - 1].Size) <= options.KeepBytes)
+        while (first > Math.Max(raft.Log.First, wanted) && (bytes += raft.Log[first - 1].Size) <= bytesMax)
         {
             first--;
         }

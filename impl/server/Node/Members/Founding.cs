@@ -26,7 +26,7 @@ internal sealed record Founding(string ClusterToken, IReadOnlyList<Founder> Foun
     /// <summary>The initial state on every founder's disk.</summary>
     /// <param name="store">The initial keys; null for none.</param>
     /// <param name="auth">The initial users and roles; null for none.</param>
-    public (HardState HardState, Snapshot Snapshot) Begin(StoreSnapshot? store = null, AuthSnapshot? auth = null)
+    public (HardState HardState, Snapshot Snapshot) Begin(Manifest? store = null, AuthSnapshot? auth = null)
     {
         var head = new MemberState { Applied = 1, Auth = auth };
         foreach (var founder in Founders)
@@ -40,7 +40,7 @@ internal sealed record Founding(string ClusterToken, IReadOnlyList<Founder> Foun
         var (hardState, snapshot) = RaftNode.Founding(conf, default);
         return (hardState, snapshot with
         {
-            State = new MemberSnapshot(head, store ?? new WatchableStore().ReadSnapshot().Value),
+            State = new MemberSnapshot(head, store ?? Manifest.Empty),
         });
     }
 }

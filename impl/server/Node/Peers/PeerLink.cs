@@ -4,6 +4,7 @@ using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Raft;
 using Vigil.Seams;
+using Vigil.Server.Node.Machine;
 using Vigil.Server.Node.Waiting;
 using Vigil.Storage;
 
@@ -87,10 +88,9 @@ internal sealed class PeerLink(
     /// <summary>Sends a snapshot.</summary>
     /// <returns>Whether the other member has received the complete snapshot.</returns>
     /// <exception cref="StorageException">The snapshot is damaged, and was not sent completely.</exception>
-    public async Task<bool> InstallAsync(Message message, SnapshotFileReader file)
+    public async Task<bool> InstallAsync(Message message, Snapshot snapshot)
     {
-        var snapshot = file.Snapshot;
-        file.ThrowIfDamaged();
+        var (length, parts) = MemberSnapshot.Of(snapshot).Export();
         try
         {
             using var call = _client.Install(cancellationToken: _ending.Token);
@@ -100,21 +100,24 @@ internal sealed class PeerLink(
                 Message = message.ToWire(),
                 Index = snapshot.Index,
                 Term = snapshot.Term,
-                Size = file.Length,
+                Size = length,
             };
             head.Voters.Add(snapshot.Conf.Voters);
             head.Learners.Add(snapshot.Conf.Learners);
             await call.RequestStream.WriteAsync(head, _ending.Token);
-            while (await file.NextAsync(options.ChunkBytes) is { } part)
+            foreach (var part in parts)
             {
-                await call.RequestStream.WriteAsync(
-                    new SnapshotChunk { Data = UnsafeByteOperations.UnsafeWrap(part) }, _ending.Token);
+                for (var at = 0; at < part.Length; at += options.ChunkBytes)
+                {
+                    var chunk = part.Slice(at, Math.Min(options.ChunkBytes, part.Length - at));
+                    await call.RequestStream.WriteAsync(
+                        new SnapshotChunk { Data = UnsafeByteOperations.UnsafeWrap(chunk) }, _ending.Token);
+                }
             }
 
-            file.ThrowIfDamaged();
             await call.RequestStream.CompleteAsync();
             await call.ResponseAsync;
-            Observer?.SnapshotSent(member.ID, file.Length);
+            Observer?.SnapshotSent(member.ID, length);
             return true;
         }
         catch (Exception e) when (IsBroken(e))

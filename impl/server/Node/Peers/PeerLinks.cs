@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vigil.Raft;
 using Vigil.Seams;
+using Vigil.Server.Node.Machine;
 using Vigil.Server.Node.Members;
 using Vigil.Server.Node.Waiting;
 using Vigil.Storage;
@@ -17,7 +18,8 @@ internal sealed class PeerLinks(
     NodeOptions options,
     Mailbox<INodeMail> mailbox,
     Supervisor supervisor,
-    PeerRefusals refusals)
+    PeerRefusals refusals,
+    SnapshotSaver snapshots)
 {
     private readonly Api.Member _self = new()
     {
@@ -100,20 +102,19 @@ internal sealed class PeerLinks(
     {
         foreach (var message in messages)
         {
-            if (!_links.TryGetValue(message.To, out var link))
+            var link = _links.GetValueOrDefault(message.To);
+            if (message.Snapshot is null)
             {
-                if (message.Snapshot is not null)
-                {
-                    mailbox.Add(new SnapshotSent(message.To, message.Term, HasArrived: false));
-                }
+                link?.Add(message);
             }
-            else if (message.Snapshot is { } snapshot)
+            else if (link is not null && snapshots.Latest is { } latest && latest.Index == message.Snapshot.Index)
             {
-                supervisor.Run("peer.snapshot", () => InstallAsync(link, message, snapshot));
+                var pin = parts.Store.Pins.Take();
+                supervisor.Run("peer.snapshot", () => InstallAsync(link, message, latest, pin));
             }
             else
             {
-                link.Add(message);
+                mailbox.Add(new SnapshotSent(message.To, message.Term, HasArrived: false));
             }
         }
     }
@@ -176,21 +177,21 @@ internal sealed class PeerLinks(
         link.Stop();
     }
 
-    private async Task InstallAsync(PeerLink link, Message message, Snapshot snapshot)
+    private async Task InstallAsync(PeerLink link, Message message, Snapshot snapshot, IDisposable pin)
     {
         var hasArrived = false;
         try
         {
-            using var file = await parts.Storage.OpenSnapshotAsync(snapshot.Index, snapshot.Term);
-            hasArrived = file is not null && await link.InstallAsync(message, file);
+            hasArrived = await link.InstallAsync(message, snapshot);
         }
         catch (StorageException damaged)
         {
             // This member can neither send this snapshot nor restart from it, so the operator must know at once.
-            mailbox.Add(new SnapshotDamaged(damaged));
+            mailbox.Add(new StorageFailed(damaged));
         }
         finally
         {
+            pin.Dispose();
             mailbox.Add(new SnapshotSent(link.Member.ID, message.Term, hasArrived));
         }
     }

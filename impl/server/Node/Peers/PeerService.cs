@@ -4,6 +4,7 @@ using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Server.Mapping;
+using Vigil.Storage;
 
 namespace Vigil.Server.Node.Peers;
 
@@ -19,7 +20,7 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
     /// <summary>etcd's error text for a removed member.</summary>
     internal const string Removed = "etcdserver: the member has been permanently removed from the cluster";
 
-    private readonly SnapshotIntake _snapshots = new(node.Options.SnapshotBytesMax);
+    private readonly SnapshotIntake _snapshots = new(node.Parts.Storage.Values, node.Store.Scale);
 
     /// <inheritdoc/>
     public override async Task<RaftAck> Send(IAsyncStreamReader<RaftBatch> requestStream, ServerCallContext context)
@@ -39,7 +40,7 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
                 node.Parts.Observer?.Received(sender, batch);
                 foreach (var message in batch.Messages)
                 {
-                    node.Receive(Read(message, batch.Sender.ID, MessageKind.InstallSnapshot), stream);
+                    node.Receive(new PeerMessage(Read(message, batch.Sender.ID, MessageKind.InstallSnapshot), stream));
                 }
             }
         }
@@ -74,6 +75,8 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
 
         var head = requestStream.Current;
         Check(head.Cluster);
+        var pin = node.Store.Pins.Take();
+        var isPassedOn = false;
         try
         {
             var from = head.Message?.From ?? throw new InvalidDataException("A snapshot belongs to a message.");
@@ -89,11 +92,19 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
             node.Parts.Observer?.SnapshotReceived(from, head.Size);
             var snapshot = new Snapshot(head.Index, head.Term, conf, default) { State = state };
             var revision = PeerRules.Prepare(message, snapshot, node.Store, node.Options);
-            node.Receive(message with { Snapshot = snapshot }, stream: null, revision);
+            isPassedOn = node.Receive(new(message with { Snapshot = snapshot }, Stream: null, revision) { Pin = pin });
         }
         catch (InvalidDataException e)
         {
             throw Refuse(e);
+        }
+        catch (StorageException)
+        {
+            throw EtcdErrors.Stopped.ToException();
+        }
+        finally
+        {
+            (isPassedOn ? null : pin)?.Dispose();
         }
 
         return new RaftAck();
@@ -143,16 +154,23 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
     {
         RequireOpen();
         Check(request.Cluster);
-        var hash = node.Store.Hash(Math.Max(1, request.Revision));
-        return Task.FromResult(hash.IsOk
-            ? new HashAnswer
-            {
-                Kind = StoreHash.Kind,
-                Hash = hash.Value.Hash,
-                Revision = hash.Value.HashRevision,
-                CompactRevision = hash.Value.CompactRevision,
-            }
-            : new HashAnswer());
+        try
+        {
+            var hash = node.Store.Hash(Math.Max(1, request.Revision));
+            return Task.FromResult(hash.IsOk
+                ? new HashAnswer
+                {
+                    Kind = StoreHash.Kind,
+                    Hash = hash.Value.Hash,
+                    Revision = hash.Value.HashRevision,
+                    CompactRevision = hash.Value.CompactRevision,
+                }
+                : new HashAnswer());
+        }
+        catch (StorageException)
+        {
+            throw EtcdErrors.Stopped.ToException();
+        }
     }
 
     /// <exception cref="RpcException">The members share a secret, and the caller has sent no proof.</exception>

@@ -1,20 +1,26 @@
 using Grpc.Core;
+using Vigil.Api;
 using Vigil.Api.Peers;
+using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Server.Node.Machine;
+using Vigil.Storage;
 
 namespace Vigil.Server.Node.Peers;
 
 /// <summary>
-/// Receives snapshots, one at a time: a new one aborts the previous one, so that memory is used for one snapshot at
-/// most. Thread-safe.
+/// Receives snapshots into files of values, one at a time: a new one aborts the previous one. Thread-safe.
 /// </summary>
-/// <param name="bytesMax">The maximum size of a snapshot in bytes.</param>
-internal sealed class SnapshotIntake(long bytesMax)
+/// <param name="files">The member's files of values.</param>
+/// <param name="scale">The sizes of segments.</param>
+internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale)
 {
+    /// <summary>The maximum size of a snapshot in bytes: a terabyte.</summary>
+    private const long BytesMax = 1L << 40;
+
     private PeerStream? _current;
 
-    /// <summary>Receives and reads the state in a snapshot.</summary>
+    /// <summary>Receives the state in a snapshot. The caller holds a pin for its files.</summary>
     /// <param name="parts">The chunks after the first one, which announced the snapshot.</param>
     /// <param name="size">The announced size in bytes.</param>
     /// <param name="ending">Cancels the transfer.</param>
@@ -27,9 +33,9 @@ internal sealed class SnapshotIntake(long bytesMax)
     public async Task<ISnapshotState> TakeAsync(
         IAsyncStreamReader<SnapshotChunk> parts, long size, CancellationToken ending)
     {
-        if (size < 0 || size > bytesMax)
+        if (size < 0 || size > BytesMax)
         {
-            throw new InvalidDataException($"No snapshot has {size} bytes; the most is {bytesMax}.");
+            throw new InvalidDataException($"No snapshot has {size} bytes; the most is {BytesMax}.");
         }
 
         using var stream = new PeerStream(ending);
@@ -49,11 +55,12 @@ internal sealed class SnapshotIntake(long bytesMax)
         }
     }
 
-    private static async Task<ISnapshotState> TakeAsync(
+    private async Task<ISnapshotState> TakeAsync(
         IAsyncStreamReader<SnapshotChunk> parts, long size, PeerStream stream)
     {
         // The announced size is not trusted: memory is only used for what was received.
-        var reader = new MemberSnapshotReader(size);
+        var import = new SnapshotImport(scale);
+        var reader = new MemberSnapshotReader(size, import, isOwn: false);
         var left = size;
         while (await parts.ReadAsync(stream.Ending))
         {
@@ -65,10 +72,29 @@ internal sealed class SnapshotIntake(long bytesMax)
             }
 
             reader.Add(part.Span);
+            while (import.Full.TryDequeue(out var full))
+            {
+                await FlushAsync(full);
+            }
         }
 
-        return left == 0
-            ? reader.End()
+        var state = left == 0
+            ? (MemberSnapshot)reader.End()
             : throw new RpcException(new Status(StatusCode.Aborted, "vigil: the snapshot was cut short"));
+        await FlushAsync(state.Store.Unflushed);
+        return state;
+    }
+
+    private async Task FlushAsync(params IEnumerable<ValueSegment> segments)
+    {
+        try
+        {
+            await files.FlushAsync(segments);
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException)
+        {
+            // The member stops, and reports a failure of its disk itself.
+            throw EtcdErrors.Stopped.ToException();
+        }
     }
 }

@@ -18,6 +18,14 @@ internal sealed class SimDiskFile(SimDisk disk, DiskNode node, string name) : ID
         return node.Read(offset, buffer.Span);
     }
 
+    /// <remarks>Part of its caller's step: the file does not change, so the order of reads has no effect.</remarks>
+    public int Read(long offset, Span<byte> buffer)
+    {
+        Begin();
+        _isBusy = false;
+        return node.Read(offset, buffer);
+    }
+
     public async ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> bytes)
     {
         Begin();

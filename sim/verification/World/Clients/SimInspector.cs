@@ -163,7 +163,8 @@ internal sealed class SimInspector(
             fail(Law.Reported, $"A snapshot does not match its hash.");
         }
 
-        var hash = new WatchableStore(BackupFormat.Read(state).Store).Hash().Value;
+        var (store, _) = BackupFormat.Read((at, length) => [bytes.AsMemory((int)at, (int)length)], state.Length);
+        var hash = new WatchableStore(store).Hash().Value;
         history.Hash(new HashRecord("a snapshot", 0, hash.CompactRevision, hash.HashRevision, hash.Hash)
         {
             IsOfClient = true,

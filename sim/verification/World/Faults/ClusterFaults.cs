@@ -40,6 +40,7 @@ internal sealed class ClusterFaults(
                 },
                 "syncs slowly",
                 stop),
+            FaultKind.FailingDisk when victim.DamageValues() is { } file => RotAsync(fault, member, file, stop),
             FaultKind.FailingDisk =>
                 ApplyDiskFaultsAsync(fault, victim, new DiskFaults { FailSyncPercent = 100 }, "fails to sync", stop),
             FaultKind.FullDisk => ApplyDiskFaultsAsync(
@@ -157,6 +158,24 @@ internal sealed class ClusterFaults(
         {
             victim.Start();
         }
+    }
+
+    /// <summary>Waits while a file of values is damaged; then an operator restores it from a copy.</summary>
+    private async Task RotAsync(FaultStep fault, int member, string file, CancellationToken stop)
+    {
+        var victim = cluster.Members[member];
+        var begin = history.Fault(
+            $"a bit of {file} of {victim.Name} is wrong for {fault.LastsMs} ms", FaultEffect.Lasts, victim.Name);
+        await WaitForEndAsync(fault.LastsMs, stop);
+        history.EndFault(begin, $"{file} of {victim.Name} is restored from a copy");
+        if (victim.IsRunning)
+        {
+            history.Fault($"{victim.Name} is killed for that", FaultEffect.Replaces, victim.Name);
+            cluster.Kill(member, isSilent: false);
+        }
+
+        victim.RestoreValues();
+        victim.Start();
     }
 
     /// <summary>

@@ -59,7 +59,10 @@ public enum FaultKind
     /// <summary>Syncs of a member's disk take a long time.</summary>
     SlowDisk,
 
-    /// <summary>Syncs of a member's disk fail: the process ends and is restarted when the disk works again.</summary>
+    /// <summary>
+    /// Syncs of a member's disk fail, or a bit of a file of values is wrong: the process ends, and is restarted when
+    /// the disk works again.
+    /// </summary>
     FailingDisk,
 
     /// <summary>A member's disk is full: the process ends and is restarted when there is space.</summary>

@@ -18,8 +18,7 @@ internal static class HostileSnapshots
 
     /// <summary>An empty store. A member that accepted it would lose all data.</summary>
     private static readonly byte[] Empty =
-        [.. new MemberSnapshot(new MemberState(), new WatchableStore().ReadSnapshot().Value)
-            .Write().SelectMany(part => part.ToArray())];
+        [.. new MemberSnapshot(new MemberState(), Manifest.Empty).Export().Parts.SelectMany(part => part.ToArray())];
 
     /// <summary>Creates a snapshot: its header and, if it has any, its data.</summary>
     /// <param name="which">The index, from 0 to <see cref="Count"/>, exclusive.</param>

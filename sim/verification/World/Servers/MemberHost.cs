@@ -4,6 +4,7 @@ using Vigil.Server.Auth;
 using Vigil.Server.Node;
 using Vigil.Server.Node.Machine;
 using Vigil.Server.Node.Members;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
@@ -27,6 +28,9 @@ internal sealed class MemberHost
     private StoreStats? _before;
     private (long LeaderChanges, long SnapshotsInstalled) _countsBefore;
     private SimServer? _server;
+
+    /// <summary>The file of values that is damaged, its content since then, and the wrong bit; null for none.</summary>
+    private (string Name, byte[] Bytes, int Bit)? _damaged;
     private CancellationTokenSource _stop = new();
     private Task _life = Task.CompletedTask;
 
@@ -66,6 +70,9 @@ internal sealed class MemberHost
 
     /// <summary>The disk, which survives restarts.</summary>
     public DiskImage Disk { get; }
+
+    /// <summary>The names of the files of values on the disk.</summary>
+    public IReadOnlyList<string> ValueFiles => [.. Disk.Names.Where(name => FileNames.ReadValues(name) is not null)];
 
     public SimProcess Process { get; private set; }
 
@@ -148,6 +155,36 @@ internal sealed class MemberHost
         ? DiskFaults.None
         : new DiskFaults { SlowSyncPercent = 100, SlowSync = TimeSpan.FromMilliseconds(_nature.SyncMs) };
 
+    /// <summary>Flips a bit in one of its files of values, or chooses not to.</summary>
+    /// <returns>The file's name; null if nothing was changed.</returns>
+    public string? DamageValues()
+    {
+        var names = ValueFiles;
+        if (_damaged is not null || names.Count == 0 || Below("rot", 2) == 0)
+        {
+            return null;
+        }
+
+        var name = names[Below("rot.file", names.Count)];
+        var bit = Below("rot.bit", 8 * Disk.Read(name).Length);
+        Disk.Flip(name, bit);
+        _damaged = (name, Disk.Read(name), bit);
+        return name;
+
+        int Below(string site, int bound) => _scheduler.Choices.Next(ChoiceKind.Disk, site, bound);
+    }
+
+    /// <summary>Undoes <see cref="DamageValues"/>, unless the file was deleted since.</summary>
+    public void RestoreValues()
+    {
+        if (_damaged is var (name, bytes, bit) && Disk.Names.Contains(name) && Disk.Read(name).SequenceEqual(bytes))
+        {
+            Disk.Flip(name, bit);
+        }
+
+        _damaged = null;
+    }
+
     /// <summary>Stops the member gracefully, as an operator would.</summary>
     public Task StopAsync()
     {
@@ -173,10 +210,10 @@ internal sealed class MemberHost
         {
             HasRetired = await ServeAsync(process, stop) == NodeEnd.Removed;
         }
-        catch (IOException failure) when (process.IsAlive)
+        catch (Exception failure) when (process.IsAlive && (failure is IOException || IsAboutDamage(failure)))
         {
             // As in production, a process whose disk fails ends, and an operator restarts it.
-            if (Disk.Refused == refused)
+            if (Disk.Refused == refused && failure is IOException)
             {
                 _plan.OnFailure($"{Name}, whose disk had not failed", failure);
             }
@@ -193,6 +230,9 @@ internal sealed class MemberHost
             _network.Killed(process, isSilent: false);
         }
     }
+
+    private bool IsAboutDamage(Exception failure) => failure is StorageException
+        && _damaged is { Name: var name } && failure.Message.Contains(name, StringComparison.Ordinal);
 
     private async Task<NodeEnd> ServeAsync(SimProcess process, CancellationTokenSource ending)
     {
@@ -227,6 +267,7 @@ internal sealed class MemberHost
             var quota = new QuotaCheck(
                 Name, Identity.MemberId, member.Store, member.Alarms, _plan.Limits.QuotaBytes,
                 () => node.Counted.Applied, _plan.Alarms, _plan.OnBroken);
+            member.Space.OnRoom = quota.OnRoom;
             var answers = new AnswerCheck(Name, member, _plan.Written, _plan.OnBroken);
             server.OnCalled = (method, request) => quota.OnCalled(method, request) + answers.OnCalled(method, request);
         }

@@ -48,6 +48,16 @@ internal sealed class QuotaCheck(
         };
     }
 
+    /// <summary>The member is about to disarm its own alarm, which it may when a tenth of its quota is free.</summary>
+    public void OnRoom()
+    {
+        Look();
+        if (store.SizeBytes <= quota - (quota / 10))
+        {
+            truth.MayBeDisarmed((Api.AlarmType.Nospace, member));
+        }
+    }
+
     /// <summary>Reports the member's current alarms.</summary>
     public void Look() => truth.Look(name, index(), alarms.List(Api.AlarmType.None));
 

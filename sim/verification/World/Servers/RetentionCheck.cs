@@ -20,7 +20,7 @@ internal sealed class RetentionCheck
     [
         // The content and its log, which other laws check.
         "MvccStore", "AuthState", "Alarms._raised", "Membership._removed", "RaftLog._entries", "LogStore._segments",
-        "SnapshotFiles._whole",
+        "SnapshotFiles._whole", "Alarms._recovered", "MemberSnapshot", "ValueFiles._files",
 
         // Heartbeats that have just arrived; a buffer that each write clears; tokens until the next login; a table with
         // a limit of its own.

@@ -131,6 +131,7 @@ internal sealed class ServerHost : IServers
         var quota = new QuotaCheck(
             Name, Identity.MemberId, Store, _assembly.Member.Alarms, _limits.QuotaBytes, () => ++_looks, Alarms,
             _onBroken);
+        _assembly.Member.Space.OnRoom = quota.OnRoom;
         var answers = new AnswerCheck(Name, _assembly.Member, written: new(), _onBroken);
         server.OnCalled = (method, request) => quota.OnCalled(method, request) + answers.OnCalled(method, request);
         _network.Listen(server);

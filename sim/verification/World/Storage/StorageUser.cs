@@ -55,7 +55,7 @@ internal sealed class StorageUser(
         < 9 => AppendAsync(),
         < 12 => Save(),
         < 14 => CompactAsync(),
-        14 => ReadAsync(),
+        14 => SaveAgain(),
         _ => InstallAsync(),
     };
 
@@ -132,31 +132,24 @@ internal sealed class StorageUser(
         return ValueTask.CompletedTask;
     }
 
+    /// <summary>Replaces the latest snapshot, as a member does that has only compacted its segments since.</summary>
+    private ValueTask SaveAgain()
+    {
+        if (_saving.IsCompleted && truth is { IsSettled: true, Saved: > 0 and var index }
+            && truth.Now.TermAt(index) is { } term)
+        {
+            _saving = process.Spawn("save", () => SaveAsync(truth.NewSnapshot(index, term, bytes: 0)));
+        }
+
+        return ValueTask.CompletedTask;
+    }
+
     private async Task SaveAsync(Snapshot snapshot)
     {
         var begun = _room.Begin();
         await store.SaveSnapshotAsync(snapshot);
         truth.Save(snapshot.Index);
         _room.Saved(begun);
-    }
-
-    private async ValueTask ReadAsync()
-    {
-        var (index, now) = (truth.Saved, truth.Now);
-        if (index > 0 && now.TermAt(index) is { } term)
-        {
-            using var file = await store.OpenSnapshotAsync(index, term);
-            if (file is not null)
-            {
-                var data = await file.ReadAllAsync();
-                file.ThrowIfDamaged();
-                truth.CheckSame(file.Snapshot with { Data = data });
-            }
-            else if (truth.Saved == index)
-            {
-                throw new BrokenException($"the snapshot at {index} can't be read");
-            }
-        }
     }
 
     private async ValueTask InstallAsync()

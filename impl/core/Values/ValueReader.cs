@@ -1,0 +1,82 @@
+using System.Buffers.Binary;
+using System.Runtime.ExceptionServices;
+
+namespace Vigil.Core;
+
+/// <summary>Reads values from segments, and checks them. Reads ahead while they follow each other in a file.</summary>
+/// <remarks>Not thread-safe. Outside the store's lock, hold a pin: see <see cref="ReadPins"/>.</remarks>
+internal sealed class ValueReader
+{
+    private const int WindowBytesMax = 64 << 10;
+
+    /// <summary>The segment of the last value that came from a file, and where that value ended.</summary>
+    private ValueSegment? _segment;
+    private long _end;
+
+    /// <summary>What was read ahead in that segment, and from where.</summary>
+    private byte[] _window = [];
+    private (long From, long To) _windowed;
+    private ExceptionDispatchInfo? _failure;
+
+    /// <summary>Throws the exception of the last read that failed, if any did.</summary>
+    public void ThrowIfFailed() => _failure?.Throw();
+
+    public KeyValue Read(in IndexEntry entry) => entry.With(Read(entry.Version));
+
+    public Bytes Read(in KeyVersion version)
+    {
+        if (version.Length == 0)
+        {
+            return default;
+        }
+
+        var stored = GC.AllocateUninitializedArray<byte>(ValueSegment.StoredBytes(version.Length));
+        var value = Bytes.Slice(stored, 0, version.Length);
+        try
+        {
+            Fill(version.Segment, version.Offset, stored);
+            var sum = BinaryPrimitives.ReadUInt32LittleEndian(stored.AsSpan(version.Length));
+            return sum == ValueSegment.SumOf(version.Revision, value.Span) ? value : throw version.Segment.Damaged(
+                version.Offset, $"the checksum of the value of revision {version.Revision} is wrong");
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            _failure = ExceptionDispatchInfo.Capture(e);
+            throw;
+        }
+    }
+
+    private void Fill(ValueSegment segment, long offset, Span<byte> stored)
+    {
+        if (segment.IsInMemory)
+        {
+            segment.Read(offset, stored);
+            return;
+        }
+
+        var follows = segment == _segment && offset == _end;
+        _windowed = segment == _segment ? _windowed : default;
+        (_segment, _end) = (segment, offset + stored.Length);
+        if (offset < _windowed.From || _end > _windowed.To)
+        {
+            if (!follows || stored.Length > WindowBytesMax / 4)
+            {
+                segment.Read(offset, stored);
+                return;
+            }
+
+            ReadAhead(segment, offset, Math.Min(WindowBytesMax, 4 * Math.Max(stored.Length, _window.Length)));
+        }
+
+        _window.AsSpan((int)(offset - _windowed.From), stored.Length).CopyTo(stored);
+    }
+
+    private void ReadAhead(ValueSegment segment, long offset, int bytes)
+    {
+        _window = bytes > _window.Length ? GC.AllocateUninitializedArray<byte>(bytes) : _window;
+        _windowed = default;
+        bytes = (int)Math.Min(bytes, segment.ValueBytes - offset);
+        segment.Read(offset, _window.AsSpan(0, bytes));
+        _windowed = (offset, offset + bytes);
+    }
+}

@@ -1,0 +1,195 @@
+using System.Buffers.Binary;
+using System.Collections;
+using System.Numerics;
+using Vigil.Seams;
+
+namespace Vigil.Core;
+
+/// <summary>
+/// Versions of keys in the order in which they were appended: in memory at first, and in a file after a flush.
+/// </summary>
+/// <remarks>
+/// <code>
+///   values   value | CRC-32C of its revision and of the value 4;   nothing for an empty value
+///   index    key length 4 | value length 4 | sub 4 | mod 8 | create 8 | version 8 | lease 8 | key
+/// </code>
+/// Little-endian. A start reads only the index, whose checksum is in the manifest. The content never changes, and any
+/// thread may read it; appending and <see cref="Dead"/> are guarded by the store's lock.
+/// </remarks>
+internal sealed class ValueSegment
+{
+    /// <summary>The length of the checksum after a value.</summary>
+    public const int SumBytes = 4;
+
+    private const int EntryBytes = 44;
+
+    private volatile Buffers? _memory;
+
+    /// <summary>Creates an empty segment in memory.</summary>
+    public ValueSegment(int chunkBytes) => _memory = new Buffers(new(chunkBytes), new(chunkBytes));
+
+    /// <summary>Creates a segment that a manifest describes. It is read after <see cref="Attach"/>.</summary>
+    public ValueSegment(long number, long valueBytes, int indexBytes, uint indexSum, BitArray dead, long deadBytes)
+    {
+        (Number, ValueBytes, IndexBytes, IndexSum) = (number, valueBytes, indexBytes, indexSum);
+        (Dead, DeadBytes, Count, IsSealed) = (dead, deadBytes, dead.Length, true);
+    }
+
+    /// <summary>The number of its file; 0 before it is flushed.</summary>
+    public long Number { get; private set; }
+
+    public long ValueBytes { get; private set; }
+
+    public int IndexBytes { get; private set; }
+
+    public uint IndexSum { get; private set; } = uint.MaxValue;
+
+    public long Bytes => ValueBytes + IndexBytes;
+
+    /// <summary>The bytes of the versions that are no longer needed.</summary>
+    public long DeadBytes { get; private set; }
+
+    /// <summary>Whether nothing is appended any more.</summary>
+    public bool IsSealed { get; private set; }
+
+    public bool IsInMemory => _memory is not null;
+
+    /// <summary>The content for its file. The segment must be sealed, and in memory.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> Parts => IsSealed && _memory is { } memory
+        ? memory.Values.Parts.Concat(memory.Index.Parts)
+        : throw Invariant.Unreachable("A segment is flushed once, after it was sealed.");
+
+    /// <summary>For each slot, whether its version was compacted or moved to another segment.</summary>
+    private BitArray Dead { get; } = new(0);
+
+    private int Count { get; set; }
+
+    private IValueFile? File { get; set; }
+
+    /// <summary>The checksum of a value. It covers the revision, so that another version's value is refused.</summary>
+    public static uint SumOf(Revision revision, ReadOnlySpan<byte> value) => StoreHash.Add(
+        BitOperations.Crc32C(BitOperations.Crc32C(uint.MaxValue, (ulong)revision.Main), (uint)revision.Sub), value);
+
+    /// <summary>The bytes that a value takes in a segment.</summary>
+    public static int StoredBytes(int length) => length == 0 ? 0 : length + SumBytes;
+
+    /// <summary>Appends a version; <paramref name="sub"/> is its place among the changes of its revision.</summary>
+    public KeyVersion Append(KeyValue kv, int sub)
+    {
+        var memory = _memory;
+        Invariant.Holds(!IsSealed && memory is not null, "A sealed segment does not change.");
+        Span<byte> entry = stackalloc byte[EntryBytes];
+        BinaryPrimitives.WriteInt32LittleEndian(entry, kv.Key.Length);
+        BinaryPrimitives.WriteInt32LittleEndian(entry[4..], kv.Value.Length);
+        BinaryPrimitives.WriteInt32LittleEndian(entry[8..], sub);
+        BinaryPrimitives.WriteInt64LittleEndian(entry[12..], kv.ModRevision);
+        BinaryPrimitives.WriteInt64LittleEndian(entry[20..], kv.CreateRevision);
+        BinaryPrimitives.WriteInt64LittleEndian(entry[28..], kv.Version);
+        BinaryPrimitives.WriteInt64LittleEndian(entry[36..], kv.Lease);
+        var version = VersionOf(entry, Count++, (int)ValueBytes);
+        memory.Index.Append(entry);
+        memory.Index.Append(kv.Key.Span);
+        IndexSum = StoreHash.Add(StoreHash.Add(IndexSum, entry), kv.Key.Span);
+        if (!kv.Value.IsEmpty)
+        {
+            BinaryPrimitives.WriteUInt32LittleEndian(entry, SumOf(version.Revision, kv.Value.Span));
+            memory.Values.Append(kv.Value.Span);
+            memory.Values.Append(entry[..SumBytes]);
+        }
+
+        (ValueBytes, IndexBytes) = (memory.Values.Length, (int)memory.Index.Length);
+        if (Count > Dead.Length)
+        {
+            Dead.Length = 2 * Count;
+        }
+
+        return version;
+    }
+
+    public void Seal() => (IsSealed, Dead.Length) = (true, Count);
+
+    /// <summary>Marks a version of this segment as no longer needed.</summary>
+    public void Free(in IndexEntry entry)
+    {
+        Invariant.Holds(!Dead[entry.Version.Slot], "A version is freed once.");
+        Dead[entry.Version.Slot] = true;
+        DeadBytes += (long)EntryBytes + entry.Key.Length + StoredBytes(entry.Version.Length);
+    }
+
+    /// <summary>Copies which versions are still needed.</summary>
+    public SegmentState Mark() => new(this, new BitArray(Dead), DeadBytes);
+
+    /// <summary>Reads from a file with the segment's content from now on, and releases the memory.</summary>
+    public void Attach(IValueFile file)
+    {
+        (File, Number) = (file, file.Number);
+        _memory = null;
+    }
+
+    /// <summary>Fills <paramref name="buffer"/> from the values, without checking them.</summary>
+    public void Read(long offset, Span<byte> buffer)
+    {
+        if (_memory is { } memory)
+        {
+            memory.Values.Read(offset, buffer);
+        }
+        else
+        {
+            Attached().Read(offset, buffer);
+        }
+    }
+
+    /// <summary>Reads the versions of a sealed segment. Their keys are parts of one array.</summary>
+    /// <param name="dead">The slots to leave out.</param>
+    public IEnumerable<IndexEntry> ReadIndex(BitArray dead)
+    {
+        var index = GC.AllocateUninitializedArray<byte>(IndexBytes);
+        if (_memory is { } memory)
+        {
+            memory.Index.Read(0, index);
+        }
+        else
+        {
+            Attached().Read(ValueBytes, index);
+        }
+
+        if (StoreHash.Add(uint.MaxValue, index) != IndexSum)
+        {
+            throw Damaged(ValueBytes, "the checksum of its index is wrong");
+        }
+
+        for (var (slot, at, offset) = (0, 0, 0L); slot < Count; slot++)
+        {
+            var keyLength = BinaryPrimitives.ReadInt32LittleEndian(index.AsSpan(at));
+            var version = VersionOf(index.AsSpan(at), slot, (int)offset);
+            if (!dead[slot])
+            {
+                yield return new IndexEntry(Core.Bytes.Slice(index, at + EntryBytes, keyLength), version);
+            }
+
+            at += EntryBytes + keyLength;
+            offset += StoredBytes(version.Length);
+        }
+    }
+
+    /// <summary>Reports that the content is damaged, and returns the exception to throw.</summary>
+    public Exception Damaged(long offset, string trouble) =>
+        File?.Damaged(offset, trouble) ?? Invariant.Unreachable($"Memory has changed at byte {offset}: {trouble}.");
+
+    private IValueFile Attached() => File ?? throw Invariant.Unreachable("A segment is read after it was attached.");
+
+    private KeyVersion VersionOf(ReadOnlySpan<byte> entry, int slot, int offset) => new()
+    {
+        Length = BinaryPrimitives.ReadInt32LittleEndian(entry[4..]),
+        Sub = BinaryPrimitives.ReadInt32LittleEndian(entry[8..]),
+        ModRevision = BinaryPrimitives.ReadInt64LittleEndian(entry[12..]),
+        CreateRevision = BinaryPrimitives.ReadInt64LittleEndian(entry[20..]),
+        Number = BinaryPrimitives.ReadInt64LittleEndian(entry[28..]),
+        Lease = BinaryPrimitives.ReadInt64LittleEndian(entry[36..]),
+        Segment = this,
+        Slot = slot,
+        Offset = offset,
+    };
+
+    private sealed record Buffers(ChunkBuffer Values, ChunkBuffer Index);
+}

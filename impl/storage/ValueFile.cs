@@ -1,0 +1,62 @@
+using Vigil.Core;
+using Vigil.Seams;
+
+namespace Vigil.Storage;
+
+/// <summary>An open file with the content of a <see cref="ValueSegment"/>, and then the checksum of that.</summary>
+/// <remarks>
+/// Values and the index are checked when they are read; the last checksum is for <see cref="LogDump"/>. Every failure
+/// is a <see cref="StorageException"/>.
+/// </remarks>
+internal sealed class ValueFile(IDisk disk, IDiskFile file, long number, Action<Exception> onFailure)
+    : IValueFile, IDisposable
+{
+    public const int SumBytes = 4;
+
+    private volatile bool _isClosed;
+
+    public long Number => number;
+
+    public string Name => FileNames.Values(number);
+
+    public long Length { get; } = file.Length;
+
+    /// <summary>The pins that must be released before the file takes its next step towards being deleted.</summary>
+    public long? PinnedBelow { get; set; }
+
+    /// <summary>Whether no manifest will ever name the file again.</summary>
+    public bool IsRetired { get; set; }
+
+    public void Read(long offset, Span<byte> buffer)
+    {
+        try
+        {
+            ObjectDisposedException.ThrowIf(_isClosed, this);
+            if (file.Read(offset, buffer) is var read && read < buffer.Length)
+            {
+                throw Damaged(offset + read, "the file ends there");
+            }
+        }
+        catch (IOException e)
+        {
+            throw Damaged(offset, e.Message.TrimEnd('.'));
+        }
+        catch (ObjectDisposedException e)
+        {
+            throw new StorageException($"{disk.Name}: {Name} is closed.", e);
+        }
+    }
+
+    public Exception Damaged(long offset, string trouble)
+    {
+        var damage = Refusals.Damaged(disk, Name, offset, trouble);
+        onFailure(damage);
+        return damage;
+    }
+
+    public void Dispose()
+    {
+        _isClosed = true;
+        file.Dispose();
+    }
+}

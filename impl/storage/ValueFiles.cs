@@ -1,0 +1,184 @@
+using Vigil.Core;
+using Vigil.Seams;
+
+namespace Vigil.Storage;
+
+/// <summary>
+/// The files of values in a member's directory, all open. A file is written once, belongs to the store when a saved
+/// manifest names it, and is deleted when neither the latest manifest nor a reader needs it. Thread-safe.
+/// </summary>
+internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : IDisposable
+{
+    /// <summary>Guards the fields below; no other lock is taken while it is held.</summary>
+    private readonly object _gate = new();
+    private readonly SortedDictionary<long, ValueFile> _files = [];
+    private long _last;
+    private int _writing;
+
+    /// <summary>Completes when nothing is being written; null until <see cref="StopAsync"/>.</summary>
+    private TaskCompletionSource? _stopped;
+
+    /// <summary>Called from any thread when a file is damaged or can't be written; null for no callback.</summary>
+    public Action<Exception>? OnFailure { get; set; }
+
+    /// <summary>Opens the files that a start has found, in ascending order.</summary>
+    public async ValueTask OpenAsync(IEnumerable<long> numbers)
+    {
+        foreach (var number in numbers)
+        {
+            await OpenAsync(_last = number);
+        }
+    }
+
+    /// <summary>Gives the segments of a manifest that was read from the disk their files.</summary>
+    /// <exception cref="StorageException">A file is missing, or has another length.</exception>
+    public void Attach(Manifest manifest)
+    {
+        foreach (var (segment, _, _) in manifest.Segments.Where(static state => !state.Segment.IsInMemory))
+        {
+            var file = Find(segment.Number)
+                ?? throw Refusals.Missing(disk, $"{FileNames.Values(segment.Number)} is missing");
+            var written = segment.Bytes + ValueFile.SumBytes;
+            segment.Attach(file.Length == written ? file : throw file.Damaged(
+                Math.Min(file.Length, written), $"it has {file.Length} bytes, and was written with {written}"));
+        }
+    }
+
+    /// <summary>Writes sealed segments to durable files, and releases their memory.</summary>
+    /// <remarks>The caller holds a pin until a manifest that names them is the latest, or will never be.</remarks>
+    /// <exception cref="IOException">The disk failed.</exception>
+    /// <exception cref="OperationCanceledException">The member is stopping.</exception>
+    public async ValueTask FlushAsync(params IEnumerable<ValueSegment> segments)
+    {
+        foreach (var segment in segments)
+        {
+            var number = BeginWrite();
+            try
+            {
+                await atomicWriter.WriteAsync(FileNames.Values(number), Checksum.Append(segment.Parts));
+                segment.Attach(await OpenAsync(number));
+            }
+            catch (IOException e)
+            {
+                OnFailure?.Invoke(e);
+                throw;
+            }
+            finally
+            {
+                EndWrite();
+            }
+        }
+    }
+
+    /// <summary>Closes the files that nobody needs any more, and returns their names for deletion.</summary>
+    /// <param name="latest">The latest manifest, which is durable.</param>
+    /// <param name="pins">The pins of readers, and of those who flush.</param>
+    /// <remarks>
+    /// A file waits twice for the pins that are held: once for whoever flushed it, after which no later manifest names
+    /// it unless the latest does, and once for those who may have found it in the index until then.
+    /// </remarks>
+    public IReadOnlyList<string> TakeUnused(Manifest latest, ReadPins pins)
+    {
+        var (oldest, next) = pins.Numbers;
+        var named = latest.Segments.Select(static state => state.Segment.Number).ToHashSet();
+        var unused = new List<ValueFile>();
+        lock (_gate)
+        {
+            foreach (var file in _files.Values.Where(file => !named.Contains(file.Number)))
+            {
+                if (file.PinnedBelow is null || (!file.IsRetired && file.PinnedBelow <= oldest))
+                {
+                    (file.IsRetired, file.PinnedBelow) = (file.PinnedBelow is not null, next);
+                }
+                else if (file.IsRetired && file.PinnedBelow <= oldest)
+                {
+                    unused.Add(file);
+                }
+            }
+
+            unused.ForEach(file => _files.Remove(file.Number));
+        }
+
+        unused.ForEach(static file => file.Dispose());
+        return [.. unused.Select(static file => file.Name)];
+    }
+
+    /// <summary>Deletes files. If a crash brings some of them back, they are found unused again.</summary>
+    /// <remarks>A failure is reported to <see cref="OnFailure"/>.</remarks>
+    public async Task DeleteAsync(IEnumerable<string> names)
+    {
+        try
+        {
+            foreach (var name in names)
+            {
+                await disk.DeleteAsync(name);
+            }
+        }
+        catch (IOException e) when (OnFailure is { } report)
+        {
+            report(e);
+        }
+    }
+
+    /// <summary>Refuses further flushes, and completes when those under way have ended.</summary>
+    public Task StopAsync()
+    {
+        lock (_gate)
+        {
+            _stopped ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            return _writing == 0 ? Task.CompletedTask : _stopped.Task;
+        }
+    }
+
+    /// <summary>Closes the files; reading them fails from now on.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            foreach (var file in _files.Values)
+            {
+                file.Dispose();
+            }
+        }
+    }
+
+    private ValueFile? Find(long number)
+    {
+        lock (_gate)
+        {
+            return _files.GetValueOrDefault(number);
+        }
+    }
+
+    private async ValueTask<ValueFile> OpenAsync(long number)
+    {
+        var opened = await disk.OpenAsync(FileNames.Values(number), create: false);
+        var file = new ValueFile(disk, opened, number, failure => OnFailure?.Invoke(failure));
+        lock (_gate)
+        {
+            _files.Add(number, file);
+        }
+
+        return file;
+    }
+
+    private long BeginWrite()
+    {
+        lock (_gate)
+        {
+            _writing += _stopped is null ? 1 : throw new OperationCanceledException($"{disk.Name} is being closed.");
+            return ++_last;
+        }
+    }
+
+    private void EndWrite()
+    {
+        TaskCompletionSource? stopped;
+        lock (_gate)
+        {
+            stopped = --_writing == 0 ? _stopped : null;
+        }
+
+        stopped?.TrySetResult();
+    }
+}
