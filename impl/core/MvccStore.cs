@@ -43,6 +43,9 @@ internal sealed class MvccStore
     /// <summary>The next revision whose keys must be scrubbed.</summary>
     private long _scrubNext = FirstWriteRevision;
 
+    /// <summary>The number of its changes that were scrubbed for the current compacted revision.</summary>
+    private int _scrubPlace;
+
     /// <summary>The compacted revision up to which scrubbing is complete.</summary>
     private long _scrubbed;
 
@@ -609,7 +612,7 @@ internal sealed class MvccStore
             return StoreError.FutureRevision;
         }
 
-        CompactRevision = revision;
+        (CompactRevision, _scrubPlace) = (revision, 0);
         return new CompactResult(CurrentRevision);
     }
 
@@ -673,12 +676,18 @@ internal sealed class MvccStore
     private void ScrubRevisions(int revisionsMax)
     {
         var stop = Math.Min(CompactRevision, _scrubNext + revisionsMax - 1);
-        for (; _scrubNext <= stop; _scrubNext++)
+
+        // Revisions may be large. A write frees more than it adds.
+        var left = Math.Max(_scale.ScrubbedAtOnce, 2 * _changes.Count);
+        while (_scrubNext <= stop && left > 0)
         {
-            foreach (var change in _log[_scrubNext])
+            var changes = _log[_scrubNext];
+            for (; _scrubPlace < changes.Length && left > 0; _scrubPlace++, left--)
             {
-                ScrubKey(change.Index);
+                ScrubKey(changes[_scrubPlace].Index);
             }
+
+            (_scrubNext, _scrubPlace) = _scrubPlace < changes.Length ? (_scrubNext, _scrubPlace) : (_scrubNext + 1, 0);
         }
 
         if (_scrubNext > CompactRevision)
