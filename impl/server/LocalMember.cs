@@ -190,12 +190,17 @@ internal sealed class LocalMember
         }
     }
 
-    /// <summary>Frees the memory of compacted history in small steps.</summary>
+    /// <summary>Frees compacted history in small steps, and ends the NOSPACE alarm if that has made room.</summary>
     internal async Task ScrubAsync()
     {
         while (Store.Scrub(ScrubAtOnce))
         {
             await Task.Yield();
+        }
+
+        if (Space.IsAlarmOver)
+        {
+            Supervisor.Run("member.disarm", Space.DisarmAsync);
         }
     }
 

@@ -82,11 +82,13 @@ internal sealed class MemberAssembly : IDisposable
             : new SimpleTokenProvider(auth, cluster, seams.Entropy);
         var authenticator = new Authenticator(auth, cluster, tokens, options.CommonNameOf);
         Member = new LocalMember(store, cluster, lessor, identity, alarms, auth, authenticator, limits, _supervisor);
-        Member.Space.ReadDisk = log?.ReadDisk;
         var corruption = Peers is not null && log is { Node.CorruptCheckInterval.Ticks: > 0 }
             ? new CorruptionCheck(Member, Peers.Connector, seams.Time, log.Node, EndAsCorrupt)
             : null;
-        _upkeep = new MemberUpkeep(Member, compaction, corruption, seams.Time, _supervisor);
+        _upkeep = new MemberUpkeep(Member, compaction, corruption, seams.Time, _supervisor)
+        {
+            ReadDisk = log?.ReadDisk,
+        };
         Services = new MemberServices(Member, seams, options, tokens, stopping);
     }
 

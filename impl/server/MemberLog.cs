@@ -15,7 +15,7 @@ internal sealed record MemberLog(LogStore Storage, Recovered Recovered, IPeerCon
     /// <inheritdoc cref="NodeParts.KnownPeers"/>
     public IReadOnlyList<Api.Member> KnownPeers { get; init; } = [];
 
-    /// <inheritdoc cref="Upkeep.SpaceCheck.ReadDisk"/>
+    /// <summary>Reads the free and the total bytes of the member's disk; null if they are unknown.</summary>
     public Func<(long Free, long Total)>? ReadDisk { get; init; }
 
     /// <summary>The secret that the members share; null for none.</summary>

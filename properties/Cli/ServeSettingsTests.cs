@@ -78,6 +78,25 @@ public sealed class ServeSettingsTests : IDisposable
         Assert.Empty(warnings);
     }
 
+    [Theory]
+    [InlineData("", 2L << 30, 0, 256 << 20)]
+    [InlineData("--memory-budget 1073741824", 2L << 30, 1 << 30, 128 << 20)]
+    [InlineData("--data-dir /x --memory-budget 4294967296", 8L << 30, 4L << 30, 256 << 20)]
+    public void The_limits_follow_from_the_directory_and_the_memory_budget(
+        string line, long quota, long budget, long buffers)
+    {
+        var (options, _) = ServeReading.Of(line);
+        Assert.Equal(
+            (quota, budget, buffers),
+            (options.Limits.QuotaBytes, options.Limits.MemoryBudgetBytes, options.Store.BuffersBytesMax));
+    }
+
+    [Fact]
+    public void A_memory_budget_that_no_member_can_keep_is_refused() => Assert.Contains(
+        "give at least 402653184 bytes",
+        Assert.Throws<CliException>(() => ServeReading.Of("--memory-budget 1000")).Message,
+        StringComparison.Ordinal);
+
     /// <summary>The unit was changed from bytes to entries between two releases.</summary>
     [Theory]
     [InlineData("--data-dir /x --snapshot-count 67108864", 1)]

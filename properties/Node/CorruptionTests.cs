@@ -137,7 +137,7 @@ public sealed class CorruptionTests
                     continue;
                 }
 
-                StoreCommand command = Below(5) == 0
+                StoreCommand command = Below(3) == 0
                     ? new CompactCommand(node.Store.CurrentRevision - Below(3))
                     : new WriteCommand(new PutOp($"k{Below(4)}", $"value {i}"));
                 try

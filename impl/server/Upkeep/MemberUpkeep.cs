@@ -18,6 +18,9 @@ internal sealed class MemberUpkeep(
     private readonly CancellationTokenSource _ending = new();
     private LeaseExpiry? _expiry;
 
+    /// <inheritdoc cref="MemberLog.ReadDisk"/>
+    public Func<(long Free, long Total)>? ReadDisk { get; init; }
+
     public void Begin()
     {
         if (member.Cluster is MemoryCluster)
@@ -29,7 +32,11 @@ internal sealed class MemberUpkeep(
             Keep("member.scrub", new Scrubber(member, time).RunAsync);
         }
 
-        member.Space.Begin(() => Keep("member.space", ending => member.Space.RunAsync(time, ending)));
+        if (ReadDisk is { } readDisk)
+        {
+            Keep("member.space", ending => member.Space.RunAsync(readDisk, time, ending));
+        }
+
         if (compaction is not null)
         {
             Keep("member.compact", new Compactor(member, compaction, time).RunAsync);

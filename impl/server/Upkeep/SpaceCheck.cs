@@ -27,29 +27,20 @@ internal sealed class SpaceCheck(LocalMember member)
 
     /// <summary>The size of the write that was last refused; -1 if there was room since.</summary>
     private long _refused = -1;
-    private Action? _onFirstRefusal;
-    private volatile bool _isDiskFull;
 
-    /// <summary>Reads the free and the total bytes of the member's disk; null if they are unknown.</summary>
-    public Func<(long Free, long Total)>? ReadDisk { get; set; }
+    /// <summary>Whether the disk has less than its reserve free, and whether it has less than twice that.</summary>
+    private volatile bool _isDiskFull;
+    private volatile bool _isDiskLow;
 
     /// <summary>Called before this member proposes to disarm its alarm. For the simulation.</summary>
     public Action? OnRoom { get; set; }
 
-    private long MemoryBytes => member.Cluster is MemoryCluster ? member.Store.SizeBytes : member.Store.IndexBytes;
+    /// <summary>Whether the alarm is raised for lack of room, and there is room again.</summary>
+    public bool IsAlarmOver => Interlocked.Read(ref _refused) is >= 0 and var refused && IsRaised && HasRoom(refused);
 
-    /// <summary>Calls <paramref name="run"/> to start <see cref="RunAsync"/> once there is a need.</summary>
-    public void Begin(Action run)
-    {
-        if (ReadDisk is null)
-        {
-            _onFirstRefusal = run;
-        }
-        else
-        {
-            run();
-        }
-    }
+    private bool IsRaised => member.Alarms.IsRaised(member.Identity.MemberId, AlarmType.Nospace);
+
+    private long MemoryBytes => member.Cluster is MemoryCluster ? member.Store.SizeBytes : member.Store.IndexBytes;
 
     /// <summary>Whether a write fits. If it does not, the alarm is raised.</summary>
     public bool TryAdmit(long bytes)
@@ -61,68 +52,69 @@ internal sealed class SpaceCheck(LocalMember member)
 
         Interlocked.Exchange(ref _refused, bytes);
         member.Cluster.RaiseNoSpace();
-        Interlocked.Exchange(ref _onFirstRefusal, null)?.Invoke();
         return false;
     }
 
-    /// <summary>Watches the disk and the alarm until it is cancelled.</summary>
-    public async Task RunAsync(TimeProvider time, CancellationToken ending)
+    /// <summary>Watches the disk of a durable member, and its alarm, until it is cancelled.</summary>
+    /// <param name="readDisk">Reads the free and the total bytes of the disk.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="ending">Ends it.</param>
+    public async Task RunAsync(Func<(long Free, long Total)> readDisk, TimeProvider time, CancellationToken ending)
     {
         while (true)
         {
             await LongTimers.DelayAsync(Interval, time, ending);
-            var (free, total) = ReadDisk?.Invoke() ?? (long.MaxValue, 0);
+            var (free, total) = readDisk();
             var reserve = Math.Min(ReserveBytes, total / 4);
-            _isDiskFull = free < reserve;
+            (_isDiskFull, _isDiskLow) = (free < reserve, free < 2 * reserve);
             if (_isDiskFull)
             {
                 // A follower's disk fills without any write of its own clients.
                 member.Cluster.RaiseNoSpace();
             }
 
-            var id = member.Identity.MemberId;
-            if (!member.Alarms.IsRaised(id, AlarmType.Nospace))
-            {
-                continue;
-            }
-
-            var refused = Interlocked.Read(ref _refused);
-            if (free < 2 * reserve || !Fits(Math.Max(0, refused), RoomTenths))
+            if (IsRaised && (!HasRoom(0) || member.Alarms.IsRecovered(member.Identity.MemberId, AlarmType.Nospace)))
             {
                 Interlocked.CompareExchange(ref _refused, 0, -1);
             }
-            else if ((refused >= 0 || member.Alarms.IsRecovered(id, AlarmType.Nospace)) && await TryDisarmAsync(ending))
-            {
-                Interlocked.CompareExchange(ref _refused, -1, refused);
-            }
+
+            await DisarmAsync();
         }
     }
 
-    private bool Fits(long bytes, int tenths)
+    /// <summary>Proposes to disarm the alarm, if it is over.</summary>
+    public async Task DisarmAsync()
     {
-        var (quota, budget) = (member.Limits.QuotaBytes, member.Limits.MemoryBudgetBytes);
-        return (quota <= 0 || member.Store.SizeBytes + bytes <= quota - (quota / 10 * (10 - tenths)))
-            && (budget <= 0 || MemoryPerByte * (MemoryBytes + bytes) <= budget / 10 * tenths);
-    }
+        if (!IsAlarmOver)
+        {
+            return;
+        }
 
-    private async Task<bool> TryDisarmAsync(CancellationToken ending)
-    {
         var request = new AlarmRequest
         {
             Action = AlarmRequest.Types.AlarmAction.Deactivate,
             MemberID = member.Identity.MemberId,
             Alarm = AlarmType.Nospace,
         };
+        var refused = Interlocked.Exchange(ref _refused, -1);
         try
         {
             OnRoom?.Invoke();
-            await member.Cluster.AlarmAsync(request, ending);
-            return true;
+            await member.Cluster.AlarmAsync(request, CancellationToken.None);
         }
         catch (RpcException)
         {
             // Not committed: the next look tries again.
-            return false;
+            Interlocked.CompareExchange(ref _refused, refused, -1);
         }
+    }
+
+    private bool HasRoom(long bytes) => !_isDiskLow && Fits(bytes, RoomTenths);
+
+    private bool Fits(long bytes, int tenths)
+    {
+        var (quota, budget) = (member.Limits.QuotaBytes, member.Limits.MemoryBudgetBytes);
+        return (quota <= 0 || member.Store.SizeBytes + bytes <= quota - (quota / 10 * (10 - tenths)))
+            && (budget <= 0 || MemoryPerByte * (MemoryBytes + bytes) <= budget / 10 * tenths);
     }
 }
