@@ -76,7 +76,10 @@ public sealed class CorruptionTests
                         ? null
                         : $"{what}: {failure}",
             };
-            _cluster = new ClusterHost(_scheduler, new SimNetwork(_scheduler, new LinkOptions()), world, plan);
+
+            // Messages take time, so that compactions overtake requests for hashes.
+            var network = new SimNetwork(_scheduler, new LinkOptions { Latencies = 16 });
+            _cluster = new ClusterHost(_scheduler, network, world, plan);
             _driver = _scheduler.NewProcess("driver");
         }
 
@@ -137,7 +140,7 @@ public sealed class CorruptionTests
                     continue;
                 }
 
-                StoreCommand command = Below(3) == 0
+                StoreCommand command = Below(5) == 0
                     ? new CompactCommand(node.Store.CurrentRevision - Below(3))
                     : new WriteCommand(new PutOp($"k{Below(4)}", $"value {i}"));
                 try

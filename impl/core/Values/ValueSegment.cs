@@ -129,6 +129,7 @@ internal sealed class ValueSegment
     /// <summary>Fills <paramref name="buffer"/> from the values, without checking them.</summary>
     public void Read(long offset, Span<byte> buffer)
     {
+        Invariant.Holds(offset + buffer.Length <= ValueBytes, "Values end before the index.");
         if (_memory is { } memory)
         {
             memory.Values.Read(offset, buffer);
