@@ -125,7 +125,7 @@ internal sealed class StorageModel
     }
 
     /// <summary>Checks that a snapshot equals the one written with its index and term.</summary>
-    private void CheckSame(Snapshot found)
+    public void CheckSame(Snapshot found)
     {
         if (!_snapshots.TryGetValue((found.Index, found.Term), out var written)
             || !written.Conf.Equals(found.Conf)

@@ -55,7 +55,7 @@ internal sealed class StorageUser(
         < 9 => AppendAsync(),
         < 12 => Save(),
         < 14 => CompactAsync(),
-        14 => SaveAgain(),
+        14 => ReadAsync(),
         _ => InstallAsync(),
     };
 
@@ -132,24 +132,32 @@ internal sealed class StorageUser(
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Replaces the latest snapshot, as a member does that has only compacted its segments since.</summary>
-    private ValueTask SaveAgain()
-    {
-        if (_saving.IsCompleted && truth is { IsSettled: true, Saved: > 0 and var index }
-            && truth.Now.TermAt(index) is { } term)
-        {
-            _saving = process.Spawn("save", () => SaveAsync(truth.NewSnapshot(index, term, bytes: 0)));
-        }
-
-        return ValueTask.CompletedTask;
-    }
-
     private async Task SaveAsync(Snapshot snapshot)
     {
         var begun = _room.Begin();
         await store.SaveSnapshotAsync(snapshot);
         truth.Save(snapshot.Index);
         _room.Saved(begun);
+    }
+
+    private async ValueTask ReadAsync()
+    {
+        var (index, now) = (truth.Saved, truth.Now);
+        if (index > 0 && now.TermAt(index) is { } term)
+        {
+            var scale = IsSplit ? StorageScale.Small : StorageScale.Default;
+            using var file = await SnapshotFileReader.OpenAsync(
+                new SimDisk(process, image), store.Identity.ClusterId, index, term, scale);
+            var data = await file.ReadAllAsync();
+            if (file.Trouble is null)
+            {
+                truth.CheckSame(file.Snapshot with { Data = data });
+            }
+            else
+            {
+                throw new BrokenException($"the snapshot at {index} can't be read: {file.Trouble}");
+            }
+        }
     }
 
     private async ValueTask InstallAsync()
