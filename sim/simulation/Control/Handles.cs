@@ -20,8 +20,11 @@ internal sealed class Handles(ThreadScheduler scheduler)
 
     private readonly List<Waiter> _waiting = [];
 
-    /// <summary>Threads whose code has ended, and whose mutexes the runtime may not have abandoned yet.</summary>
-    private readonly List<Thread> _ending = [];
+    /// <summary>
+    /// The system's ids of threads whose code has ended. The runtime abandons their mutexes when the system ends them,
+    /// which is later than <see cref="Thread.Join()"/> returns.
+    /// </summary>
+    private readonly List<int> _ending = [];
 
     /// <summary>Waits for one handle.</summary>
     public int WaitOne(ControlledThread me, nint handle, int milliseconds) =>
@@ -54,9 +57,9 @@ internal sealed class Handles(ThreadScheduler scheduler)
     }
 
     /// <summary>Called on a thread that has finished: it abandons the mutexes that it holds.</summary>
-    public void Ending(Thread thread)
+    public void Ending()
     {
-        _ending.Add(thread);
+        _ending.Add(SystemThreads.CurrentId());
         if (_waiting.Count > 0)
         {
             LookAgain();
@@ -100,7 +103,7 @@ internal sealed class Handles(ThreadScheduler scheduler)
 
     private int Look(Waiter waiter)
     {
-        _ending.ForEach(static thread => thread.Join());
+        _ending.ForEach(SystemThreads.AwaitExit);
         _ending.Clear();
         return waiter.Look();
     }

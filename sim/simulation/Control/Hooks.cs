@@ -234,7 +234,7 @@ internal sealed class Hooks(
 
     public override int Ended() => Do(me =>
     {
-        _handles.Ending(Thread.CurrentThread);
+        _handles.Ending();
         return _threads.Ended(me);
     });
 
