@@ -318,11 +318,17 @@ public sealed class Lessor
         }
     }
 
-    /// <summary>Draws a valid lease ID. It may be in use, in which case another one must be drawn.</summary>
+    /// <summary>Draws an unused lease ID. Another grant may take it first; then another one must be drawn.</summary>
     internal long DrawId()
     {
         long high = _entropy.Next("lease.id", int.MaxValue);
         long low = _entropy.Next("lease.id", int.MaxValue);
-        return (high << 31) | low | 1;
+        var id = (high << 31) | low | 1;
+        while (_store.FindGrant(id) is not null)
+        {
+            id += 2;
+        }
+
+        return id;
     }
 }
