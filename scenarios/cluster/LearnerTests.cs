@@ -27,9 +27,9 @@ public sealed class LearnerTests : IDisposable
         using var cluster = await TestCluster.StartAsync();
         await cluster.PutAsync("k", "1");
         var learner = await cluster.AddLearnerAsync("d");
+        Assert.True((await learner.Client.GetStatusAsync(Deadline.Token)).IsLearner);
         await cluster.CatchUpAsync(learner);
 
-        Assert.True((await learner.Client.GetStatusAsync(Deadline.Token)).IsLearner);
         Assert.NotEmpty(await learner.Client.SnapshotAsync(Deadline.Token).ToListAsync(Deadline.Token));
         await RefusesAsync(learner);
         await GoesOnAsync(learner, cluster.Members[0]);

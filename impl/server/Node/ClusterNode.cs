@@ -356,6 +356,11 @@ internal sealed class ClusterNode : ICluster
 
     private void Publish() => _status = ReadStatus();
 
-    private ClusterStatus ReadStatus() => new(
-        _raft.Term, _raft.Leader, _raft.Log.Committed, _machine.Applied, _raft.Conf.Learners.Contains(Id));
+    private ClusterStatus ReadStatus() =>
+        new(_raft.Term, _raft.Leader, _raft.Log.Committed, _machine.Applied, IsLearner());
+
+    /// <remarks>Until it has applied its own addition, a member is what the others called it when it joined.</remarks>
+    private bool IsLearner() => _raft.Conf.Learners.Contains(Id)
+        || (!_raft.Conf.Voters.Contains(Id) && !Membership.IsRemoved(Id)
+            && _parts.KnownPeers.Any(peer => peer.ID == Id && peer.IsLearner));
 }
