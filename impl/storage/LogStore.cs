@@ -6,9 +6,9 @@ namespace Vigil.Storage;
 /// <summary>A member's persistent state: its hard state, its log, its snapshots and the files of values.</summary>
 /// <remarks>
 /// <para>
-/// <see cref="AppendAsync"/>, <see cref="InstallSnapshotAsync"/> and <see cref="CompactAsync"/> must not be called
-/// concurrently. <see cref="SaveSnapshotAsync"/> may run concurrently with them, and different snapshots may be saved
-/// at the same time.
+/// <see cref="AppendAsync"/> and <see cref="InstallSnapshotAsync"/> must not run concurrently.
+/// <see cref="CompactAsync"/> must be called between them and after the previous compaction, but they need not wait for
+/// its end. <see cref="SaveSnapshotAsync"/> may run concurrently with all, also for different snapshots.
 /// </para>
 /// <para>
 /// After the first disk failure, the store has failed: it is unknown whether the operation took effect, and a later
@@ -441,8 +441,8 @@ internal sealed class LogStore : IDisposable
             });
             (_hardState, _last, _lastTerm) = (state, snapshot.Index, snapshot.Term);
             Interlocked.Exchange(ref _appendedAtSnapshot, Interlocked.Read(ref _appended));
-            await DeleteBeforeAsync(_segments.Count - 1, areObsolete: true);
-            await DeleteOlderSnapshotsAsync();
+            await DeleteAsync(TakeSegments(_segments.Count - 1));
+            await DeleteAsync(TakeOlderSnapshots());
         }
         catch (IOException e)
         {
@@ -462,27 +462,30 @@ internal sealed class LogStore : IDisposable
     /// <exception cref="IOException">The disk failed, now or earlier.</exception>
     public async ValueTask CompactAsync(long keepFrom)
     {
-        Begin();
+        ThrowIfFailed();
+        Invariant.Holds(!_isBusy, "A compaction begins between two changes of the log.");
+        if (_files.Latest is not { } latest)
+        {
+            return;
+        }
+
+        // Both are taken now: later, the latest snapshot may be one whose installation is not complete.
+        var limit = Math.Min(keepFrom, latest.Index + 1);
+        var segments = TakeSegments(_segments.Skip(1).TakeWhile(segment => segment.FirstIndex <= limit).Count());
+        var snapshots = TakeOlderSnapshots();
         try
         {
-            if (_files.Latest is not { } latest)
+            // One sync for each, because the remaining segments must not have gaps after a crash.
+            foreach (var segment in segments)
             {
-                return;
+                await DeleteAsync(segment);
             }
 
-            var limit = Math.Min(keepFrom, latest.Index + 1);
-            await DeleteBeforeAsync(
-                _segments.Skip(1).TakeWhile(segment => segment.FirstIndex <= limit).Count(),
-                areObsolete: false);
-            await DeleteOlderSnapshotsAsync();
+            await DeleteAsync(snapshots);
         }
         catch (IOException e)
         {
             throw Fail("deleting what is not needed any more", e);
-        }
-        finally
-        {
-            _isBusy = false;
         }
     }
 
@@ -502,40 +505,26 @@ internal sealed class LogStore : IDisposable
         _files.Add(snapshot.Index, snapshot.Term);
     }
 
-    /// <summary>Deletes the oldest segments.</summary>
-    /// <param name="count">The number of segments to delete.</param>
-    /// <param name="areObsolete">
-    /// Whether these segments are already invalid, so that it doesn't matter if a crash restores some of them.
-    /// Otherwise each deletion is made durable before the next one, because the remaining segments must not have
-    /// gaps.
-    /// </param>
-    private async ValueTask DeleteBeforeAsync(int count, bool areObsolete)
+    /// <summary>Removes the oldest segments from the log, and returns their names for deletion.</summary>
+    private string[] TakeSegments(int count)
     {
-        for (var i = 0; i < count; i++)
-        {
-            await _disk.DeleteAsync(FileNames.Segment(_segments[0].Sequence));
-            _segments.RemoveAt(0);
-            if (!areObsolete)
-            {
-                await _atomicWriter.SyncNamesAsync();
-            }
-        }
-
-        if (areObsolete && count > 0)
-        {
-            await _atomicWriter.SyncNamesAsync();
-        }
+        string[] names = [.. _segments.Take(count).Select(static segment => FileNames.Segment(segment.Sequence))];
+        _segments.RemoveRange(0, count);
+        return names;
     }
 
-    private async ValueTask DeleteOlderSnapshotsAsync()
+    private string[] TakeOlderSnapshots() =>
+        [.. _files.TakeOlder().Select(static place => FileNames.Snapshot(place.Index, place.Term))];
+
+    /// <summary>Deletes files with one sync; a crash before it may restore any of them.</summary>
+    private async ValueTask DeleteAsync(params string[] names)
     {
-        var older = _files.TakeOlder();
-        foreach (var (index, term) in older)
+        foreach (var name in names)
         {
-            await _disk.DeleteAsync(FileNames.Snapshot(index, term));
+            await _disk.DeleteAsync(name);
         }
 
-        if (older.Count > 0)
+        if (names.Length > 0)
         {
             await _atomicWriter.SyncNamesAsync();
         }

@@ -111,7 +111,6 @@ internal sealed class NodeLoop
             Reads.Complete();
             Reconfig.Answer(_ticks);
             Snapshots.BeginIfDue();
-            await Snapshots.CompactStorageAsync();
             ReleaseFiles(hasTicked: _ticks > ticks);
             if (RemovedMemberShutdown.IsOver(_ticks))
             {
@@ -156,6 +155,7 @@ internal sealed class NodeLoop
             case StorageFailed failed: throw failed.ToException();
             case SegmentsCompacted: Snapshots.Prepared(); break;
             case SnapshotSaved saved: End(saved); break;
+            case LogCompacted: Snapshots.Compacted(); break;
             case RemovalReported: RemovedMemberShutdown.Begin(_ticks); break;
             case LeaseNotEnded lease: Leases.NotEnded(lease); break;
             case AttributesProposed: Attributes.Proposed(); break;

@@ -46,6 +46,9 @@ internal sealed record StorageFailed(Exception Cause) : INodeMail
 /// <summary>Segments were compacted for the next snapshot.</summary>
 internal sealed record SegmentsCompacted : INodeMail;
 
+/// <summary>The log before the latest snapshot was deleted from the disk.</summary>
+internal sealed record LogCompacted : INodeMail;
+
 /// <summary>A snapshot was saved.</summary>
 /// <param name="Snapshot">The snapshot, with its state.</param>
 /// <param name="Bytes">The bytes that were written for it.</param>

@@ -11,7 +11,7 @@ namespace Vigil.Server.Node.Machine;
 /// the node's loop only, except for <see cref="Saved"/>.
 /// </summary>
 /// <remarks>
-/// A snapshot takes three steps beside the loop: segments with much garbage are compacted, those in memory are flushed,
+/// All steps of a snapshot run beside the loop: segments with much garbage are compacted, those in memory are flushed,
 /// and the manifest is saved. Then the log before it is deleted, and so are the files that it does not name.
 /// </remarks>
 internal sealed class SnapshotSaver(
@@ -27,15 +27,12 @@ internal sealed class SnapshotSaver(
 
     /// <summary>Whether the next snapshot is due in any case, and need not wait for segments to be compacted.</summary>
     private bool _isPrepared;
-
-    /// <summary>The index of the first entry that storage has to keep, if that has changed; otherwise 0.</summary>
-    private long _keepFrom;
     private long _saved;
 
     /// <summary>The latest durable snapshot, with its state; null while this member waits for its first one.</summary>
     public Snapshot? Latest { get; private set; }
 
-    /// <summary>Whether a snapshot is being saved.</summary>
+    /// <summary>Whether a step of a snapshot is under way.</summary>
     public bool IsSaving { get; private set; }
 
     /// <summary>The number of saved snapshots. Thread-safe.</summary>
@@ -112,21 +109,19 @@ internal sealed class SnapshotSaver(
         if (mail.Snapshot.Index >= (Latest?.Index ?? 0))
         {
             Installed(mail.Snapshot);
-            _keepFrom = KeepFrom(mail.Snapshot.Index);
-            raft.Compact(mail.Snapshot, _keepFrom);
+            var keepFrom = KeepFrom(mail.Snapshot.Index);
+            raft.Compact(mail.Snapshot, keepFrom);
+            var compaction = storage.CompactAsync(keepFrom).AsTask();
+            Begin("node.log", async () =>
+            {
+                await compaction;
+                return new LogCompacted();
+            });
         }
     }
 
-    /// <summary>Deletes the log entries that the last snapshot covers from the disk.</summary>
-    public async ValueTask CompactStorageAsync()
-    {
-        if (_keepFrom > 0)
-        {
-            var keepFrom = _keepFrom;
-            _keepFrom = 0;
-            await storage.CompactAsync(keepFrom);
-        }
-    }
+    /// <summary>The log and the snapshots before the latest one were deleted.</summary>
+    public void Compacted() => IsSaving = false;
 
     /// <summary>Starts to delete the files of values that nobody needs.</summary>
     public void DeleteUnused()
