@@ -677,8 +677,8 @@ internal sealed class MvccStore
     {
         var stop = Math.Min(CompactRevision, _scrubNext + revisionsMax - 1);
 
-        // Revisions may be large. A write frees more than it adds.
-        var left = Math.Max(_scale.ScrubbedAtOnce, 2 * _changes.Count);
+        // Revisions may be large, so the changes are limited too. A write frees more than it adds.
+        var left = Math.Max(Math.Min(_scale.ScrubbedAtOnce, revisionsMax + 8L), 2 * _changes.Count);
         while (_scrubNext <= stop && left > 0)
         {
             var changes = _log[_scrubNext];

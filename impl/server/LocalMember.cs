@@ -18,6 +18,8 @@ internal sealed class LocalMember
     /// <summary>The number of revisions to free before other work gets its turn.</summary>
     private const int ScrubAtOnce = 1000;
 
+    private readonly TimeProvider _time;
+
     /// <summary>Creates the member from its parts.</summary>
     /// <param name="store">The key-value store.</param>
     /// <param name="cluster">The cluster through which the store is changed.</param>
@@ -28,6 +30,7 @@ internal sealed class LocalMember
     /// <param name="authenticator">Identifies callers.</param>
     /// <param name="limits">The limits of the services.</param>
     /// <param name="supervisor">Runs work that continues after a call was answered.</param>
+    /// <param name="time">The clock that paces such work.</param>
     internal LocalMember(
         WatchableStore store,
         ICluster cluster,
@@ -37,8 +40,10 @@ internal sealed class LocalMember
         AuthStore auth,
         Authenticator authenticator,
         ServerLimits limits,
-        Supervisor supervisor)
+        Supervisor supervisor,
+        TimeProvider time)
     {
+        _time = time;
         Store = store;
         Cluster = cluster;
         Alarms = alarms;
@@ -193,9 +198,10 @@ internal sealed class LocalMember
     /// <summary>Frees compacted history in small steps, and ends the NOSPACE alarm if that has made room.</summary>
     internal async Task ScrubAsync()
     {
+        var pacer = new Pacer(_time);
         while (Store.Scrub(ScrubAtOnce))
         {
-            await Task.Yield();
+            await pacer.NextAsync();
         }
 
         if (Space.IsAlarmOver)

@@ -81,7 +81,8 @@ internal sealed class MemberAssembly : IDisposable
             ? new JwtTokenProvider(auth, cluster, keys, seams.Time)
             : new SimpleTokenProvider(auth, cluster, seams.Entropy);
         var authenticator = new Authenticator(auth, cluster, tokens, options.CommonNameOf);
-        Member = new LocalMember(store, cluster, lessor, identity, alarms, auth, authenticator, limits, _supervisor);
+        Member = new LocalMember(
+            store, cluster, lessor, identity, alarms, auth, authenticator, limits, _supervisor, seams.Time);
         var corruption = Peers is not null && log is { Node.CorruptCheckInterval.Ticks: > 0 }
             ? new CorruptionCheck(Member, Peers.Connector, seams.Time, log.Node, EndAsCorrupt)
             : null;

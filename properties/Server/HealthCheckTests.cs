@@ -68,7 +68,7 @@ public sealed class HealthCheckTests
         var cluster = new RecordingCluster();
         var member = new LocalMember(
             one.Store, cluster, one.Lessor, one.Identity, one.Alarms, one.Auth, one.Authenticator, one.Limits,
-            one.Supervisor);
+            one.Supervisor, TimeProvider.System);
         using var left = new CancellationTokenSource();
         Assert.Null(await new HealthChecks(member, _memory).RunAsync("linearizable_read", left.Token));
         Assert.Equal(left.Token, cluster.Token);

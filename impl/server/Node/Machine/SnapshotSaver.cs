@@ -20,7 +20,8 @@ internal sealed class SnapshotSaver(
     LogStore storage,
     NodeOptions options,
     Mailbox<INodeMail> mailbox,
-    Supervisor supervisor)
+    Supervisor supervisor,
+    TimeProvider time)
 {
     /// <summary>The size of the latest snapshot without its files of values, in bytes.</summary>
     private long _bytes;
@@ -153,9 +154,10 @@ internal sealed class SnapshotSaver(
     /// <remarks>It moves as much as may be written between two snapshots, so it keeps up with the writes.</remarks>
     private async Task<INodeMail> CompactSegmentsAsync()
     {
+        var pacer = new Pacer(time);
         foreach (var _ in SegmentCompaction.Run(machine.Store, options.SnapshotAfterBytes))
         {
-            await Task.Yield();
+            await pacer.NextAsync();
         }
 
         return new SegmentsCompacted();
