@@ -71,6 +71,28 @@ public sealed class ValueFileTests
         Assert.EndsWith(".val", Assert.Single(frames, frame => frame.Kind == LogFrameKind.Damage).File);
     }
 
+    /// <summary>The value has its own checksum with it, which covers its revision too.</summary>
+    [Fact]
+    public void A_value_that_was_written_to_the_place_of_another_is_not_served()
+    {
+        const int Stored = 40_004;
+        var stage = new ClusterStage(One);
+        stage.Run(async () =>
+        {
+            await FillAsync(stage, "key", 3, 40_000);
+            var (disk, file) = (stage.Leader.Disk, Assert.Single(stage.Leader.ValueFiles));
+            var bytes = disk.Read(file).ToArray();
+            stage.Cluster.Kill(0, isSilent: false);
+            Array.Copy(bytes, Stored, bytes, 0, Stored);
+            disk.Put(file, bytes);
+            stage.Cluster.Start(0);
+            await stage.SleepAsync(5);
+            Assert.Equal(40_000, (await stage.GetAsync("key1")).Length);
+            await Assert.ThrowsAsync<RpcException>(() => stage.GetAsync("key0"));
+            await ExpectAsync(stage, "the checksum of the value of revision 2.0");
+        });
+    }
+
     [Theory]
     [InlineData("lost", " is missing")]
     [InlineData("cut", " can't be used, at byte 1000: it has 1000 bytes, and was written with 100056")]

@@ -46,6 +46,45 @@ public sealed class DamageTests
         Assert.True(refused > 1500 && tail > 50 && same > 500, $"{refused} refused, {same} the same, {tail} cut");
     }
 
+    /// <summary>Writes every sector of every file over every other one that is known to have been synced.</summary>
+    [Fact]
+    public void A_misdirected_write_is_refused_or_harmless()
+    {
+        const int Bytes = SegmentHeader.SectorBytes;
+        var image = OnDisk.Lived();
+        var last = image.Names.Last(name => FileNames.ReadSegment(name) is not null);
+        var sectors = image.Names.SelectMany(name => image.Read(name).Chunk(Bytes)).ToList();
+        var refused = 0;
+        foreach (var name in image.Names)
+        {
+            var length = image.Read(name).Length;
+            var end = name == last ? DiskDamage.SyncedTo(image.Read(name)) - Bytes + 1 : length;
+            for (var at = 0; at < end; at += Bytes)
+            {
+                foreach (var sector in sectors)
+                {
+                    var (copy, bytes) = (image.Copy(), image.Read(name).ToArray());
+                    Array.Copy(sector, 0, bytes, at, Math.Min(sector.Length, length - at));
+                    copy.Put(name, bytes);
+                    if (OnDisk.Try(copy, OpenAsync) is { } failure)
+                    {
+                        Assert.IsType<StorageException>(failure);
+                        refused++;
+                    }
+                    else
+                    {
+                        OnDisk.CheckLived(OnDisk.Open(copy), 20);
+                    }
+                }
+            }
+        }
+
+        Assert.InRange(refused, 20, int.MaxValue);
+
+        static async Task OpenAsync(Seams.IDisk disk) =>
+            (await LogStore.OpenAsync(disk, OnDisk.Identity, OnDisk.Small)).Store.Dispose();
+    }
+
     [Fact]
     public void The_error_names_the_file_the_offset_and_the_remedy()
     {
