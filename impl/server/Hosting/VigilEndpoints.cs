@@ -81,9 +81,13 @@ public static class VigilEndpoints
         Map<HealthService>(routes, routes.ServiceProvider.GetRequiredService<OpenStreams>().Count);
 
     /// <summary>Maps the JSON gateway and the operators' pages. Only for a server of our own.</summary>
-    internal static void MapVigilHttp(this IEndpointRouteBuilder routes) =>
-        routes.MapFallback("{**path}", routes.ServiceProvider.GetRequiredService<JsonGateway>().ServeAsync)
+    internal static void MapVigilHttp(this IEndpointRouteBuilder routes)
+    {
+        var gateway = routes.CreateApplicationBuilder().UseWebSockets();
+        gateway.Run(routes.ServiceProvider.GetRequiredService<JsonGateway>().ServeAsync);
+        routes.MapFallback("{**path}", gateway.Build())
             .Add(static endpoint => PeerListener.Guard(endpoint, isForPeers: false));
+    }
 
     private static void Map<T>(
         IEndpointRouteBuilder routes, Func<RequestDelegate, RequestDelegate>? around = null, bool isForPeers = false)

@@ -17,6 +17,9 @@ internal sealed class HttpCalls(CallWatch watch, AuditInterceptor? audit, long b
     /// <summary>The calls by their full names.</summary>
     public IReadOnlyDictionary<string, RequestDelegate> All => _all;
 
+    /// <summary>The full names of the calls that take a stream of requests.</summary>
+    public HashSet<string> Duplex { get; } = new(StringComparer.Ordinal);
+
     public override void AddMethod<TRequest, TResponse>(
         Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
     {
@@ -53,6 +56,7 @@ internal sealed class HttpCalls(CallWatch watch, AuditInterceptor? audit, long b
     {
         if (handler is not null)
         {
+            Duplex.Add(method.FullName);
             _all[method.FullName] = http => AnswerAsync(http, method, async () =>
             {
                 var stream = new JsonStream<TRequest, TResponse>(http, RequestsOf<TRequest>(http));

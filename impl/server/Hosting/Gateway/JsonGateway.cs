@@ -21,7 +21,8 @@ internal sealed class JsonGateway
     private readonly OpenStreams _streams;
     private readonly IReadOnlyList<string> _origins;
     private readonly bool _isOpen;
-    private readonly Lazy<IReadOnlyDictionary<string, RequestDelegate>> _calls;
+    private readonly TimeProvider _time;
+    private readonly Lazy<HttpCalls> _calls;
 
     /// <param name="host">The member; its services exist when the first request arrives.</param>
     /// <param name="streams">Tracks streams, which have to end before the host does.</param>
@@ -29,23 +30,26 @@ internal sealed class JsonGateway
     /// <param name="audit">Records changes in the audit log, if there is one.</param>
     /// <param name="memory">Refuses calls for which there is no memory.</param>
     /// <param name="options">The options, for allowed origins and the maximum size of requests.</param>
+    /// <param name="time">The host's clock.</param>
     public JsonGateway(
         VigilMember host,
         OpenStreams streams,
         CallWatch watch,
         AuditInterceptor audit,
         OutOfMemoryCalls memory,
-        IOptions<VigilServerOptions> options)
+        IOptions<VigilServerOptions> options,
+        TimeProvider time)
     {
+        _time = time;
         (_streams, _origins, _isOpen) = (streams, options.Value.Cors, options.Value.Http.HasJsonGateway);
-        _calls = new Lazy<IReadOnlyDictionary<string, RequestDelegate>>(() =>
+        _calls = new Lazy<HttpCalls>(() =>
         {
             var calls = new HttpCalls(
                 watch,
                 options.Value.Observing.AuditLog is null ? null : audit,
                 (long)options.Value.Limits.RequestBytesMax + ServerLimits.GrpcOverheadBytes);
             host.Assembly.Bind(new InterceptedBinder(calls, memory));
-            return calls.All;
+            return calls;
         });
     }
 
@@ -74,11 +78,15 @@ internal sealed class JsonGateway
             return HttpAnswers.WriteAsync(http, new Status(StatusCode.NotFound, "Not Found"));
         }
 
-        return !HttpMethods.IsPost(http.Request.Method)
+        return !HttpMethods.IsPost(http.Request.Method) && !http.WebSockets.IsWebSocketRequest
                 ? HttpAnswers.WriteAsync(http, new Status(StatusCode.Unimplemented, "Method Not Allowed"))
-            : MayCall(http.Request) ? _streams.ServeAsync(http, call, _calls.Value[call])
+            : MayCall(http.Request) ? _streams.ServeAsync(http, call, one => CallAsync(one, call))
             : HttpAnswers.WriteAsync(http, StatusCodes.Status403Forbidden, "Origin not allowed\n");
     }
+
+    private Task CallAsync(HttpContext http, string call) => http.WebSockets.IsWebSocketRequest
+        ? WebSocketCall.ServeAsync(http, _calls.Value.Duplex.Contains(call), _calls.Value.All[call], _time)
+        : _calls.Value.All[call](http);
 
     /// <summary>
     /// Whether a web page may call from its origin; true for clients that are not web pages. Browsers send simple
