@@ -61,7 +61,7 @@ internal static partial class TxnCompare
                 break;
             case "lease":
                 compare.Target = CompareTarget.Lease;
-                compare.Lease = Number(operand, line);
+                compare.Lease = Lease(operand, line);
                 break;
             case "val" or "value":
                 compare.Target = CompareTarget.Value;
@@ -71,6 +71,12 @@ internal static partial class TxnCompare
                 throw Malformed($"{line} (unknown target {target})");
         }
     }
+
+    /// <summary>Hexadecimal, as ids are printed; decimal if it is too long for that, as drawn ids are.</summary>
+    private static long Lease(string operand, string line) =>
+        long.TryParse(operand, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
+            ? id
+            : Number(operand, line);
 
     private static long Number(string operand, string line) =>
         long.TryParse(operand, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
