@@ -26,11 +26,11 @@ internal sealed class AuthService(LocalMember member, Passwords passwords, IToke
     }
 
     /// <inheritdoc/>
-    /// <remarks>Requires the role <c>root</c>, as in etcd 3.5 and 3.6; etcd 3.7 has no such check.</remarks>
+    /// <remarks>Needs no user, as in etcd 3.7: a client asks this to learn whether it has to log in.</remarks>
     public override async Task<AuthStatusResponse> AuthStatus(AuthStatusRequest request, ServerCallContext context)
     {
-        var (state, who) = await ReadAsync(context);
-        ThrowIfRefused(new AuthCheck(state, who, store: null).Admin());
+        await member.Cluster.ConfirmReadAsync(context.CancellationToken);
+        var state = member.Auth.State;
         return new AuthStatusResponse
         {
             Header = member.Header(),

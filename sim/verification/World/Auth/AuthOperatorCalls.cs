@@ -45,7 +45,6 @@ internal static class AuthOperatorCalls
             new MemberUpdateRequest { ID = Nobody, PeerURLs = { "http://none:1" } }, to).ResponseAsync),
         ("MemberPromote", (server, to) =>
             Members(server).MemberPromoteAsync(new MemberPromoteRequest { ID = Nobody }, to).ResponseAsync),
-        ("AuthStatus", (server, to) => Users(server).AuthStatusAsync(new AuthStatusRequest(), to).ResponseAsync),
         ("UserList", (server, to) => Users(server).UserListAsync(new AuthUserListRequest(), to).ResponseAsync),
         ("UserGet", (server, to) =>
             Users(server).UserGetAsync(new AuthUserGetRequest { Name = None }, to).ResponseAsync),
