@@ -49,9 +49,6 @@ internal static class MemberAddCommand
             .Select(url => $", did you mean --peer-urls={url}"))),
     };
 
-    /// <summary>
-    /// Prints the environment variables for the new member, with etcd's names; Vigil's flags are named alike.
-    /// </summary>
     private static async Task PrintStartAsync(
         string name,
         string peerUrls,
@@ -68,8 +65,17 @@ internal static class MemberAddCommand
             list = await client.ListMembersAsync(cancellationToken);
         }
 
-        var cluster = list.Members.SelectMany(member => member.PeerURLs.Select(
-            url => $"{(member.ID == added.Member.ID ? name : member.Name)}={url}"));
+        PrintStart(name, peerUrls, added.Member.ID, list.Members, terminal);
+    }
+
+    /// <summary>
+    /// Prints the environment variables for a new member, with etcd's names; Vigil's flags are named alike.
+    /// </summary>
+    public static void PrintStart(string name, string peerUrls, ulong id, IEnumerable<Member> all, Terminal terminal)
+    {
+        // A member that has not started has no name yet, and the list needs one.
+        var cluster = all.SelectMany(member => member.PeerURLs.Select(
+            url => $"{(member.ID == id ? name : member.Name.Length > 0 ? member.Name : $"{member.ID:x}")}={url}"));
         terminal.WriteLine("");
         terminal.WriteLine($"ETCD_NAME={GoQuote.Quote(name)}");
         terminal.WriteLine($"ETCD_INITIAL_CLUSTER={GoQuote.Quote(string.Join(',', cluster))}");

@@ -19,6 +19,7 @@ internal static class MemberCommand
             flags,
             async (id, client, printer, cancellationToken) =>
                 printer.MemberRemove(id, await client.RemoveMemberAsync(id, cancellationToken))),
+        MemberReplaceCommand.Create(terminal, flags),
         Update(terminal, flags),
         OfOne(
             "promote",
