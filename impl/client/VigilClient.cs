@@ -177,6 +177,17 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, range, options) => endpoint.Kv.RangeAsync(range, options),
             cancellationToken);
 
+    /// <summary>
+    /// Reads keys in parts of one revision, so that neither side holds all of them. Only the last part has a header and
+    /// the count. Needs Vigil, or etcd 3.7.
+    /// </summary>
+    /// <exception cref="RpcException">
+    /// The server rejected the request; or, with <see cref="StatusCode.Unavailable"/>, the stream broke: start again.
+    /// </exception>
+    public IAsyncEnumerable<RangeStreamResponse> GetStreamAsync(
+        RangeRequest request, CancellationToken cancellationToken) =>
+        StreamAsync((endpoint, options) => endpoint.Kv.RangeStream(request, options), cancellationToken);
+
     /// <summary>Deletes keys. If no key matches, the call succeeds and the store's revision does not change.</summary>
     public Task<DeleteRangeResponse> DeleteAsync(KeySelector range, CancellationToken cancellationToken) =>
         DeleteAsync(new DeleteRangeRequest { Key = range.Key, RangeEnd = range.RangeEnd }, cancellationToken);
@@ -602,22 +613,33 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// The server rejected the request; or, with <see cref="StatusCode.Unavailable"/>, the stream broke: start again.
     /// </exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was canceled.</exception>
-    public IAsyncEnumerable<SnapshotResponse> SnapshotAsync(CancellationToken cancellationToken)
+    public IAsyncEnumerable<SnapshotResponse> SnapshotAsync(CancellationToken cancellationToken) => StreamAsync(
+        static (endpoint, options) => endpoint.Maintenance.Snapshot(new SnapshotRequest(), options), cancellationToken);
+
+    /// <summary>Like <see cref="SnapshotAsync"/>, but asks for etcd's own format, which etcd can restore.</summary>
+    /// <remarks>Earlier releases of Vigil ignore that, and send their own format.</remarks>
+    public IAsyncEnumerable<SnapshotResponse> SnapshotForEtcdAsync(CancellationToken cancellationToken) => StreamAsync(
+        static (endpoint, options) => endpoint.Maintenance.Snapshot(
+            new SnapshotRequest(),
+            options.WithHeaders([.. options.Headers ?? [], new("vigil-snapshot-format", "etcd")])),
+        cancellationToken);
+
+    private CallerStream<T> StreamAsync<T>(
+        Func<Endpoint, CallOptions, AsyncServerStreamingCall<T>> begin, CancellationToken cancellationToken)
     {
         var endpoint = _endpoints.Take();
-        return new CallerStream<SnapshotResponse>(
-            token => SnapshotsAsync(endpoint, token), cancellationToken);
+        return new CallerStream<T>(token => ReadStreamAsync(endpoint, begin, token), cancellationToken);
     }
 
-    private async IAsyncEnumerable<SnapshotResponse> SnapshotsAsync(
+    private async IAsyncEnumerable<T> ReadStreamAsync<T>(
         Endpoint endpoint,
+        Func<Endpoint, CallOptions, AsyncServerStreamingCall<T>> begin,
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
             var metadata = await SwitchOnFailureAsync(endpoint, _headers.GetAsync(endpoint, cancellationToken));
-            using var call = endpoint.Maintenance.Snapshot(
-                new SnapshotRequest(), new CallOptions(metadata, cancellationToken: cancellationToken));
+            using var call = begin(endpoint, new CallOptions(metadata, cancellationToken: cancellationToken));
             bool hasNext;
             try
             {
@@ -637,8 +659,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         }
     }
 
-    private static async ValueTask<bool> HasNextAsync(
-        AsyncServerStreamingCall<SnapshotResponse> call, CancellationToken cancellationToken) =>
+    private static async ValueTask<bool> HasNextAsync<T>(
+        AsyncServerStreamingCall<T> call, CancellationToken cancellationToken) =>
         await call.ResponseStream.MoveNext(cancellationToken);
 
     /// <summary>

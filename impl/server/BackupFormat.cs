@@ -22,14 +22,19 @@ internal static class BackupFormat
 
     private static ReadOnlySpan<byte> Magic => "VIGILUSR"u8;
 
-    /// <summary>Writes the users and roles; empty if there have never been any.</summary>
-    public static byte[] WriteAuth(AuthSnapshot? auth)
+    /// <summary>Serializes a store and its users. Each part is only valid until the next one is requested.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="auth">The users and roles; null if there have never been any.</param>
+    public static (long Length, IEnumerable<ReadOnlyMemory<byte>> Parts) Write(StoreSnapshot store, AuthSnapshot? auth)
     {
-        if (auth is null)
-        {
-            return [];
-        }
+        var (length, parts) = (SnapshotFormat.SizeOf(store), SnapshotFormat.Write(store));
+        return auth is not null && Write(auth) is var users
+            ? (length + users.Length, parts.Append(users))
+            : (length, parts);
+    }
 
+    private static byte[] Write(AuthSnapshot auth)
+    {
         var length = auth.CalculateSize();
         var part = new byte[(length + EndBytes + Alignment - 1) / Alignment * Alignment];
         auth.WriteTo(part.AsSpan(0, length));

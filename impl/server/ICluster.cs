@@ -11,7 +11,11 @@ namespace Vigil.Server;
 /// <param name="Committed">The index of the last entry that is known to be committed.</param>
 /// <param name="Applied">The index of the last entry that this member has applied.</param>
 /// <param name="IsLearner">Whether the member is a learner, which has no vote.</param>
-public sealed record ClusterStatus(long Term, ulong Leader, long Committed, long Applied, bool IsLearner);
+public sealed record ClusterStatus(long Term, ulong Leader, long Committed, long Applied, bool IsLearner)
+{
+    /// <summary>The last entry of the member's log.</summary>
+    internal (long Term, long Index) LogEnd { get; init; }
+}
 
 /// <summary>
 /// Changes the state that all members share: every member applies the same commands in the same order. Thread-safe.

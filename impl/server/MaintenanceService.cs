@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Core;
 using Vigil.Server.Mapping;
 
 namespace Vigil.Server;
@@ -103,12 +102,14 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
 
         // The users are read first. A user that is added between the two reads may have written keys of the snapshot
         // and is missing from it, which is harmless: keys do not refer to users.
-        var auth = BackupFormat.WriteAuth(_member.Auth.Keep());
+        var auth = _member.Auth.Keep();
         using var pin = _member.Store.Pins.Take();
         var snapshot = _member.Store.OpenSnapshot().ValueOrThrow();
         using var sha = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var remaining = SnapshotFormat.SizeOf(snapshot) + auth.Length;
-        foreach (var chunk in SnapshotFormat.Write(snapshot).Concat(auth.Length > 0 ? [auth] : []))
+        var isEtcd = _member.Identity.SendsEtcdSnapshots || context.RequestHeaders.Any(
+            static entry => entry is { Key: "vigil-snapshot-format", IsBinary: false, Value: "etcd" });
+        var (remaining, chunks) = isEtcd ? EtcdBackupFormat.Write(snapshot, auth) : BackupFormat.Write(snapshot, auth);
+        foreach (var chunk in chunks)
         {
             sha.AppendData(chunk.Span);
             remaining -= chunk.Length;

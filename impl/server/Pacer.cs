@@ -1,6 +1,8 @@
+using Vigil.Seams;
+
 namespace Vigil.Server;
 
-/// <summary>Spaces the steps of one piece of background work, so that calls get the store's lock between them.</summary>
+/// <summary>Spaces the steps of some background work, so that calls get the store's lock between them.</summary>
 /// <remarks>
 /// Releasing the lock is not enough: it is not fair, and the next step takes it again before a waiting thread wakes up.
 /// </remarks>
@@ -20,7 +22,7 @@ internal sealed class Pacer(TimeProvider time)
             return;
         }
 
-        await Task.Delay(Pause, time, CancellationToken.None);
+        await LongTimers.DelayAsync(Pause, time, CancellationToken.None);
         _resumed = time.GetTimestamp();
     }
 }

@@ -12,6 +12,9 @@ internal sealed record ServerIdentity(ulong ClusterId, ulong MemberId)
     /// </summary>
     public string EtcdVersion { get; init; } = Versions.Served;
 
+    /// <summary>Whether snapshots have etcd's format also for clients that do not ask for it.</summary>
+    public bool SendsEtcdSnapshots { get; init; }
+
     /// <summary>The member's name, for display; need not be unique.</summary>
     public string Name { get; init; } = "default";
 

@@ -121,7 +121,7 @@ public sealed class ServeSettingsTests : IDisposable
     [InlineData("a", 2, "'a' is not a valid flag")]
     [InlineData("--auto-tls=x", 2, "invalid value \"x\" of --auto-tls: write true or false")]
     [InlineData("--feature-gates Nonsense=true", 2, "--feature-gates: unknown feature gate Nonsense; the known ones")]
-    [InlineData("--force-new-cluster", 1, "--force-new-cluster: it is not supported: save a snapshot of the member")]
+    [InlineData("--auto-compaction-retention=-1", 2, "invalid argument \"-1\" for \"--auto-compaction-retention\"")]
     [InlineData("--discovery-srv example.org", 1, "--discovery-srv: discovery is not supported, and each member")]
     [InlineData("--auth-token jws", 2, "invalid argument \"jws\" for \"--auth-token\" flag: it is simple, or jwt")]
     [InlineData("--auth-token jwt,pub-key=/x", 2, "invalid argument \"jwt,pub-key=/x\" for \"--auth-token\" flag: add")]
@@ -174,6 +174,7 @@ public sealed class ServeSettingsTests : IDisposable
 
     [Theory]
     [InlineData("--force-new-cluster=false --proxy off --wal-dir= --pre-vote --strict-reconfig-check=true --cors=")]
+    [InlineData("--feature-gates FastLeaseKeepAlive=true,PriorityRequest=false --max-learners 2")]
     [InlineData("--logger zap --log-outputs stderr --metrics basic --enable-pprof=false")]
     public void Ignored_flags_with_their_default_value_cause_no_warning(string line) =>
         Assert.Empty(ServeReading.Of(line).Warnings);

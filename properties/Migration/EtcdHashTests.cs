@@ -28,13 +28,13 @@ public sealed class EtcdHashTests : IDisposable
 
     public void Dispose() => File.Delete(_path);
 
-    private static BoltWriter Compacted(long revision) => new BoltWriter()
+    private static InlineBoltFile Compacted(long revision) => new InlineBoltFile()
         .Add("key")
         .Add("lease")
         .Add("meta", "finishedCompactRev", Encoding.Latin1.GetBytes(Revision(revision)))
         .Add("meta", "scheduledCompactRev", Encoding.Latin1.GetBytes(Revision(revision)));
 
-    private async Task<uint> HashAsync(BoltWriter file)
+    private async Task<uint> HashAsync(InlineBoltFile file)
     {
         await File.WriteAllBytesAsync(_path, file.ToArray());
         return (await Backup.HashAsync(_path, 0, CancellationToken.None)).Hash;

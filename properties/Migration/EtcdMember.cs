@@ -28,9 +28,37 @@ internal sealed class EtcdMember : IAsyncDisposable
 
     private Fleet Started => _fleet ?? throw new InvalidOperationException("It is started first.");
 
-    public static async Task<EtcdMember> StartAsync(params string[] flags)
+    public static Task<EtcdMember> StartAsync(params string[] flags) => StartAsync(new EtcdMember(), flags);
+
+    /// <summary>Saves a server's snapshot in etcd's format, and starts an etcd that etcdctl restores from it.</summary>
+    public static async Task<EtcdMember> RestoreAsync(string url, params string[] flags)
     {
         var member = new EtcdMember();
+        var (file, directory) = (member.In("exported.db"), member.In("restored"));
+        await RunAsync(["--endpoints", url, .. flags, "snapshot", "save", file, "--etcd-format"]);
+        Assert.Equal(
+            await RunAsync("snapshot", "status", file), await EtcdctlAsync("snapshot", "status", file));
+        await EtcdctlAsync("snapshot", "restore", file, "--data-dir", directory);
+        return await StartAsync(member, ["--data-dir", directory]);
+    }
+
+    private static async Task<string> EtcdctlAsync(params string[] words)
+    {
+        var start = new ProcessStartInfo(Tool.PathOf(Tool.Etcdctl), words)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["ETCDCTL_API"] = "3" },
+        };
+        using var process = Process.Start(start) ?? throw new InvalidOperationException("etcdctl did not start.");
+        var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        await process.WaitForExitAsync();
+        Assert.True(process.ExitCode == 0, await errors);
+        return await output;
+    }
+
+    private static async Task<EtcdMember> StartAsync(EtcdMember member, string[] flags)
+    {
         var program = ServerProgram.Etcd(Tool.PathOf(Tool.Etcd));
         member._fleet = await Fleet.StartAsync(
             program with { Command = [.. program.Command, .. flags] }, members: 1, new Dictionary<Setting, int>(),

@@ -3,6 +3,7 @@ using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Properties.Tools;
+using Vigil.Server.Hosting;
 using Xunit;
 
 namespace Vigil.Properties.Migration;
@@ -57,6 +58,61 @@ public sealed class EtcdMigrationTests
             });
             Assert.Equal(from, refusal.CompactRevision);
         }
+    }
+
+    [ToolTheory(Tool.Etcdctl)]
+    [InlineData(Compacted.Never)]
+    [InlineData(Compacted.AtPut)]
+    [InlineData(Compacted.AtDelete)]
+    [InlineData(Compacted.AtLastDelete)]
+    public async Task An_etcd_restored_from_an_export_answers_like_one_with_the_same_writes(Compacted compacted)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var original = await EtcdMember.StartAsync();
+        var from = await FillAsync(original.Client, compacted, patience.Token);
+        var file = await original.SaveAsync();
+        await EtcdMember.RunAsync("migrate", file, "--data-dir", original.In("vigil"));
+        await using var vigil = await EtcdMember.ServeAsync(original.In("vigil"), "m0", patience.Token);
+        await using var etcd = await EtcdMember.RestoreAsync(vigil.Urls[0]);
+        Assert.Equal(
+            (await original.Client.HashKvAsync(0, patience.Token)).Hash,
+            (await etcd.Client.HashKvAsync(0, patience.Token)).Hash);
+        Assert.Equal(
+            await Content.OfAsync(original.Client, from, patience.Token),
+            await Content.OfAsync(etcd.Client, from, patience.Token));
+
+        // Its pages are split, merged and freed like any.
+        var deleted = await etcd.Client.DeleteAsync(KeySelector.Prefix("many/"), patience.Token);
+        Assert.Equal(500, deleted.Deleted);
+        await etcd.Client.CompactAsync(
+            new CompactionRequest { Revision = deleted.Header.Revision, Physical = true }, patience.Token);
+        await etcd.Client.DefragmentAsync(patience.Token);
+        Assert.Equal(5, (await etcd.Client.GetAsync(KeySelector.All, patience.Token)).Count);
+    }
+
+    [ToolFact(Tool.Etcdctl)]
+    public async Task Keys_leases_and_users_of_Vigil_are_restored_by_etcd()
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var vigil = await VigilHost.StartForTestAsync(patience.Token);
+        using var root = As(vigil.Urls[0], "root", "secret");
+        var from = await FillAsync(root, Compacted.AtPut, patience.Token);
+        await root.AddUserAsync("root", "secret", patience.Token);
+        await root.GrantRoleAsync("root", "root", patience.Token);
+        await root.AddUserAsync("alice", "wonder", patience.Token);
+        await root.AddRoleAsync("app", patience.Token);
+        await root.GrantPermissionAsync("app", Permission.Types.Type.Read, KeySelector.Prefix("many/"), patience.Token);
+        await root.GrantRoleAsync("alice", "app", patience.Token);
+        await root.EnableAuthAsync(patience.Token);
+
+        await using var etcd = await EtcdMember.RestoreAsync(vigil.Urls[0], "--user", "root:secret");
+        using var newRoot = As(etcd.Url, "root", "secret");
+        Assert.Equal(
+            await Content.OfAsync(root, from, patience.Token), await Content.OfAsync(newRoot, from, patience.Token));
+        using var alice = As(etcd.Url, "alice", "wonder");
+        Assert.Equal(1, (await alice.GetAsync("many/000", patience.Token)).Count);
+        await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => alice.GetAsync("large", patience.Token));
+        await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => etcd.Client.GetAsync("many/000", patience.Token));
     }
 
     [ToolFact(Tool.Etcd)]

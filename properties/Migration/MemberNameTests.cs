@@ -79,7 +79,7 @@ public sealed class MemberNameTests : IDisposable
 
     private Task WriteAsync(params string[] members)
     {
-        var file = new BoltWriter().Add("key").Add("lease").Add("meta");
+        var file = new InlineBoltFile().Add("key").Add("lease").Add("meta");
         for (var i = 0; i < members.Length; i++)
         {
             file.Add("members", $"8e9e05c52164694{i}", System.Text.Encoding.UTF8.GetBytes(

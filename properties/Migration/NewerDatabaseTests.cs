@@ -73,13 +73,13 @@ public sealed class NewerDatabaseTests : IDisposable
     public async Task A_bbolt_file_of_another_program_is_refused()
     {
         var refusal = await Assert.ThrowsAsync<InvalidDataException>(
-            () => ReadAsync(new BoltWriter().Add("jobs", "1", [1]).Add("key").Add("meta")));
+            () => ReadAsync(new InlineBoltFile().Add("jobs", "1", [1]).Add("key").Add("meta")));
         Assert.Contains("not etcd's: it has the buckets jobs, key, meta", refusal.Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => File.Delete(_path);
 
-    private static BoltWriter File36(long compacted = 5) => new BoltWriter()
+    private static InlineBoltFile File36(long compacted = 5) => new InlineBoltFile()
         .Add("alarm", Encoding.Latin1.GetString(
             new AlarmMember { MemberID = 9, Alarm = AlarmType.Nospace }.ToByteArray()), [])
         .Add("cluster", "clusterVersion", "3.6.0"u8.ToArray())
@@ -98,7 +98,7 @@ public sealed class NewerDatabaseTests : IDisposable
         .Add("meta", "storageVersion", "3.6.0"u8.ToArray())
         .Add("meta", "term", Number(3));
 
-    private async Task<Backup> ReadAsync(BoltWriter file)
+    private async Task<Backup> ReadAsync(InlineBoltFile file)
     {
         await File.WriteAllBytesAsync(_path, file.ToArray());
         return await Backup.ReadAsync(_path, SumCheck.IfPresent, CancellationToken.None);

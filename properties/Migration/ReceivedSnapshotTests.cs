@@ -98,7 +98,7 @@ public sealed class ReceivedSnapshotTests : IDisposable
     /// <summary>A database with one key, which was written at each revision from 2 on.</summary>
     private static byte[] Database(long index, int revision)
     {
-        var file = new BoltWriter().Add("lease").Add("meta", "consistent_index", BigEndian(index))
+        var file = new InlineBoltFile().Add("lease").Add("meta", "consistent_index", BigEndian(index))
             .Add("members", "1", Encoding.UTF8.GetBytes("""{"name":"m0","peerURLs":["http://127.0.0.1:2380"]}"""));
         for (var at = 2; at <= revision; at++)
         {

@@ -1,6 +1,8 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Client.Hosting;
+using Vigil.Properties.Cli;
 using Vigil.Scenarios;
 using Vigil.Server;
 using Vigil.Server.Hosting;
@@ -56,6 +58,25 @@ public sealed class RangeStreamTests
         var only = Assert.Single(await call.ResponseStream.ReadAllAsync().ToListAsync());
         Assert.Equal((Pairs, 0), (only.RangeResponse.Count, only.RangeResponse.Kvs.Count));
     });
+
+    [Fact]
+    public async Task The_client_streams_the_keys_of_its_namespace_and_the_command_prints_what_get_does()
+    {
+        await using var host = await VigilHost.StartForTestAsync();
+        await using var client = VigilChannel.Connect(host.Urls[0]);
+        for (var i = 0; i < 30; i++)
+        {
+            await client.PutAsync($"{(i % 2 == 0 ? "even" : "odd")}/{i:00}", "v", CancellationToken.None);
+        }
+
+        var all = new RangeRequest { Key = Utf8("0"), RangeEnd = Utf8("9") };
+        var parts = await client.WithNamespace("odd/").GetStreamAsync(all, CancellationToken.None).ToListAsync();
+        Assert.Equal(
+            Enumerable.Range(0, 15).Select(static i => $"{(2 * i) + 1:00}"),
+            parts.SelectMany(static part => part.RangeResponse.Kvs).Select(static kv => kv.Key.ToStringUtf8()));
+        string[] get = ["--endpoints", host.Urls[0], "get", "", "--prefix", "--limit=25", "-w", "json"];
+        Assert.Equal(await FlagTests.RunAsync(get), await FlagTests.RunAsync([.. get, "--stream"]));
+    }
 
     private static async Task RefusedAsync(KV.KVClient kv, string what, RangeRequest request)
     {

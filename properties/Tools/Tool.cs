@@ -32,12 +32,20 @@ internal sealed class Tool
     /// <summary>The original, whose answers Vigil should give.</summary>
     public const string Etcd = "etcd";
 
+    /// <summary>Restores snapshots for etcd, up to version 3.5.</summary>
+    public const string Etcdctl = "etcdctl";
+
     private static readonly Dictionary<string, Tool> All = new(StringComparer.Ordinal)
     {
         [Chromium] = new("Chromium", "chromium", "chromium-browser", "google-chrome") { Variable = "VIGIL_CHROMIUM" },
         [Bash] = new("bash", "bash"),
         [Cc] = new("C compiler", "cc"),
         [Etcd] = new("etcd", "etcd"),
+        [Etcdctl] = new("etcdctl that restores snapshots, beside etcd", "etcdctl")
+        {
+            Probe = ["snapshot", "restore", "--data-dir", "none", "--help"],
+            Needs = Etcd,
+        },
         [Flock] = new("util-linux' flock", "flock"),
         [Env] =
             new("env with --default-signal, as GNU's from 8.31 on", "env") { Probe = ["--default-signal=INT", "true"] },
@@ -62,6 +70,9 @@ internal sealed class Tool
     /// <summary>Arguments with which the right program succeeds; null if its name is sufficient.</summary>
     private string[]? Probe { get; init; }
 
+    /// <summary>Another tool, without which this one counts as missing; null for none.</summary>
+    private string? Needs { get; init; }
+
     /// <summary>The path of a tool.</summary>
     /// <exception cref="InvalidOperationException">
     /// The tool is missing; tests that need it should have <see cref="ToolFactAttribute"/>.
@@ -76,7 +87,7 @@ internal sealed class Tool
         var (it, advice) = (All[tool], All[tool].Variable is { } variable ? $", or name it in {variable}" : "");
         return it._path.Value is null
             ? $"There is no {it._what} on PATH (looked for {string.Join(", ", it._programs)}): install it{advice}."
-            : null;
+            : it.Needs is { } other ? FindMissingReason(other) : null;
     }
 
     private string? Find()

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Vigil.Api;
 
 namespace Vigil.Cli.Commands;
 
@@ -26,6 +27,8 @@ internal static class RequestCommands
         var syntax = new GetSyntax();
         var command = Create("get", "Gets the key or a range of keys", syntax,
             "vigil get greeting", "vigil get app/ --prefix --keys-only", "vigil get greeting --rev=4 -w json");
+        var stream = Flag.Create("--stream", "Let the server send the keys in parts, which saves its memory");
+        command.Options.Add(stream);
         command.SetAction(async (parsed, cancellationToken) =>
         {
             var get = syntax.Read(parsed, terminal).RequestRange;
@@ -36,7 +39,9 @@ internal static class RequestCommands
             }
 
             using var client = flags.Connect(parsed);
-            printer.Get(await client.GetAsync(get, cancellationToken));
+            printer.Get(parsed.GetValue(stream)
+                ? await MergeAsync(client.GetStreamAsync(get, cancellationToken))
+                : await client.GetAsync(get, cancellationToken));
             return ExitCodes.Success;
         });
         return command;
@@ -56,6 +61,17 @@ internal static class RequestCommands
             return ExitCodes.Success;
         });
         return command;
+    }
+
+    private static async Task<RangeResponse> MergeAsync(IAsyncEnumerable<RangeStreamResponse> parts)
+    {
+        var whole = new RangeResponse();
+        await foreach (var part in parts)
+        {
+            whole.MergeFrom(part.RangeResponse);
+        }
+
+        return whole;
     }
 
     private static Command Create(

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Grpc.Core;
+using Vigil.Api;
 using Vigil.Seams;
 
 namespace Vigil.Cli.Commands;
@@ -18,11 +19,14 @@ internal static class SnapshotCommand
     {
         var arguments = new Positionals(
             "filename", "The file to write; an existing one is replaced once the snapshot is complete");
+        var forEtcd = Flag.Create("--etcd-format", "Write etcd's own format, from which etcd can be restored");
         var command = new Command("save", Examples.Append(
             "Saves a snapshot of one member to a given file; verifies its SHA-256",
             "vigil snapshot save backup.db",
+            "vigil snapshot save backup.db --etcd-format",
             "vigil --endpoints=10.0.0.1:2379 --command-timeout=10m snapshot save backup.db"));
         arguments.AddTo(command);
+        command.Options.Add(forEtcd);
         command.SetAction(async (parsed, cancellationToken) =>
         {
             if (arguments.Read(parsed) is not [var path])
@@ -39,7 +43,7 @@ internal static class SnapshotCommand
                     ExitCodes.Interrupted);
             }
 
-            await SaveAsync(path, parsed, flags, cancellationToken);
+            await SaveAsync(path, parsed.GetValue(forEtcd), parsed, flags, cancellationToken);
             terminal.WriteLine($"Snapshot saved at {path}");
             return ExitCodes.Success;
         });
@@ -48,6 +52,7 @@ internal static class SnapshotCommand
 
     private static async Task SaveAsync(
         string path,
+        bool forEtcd,
         ParseResult parsed,
         ClientFlags flags,
         CancellationToken cancellationToken)
@@ -59,7 +64,10 @@ internal static class SnapshotCommand
         using var client = flags.Connect(parsed);
         try
         {
-            await new SnapshotFile(path).SaveAsync(client.SnapshotAsync(either.Token), either.Token);
+            var pieces = forEtcd
+                ? client.SnapshotForEtcdAsync(either.Token).Select(RefuseOwnFormat)
+                : client.SnapshotAsync(either.Token);
+            await new SnapshotFile(path).SaveAsync(pieces, either.Token);
         }
         catch (Exception e) when (timeout.IsCancellationRequested && e is OperationCanceledException or RpcException)
         {
@@ -70,4 +78,9 @@ internal static class SnapshotCommand
             throw new CliException(Failures.Describe(e), ExitCodes.Interrupted);
         }
     }
+
+    private static SnapshotResponse RefuseOwnFormat(SnapshotResponse piece, int number) =>
+        number == 0 && piece.Blob.Span.StartsWith("VIGILSN"u8)
+            ? throw new CliException("the member's build of Vigil can't write etcd's format: upgrade it first")
+            : piece;
 }

@@ -1,7 +1,7 @@
 namespace Vigil.Cli.Etcd;
 
 /// <summary>
-/// The flags of etcd 3.4 to 3.6 that are accepted without effect, so that existing command lines, systemd units and
+/// The flags of etcd 3.4 to 3.7 that are accepted without effect, so that existing command lines, systemd units and
 /// Helm charts keep working. <c>docs/flags.md</c> has the same texts.
 /// </summary>
 internal static class EtcdFlags
@@ -45,11 +45,6 @@ internal static class EtcdFlags
             "compaction chooses its own steps and pauses"),
 
         // The cluster.
-        Switch(
-            "--force-new-cluster",
-            "it is not supported: save a snapshot of the member with vigil snapshot save, and start a new cluster from"
-            + " it with vigil snapshot restore",
-            isRefused: true),
         Refused("--discovery --discovery-srv --discovery-srv-name --discovery-endpoints --discovery-token", Discovery),
         Setting(
             "--discovery-fallback --discovery-proxy --discovery-dial-timeout --discovery-request-timeout"
@@ -62,7 +57,6 @@ internal static class EtcdFlags
             "--initial-election-tick-advance",
             "a single member leads at once; any other waits --election-timeout for a leader"),
         Setting(GateList.Flag, "each gate has the effect of the flag that it replaces"),
-        Setting("--max-learners", "a cluster has at most one learner", "1"),
         Setting("--raft-read-timeout --raft-write-timeout", "a silent member is detected by its missing heartbeats"),
         Setting(
             "--downgrade-check-time --experimental-downgrade-check-time",
@@ -80,6 +74,8 @@ internal static class EtcdFlags
             "--experimental-enable-lease-checkpoint --experimental-enable-lease-checkpoint-persist LeaseCheckpoint"
             + " LeaseCheckpointPersist",
             Checkpoint),
+        Switch("FastLeaseKeepAlive", "the leader renews a lease without a write to the log", "true false"),
+        Switch("PriorityRequest", "the end of a lease is proposed like any write, and again until it is applied"),
 
         // Connections.
         Switch("SetMemberLocalAddr", "the operating system chooses the local address of connections to other members"),

@@ -10,7 +10,7 @@ internal static class GateList
     /// The flag, whose value is a list such as <c>InitialCorruptCheck=true,LeaseCheckpoint=false</c>.
     /// </param>
     /// <param name="names">The known flags and gates.</param>
-    /// <exception cref="CliException">The list contains a gate that etcd 3.6 does not have.</exception>
+    /// <exception cref="CliException">The list contains a gate that etcd 3.7 does not have.</exception>
     public static IEnumerable<Given> Open(Given given, FlagNames names)
     {
         const StringSplitOptions tidily = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;

@@ -57,6 +57,13 @@ internal sealed class ServeClusterSyntax
         DefaultValueFactory = static _ => true,
     };
 
+    private readonly Option<int> _learners = ServeFlag.Number(
+        "--max-learners", "Maximum number of learners; the same on all members", new ClusterOptions().LearnersMax);
+    private readonly Option<bool> _force = new("--force-new-cluster")
+    {
+        Description = "When the majority is lost for good: remove all other members, and go on with this one's data",
+    };
+
     private IEnumerable<Option> All =>
     [
         _dataDir, _peerUrls, _advertise, _initial, _state, _token, _secret, _heartbeat, _election, _entries, _bytes,
@@ -70,8 +77,10 @@ internal sealed class ServeClusterSyntax
             command.Options.Add(option);
         }
 
-        // Without a data directory it is accepted and has no effect, since there are no other members.
+        // Without a data directory these are accepted and have no effect, since there are no other members.
         command.Options.Add(_strict);
+        command.Options.Add(_learners);
+        command.Options.Add(_force);
     }
 
     /// <returns>Null if all data is kept in memory.</returns>
@@ -108,6 +117,8 @@ internal sealed class ServeClusterSyntax
                 : ServeFlag.AtLeastOne(_entries.Name, parsed.GetValue(_entries)),
             KeepEntries = (int)ServeFlag.AtLeastOne(_keep.Name, parsed.GetValue(_keep)),
             StrictReconfigCheck = parsed.GetValue(_strict),
+            LearnersMax = parsed.GetValue(_learners),
+            ForceNewCluster = parsed.GetValue(_force),
             CorruptCheckInterval = parsed.GetRequiredValue(_check) is var check && check is "0" or "0s"
                 ? TimeSpan.Zero
                 : ServeFlag.Duration(_check.Name, check),

@@ -128,6 +128,13 @@ internal static class ServeCommand
                 CultureInfo.InvariantCulture,
                 $"The data are in {options.DataDir}: a snapshot of {member.SnapshotBytes:n0} bytes and"
                 + $" {member.EntriesRecovered:n0} entries were recovered{cut}."));
+        if (member.ForcedOut.Count > 0)
+        {
+            terminal.WriteLine(
+                $"The members {string.Join(", ", member.ForcedOut.Select(static id => $"{id:x}"))} were removed. Omit"
+                + " --force-new-cluster from now on, and add new members with empty directories.");
+        }
+
         foreach (var warning in member.Warnings)
         {
             terminal.WriteLine($"Warning: {warning}");

@@ -11,8 +11,8 @@ internal static class ServeHelp
             + " memory-budget auto-compaction-retention log-level config-file"),
         ("Cluster", "listen-peer-urls initial-advertise-peer-urls initial-cluster initial-cluster-state"
             + " initial-cluster-token peer-secret-file heartbeat-interval election-timeout corrupt-check-time"
-            + " strict-reconfig-check"),
-        ("Storage", "auto-compaction-mode snapshot-count snapshot-bytes snapshot-catchup-entries"),
+            + " strict-reconfig-check max-learners force-new-cluster"),
+        ("Storage", "auto-compaction-mode snapshot-count snapshot-bytes snapshot-catchup-entries snapshot-etcd-format"),
         ("Logging", "log-format audit-log audit-log-max-bytes audit-log-max-files warning-apply-duration"
             + " warning-unary-request-duration"),
         ("Security", "cert-file key-file trusted-ca-file client-cert-auth client-crl-file client-cert-allowed-hostname"

@@ -32,6 +32,10 @@ internal sealed class ServeSyntax
         "--etcd-version",
         "The version of etcd to report to clients; it does not change what is served",
         new VigilServerOptions().EtcdVersion);
+    private readonly Option<bool> _snapshots = new("--snapshot-etcd-format")
+    {
+        Description = "Send all clients snapshots in etcd's own format, for backup tools that check or restore them",
+    };
     private readonly Option<string> _cors = ServeFlag.Text(
         "--cors", "The origins whose pages may call the JSON gateway, separated by commas; * for all", "*");
     private readonly Option<string> _logLevel = ServeFlag.Text(
@@ -73,7 +77,7 @@ internal sealed class ServeSyntax
     private IEnumerable<Option> All =>
     [
         _urls, _advertise, _name, _version, _requestBytes, _txnOps, _quota, _budget, _watchBytes, _mode, _retention,
-        _progress, _cors, _logLevel, _logFormat, _config,
+        _progress, _snapshots, _cors, _logLevel, _logFormat, _config,
     ];
 
     public void AddTo(Command command)
@@ -105,6 +109,7 @@ internal sealed class ServeSyntax
                 : null,
             Name = parsed.GetRequiredValue(_name),
             EtcdVersion = parsed.GetRequiredValue(_version),
+            SendEtcdSnapshots = parsed.GetValue(_snapshots),
             Cors = ReadOrigins(parsed.GetRequiredValue(_cors)),
             DataDir = durable?.DataDir,
             Cluster = (durable?.Cluster ?? new ClusterOptions()) with { Tls = peerTls },

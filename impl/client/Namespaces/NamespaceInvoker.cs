@@ -21,10 +21,17 @@ internal sealed class NamespaceInvoker(CallInvoker server, NamespaceKeys keys) :
             call.Dispose);
     }
 
-    /// <remarks>The only such call is a snapshot, which has no keys.</remarks>
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
-        Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        server.AsyncServerStreamingCall(method, host, options, request);
+        Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
+    {
+        var call = server.AsyncServerStreamingCall(method, host, options, keys.ToServer(request));
+        return new AsyncServerStreamingCall<TResponse>(
+            new Reader<TResponse>(call.ResponseStream, keys),
+            call.ResponseHeadersAsync,
+            call.GetStatus,
+            call.GetTrailers,
+            call.Dispose);
+    }
 
     /// <remarks>etcd's API has no such call.</remarks>
     public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(

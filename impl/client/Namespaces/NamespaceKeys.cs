@@ -36,6 +36,9 @@ internal sealed class NamespaceKeys(ByteString prefix)
             case RangeResponse range:
                 Strip(range.Kvs);
                 break;
+            case RangeStreamResponse part:
+                Strip(part.RangeResponse.Kvs);
+                break;
             case PutResponse put:
                 Strip(put.PrevKv);
                 break;

@@ -27,6 +27,13 @@ public sealed class StoreSnapshot
     /// <summary>The events, read as they are enumerated: they need not fit in memory.</summary>
     internal IEnumerable<Event> Stream { get; }
 
+    /// <summary>The versions of <see cref="Stream"/> without their values, if it is read from a store.</summary>
+    internal IReadOnlyList<IndexEntry> Entries
+    {
+        get => field ?? throw new InvalidOperationException("The snapshot is not read from a store.");
+        private init;
+    }
+
     /// <summary>
     /// The number of events and the bytes of their keys and values, if these are known without reading them.
     /// </summary>
@@ -51,6 +58,7 @@ public sealed class StoreSnapshot
     internal static StoreSnapshot Of(SnapshotMark mark, List<IndexEntry> entries) =>
         new(mark, Read(entries, mark.CompactRevision))
         {
+            Entries = entries,
             Measured = (entries.Count, entries.Sum(static entry => (long)entry.Key.Length + entry.Version.Length)),
         };
 

@@ -75,6 +75,15 @@ public sealed record ClusterOptions
     /// </summary>
     public bool StrictReconfigCheck { get; set; } = true;
 
+    /// <summary>The number of learners that the cluster may have at a time; the same on all members.</summary>
+    public int LearnersMax { get; set; } = 1;
+
+    /// <summary>
+    /// Whether this start removes all other members, to continue after their loss. It is refused if a majority can be
+    /// reached, or a member with a newer log.
+    /// </summary>
+    public bool ForceNewCluster { get; set; }
+
     /// <summary>
     /// The bytes of log or of values after which a snapshot is taken, unless the last manifest was larger. At least 1.
     /// </summary>

@@ -48,6 +48,9 @@ internal sealed class DurableMember : IDisposable
     /// <summary>Warnings about insecure communication between members. Usually empty, never null.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
+    /// <summary>The members that <see cref="ClusterOptions.ForceNewCluster"/> has removed at this start.</summary>
+    public IReadOnlyList<ulong> ForcedOut { get; private init; } = [];
+
     /// <summary>Opens the directory, or prepares it for a first start.</summary>
     /// <param name="options">The options, with a <see cref="VigilServerOptions.DataDir"/>.</param>
     /// <param name="time">The clock for the time-outs of other members.</param>
@@ -81,15 +84,29 @@ internal sealed class DurableMember : IDisposable
             var found = await MemberDirectory.IdentityAsync(disk);
             Recovered recovered;
             IReadOnlyList<Api.Member> knownPeers = [];
-            var firstStart = new FirstStart(options, ConnectorOf(peers, secret, time, entropy), time);
+            IReadOnlyList<ulong> forcedOut = [];
+            var query = new PeerQuery(ConnectorOf(peers, secret, time, entropy), time);
+            var firstStart = new FirstStart(options, query);
             if (found is { } identity)
             {
                 (storage, recovered) = await LogStore.OpenAsync(
                     disk, identity, new StorageOptions { StateReader = MemberSnapshotReader.Create });
                 MemberDirectory.CheckName(disk, identity, recovered, options.Name);
+                if (options.Cluster.ForceNewCluster)
+                {
+                    var forced = new ForcedCluster(identity, recovered);
+                    recovered = await forced.ForceAsync(storage, query, cancellationToken);
+                    forcedOut = forced.Others;
+                }
+
                 knownPeers = recovered.Snapshot is null
                     ? await firstStart.FindPeersAsync(identity, cancellationToken)
                     : knownPeers;
+            }
+            else if (options.Cluster.ForceNewCluster)
+            {
+                throw new StartException(
+                    $"--force-new-cluster: {disk.Name} has no data; give the --data-dir of a member, or omit the flag");
             }
             else
             {
@@ -112,6 +129,7 @@ internal sealed class DurableMember : IDisposable
             return new DurableMember(IdentityOf(identity, options), log, peers, found is null)
             {
                 Warnings = [.. WarningsOf(options.Cluster, recovered, knownPeers), .. MemberDirectory.WarningsOf(disk)],
+                ForcedOut = forcedOut,
             };
         }
         catch
@@ -202,5 +220,6 @@ internal sealed class DurableMember : IDisposable
         KeepEntries = cluster.KeepEntries,
         CorruptCheckInterval = cluster.CorruptCheckInterval,
         StrictReconfigCheck = cluster.StrictReconfigCheck,
+        LearnersMax = cluster.LearnersMax,
     };
 }

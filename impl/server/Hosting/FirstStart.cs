@@ -1,10 +1,6 @@
-using System.Collections.Concurrent;
-using Grpc.Core;
 using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
-using Vigil.Seams;
-using Vigil.Server.Node.Peers;
 using Vigil.Storage;
 
 namespace Vigil.Server.Hosting;
@@ -13,15 +9,9 @@ namespace Vigil.Server.Hosting;
 /// Determines the identity of a member without data: an initial member of a new cluster, or one that was added to a
 /// running cluster.
 /// </summary>
-internal sealed class FirstStart(VigilServerOptions options, IPeerConnector peers, TimeProvider time)
+internal sealed class FirstStart(VigilServerOptions options, PeerQuery peers)
 {
-    /// <summary>The time-out for other members' answers; a live member answers much faster.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
-
     private readonly ClusterOptions _cluster = options.Cluster;
-
-    /// <summary>The members that refused this one's calls, with their reasons.</summary>
-    private readonly ConcurrentQueue<string> _refusals = new();
 
     private IReadOnlyList<string> Advertised => _cluster.AdvertisePeerUrls ?? _cluster.ListenPeerUrls;
 
@@ -68,7 +58,7 @@ internal sealed class FirstStart(VigilServerOptions options, IPeerConnector peer
         var initial = InitialCluster.Parse(text, _cluster.InitialClusterToken);
         var self = initial.Find(options.Name, [.. Advertised]);
         var others = initial.Members.Where(member => member.ID != self.ID).ToList();
-        var answers = await Task.WhenAll([.. others.Select(other => QueryAsync(other, cancellationToken))]);
+        var answers = await Task.WhenAll([.. others.Select(other => peers.AskAsync(other, cancellationToken))]);
         return (initial, self, [.. answers.OfType<MembersAnswer>()]);
     }
 
@@ -107,7 +97,7 @@ internal sealed class FirstStart(VigilServerOptions options, IPeerConnector peer
         {
             throw new StartException(
                 "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs;"
-                + $" --initial-cluster must name running members{string.Concat(_refusals)}");
+                + $" --initial-cluster must name running members{peers.Refusals}");
         }
 
         if (known.Select(answer => answer.Cluster).Distinct().Count() > 1)
@@ -144,28 +134,4 @@ internal sealed class FirstStart(VigilServerOptions options, IPeerConnector peer
     /// <param name="KnownPeers">The members that can send a snapshot to a member that joins.</param>
     internal sealed record FirstState(
         StorageIdentity Identity, HardState HardState, Snapshot? Snapshot, IReadOnlyList<Api.Member> KnownPeers);
-
-    /// <returns>Null if the member can't be reached or refuses.</returns>
-    private async Task<MembersAnswer?> QueryAsync(Api.Member other, CancellationToken cancellationToken)
-    {
-        using var patience = LongTimers.CancelAfter(Patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
-        try
-        {
-            // No id is given, since it is not certain: a member that was added later has a different id than an
-            // initial member at the same address.
-            var client = new Peer.PeerClient(peers.Connect(new Api.Member { PeerURLs = { other.PeerURLs } }));
-            return await client.MembersAsync(new MembersCall(), cancellationToken: either.Token);
-        }
-        catch (RpcException e)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            if (e.StatusCode == StatusCode.Unauthenticated)
-            {
-                _refusals.Enqueue($"; {string.Join(", ", other.PeerURLs)} refuses: {e.Status.Detail}");
-            }
-
-            return null;
-        }
-    }
 }

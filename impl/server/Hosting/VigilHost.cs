@@ -59,6 +59,11 @@ public sealed class VigilHost : IAsyncDisposable
         }
     }
 
+    /// <summary>Starts a server for a test: in memory, at a free port of the loopback address.</summary>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    public static Task<VigilHost> StartForTestAsync(CancellationToken cancellationToken = default) =>
+        StartAsync(new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, cancellationToken);
+
     private static async Task<VigilHost> BeginAsync(VigilServerOptions options, CancellationToken cancellationToken)
     {
         if (new VigilServerOptionsValidator().Validate(null, options) is { Failed: true } invalid)

@@ -102,7 +102,7 @@ internal sealed partial class VigilMember(
         };
         _assembly = new MemberAssembly(
             new MemberSeams(time, entropy, spawner, (what, e) => _logger.LogError(e, "{Task} failed", what)),
-            identity,
+            identity with { SendsEtcdSnapshots = set.SendEtcdSnapshots },
             new WatchableStore(set.Store with { TxnOpsMax = int.MaxValue }),
             set.Limits with { TxnOpsMax = set.Store.TxnOpsMax },
             set.AutoCompaction,

@@ -29,6 +29,12 @@ public sealed record VigilServerOptions
     public string EtcdVersion { get; set; } = Versions.Served;
 
     /// <summary>
+    /// Whether all clients get snapshots in etcd's format, which etcd and its tools can restore; otherwise only those
+    /// that ask for it.
+    /// </summary>
+    public bool SendEtcdSnapshots { get; set; }
+
+    /// <summary>
     /// The directory for the member's log and snapshots, created if it does not exist. Null to keep everything in
     /// memory.
     /// </summary>

@@ -357,7 +357,10 @@ internal sealed class ClusterNode : ICluster
     private void Publish() => _status = ReadStatus();
 
     private ClusterStatus ReadStatus() =>
-        new(_raft.Term, _raft.Leader, _raft.Log.Committed, _machine.Applied, IsLearner());
+        new(_raft.Term, _raft.Leader, _raft.Log.Committed, _machine.Applied, IsLearner())
+        {
+            LogEnd = (_raft.Log.LastTerm, _raft.Log.Last),
+        };
 
     /// <remarks>Until it has applied its own addition, a member is what the others called it when it joined.</remarks>
     private bool IsLearner() => _raft.Conf.Learners.Contains(Id)

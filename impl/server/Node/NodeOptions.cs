@@ -72,6 +72,9 @@ internal sealed record NodeOptions
     /// </summary>
     public bool StrictReconfigCheck { get; init; } = true;
 
+    /// <summary>The number of learners from which on no more are added.</summary>
+    public int LearnersMax { get; init; } = 1;
+
     /// <summary>How a linearizable read confirms that the leader still leads.</summary>
     public ReadMode ReadMode { get; init; }
 

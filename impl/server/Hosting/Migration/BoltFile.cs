@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections;
 using Microsoft.Win32.SafeHandles;
+using Vigil.Server.Bolt;
 
 namespace Vigil.Server.Hosting.Migration;
 
@@ -11,12 +12,6 @@ namespace Vigil.Server.Hosting.Migration;
 /// </remarks>
 internal sealed class BoltFile
 {
-    /// <summary>The minimum page size in bytes.</summary>
-    public const int PageSizeMin = 1024;
-
-    /// <summary>The maximum page size in bytes.</summary>
-    public const int PageSizeMax = 65536;
-
     private readonly SafeFileHandle _file;
     private readonly BoltMeta _meta;
 
@@ -46,7 +41,9 @@ internal sealed class BoltFile
         var newest = ReadMeta(file, 0);
 
         // Only the first meta page tells where the second one is; without it, all page sizes are tried.
-        var (from, to) = newest is null ? (PageSizeMin, PageSizeMax) : (newest.PageSize, newest.PageSize);
+        var (from, to) = newest is null
+            ? (BoltMeta.PageSizeMin, BoltMeta.PageSizeMax)
+            : (newest.PageSize, newest.PageSize);
         for (var size = from; size <= to; size *= 2)
         {
             if (ReadMeta(file, size) is { } second && second.PageSize == size

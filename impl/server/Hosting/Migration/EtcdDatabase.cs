@@ -5,6 +5,7 @@ using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Core;
+using Vigil.Server.Bolt;
 using Vigil.Server.Node.Members;
 
 namespace Vigil.Server.Hosting.Migration;

@@ -75,6 +75,21 @@ internal readonly record struct EntryContent(StoreProposal? Command, Proposal? P
         }
     }
 
+    /// <summary>Decodes a membership change; null for other entries, and for those that will be skipped.</summary>
+    public static (ConfChange Change, Api.Member Member)? ReadConfChange(Entry entry)
+    {
+        try
+        {
+            return entry.Kind == EntryKind.ConfChange && Read(entry) is { Change: { } change, Proposal: { } context }
+                ? (change, context.Member ?? new Api.Member())
+                : null;
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
     private static Proposal Parse(ReadOnlyMemory<byte> data)
     {
         try

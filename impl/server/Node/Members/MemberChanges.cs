@@ -27,8 +27,7 @@ internal sealed class MemberChanges(ClusterNode node, Proposals proposals, NodeP
             throw refusal.ToException();
         }
 
-        // Like in etcd, a cluster can have one learner at a time.
-        if (isLearner && _membership.List().Any(member => member.IsLearner))
+        if (isLearner && _membership.List().Count(member => member.IsLearner) >= options.LearnersMax)
         {
             throw EtcdErrors.TooManyLearners.ToException();
         }

@@ -146,6 +146,7 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
         var answer = new MembersAnswer { Cluster = node.ClusterId };
         answer.Members.Add(node.Members);
         answer.Removed.Add(node.Membership.Removed);
+        (answer.LastTerm, answer.LastIndex) = request.WithLog ? node.Status.LogEnd : default;
         return Task.FromResult(answer);
     }
 

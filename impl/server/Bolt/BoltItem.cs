@@ -1,4 +1,4 @@
-namespace Vigil.Server.Hosting.Migration;
+namespace Vigil.Server.Bolt;
 
 /// <summary>A key and its value. Shares the memory of its page.</summary>
 /// <param name="Key">Never empty.</param>

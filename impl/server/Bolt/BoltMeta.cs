@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Vigil.Server.Hosting.Migration;
+namespace Vigil.Server.Bolt;
 
 /// <summary>
 /// The meta page of a bbolt file. There are two, on the first two pages, which transactions write alternately, so
@@ -22,6 +22,12 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong Pages, ulong Tra
     /// <summary>The number of bytes that <see cref="Read"/> needs.</summary>
     public const int Bytes = 80;
 
+    /// <summary>The minimum page size in bytes.</summary>
+    public const int PageSizeMin = 1024;
+
+    /// <summary>The maximum page size in bytes.</summary>
+    public const int PageSizeMax = 65536;
+
     private const uint Magic = 0xED0CDAED;
     private const uint Version = 2;
 
@@ -38,13 +44,29 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong Pages, ulong Tra
         return BinaryPrimitives.ReadUInt32LittleEndian(meta) == Magic
             && BinaryPrimitives.ReadUInt32LittleEndian(meta[4..]) == Version
             && BinaryPrimitives.ReadUInt64LittleEndian(meta[56..]) == SumOf(meta[..56])
-            && size is >= BoltFile.PageSizeMin and <= BoltFile.PageSizeMax
+            && size is >= PageSizeMin and <= PageSizeMax
             ? new BoltMeta(
                 (int)size,
                 BinaryPrimitives.ReadUInt64LittleEndian(meta[16..]),
                 BinaryPrimitives.ReadUInt64LittleEndian(meta[40..]),
                 BinaryPrimitives.ReadUInt64LittleEndian(meta[48..]))
             : null;
+    }
+
+    /// <summary>Writes the meta page, after the page's head.</summary>
+    /// <param name="page">The whole page.</param>
+    /// <param name="freelist">The page that lists the free pages.</param>
+    public void Write(Span<byte> page, ulong freelist)
+    {
+        var meta = page[BoltPage.HeadBytes..Bytes];
+        BinaryPrimitives.WriteUInt32LittleEndian(meta, Magic);
+        BinaryPrimitives.WriteUInt32LittleEndian(meta[4..], Version);
+        BinaryPrimitives.WriteInt32LittleEndian(meta[8..], PageSize);
+        BinaryPrimitives.WriteUInt64LittleEndian(meta[16..], Root);
+        BinaryPrimitives.WriteUInt64LittleEndian(meta[32..], freelist);
+        BinaryPrimitives.WriteUInt64LittleEndian(meta[40..], Pages);
+        BinaryPrimitives.WriteUInt64LittleEndian(meta[48..], Transaction);
+        BinaryPrimitives.WriteUInt64LittleEndian(meta[56..], SumOf(meta[..56]));
     }
 
     internal static ulong SumOf(ReadOnlySpan<byte> bytes)

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Vigil.Server.Hosting.Migration;
+namespace Vigil.Server.Bolt;
 
 /// <summary>A page of a bbolt file: a leaf with items, or a branch with child pages.</summary>
 /// <remarks>
@@ -21,9 +21,8 @@ internal sealed record BoltPage(bool IsBranch, IReadOnlyList<BoltItem> Items)
     /// <summary>The size of the page's head.</summary>
     public const int HeadBytes = 16;
 
-    private const int ItemBytes = 16;
-    private const int Branch = 1;
-    private const int Leaf = 2;
+    /// <summary>The size of an item without its key and value.</summary>
+    public const int ItemBytes = 16;
 
     /// <summary>The number of pages that follow the first one and belong to it.</summary>
     public static uint FollowingOf(ReadOnlySpan<byte> head) => BinaryPrimitives.ReadUInt32LittleEndian(head[12..]);
@@ -40,20 +39,20 @@ internal sealed record BoltPage(bool IsBranch, IReadOnlyList<BoltItem> Items)
             throw new InvalidDataException("it is another page");
         }
 
-        var kind = BinaryPrimitives.ReadUInt16LittleEndian(span[8..]);
-        if (kind is not (Branch or Leaf))
+        var kind = (BoltPageKind)BinaryPrimitives.ReadUInt16LittleEndian(span[8..]);
+        if (kind is not (BoltPageKind.Branch or BoltPageKind.Leaf))
         {
-            throw new InvalidDataException($"it is a page of kind {kind}, where keys should be");
+            throw new InvalidDataException($"it is a page of kind {(int)kind}, where keys should be");
         }
 
         var items = new BoltItem[BinaryPrimitives.ReadUInt16LittleEndian(span[10..])];
         var end = HeadBytes + ((long)items.Length * ItemBytes);
         for (var i = 0; i < items.Length; i++)
         {
-            items[i] = ReadItem(bytes, HeadBytes + (i * ItemBytes), kind == Branch, ref end);
+            items[i] = ReadItem(bytes, HeadBytes + (i * ItemBytes), kind == BoltPageKind.Branch, ref end);
         }
 
-        return new BoltPage(kind == Branch, items);
+        return new BoltPage(kind == BoltPageKind.Branch, items);
     }
 
     private static BoltItem ReadItem(ReadOnlyMemory<byte> bytes, int at, bool isBranch, ref long end)

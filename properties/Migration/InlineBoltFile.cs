@@ -1,18 +1,18 @@
 using System.Buffers.Binary;
 using System.Text;
-using Vigil.Server.Hosting.Migration;
+using Vigil.Server.Bolt;
 
 namespace Vigil.Properties.Migration;
 
 /// <summary>Writes a bbolt file whose buckets are small enough to share one page.</summary>
-internal sealed class BoltWriter
+internal sealed class InlineBoltFile
 {
     private const int PageSize = 4096;
 
     private readonly SortedDictionary<string, SortedDictionary<string, byte[]>> _buckets = new(StringComparer.Ordinal);
 
     /// <summary>Adds a value. Each character of the key is one byte, so that it can be a revision.</summary>
-    public BoltWriter Add(string bucket, string key, byte[] value)
+    public InlineBoltFile Add(string bucket, string key, byte[] value)
     {
         if (!_buckets.TryGetValue(bucket, out var items))
         {
@@ -24,7 +24,7 @@ internal sealed class BoltWriter
     }
 
     /// <summary>Adds an empty bucket.</summary>
-    public BoltWriter Add(string bucket)
+    public InlineBoltFile Add(string bucket)
     {
         _buckets.Add(bucket, new SortedDictionary<string, byte[]>(StringComparer.Ordinal));
         return this;

@@ -1,0 +1,138 @@
+using Google.Protobuf;
+using Vigil.Api.Peers;
+using Vigil.Raft;
+using Vigil.Server.Node.Machine;
+using Vigil.Storage;
+
+namespace Vigil.Server.Hosting;
+
+/// <summary><c>--force-new-cluster</c>: makes a member the only one of its cluster, by entries in its log.</summary>
+/// <remarks>
+/// All of its log counts as committed, since an entry may have been acknowledged before this member learned of that.
+/// The cluster keeps its id, so a lost member that returns is told that it was removed.
+/// </remarks>
+internal sealed class ForcedCluster
+{
+    private readonly ulong _self;
+    private readonly Recovered _recovered;
+    private readonly (long Term, long Index) _end;
+
+    /// <summary>The members that the log has added and not removed.</summary>
+    private readonly SortedDictionary<ulong, Api.Member> _members = [];
+
+    /// <summary>All that the log has added: a removal in it may have been refused.</summary>
+    private readonly SortedSet<ulong> _ever = [];
+
+    /// <exception cref="StartException">The member has no data, or was removed.</exception>
+    public ForcedCluster(StorageIdentity identity, Recovered recovered)
+    {
+        var snapshot = recovered.Snapshot ?? throw Refusal("this member has received no data; use another one");
+        (_self, _recovered) = (identity.MemberId, recovered);
+        _end = recovered.Entries is [.., var last] ? (last.Term, last.Index) : (snapshot.Term, snapshot.Index);
+        foreach (var member in MemberSnapshot.Of(snapshot).Head.Members)
+        {
+            _members[member.ID] = member.Clone();
+            _ever.Add(member.ID);
+        }
+
+        foreach (var entry in recovered.Entries.Where(one => one.Index > snapshot.Index))
+        {
+            Follow(entry);
+        }
+
+        if (!_members.ContainsKey(_self))
+        {
+            throw Refusal("this member was removed, or has not learned yet that it was added; use another one");
+        }
+    }
+
+    /// <summary>The ids of the members that will be removed.</summary>
+    public IReadOnlyList<ulong> Others => [.. _members.Keys.Where(id => id != _self)];
+
+    /// <summary>Checks that the others are lost or know less, and writes their removal to the log.</summary>
+    /// <returns>What the log has then.</returns>
+    /// <exception cref="StartException">A majority can be reached, or a member with a newer log.</exception>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public async Task<Recovered> ForceAsync(LogStore storage, PeerQuery peers, CancellationToken cancellationToken)
+    {
+        if (Others.Count == 0)
+        {
+            return _recovered;
+        }
+
+        var others = Others.Select(id => _members[id]).ToList();
+        var answers = await Task.WhenAll([.. others.Select(other => peers.AskAsync(other, cancellationToken))]);
+        Check(
+        [
+            .. others.Zip(answers).Where(one => one.Second?.Cluster == storage.Identity.ClusterId)
+                .Select(static one => (one.First, (one.Second?.LastTerm ?? 0, one.Second?.LastIndex ?? 0))),
+        ]);
+
+        // First, so that a learner is a voter before the last other voter is removed.
+        ConfChange[] changes =
+        [
+            Change(ConfChangeKind.AddVoter, _self),
+            .. _ever.Where(id => id != _self).Select(static id => Change(ConfChangeKind.Remove, id)),
+        ];
+        var term = _recovered.HardState.Term + 1;
+        Entry[] entries =
+            [.. changes.Select((one, i) => new Entry(term, _end.Index + 1 + i, EntryKind.ConfChange, one.Write()))];
+        var state = new HardState(term, _self, entries[^1].Index);
+        await storage.AppendAsync(state, entries, sync: true);
+        return _recovered with { HardState = state, Entries = [.. _recovered.Entries, .. entries] };
+    }
+
+    private static ConfChange Change(ConfChangeKind kind, ulong id) =>
+        new(kind, id, new Proposal { Member = new Api.Member { ID = id } }.ToByteArray());
+
+    private static StartException Refusal(string why) => new($"--force-new-cluster: {why}. Nothing was changed");
+
+    private void Follow(Entry entry)
+    {
+        if (EntryContent.ReadConfChange(entry) is not var (change, member))
+        {
+            return;
+        }
+
+        _ever.Add(change.Node);
+        var known = _members.GetValueOrDefault(change.Node);
+        switch (change.Kind)
+        {
+            case ConfChangeKind.Remove:
+                _members.Remove(change.Node);
+                break;
+            case ConfChangeKind.AddVoter when known is not null:
+                known.IsLearner = false;
+                break;
+            case ConfChangeKind.Update when known is not null:
+                known.PeerURLs.Clear();
+                known.PeerURLs.Add(member.PeerURLs);
+                break;
+            case ConfChangeKind.AddVoter or ConfChangeKind.AddLearner when member.PeerURLs.Count > 0:
+                _members.TryAdd(change.Node, member);
+                break;
+            default:
+                // The change is refused when it is applied.
+                break;
+        }
+    }
+
+    private void Check(List<(Api.Member Member, (long Term, long Index) End)> reached)
+    {
+        reached.Insert(0, (_members[_self], _end));
+        var voters = _members.Values.Count(static member => !member.IsLearner);
+        var living = reached.Count(static one => !one.Member.IsLearner);
+        if (living >= Majority.Of(voters))
+        {
+            throw Refusal($"{living} of the {voters} voters are there, which is a majority; start without this flag");
+        }
+
+        var (newest, end) = reached.MaxBy(static one => one.End);
+        if (newest.ID != _self)
+        {
+            throw Refusal(
+                $"the member at {string.Join(", ", newest.PeerURLs)} has a newer log, up to entry {end.Index} of term"
+                + $" {end.Term}, and this one up to {_end.Index} of term {_end.Term}; use the flag there");
+        }
+    }
+}
