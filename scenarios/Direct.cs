@@ -10,8 +10,10 @@ namespace Vigil.Scenarios;
 internal static class Direct
 {
     /// <param name="certificates">Validates the server's certificate; null for the default validation.</param>
-    public static HttpClient Http(RemoteCertificateValidationCallback? certificates = null) =>
-        new(Handler(certificates));
+    /// <param name="own">The client's certificate; null for none.</param>
+    public static HttpClient Http(
+        RemoteCertificateValidationCallback? certificates = null, X509Certificate2? own = null) =>
+        new(Handler(certificates, own));
 
     /// <param name="url">The server's URL.</param>
     /// <param name="certificates">Validates the server's certificate; null for the default validation.</param>
@@ -19,15 +21,15 @@ internal static class Direct
     public static GrpcChannel Channel(
         string url, RemoteCertificateValidationCallback? certificates = null, X509Certificate2? own = null)
     {
-        var handler = Handler(certificates);
-        handler.SslOptions.ClientCertificates = own is null ? [] : [own];
+        var handler = Handler(certificates, own);
         return GrpcChannel.ForAddress(url, new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true });
     }
 
-    private static SocketsHttpHandler Handler(RemoteCertificateValidationCallback? certificates) => new()
+    private static SocketsHttpHandler Handler(RemoteCertificateValidationCallback? certificates, X509Certificate2? own)
     {
-        UseProxy = false,
-        EnableMultipleHttp2Connections = true,
-        SslOptions = new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = certificates },
-    };
+        var handler = new SocketsHttpHandler { UseProxy = false, EnableMultipleHttp2Connections = true };
+        handler.SslOptions.RemoteCertificateValidationCallback = certificates;
+        handler.SslOptions.ClientCertificates = own is null ? [] : [own];
+        return handler;
+    }
 }
