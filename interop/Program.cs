@@ -1,5 +1,6 @@
 using Vigil.Interop.Differential;
 using Vigil.Interop.Fuzz;
+using Vigil.Interop.Kubernetes;
 using Vigil.Interop.Soak;
 
 switch (args)
@@ -8,6 +9,8 @@ switch (args)
         return await DifferentialCommand.RunAsync(rest);
     case ["fuzz", .. var rest] when FuzzOptions.Parse(rest) is { } options:
         return await new FuzzRun(options, Console.Out).RunAsync();
+    case ["kubernetes", var url, var certificate, var token]:
+        return await KubernetesCommand.RunAsync(url, certificate, token);
     case ["soak", .. var rest]:
         return await SoakCommand.Create().Parse(rest).InvokeAsync();
     default:
@@ -16,6 +19,7 @@ switch (args)
             usage: dotnet run -c Release --project interop -- <command>
               differential <etcd> <vigil> [questions.txt]           compares the answers of etcd and Vigil
               fuzz <vigil> [--messages N] [--seed S] [--from K]     sends almost valid messages to both ports
+              kubernetes <url> <certificate> <token>                the client of .ci/kubernetes
               soak [--members 3] [--rounds 20] [--help]             kills members while clients work
             <vigil> is the program, or vigil.dll.
             """);

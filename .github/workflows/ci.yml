@@ -20,11 +20,12 @@ jobs:
     timeout-minutes: 120
     steps:
       - name: What a bare Debian lacks
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72 procps
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git libicu72 procps
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
+      - uses: mamba-org/setup-micromamba@v2
       - run: bash .ci/run
       - name: Schedules of what broke
         if: failure()
