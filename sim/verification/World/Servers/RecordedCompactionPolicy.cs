@@ -78,7 +78,7 @@ internal sealed class RecordedCompactionPolicy : ICompactionPolicy
 
     /// <summary>
     /// Checks that automatic compaction stops when there are no writes: the leader compacts at most once more, and
-    /// may have been elected just now.
+    /// may have been elected just now. That compaction may end alarms, each with an entry.
     /// </summary>
     public static async Task CheckRestAsync(
         WorldOptions world, ClusterHost cluster, TimeProvider clock, Action<Law, string> fail)
@@ -88,9 +88,9 @@ internal sealed class RecordedCompactionPolicy : ICompactionPolicy
             return;
         }
 
-        var before = Committed();
+        var (before, alarms) = (Committed(), Alarms());
         await Task.Delay(5 * RevisionInterval, clock);
-        if (Committed() > before + 2)
+        if (Committed() > before + 2 + Math.Max(0, alarms - Alarms()))
         {
             fail(
                 Law.HistoryKept,
@@ -98,6 +98,9 @@ internal sealed class RecordedCompactionPolicy : ICompactionPolicy
         }
 
         long Committed() => cluster.Members.Max(member => member.Node?.Status.Committed ?? 0);
+
+        int Alarms() => cluster.Assemblies.Select(static one => one.Member.Alarms.List(Api.AlarmType.None).Count)
+            .DefaultIfEmpty(0).Max();
     }
 
     public TimeSpan Interval => _period is null ? RevisionInterval : _policy.Interval;
