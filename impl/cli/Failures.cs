@@ -10,6 +10,10 @@ internal static class Failures
     /// <summary>.NET's message for a connection that was closed before the HTTP/2 handshake.</summary>
     private const string EndedAtOnce = "did not complete the HTTP/2 handshake";
 
+    private const string TlsAdvice =
+        "If it uses TLS, give --cacert; if it requires a client certificate, give --cert and --key, issued by an"
+        + " authority that it trusts; the server's log has the reason";
+
     public static string Describe(RpcException failure) => failure switch
     {
         { StatusCode: StatusCode.Unavailable, Status.DebugException: { } cause } => Describe(cause),
@@ -29,13 +33,13 @@ internal static class Failures
                 case AuthenticationException:
                     return $"TLS handshake failed ({inner.Message}); if the server does not use TLS, write its endpoint"
                         + " with http://";
-                case { Message: var text } when text.Contains(EndedAtOnce, StringComparison.Ordinal):
-                    return "the server closed the connection during the handshake. If it uses TLS, give --cacert; if it"
-                        + " requires a client certificate, give --cert and --key, issued by an authority that it"
-                        + " trusts; the server's log has the reason";
+                case { Message: var message } when message.Contains(EndedAtOnce, StringComparison.Ordinal):
+                    return $"the server closed the connection during the handshake. {TlsAdvice}";
             }
         }
 
-        return $"no server could be reached ({cause.Message}): is one running, and are the --endpoints right?";
+        // A server that refuses a certificate may also close the connection just when the request is written.
+        var text = $"no server could be reached ({cause.Message}): is one running, and are the --endpoints right?";
+        return cause is HttpRequestException { InnerException: IOException } ? $"{text} {TlsAdvice}" : text;
     }
 }
