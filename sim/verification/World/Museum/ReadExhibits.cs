@@ -20,7 +20,7 @@ internal static class ReadExhibits
             "CheckRevisionLate")
         {
             Issues = [18667, 18799],
-            Versions = "3.4 or earlier; fixed in 3.5.17 (18799)",
+            Versions = "3.4 or earlier; fixed in part in 3.5.17 (18799), and in 3.7.0 (21432)",
             Record = "not reproduced by the robustness tests; a user found it",
             Story =
             [
