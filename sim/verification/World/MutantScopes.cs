@@ -48,7 +48,10 @@ internal static class MutantScopes
             Under(40, 500, FaultKind.HostilePeer) with { PeerSecretPercent = 100 },
         "ExpireInLoop" => Under(70, 20_000, FaultKind.HangingDisk),
         "EndBeforePromotion" =>
-            Under(0, 8_000, FaultKind.LeaderMove, FaultKind.SlowDisk) with { LivesPercent = 90 },
+            Under(0, 20_000, FaultKind.LeaderMove, FaultKind.SlowProcess, FaultKind.SlowDisk) with
+            {
+                LivesPercent = 90,
+            },
         "CampaignUnapplied" or "WaitInSilence" =>
             WorkloadScope.Clusters with { Added = new AdditionShares { Members = 100 } },
         "KeepStoreAtInstall" or "RewindAtInstall"
