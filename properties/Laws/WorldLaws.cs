@@ -14,6 +14,8 @@ public sealed class WorldLaws
 {
     private static readonly WorkloadScope Server = new() { Added = AdditionShares.Dense };
     private static readonly WorkloadScope Clusters = WorkloadScope.Clusters with { Added = AdditionShares.Dense };
+    private static readonly WorkloadScope Checkpoints =
+        WorkloadScope.Clusters with { Added = new AdditionShares { Checkpoints = 100 } };
 
     [Fact]
     public void A_server_and_its_clients_leave_no_exception_unobserved() =>
@@ -23,6 +25,11 @@ public sealed class WorldLaws
     [Trait("Category", "Long")]
     public void A_cluster_and_its_clients_leave_no_exception_unobserved() =>
         Simulation.Check(static world => Execution.RunAsync(world, Clusters), Budget.For(200));
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Leases_with_checkpoints_never_end_early() =>
+        Simulation.Check(static world => Execution.RunAsync(world, Checkpoints), Budget.For(150));
 
     /// <summary>A new method of the API fails this test until a simulation calls it.</summary>
     [Fact]

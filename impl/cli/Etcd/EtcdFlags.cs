@@ -13,8 +13,6 @@ internal static class EtcdFlags
     private const string Compared = "members compare all their data at the interval of --corrupt-check-time";
     private const string NoDiscovery = "discovery is not supported, so this has no effect";
     private const string NoProxy = "there is no proxy mode, so this has no effect";
-    private const string Checkpoint =
-        "a new leader restarts the full TTL of each lease: leases may last longer, and never end sooner";
     private const string Discovery =
         "discovery is not supported, and each member would start a cluster of its own: list all members in"
         + " --initial-cluster";
@@ -60,7 +58,7 @@ internal static class EtcdFlags
         Setting("--raft-read-timeout --raft-write-timeout", "a silent member is detected by its missing heartbeats"),
         Setting(
             "--downgrade-check-time --experimental-downgrade-check-time",
-            "downgrades are not supported, so there is nothing to check"),
+            "a downgrade is done member by member, with vigil downgrade data-dir"),
         Switch("--next-cluster-version-compatible", "a cluster has no members of etcd to be compatible with"),
 
         // Corruption checks and leases.
@@ -73,8 +71,9 @@ internal static class EtcdFlags
         Switch(
             "--experimental-enable-lease-checkpoint --experimental-enable-lease-checkpoint-persist LeaseCheckpoint"
             + " LeaseCheckpointPersist",
-            Checkpoint),
-        Switch("FastLeaseKeepAlive", "the leader renews a lease without a write to the log", "true false"),
+            "leases of more than 10 s always keep their time under a new leader and after a restart",
+            "true false"),
+        Switch("FastLeaseKeepAlive", "the leader renews a lease once a majority has confirmed it", "true false"),
         Switch("PriorityRequest", "the end of a lease is proposed like any write, and again until it is applied"),
 
         // Connections.

@@ -6,8 +6,8 @@ namespace Vigil.Core;
 /// <remarks>
 /// <para>
 /// The store knows which leases exist, but not their remaining time, which only the leader tracks. After a change of
-/// leadership, the new lessor gives every lease its full time to live plus an election time-out: a key may live
-/// longer than promised, but never shorter.
+/// leadership, the new lessor gives every lease its full time to live plus an election time-out, unless the server
+/// has a checkpoint of it: a key may live longer than promised, but never shorter.
 /// </para>
 /// <para>
 /// The store ensures that every lease has at least <see cref="MvccStore.LeaseSecondsMin"/>
@@ -112,6 +112,27 @@ public sealed class Lessor
             {
                 Extend(lease, more);
             }
+        }
+    }
+
+    /// <summary>Shortens the remaining time of a lease to <paramref name="left"/>, if it has more.</summary>
+    internal void Limit(LeaseInfo lease, TimeSpan left)
+    {
+        lock (_gate)
+        {
+            if (LeftOf(lease.Id) > left)
+            {
+                Extend(lease, left - TimeSpan.FromSeconds(lease.Seconds));
+            }
+        }
+    }
+
+    /// <summary>The remaining time of a lease; zero or less if it has expired.</summary>
+    internal TimeSpan LeftOf(long id)
+    {
+        lock (_gate)
+        {
+            return _deadlines.TryGetValue(id, out var known) ? _time.GetElapsedTime(Now(), known.Deadline) : default;
         }
     }
 

@@ -58,7 +58,10 @@ internal sealed class ClusterNode : ICluster
         _parts = parts;
         _options = options;
         _machine = new ReplicatedState(
-            parts.Store, parts.Lessor, parts.Alarms, parts.Auth, new Membership(), options.Version);
+            parts.Store, parts.Lessor, parts.Alarms, parts.Auth, new Membership(), options.Version)
+        {
+            LeaseCheckpoints = new LeaseCheckpoints(parts.Store, options.LeaseGrace, parts.Time),
+        };
         if (recovered.Snapshot is { } snapshot)
         {
             parts.Storage.Values.Attach(MemberSnapshot.Of(snapshot).Store);
@@ -85,7 +88,8 @@ internal sealed class ClusterNode : ICluster
         _senders = new Senders(_machine.Membership, parts, options, _waiters, _mailbox);
         _links = new PeerLinks(ClusterId, parts, options, _mailbox, _supervisor, _refusals, _snapshots);
         _changes = new MemberChanges(this, _proposals, parts, options);
-        _leader = new LeaderOperations(this, parts, options, _machine, _reads, _changes, _waiters, _mailbox);
+        _leader = new LeaderOperations(
+            this, parts, options, _machine, _reads, _proposals, _changes, _waiters, _mailbox);
         _noSpace = new NoSpaceAlarm(Id, parts.Alarms, _proposals, _supervisor);
         var retirement = new RemovedMemberShutdown(Id, _machine.Membership, options);
         _applier = new Applier(_raft, _machine, parts, _proposals, _links, retirement, _refusals);
@@ -102,6 +106,7 @@ internal sealed class ClusterNode : ICluster
             Proposals = _proposals,
             Reads = _reads,
             Leases = new LeaderLeases(_raft, parts.Lessor, options, _proposals, _mailbox, _supervisor),
+            Checkpointer = new LeaseCheckpointer(_raft, _machine, options),
             Snapshots = _snapshots,
             Leadership = _leadership,
             Reconfig = new ReconfigChecks(_raft, options),

@@ -54,6 +54,8 @@ internal sealed class NodeLoop
 
     public required LeaderLeases Leases { get; init; }
 
+    public required LeaseCheckpointer Checkpointer { get; init; }
+
     public required SnapshotSaver Snapshots { get; init; }
 
     public required Leadership Leadership { get; init; }
@@ -106,6 +108,7 @@ internal sealed class NodeLoop
             }
 
             Leases.PromoteIfLeader();
+            Checkpointer.Advance(_ticks);
             OnStatus();
             FollowLeader();
             Reads.Complete();
@@ -158,6 +161,7 @@ internal sealed class NodeLoop
             case LogCompacted: Snapshots.Compacted(); break;
             case RemovalReported: RemovedMemberShutdown.Begin(_ticks); break;
             case LeaseNotEnded lease: Leases.NotEnded(lease); break;
+            case LeaseRenewal renewal: Checkpointer.Renew(renewal); break;
             case AttributesProposed: Attributes.Proposed(); break;
             case LeaderTransfer transfer: Leadership.Transfer(transfer); break;
             case SuccessorQuestion question: question.TrySetResult(Leadership.FindSuccessor()); break;

@@ -63,6 +63,15 @@ internal sealed record RemovalReported : INodeMail;
 /// <param name="Term">The term in which the lease was found expired.</param>
 internal sealed record LeaseNotEnded(LeaseGrant Lease, long Term) : INodeMail;
 
+/// <summary>
+/// Renews a lease that may have a checkpoint; answered with its TTL, and with the proposal that must be applied before
+/// the renewal is confirmed, if any.
+/// </summary>
+internal sealed class LeaseRenewal(long id) : Waiter<(long Seconds, Api.Peers.Proposal? Proposal)>, INodeMail
+{
+    public long Id => id;
+}
+
 /// <summary>The proposal of this member's attributes has ended, successfully or not.</summary>
 internal sealed record AttributesProposed : INodeMail;
 

@@ -75,6 +75,15 @@ internal sealed record NodeOptions
     /// <summary>The number of learners from which on no more are added.</summary>
     public int LearnersMax { get; init; } = 1;
 
+    /// <summary>
+    /// The time that a new leader leaves a lease at least, besides an election time-out, unless its TTL is shorter.
+    /// Only longer leases have checkpoints. The same on all members.
+    /// </summary>
+    public TimeSpan LeaseGrace { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>How often the leader writes the time left of long leases to the log: as often as etcd.</summary>
+    public TimeSpan LeaseCheckpointInterval { get; init; } = TimeSpan.FromMinutes(5);
+
     /// <summary>How a linearizable read confirms that the leader still leads.</summary>
     public ReadMode ReadMode { get; init; }
 

@@ -52,6 +52,8 @@ internal static class MutantScopes
             {
                 LivesPercent = 90,
             },
+        "RenewWithoutEntry" or "TrustOlderLeader" =>
+            WorkloadScope.OfCluster(3) with { Added = new AdditionShares { Checkpoints = 100 } },
         "CampaignUnapplied" or "WaitInSilence" =>
             WorkloadScope.Clusters with { Added = new AdditionShares { Members = 100 } },
         "KeepStoreAtInstall" or "RewindAtInstall"

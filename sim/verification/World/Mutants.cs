@@ -131,6 +131,8 @@ internal readonly record struct Mutants(string? Name)
         ("ExpireLocally", [Law.MembersAgree]),
         ("ForgetPromotion", [Law.LeaseKept]),
         ("EndBeforePromotion", [Law.LeaseKept]),
+        ("RenewWithoutEntry", [Law.LeaseKept]),
+        ("TrustOlderLeader", [Law.LeaseKept]),
         ("CompactLocally", [Law.MembersAgree]),
         (ReadByLease, [Law.LinearizableRevisions]),
         ("ExpireInLoop", [Law.Answered]),

@@ -146,6 +146,7 @@ internal sealed partial class NodeLog(
         { Command.Command: WriteCommand write } => write.Op.GetType().Name,
         { Command.Command: { } command } => command.GetType().Name,
         { Change: { } change } => $"{change.Kind}",
+        { Proposal.Leases: not null } => "LeaseCheckpoint",
         _ => $"{content.Proposal?.CommandCase}",
     };
 

@@ -18,6 +18,7 @@ internal sealed class LeaderOperations(
     NodeOptions options,
     ReplicatedState machine,
     Reads reads,
+    Proposals proposals,
     MemberChanges changes,
     Waiters waiters,
     Mailbox<INodeMail> mailbox)
@@ -131,7 +132,8 @@ internal sealed class LeaderOperations(
     public async ValueTask<long> RenewHereAsync(long id, CancellationToken cancellationToken)
     {
         await LeadAsync(cancellationToken);
-        return machine.Lessor.KeepAlive(id);
+        var seconds = machine.Lessor.KeepAlive(id);
+        return machine.LeaseCheckpoints.IsLong(seconds) ? await RenewLongAsync(id, cancellationToken) : seconds;
     }
 
     /// <summary>The TTL and remaining time of a lease if this member leads; null if there is no such lease.</summary>
@@ -165,6 +167,17 @@ internal sealed class LeaderOperations(
         {
             throw refusal.ToException();
         }
+    }
+
+    private async ValueTask<long> RenewLongAsync(long id, CancellationToken cancellationToken)
+    {
+        var (seconds, proposal) = await PostAsync(new LeaseRenewal(id), options.RequestTimeout, cancellationToken);
+        if (proposal is not null)
+        {
+            (await proposals.ProposeAsync(proposal, change: null, cancellationToken)).ValueOrThrow();
+        }
+
+        return seconds;
     }
 
     /// <remarks>

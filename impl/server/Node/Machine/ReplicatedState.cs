@@ -42,6 +42,8 @@ internal sealed class ReplicatedState(
 
     public Membership Membership => membership;
 
+    public required LeaseCheckpoints LeaseCheckpoints { get; init; }
+
     /// <summary>Notes the entries recovered from the log, which may or may not be committed.</summary>
     /// <param name="entries">The recovered entries; none of them is applied yet.</param>
     /// <param name="last">The index of the last entry of the log, also when no entries were recovered.</param>
@@ -64,15 +66,23 @@ internal sealed class ReplicatedState(
     public ApplyResult Apply(Entry entry, StoreProposal proposal)
     {
         Follow(entry);
-        return proposal.Term == 0 || proposal.Term == entry.Term
+        var result = proposal.Term == 0 || proposal.Term == entry.Term
             ? _gate.Apply(proposal.Command, proposal.Who)
             : new ApplyResult(new CommandResult(StoreError.LeaseNotFound, null));
+        LeaseCheckpoints.Apply(proposal.Command, result.Store);
+        return result;
     }
 
     /// <summary>Applies a proposal that is not a store command and was decoded successfully.</summary>
     public ApplyResult Apply(Entry entry, Proposal proposal)
     {
         Follow(entry);
+        if (proposal.Leases is { } checkpoint)
+        {
+            return new ApplyResult(
+                default, Refusal: LeaseCheckpoints.Apply(checkpoint) ? null : EtcdErrors.LeaderChanged);
+        }
+
         switch (proposal.CommandCase)
         {
             case Proposal.CommandOneofCase.Alarm:
@@ -169,7 +179,7 @@ internal sealed class ReplicatedState(
     /// <summary>Marks the current state for a snapshot; its segments are flushed later.</summary>
     public MemberSnapshot Mark()
     {
-        var head = new MemberState { Applied = Applied, Auth = auth.Keep() };
+        var head = new MemberState { Applied = Applied, Auth = auth.Keep(), Leases = LeaseCheckpoints.Keep() };
         membership.Keep(head);
         head.Alarms.Add(alarms.List(AlarmType.None));
         return new MemberSnapshot(head, store.Checkpoint());
@@ -222,6 +232,7 @@ internal sealed class ReplicatedState(
 
         membership.Replace(head);
         CheckVersion();
+        LeaseCheckpoints.Replace(head.Leases, snapshot.Term);
         Applied = snapshot.Index;
     }
 
@@ -256,5 +267,6 @@ internal sealed class ReplicatedState(
     {
         Invariant.Holds(entry.Index == Applied + 1, "Every entry is applied once, in order.");
         Applied = entry.Index;
+        LeaseCheckpoints.Follow(entry.Term);
     }
 }

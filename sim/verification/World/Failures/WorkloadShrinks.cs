@@ -43,6 +43,8 @@ public static class WorkloadShrinks
         static world => world with { Mistake = Plain.Mistake },
         static world => world with { HasPeerSecret = Plain.HasPeerSecret },
         static world => world with { UsesGateway = Plain.UsesGateway },
+        static world => world with { HasOlderMember = Plain.HasOlderMember },
+        static world => world with { CheckpointsAllLeases = Plain.CheckpointsAllLeases },
     ];
 
     /// <summary>Returns the smaller variants. None equals <paramref name="workload"/>.</summary>

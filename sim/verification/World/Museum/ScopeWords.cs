@@ -41,6 +41,7 @@ internal static class ScopeWords
         words.AddRange(added.Members > by.Members ? ["more membership changes"] : []);
         words.AddRange(added.Watches > by.Watches ? ["more raw streams"] : []);
         words.AddRange(added.Keeps > by.Keeps ? ["more automatic compaction"] : []);
+        words.AddRange(added.Checkpoints > by.Checkpoints ? ["more checkpoints of leases"] : []);
         return string.Join("; ", words);
     }
 }

@@ -47,7 +47,7 @@ internal sealed class LeaseProbe(CallInvoker server, ExpectedCalls calls, TimePr
         await calls.RefuseAsync(to => _lease.LeaseGrantAsync(grant, to), EtcdErrors.LeaseExist);
         await Task.Delay(TimeSpan.FromSeconds(Waited), clock);
 
-        // A new leader extends every lease to its full TTL.
+        // A new leader may extend a lease up to its full TTL.
         await CheckLeftAsync(left => left.Header.RaftTerm == granted.Header.RaftTerm
             ? Math.Abs(left.TTL - (Seconds - Waited)) <= Tolerance
             : left.TTL >= Seconds - Waited - Tolerance);

@@ -47,6 +47,9 @@ internal sealed record ClusterPlan(
     /// </summary>
     public Func<string, int>? VersionOf { get; init; }
 
+    /// <summary>The name of the member that writes no checkpoints of leases; null for none.</summary>
+    public string? OlderMember { get; init; }
+
     /// <summary>
     /// Modifies what a member reads back from its disk, by member name; null for no modification. The checksums stay
     /// valid.
@@ -77,7 +80,11 @@ internal sealed record ClusterPlan(
     private const int FillBytes = 4096;
 
     /// <summary>The node options for a member's next start.</summary>
-    public NodeOptions NodeOf(string name) => VersionOf is null ? Node : Node with { Version = VersionOf(name) };
+    public NodeOptions NodeOf(string name) => Node with
+    {
+        Version = VersionOf?.Invoke(name) ?? Node.Version,
+        LeaseGrace = name == OlderMember ? TimeSpan.FromSeconds(MvccStore.LeaseSecondsMax) : Node.LeaseGrace,
+    };
 
     public static ClusterPlan Of(
         WorldOptions world, Mutants mutants, Action<string, Exception> onFailure, Action<Law, string> onBroken)
@@ -93,6 +100,8 @@ internal sealed record ClusterPlan(
             KeepEntries = world.KeepEntries,
             ChunkBytes = world.ChunkBytes,
             ReadMode = mutants.Reads,
+            LeaseGrace = world.CheckpointsAllLeases ? TimeSpan.Zero : ticks.LeaseGrace,
+            LeaseCheckpointInterval = world.CheckpointsAllLeases ? 6 * Tick : ticks.LeaseCheckpointInterval,
         };
         var storage = new StorageOptions
         {
@@ -103,6 +112,7 @@ internal sealed record ClusterPlan(
         {
             OnBroken = onBroken,
             UsesGateway = world.UsesGateway,
+            OlderMember = world.HasOlderMember ? ServerNames.OfMember(0) : null,
             Alarms = new AlarmTracker(onBroken),
             Secret = world.HasPeerSecret ? new PeerSecret("nobody else knows it"u8) : null,
         };

@@ -69,7 +69,7 @@ internal sealed class RetentionCheck
         ("Membership._members" or "RaftNode._progress" or "PeerLinks._links", { } node) => node.Members.Count,
         ("Senders._named" or "AuthenticatedConnector._invokers", { } node) =>
             node.Members.Count + node.Membership.Removed.Count,
-        ("Lessor._deadlines", _) => _server.Member.Store.ReadStats().Leases,
+        ("Lessor._deadlines" or "LeaseCheckpoints._times", _) => _server.Member.Store.ReadStats().Leases,
         _ => 0,
     };
 

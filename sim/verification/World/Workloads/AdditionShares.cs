@@ -64,4 +64,7 @@ public sealed record AdditionShares
 
     /// <summary>Calls that pass through the JSON gateway.</summary>
     public int Gateway { get; init; } = 4;
+
+    /// <summary>Leases with checkpoints, which are renewed while the leader changes. Clusters only.</summary>
+    public int Checkpoints { get; init; } = 6;
 }

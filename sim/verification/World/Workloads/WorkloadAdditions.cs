@@ -100,6 +100,12 @@ internal static class WorkloadAdditions
         }
 
         world = world with { UsesGateway = draw.Chance("gateway", added.Gateway) };
+        if (world.Members > 1 && draw.Chance("checkpoints", added.Checkpoints))
+        {
+            world = world with { CheckpointsAllLeases = true, HasOlderMember = draw.Chance("older member", 40) };
+            Insert(draw, scripts, DrawLeaseAcrossLeaders(draw, world));
+        }
+
         return new Workload(world, [.. scripts.Select(steps => new ClientScript(steps))], faults);
     }
 
@@ -154,6 +160,20 @@ internal static class WorkloadAdditions
             ],
             _ => [new AlarmStep(AlarmAct.List, 0, isCorrupt)],
         };
+    }
+
+    /// <summary>A lease that is renewed between changes of the leader, and read just before it may end.</summary>
+    private static List<ScriptStep> DrawLeaseAcrossLeaders(WorkloadDrawer draw, WorldOptions world)
+    {
+        var key = draw.Below("key", world.Keys);
+        List<ScriptStep> life = [new GrantStep(10), new PutStep(key, false) { Lease = 1 }];
+        Times(1 + draw.Below("leaders", 3), () => life.AddRange(
+        [
+            new SleepStep(draw.OneOf("sleep", Sleeps) + draw.OneOf("sleep", Sleeps)),
+            new KeepAliveStep(1),
+            new MoveLeaderStep(draw.Below("to", world.Members)),
+        ]));
+        return [.. life, new SleepStep(8_500), new GetStep(key, 1, 0, 0)];
     }
 
     /// <summary>A lease that ends, followed by a new one with the same ID.</summary>

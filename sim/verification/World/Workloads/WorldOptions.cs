@@ -150,6 +150,14 @@ public sealed record WorldOptions
     /// </summary>
     public bool IsSmall { get; init; }
 
+    /// <summary>Whether even the shortest leases have checkpoints, and every few seconds.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool CheckpointsAllLeases { get; init; }
+
+    /// <summary>Whether the first member writes no checkpoints of leases, like an earlier build.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasOlderMember { get; init; }
+
     /// <summary>Whether requests and responses pass through the JSON gateway.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool UsesGateway { get; init; }

@@ -1,0 +1,103 @@
+using Google.Protobuf;
+using Vigil.Api;
+using Vigil.Api.Peers;
+using Vigil.Raft;
+using Vigil.Server.Node.Machine;
+
+namespace Vigil.Server.Node.Leading;
+
+/// <summary>
+/// The leader's part of <see cref="LeaseCheckpoints"/>: it continues with the times that it knows, writes them to the
+/// log, and decides which renewals are written too. Used by the node's loop only.
+/// </summary>
+/// <remarks>
+/// Only the first renewal after a grant or a checkpoint is written, so a lease that is kept alive costs one entry for
+/// each <see cref="NodeOptions.LeaseCheckpointInterval"/>.
+/// </remarks>
+internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, NodeOptions options)
+{
+    /// <summary>Keeps an entry below 400 KB.</summary>
+    private const int LeasesPerEntry = 10_000;
+
+    /// <summary>The index of a checkpoint that Raft has not accepted yet.</summary>
+    private const long NotProposed = long.MaxValue;
+
+    /// <summary>The last term in which this member continued with the known times.</summary>
+    private long _term;
+
+    /// <summary>The index of this term's last checkpoint; 0 if no lease has needed one.</summary>
+    private long _index;
+
+    /// <summary>The tick of the next checkpoint.</summary>
+    private long _due;
+
+    private LeaseCheckpoints Checkpoints => machine.LeaseCheckpoints;
+
+    private bool IsLeading => raft.Role == RaftRole.Leader && Checkpoints.Term == raft.Term;
+
+    /// <summary>Resumes leases after an election, and proposes a checkpoint if one is due.</summary>
+    /// <remarks>It follows <see cref="LeaderLeases.PromoteIfLeader"/>, and precedes the answers to reads.</remarks>
+    /// <param name="ticks">The loop's tick count.</param>
+    public void Advance(long ticks)
+    {
+        if (!IsLeading)
+        {
+            return;
+        }
+
+        if (_term != raft.Term)
+        {
+            (_term, _index, _due) = (raft.Term, 0, ticks);
+            Resume();
+        }
+
+        if (ticks >= _due || _index == NotProposed || (_index == 0 && !Checkpoints.IsEmpty))
+        {
+            _due = ticks + (long)(options.LeaseCheckpointInterval / options.TickInterval);
+            Propose();
+        }
+    }
+
+    /// <summary>Renews a long lease.</summary>
+    public void Renew(LeaseRenewal renewal)
+    {
+        if (!IsLeading || _term != raft.Term)
+        {
+            renewal.TrySetException(EtcdErrors.LeaderChanged.ToException());
+            return;
+        }
+
+        // A checkpoint that is not applied yet has the time from before this renewal.
+        var seconds = machine.Lessor.KeepAlive(renewal.Id);
+        var isKnown = seconds > 0 && (_index > machine.Applied || Checkpoints.Contains(renewal.Id));
+        renewal.TrySetResult(
+            (seconds, isKnown ? ProposalOf(new LeaseTimes { Term = _term, Renewed = renewal.Id }) : null));
+    }
+
+    /// <remarks>Earlier builds see only the alarm request, which changes nothing.</remarks>
+    private static Proposal ProposalOf(LeaseTimes checkpoint) =>
+        new() { Alarm = new AlarmRequest(), Leases = checkpoint };
+
+    private void Resume()
+    {
+        // The holder may have been unable to renew while there was no leader.
+        var least = options.LeaseGrace + options.ElectionTimeout;
+        foreach (var (lease, left) in Checkpoints.Known)
+        {
+            machine.Lessor.Limit(lease, left > least ? left : least);
+        }
+    }
+
+    private void Propose()
+    {
+        var leases = machine.Lessor.Measured == 0 ? [] : machine.Store.ListLeases();
+        ReadOnlyMemory<byte>[] entries =
+        [
+            .. leases.Where(lease => Checkpoints.IsLong(lease.Seconds))
+                .Select(lease => LeaseCheckpoints.Write(lease, machine.Lessor.LeftOf(lease.Id)))
+                .Chunk(LeasesPerEntry)
+                .Select(times => ProposalOf(new LeaseTimes { Term = _term, Times = { times } }).ToByteArray()),
+        ];
+        _index = entries.Length == 0 ? 0 : raft.Propose(entries) ? raft.Log.Last : NotProposed;
+    }
+}
