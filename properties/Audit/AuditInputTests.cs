@@ -77,17 +77,19 @@ public sealed class AuditInputTests : IDisposable
         }
     }
 
-    [Fact]
-    public void Placeholders_in_a_members_arguments_are_filled_in()
+    [Theory]
+    [InlineData("3.4.23", "--experimental-watch-progress-notify-interval")]
+    [InlineData("3.7.1", "--watch-progress-notify-interval")]
+    public void A_member_gets_its_own_arguments_and_the_flags_of_its_version(string version, string flag)
     {
         var place = new MemberPlace("b", "/d/b", "http://c", "http://p", "http://q", "b=http://q", "new");
         var settings = new SortedDictionary<Setting, int> { [Setting.ProgressMs] = 500 };
-        var command = ServerProgram.Etcd("/usr/bin/etcd").Start(place, settings);
+        var command = ServerProgram.Etcd("/usr/bin/etcd", $"etcd Version: {version}").Start(place, settings);
         Assert.Equal("/usr/bin/etcd", command.FileName);
         Assert.Equal(
             ["--name", "b", "--data-dir", "/d/b"], command.ArgumentList.Take(4));
         Assert.Contains("b=http://q", command.ArgumentList);
-        Assert.Equal("500ms", command.ArgumentList[^1]);
+        Assert.Equal([flag, "500ms"], command.ArgumentList.TakeLast(2));
     }
 
     [Theory]

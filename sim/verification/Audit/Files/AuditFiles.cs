@@ -39,7 +39,8 @@ internal sealed class AuditFiles
             Path.Combine(_directory, name + ".history.json"), result.History, result.Violations, result.Complaints);
         string[] lines =
         [
-            .. result.Violations.Select(violation => violation.ToString()), .. result.Complaints, "",
+            .. result.Violations.Select(violation => violation.ToString()), .. result.Complaints,
+            .. result.Notes.Select(note => $"Note: {note}"), "",
             .. Story.Lines(result.History, result.Violations).Select(line => line.Text),
         ];
         await File.WriteAllLinesAsync(Path.Combine(_directory, name + ".txt"), lines);

@@ -180,7 +180,7 @@ internal sealed class Round
         {
             var missing = new List<(Law Law, string Text)>();
             _fail = (law, text) => missing.Add((law, text));
-            _clients.CheckNotified(newest);
+            _clients.CheckNotified(newest, answersRequests: _options.IsStrict);
             _fail = Fail;
             if (missing.Count == 0)
             {

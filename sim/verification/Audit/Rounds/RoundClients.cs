@@ -145,7 +145,8 @@ internal sealed class RoundClients : IAsyncDisposable
     public void CalmBegins() => _all.ForEach(client => client.Hurry(wakes: true));
 
     /// <summary>Checks that watches that requested progress notifications received one.</summary>
-    public void CheckNotified(long newest) => _all.ForEach(client => client.CheckNotified(newest));
+    public void CheckNotified(long newest, bool answersRequests) =>
+        _all.ForEach(client => client.CheckNotified(newest, answersRequests));
 
     /// <summary>Stops every watch and all clients.</summary>
     /// <returns>The unexpected errors with which watches ended.</returns>

@@ -14,7 +14,8 @@ internal sealed record RoundOptions
 
     /// <summary>
     /// Whether to check what Vigil guarantees beyond etcd: that responses on a stream match the order of the
-    /// requests, and that calls only end with statuses that clients can interpret.
+    /// requests, that every request for progress is answered, and that calls only end with statuses that clients can
+    /// interpret.
     /// </summary>
     public bool IsStrict { get; init; }
 

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using Vigil.Sim.Audit.Stories;
@@ -14,6 +15,8 @@ namespace Vigil.Sim.Audit.Servers;
 internal sealed record ServerProgram(
     string Name, IReadOnlyList<string> Command, IReadOnlyDictionary<Setting, string[]> Settings)
 {
+    private static readonly TimeSpan VersionPatience = TimeSpan.FromSeconds(30);
+
     private static readonly string[] Placeholders =
         ["{name}", "{data}", "{client}", "{peer}", "{advertised}", "{cluster}", "{state}"];
 
@@ -29,12 +32,22 @@ internal sealed record ServerProgram(
     public bool IsVigil { get; private init; }
 
     /// <summary>etcd, given the path of its program.</summary>
-    public static ServerProgram Etcd(string path) => new("etcd", [path, .. Serve], new Dictionary<Setting, string[]>
+    public static ServerProgram Etcd(string path) => Etcd(path, ReadVersion(path));
+
+    /// <summary>etcd, given the path of its program and what <c>--version</c> prints.</summary>
+    public static ServerProgram Etcd(string path, string version)
     {
-        [Setting.ProgressMs] = ["--experimental-watch-progress-notify-interval", "{}ms"],
-        [Setting.SnapshotCount] = ["--snapshot-count", "{}"],
-        [Setting.CompactionBatch] = ["--experimental-compaction-batch-limit", "{}"],
-    });
+        // etcd 3.6 has both forms of these flags, and 3.7 only the short one.
+        var isOld = version.StartsWith("etcd Version: 3.4.", StringComparison.Ordinal)
+            || version.StartsWith("etcd Version: 3.5.", StringComparison.Ordinal);
+        var prefix = isOld ? "--experimental-" : "--";
+        return new ServerProgram("etcd", [path, .. Serve], new Dictionary<Setting, string[]>
+        {
+            [Setting.ProgressMs] = [$"{prefix}watch-progress-notify-interval", "{}ms"],
+            [Setting.SnapshotCount] = ["--snapshot-count", "{}"],
+            [Setting.CompactionBatch] = [$"{prefix}compaction-batch-limit", "{}"],
+        });
+    }
 
     /// <summary>Vigil, given the path of its program or assembly.</summary>
     public static ServerProgram Vigil(string path)
@@ -99,6 +112,33 @@ internal sealed record ServerProgram(
 
             return word;
         }
+    }
+
+    /// <returns>Empty if the program does not tell; the start of a member then reports what is wrong with it.</returns>
+    private static string ReadVersion(string path)
+    {
+        using var process = new Process();
+        process.StartInfo = new ProcessStartInfo(path, ["--version"])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        try
+        {
+            process.Start();
+        }
+        catch (Win32Exception)
+        {
+            return "";
+        }
+
+        if (process.WaitForExit(VersionPatience))
+        {
+            return process.StandardOutput.ReadLine() ?? "";
+        }
+
+        process.Kill(entireProcessTree: true);
+        return "";
     }
 }
 

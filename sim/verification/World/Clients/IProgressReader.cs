@@ -14,5 +14,8 @@ internal interface IProgressReader
 
     /// <summary>Checks, several intervals later, that every watch that requested notifications received one.</summary>
     /// <param name="newest">The store's revision. Watches that start above it get no notifications.</param>
-    void CheckNotified(long newest);
+    /// <param name="answersRequests">
+    /// Whether the server answers every request for progress; etcd drops one while a watch of the stream is behind.
+    /// </param>
+    void CheckNotified(long newest, bool answersRequests);
 }

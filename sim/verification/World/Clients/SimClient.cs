@@ -105,7 +105,8 @@ internal sealed class SimClient
     }
 
     /// <summary>Checks that watches with progress notifications received one since <see cref="Hurry"/>.</summary>
-    public void CheckNotified(long newest) => _readers.ForEach(reader => reader.CheckNotified(newest));
+    public void CheckNotified(long newest, bool answersRequests = true) =>
+        _readers.ForEach(reader => reader.CheckNotified(newest, answersRequests));
 
     /// <summary>Stops every running watch and waits until they have ended.</summary>
     public async Task StopWatchesAsync()

@@ -80,17 +80,20 @@ internal sealed class StreamConsumer(
                 _owed.CheckAllAnswered();
             }
         }
-
-        _isOver = true;
-        foreach (var record in _live.Values.Concat(_owed.Records))
+        finally
         {
-            history.Closed(record);
+            // Also after an unexpected response: nothing more is read, so the server owes these watches nothing.
+            _isOver = true;
+            foreach (var record in _live.Values.Concat(_owed.Records))
+            {
+                history.Closed(record);
+            }
         }
     }
 
     public void CalmBegins() => _heard.Clear();
 
-    public void CheckNotified(long newest)
+    public void CheckNotified(long newest, bool answersRequests)
     {
         foreach (var (id, record) in _isOver || step.Watches[0].RestMs > IProgressReader.RestMsMax ? [] : _live)
         {

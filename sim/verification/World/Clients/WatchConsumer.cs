@@ -111,7 +111,7 @@ internal sealed class WatchConsumer(
 
     public void CalmBegins() => _responsesBeforeCalm = _responses;
 
-    public void CheckNotified(long newest)
+    public void CheckNotified(long newest, bool answersRequests)
     {
         // A reader in a long pause only reconnects after it.
         var isAwake = step.RestMs <= IProgressReader.RestMsMax;
@@ -128,7 +128,7 @@ internal sealed class WatchConsumer(
         }
 
         // A recent request may still be under way.
-        if (_isProgressOwed && isAwake && !IsOver && Clock.GetElapsedTime(_owedSince) > AnswersIn)
+        if (answersRequests && _isProgressOwed && isAwake && !IsOver && Clock.GetElapsedTime(_owedSince) > AnswersIn)
         {
             fail(Law.ProgressNotified, $"{_record} requested progress, but got none.");
         }
