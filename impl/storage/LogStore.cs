@@ -489,6 +489,20 @@ internal sealed class LogStore : IDisposable
         }
     }
 
+    /// <summary>
+    /// Replaces the latest snapshot with the same state in format 1, and deletes the older ones and the files of
+    /// values. The store can only be disposed afterwards.
+    /// </summary>
+    /// <param name="snapshot">The latest snapshot, with its keys and values.</param>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public async ValueTask DowngradeAsync(Snapshot snapshot)
+    {
+        await SnapshotFile.WriteAsync(_atomicWriter, Identity.ClusterId, snapshot, version: 1);
+        await DeleteAsync(TakeOlderSnapshots());
+        Values.Dispose();
+        await DeleteAsync([.. (await _disk.ListAsync()).Where(static name => FileNames.ReadValues(name) is not null)]);
+    }
+
     private async ValueTask WriteSnapshotAsync(Snapshot snapshot)
     {
         Invariant.Holds(snapshot is { Index: > 0, Term: > 0 }, "A snapshot has the index and the term of an entry.");

@@ -1,24 +1,65 @@
 using System.CommandLine;
 using Vigil.Api;
+using Vigil.Server.Hosting;
+using Vigil.Storage;
 using DowngradeAction = Vigil.Api.DowngradeRequest.Types.DowngradeAction;
 
 namespace Vigil.Cli.Commands;
 
 /// <summary>
-/// The <c>downgrade</c> commands, for clusters of etcd. Vigil's have no older version to downgrade to.
+/// The <c>downgrade</c> commands: etcdctl's for clusters of etcd, and one for a directory of Vigil.
 /// </summary>
 internal static class DowngradeCommand
 {
     public static Command Create(Terminal terminal, ClientFlags flags) => GroupCommand.Create(
         "downgrade",
         Examples.Append(
-            "Manages downgrades, for clusters of etcd 3.5 and later; Vigil refuses every version",
+            "Prepares the way back to an earlier version. Only data-dir is for Vigil; the others are for clusters of"
+            + " etcd 3.5 and later",
+            "vigil downgrade data-dir /var/lib/vigil",
             "vigil downgrade validate 3.5"),
+        DataDir(terminal),
         Create(
             "validate",
             "Checks whether the cluster can be downgraded to a version", DowngradeAction.Validate, terminal, flags),
         Create("enable", "Starts a downgrade of the cluster to a version", DowngradeAction.Enable, terminal, flags),
         Create("cancel", "Cancels a downgrade in progress", DowngradeAction.Cancel, terminal, flags));
+
+    private static Command DataDir(Terminal terminal)
+    {
+        var arguments = new Positionals("data-dir", "The data directory of a stopped member");
+        var command = new Command("data-dir", Examples.Append(
+            "Converts a stopped member's data directory, so that the previous release starts on it",
+            "vigil downgrade data-dir /var/lib/vigil"));
+        arguments.AddTo(command);
+        command.SetAction(async (parsed, _) =>
+        {
+            if (arguments.Read(parsed) is not [var directory])
+            {
+                throw CliException.BadArguments(
+                    "downgrade data-dir requires exactly one argument: a member's --data-dir");
+            }
+
+            if (!Directory.Exists(directory))
+            {
+                throw new CliException($"open {directory}: no such directory");
+            }
+
+            try
+            {
+                var bytes = await DirectoryDowngrade.RunAsync(MemberDirectory.Open(directory));
+                terminal.WriteLine(
+                    $"Converted {directory}, with a snapshot of {bytes} bytes. Start the previous release on it;"
+                    + " a start of this one converts it back");
+                return ExitCodes.Success;
+            }
+            catch (Exception e) when (e is IOException or StorageException or InvalidDataException or StartException)
+            {
+                throw new CliException(e.Message);
+            }
+        });
+        return command;
+    }
 
     private static Command Create(
         string name, string description, DowngradeAction action, Terminal terminal, ClientFlags flags)
