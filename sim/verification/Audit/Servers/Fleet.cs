@@ -17,6 +17,8 @@ internal sealed class Fleet : AuditServers
     /// <summary>Longer than a member's request timeout.</summary>
     private static readonly TimeSpan ChangePatience = TimeSpan.FromSeconds(15);
 
+    private const int StartsMax = 3;
+
     private readonly ServerProgram _program;
     private readonly IReadOnlyDictionary<Setting, int> _settings;
     private readonly MemberProcess[] _processes;
@@ -50,7 +52,7 @@ internal sealed class Fleet : AuditServers
         ];
     }
 
-    /// <summary>Starts all members and waits until they serve requests.</summary>
+    /// <summary>Starts all members and waits until they serve requests; on other ports if one is taken.</summary>
     /// <exception cref="AuditException">
     /// A member exits, does not serve in time, or has an unexpected version.
     /// </exception>
@@ -58,21 +60,34 @@ internal sealed class Fleet : AuditServers
         ServerProgram program, int members, IReadOnlyDictionary<Setting, int> settings, string directory,
         IEntropy entropy, bool hasDisks = false)
     {
-        var fleet = Create(program, members, settings, directory, entropy);
-        try
+        for (var attempt = 1; ; attempt++)
         {
-            if (hasDisks)
+            var fleet = Create(program, members, settings, directory, entropy);
+            try
             {
-                await fleet.MountAsync();
-            }
+                if (hasDisks)
+                {
+                    await fleet.MountAsync();
+                }
 
-            await Task.WhenAll(Enumerable.Range(0, members).Select(fleet.RestartAsync));
-            return fleet;
-        }
-        catch (AuditException)
-        {
-            await fleet.DisposeAsync();
-            throw;
+                await Task.WhenAll(Enumerable.Range(0, members).Select(fleet.RestartAsync));
+                return fleet;
+            }
+            catch (AuditException failure)
+            {
+                await fleet.DisposeAsync();
+
+                // A port that was drawn is not reserved until its member listens.
+                if (attempt == StartsMax || !failure.Message.Contains("in use", StringComparison.Ordinal))
+                {
+                    throw;
+                }
+
+                foreach (var data in fleet._places.Select(static place => place.Data).Where(Directory.Exists))
+                {
+                    Directory.Delete(data, recursive: true);
+                }
+            }
         }
     }
 

@@ -10,7 +10,8 @@ internal static class FreePorts
     /// <summary>
     /// Below the ephemeral port range, so that no connection takes a member's port while the member is down.
     /// </summary>
-    private const int From = 10_000;
+    public const int From = 10_000;
+
     private const int To = 30_000;
 
     /// <summary>Draws a free port.</summary>
