@@ -66,6 +66,33 @@ public sealed class LeaseCheckpointTests
     }
 
     [Fact]
+    public void Many_leases_are_renewed_with_few_entries_and_those_of_another_ttl_keep_their_time()
+    {
+        var stage = new ClusterStage(new WorldOptions { Members = 3 });
+        stage.Run(async () =>
+        {
+            await GrantAsync(stage, 200);
+            var many = Enumerable.Range(100, 100).ToList();
+            foreach (var id in many)
+            {
+                await Leader(stage).ProposeAsync(new GrantLeaseCommand(id, 150), default);
+            }
+
+            await stage.SleepAsync(100);
+            var before = Leader(stage).Counted.Applied;
+            foreach (var id in many)
+            {
+                Assert.Equal(150, await Leader(stage).KeepAliveAsync(id, default));
+            }
+
+            Assert.Equal(before + 33, Leader(stage).Counted.Applied);
+            await KillLeaderAsync(stage);
+            Assert.InRange((await Leader(stage).FindLeaseAsync(many[^1], default))?.Remaining ?? 0, 140, 152);
+            Assert.InRange(await LeftAsync(stage), 70, 91);
+        });
+    }
+
+    [Fact]
     public void A_lease_that_runs_out_during_an_election_can_still_be_renewed()
     {
         var stage = new ClusterStage(new WorldOptions { Members = 3 });

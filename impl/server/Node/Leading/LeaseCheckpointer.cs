@@ -11,13 +11,19 @@ namespace Vigil.Server.Node.Leading;
 /// log, and decides which renewals are written too. Used by the node's loop only.
 /// </summary>
 /// <remarks>
-/// Only the first renewal after a grant or a checkpoint is written, so a lease that is kept alive costs one entry for
-/// each <see cref="NodeOptions.LeaseCheckpointInterval"/>.
+/// Only the first renewal after a grant or a checkpoint is written, so a lease that is kept alive costs at most one
+/// entry for each <see cref="NodeOptions.LeaseCheckpointInterval"/>.
 /// </remarks>
 internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, NodeOptions options)
 {
     /// <summary>Keeps an entry below 400 KB.</summary>
     private const int LeasesPerEntry = 10_000;
+
+    /// <summary>
+    /// The renewals after a checkpoint that are written one by one; each further entry is for all leases of a TTL. The
+    /// renewals of a stream wait for each other, so thousands of entries would let its last leases expire.
+    /// </summary>
+    private const int SingleRenewalsMax = 32;
 
     /// <summary>The index of a checkpoint that Raft has not accepted yet.</summary>
     private const long NotProposed = long.MaxValue;
@@ -30,6 +36,9 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
 
     /// <summary>The tick of the next checkpoint.</summary>
     private long _due;
+
+    /// <summary>The renewals that were written since the last checkpoint.</summary>
+    private long _renewals;
 
     private LeaseCheckpoints Checkpoints => machine.LeaseCheckpoints;
 
@@ -54,6 +63,7 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
         if (ticks >= _due || _index == NotProposed || (_index == 0 && !Checkpoints.IsEmpty))
         {
             _due = ticks + (long)(options.LeaseCheckpointInterval / options.TickInterval);
+            _renewals = 0;
             Propose();
         }
     }
@@ -70,9 +80,11 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
         // A checkpoint that is not applied yet has the time from before this renewal.
         var seconds = machine.Lessor.KeepAlive(renewal.Id);
         var isKnown = seconds > 0 && (_index > machine.Applied || Checkpoints.Contains(renewal.Id));
-        renewal.TrySetResult(
-            (seconds, isKnown ? ProposalOf(new LeaseTimes { Term = _term, Renewed = renewal.Id }) : null));
+        renewal.TrySetResult((seconds, isKnown ? ProposalOf(Renewed(renewal.Id, seconds)) : null));
     }
+
+    private LeaseTimes Renewed(long id, long seconds) =>
+        new() { Term = _term, Renewed = id, RenewedSeconds = ++_renewals > SingleRenewalsMax ? seconds : 0 };
 
     /// <remarks>Earlier builds see only the alarm request, which changes nothing.</remarks>
     private static Proposal ProposalOf(LeaseTimes checkpoint) =>

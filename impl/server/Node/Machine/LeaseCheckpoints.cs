@@ -81,6 +81,14 @@ internal sealed class LeaseCheckpoints(WatchableStore store, TimeSpan grace, Tim
         _hasCheckpoint = true;
         Take(checkpoint.Times);
         _times.Remove(checkpoint.Renewed);
+        if (checkpoint.RenewedSeconds > 0)
+        {
+            foreach (var (id, _) in _times.Where(one => one.Value.Lease.Seconds == checkpoint.RenewedSeconds))
+            {
+                _times.Remove(id);
+            }
+        }
+
         return true;
     }
 
