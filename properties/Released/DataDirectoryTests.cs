@@ -36,6 +36,13 @@ public sealed class DataDirectoryTests
         Assert.Contains((true, 2), killedWith);
     }
 
+    [Fact]
+    public void A_released_directory_with_files_of_values_opens_wherever_the_first_start_is_killed()
+    {
+        var folder = Path.Combine(Repository.Root, "properties", "Released", "6cfd5b81");
+        Assert.All(Enumerable.Range(0, Kills), steps => Assert.Equal((true, 2), TakeOver(folder, steps)));
+    }
+
     /// <returns>Whether there were files of values after the kill, and the format of the newest snapshot.</returns>
     private static (bool HasValues, int Format) TakeOver(string folder, int steps)
     {

@@ -28,7 +28,7 @@ public sealed class ReleasedTests
         [
             .. File.ReadLines(Path.Combine(Folder, "commands.txt")).Where(line => line is [not '#', ..]),
         ];
-        Assert.InRange(lines.Length, 140, 1000);
+        Assert.InRange(lines.Length, 230, 1000);
         Assert.Empty(lines.Select(Missing).OfType<string>());
     }
 
@@ -44,15 +44,17 @@ public sealed class ReleasedTests
         Assert.Null(Simulation.Replay(schedule, new LockTest(checksAgain: true).RunAsync).Failure);
     }
 
-    [Fact]
-    public void A_released_schedule_of_an_unmodified_test_still_finds_its_bug()
+    [Theory]
+    [InlineData("6c0211c8/coupons", 2, "Expected: Not 175")]
+    [InlineData("6cfd5b81/visits", 3, "Expected: 2")]
+    public void A_released_schedule_of_an_unmodified_test_still_finds_its_bug(string name, int format, string failure)
     {
-        var path = Path.Combine(Folder, "6c0211c8", "coupons.schedule.json");
-        Assert.Contains("\"format\": 2", File.ReadAllText(path), StringComparison.Ordinal);
+        var path = Path.Combine(Folder, $"{name}.schedule.json");
+        Assert.Contains($"\"format\": {format}", File.ReadAllText(path), StringComparison.Ordinal);
         var (exitCode, output, _) =
             SimProcessRun.Run("run", TestAssembly.PathOf("Vigil.Samples.Unchanged"), "--schedule", path);
         Assert.Equal(1, exitCode);
-        Assert.Contains("Expected: Not 175", output, StringComparison.Ordinal);
+        Assert.Contains(failure, output, StringComparison.Ordinal);
     }
 
     /// <summary>The samples of each release, as they were written for it.</summary>
@@ -61,6 +63,8 @@ public sealed class ReleasedTests
     [InlineData("51b6af34", "embedded")]
     [InlineData("6c0211c8", "client")]
     [InlineData("6c0211c8", "embedded")]
+    [InlineData("6cfd5b81", "client")]
+    [InlineData("6cfd5b81", "embedded")]
     public void A_released_program_still_compiles(string release, string sample)
     {
         const string Usings = "global using System; global using System.Collections.Generic; global using System.Linq; "
