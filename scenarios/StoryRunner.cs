@@ -1,4 +1,4 @@
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Workloads;
 
 namespace Vigil.Scenarios;
 

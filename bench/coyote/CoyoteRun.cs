@@ -1,6 +1,6 @@
 using Microsoft.Coyote;
 using Microsoft.Coyote.SystematicTesting;
-using Vigil.Sim.Coyote;
+using Vigil.Sim.Harness.Search.Coyote;
 
 namespace Vigil.Bench.Coyote;
 

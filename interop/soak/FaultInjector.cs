@@ -1,6 +1,6 @@
-using Vigil.Sim.Audit.Stories;
 using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.World.History;
+using Vigil.Sim.Audit.Stories;
+using Vigil.Sim.Harness.Checks.History;
 
 namespace Vigil.Interop.Soak;
 

@@ -1,8 +1,8 @@
 using Vigil.Sim.Audit.Hosting;
 using Vigil.Sim.Audit.Servers;
 using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.World.History;
-using Vigil.Sim.World.Oracle;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Interop.Soak;
 

@@ -6,10 +6,10 @@ using Vigil.Scenarios;
 using Vigil.Sim.Audit.Hosting;
 using Vigil.Sim.Audit.Servers;
 using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.World.Clients;
-using Vigil.Sim.World.History;
-using Vigil.Sim.World.Oracle;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Workloads;
 
 namespace Vigil.Interop.Soak;
 

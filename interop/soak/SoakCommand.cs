@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Vigil.Sim.Audit.Files;
 using Vigil.Sim.Audit.Hosting;
-using Vigil.Sim.World.Failures;
+using Vigil.Sim.Harness.Reports;
 
 namespace Vigil.Interop.Soak;
 

@@ -1,5 +1,5 @@
-using Vigil.Sim.World.History;
-using Vigil.Sim.World.Oracle;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Interop.Soak;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Vigil.Sim.World.History;
+using Vigil.Sim.Harness.Checks.History;
 
 namespace Vigil.Interop.Soak;
 

@@ -1,5 +1,5 @@
 using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Workloads;
 
 namespace Vigil.Interop.Soak;
 

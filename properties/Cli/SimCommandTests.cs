@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Vigil.Properties.Replay;
 using Vigil.Sim.Cli;
-using Vigil.Sim.World.Failures;
+using Vigil.Sim.Harness.Reports;
 using Xunit;
 
 namespace Vigil.Properties.Cli;

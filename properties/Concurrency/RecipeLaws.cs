@@ -1,6 +1,6 @@
 using Vigil.Properties.Laws;
+using Vigil.Sim.Harness.Suites.Recipes;
 using Vigil.Sim.Testing;
-using Vigil.Sim.World.Recipes;
 using Xunit;
 
 namespace Vigil.Properties.Concurrency;

@@ -1,6 +1,6 @@
 using Vigil.Properties.Laws;
+using Vigil.Sim.Harness.Suites.Services;
 using Vigil.Sim.Testing;
-using Vigil.Sim.World.Services;
 using Xunit;
 
 namespace Vigil.Properties.Concurrency;

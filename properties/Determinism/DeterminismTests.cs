@@ -1,9 +1,9 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Search;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Workloads;
 using Xunit;
 
 namespace Vigil.Properties.Determinism;

@@ -1,5 +1,5 @@
 using Vigil.Seams;
-using Vigil.Sim.World.Raft.Exhaust;
+using Vigil.Sim.Harness.Suites.Raft.Exhaust;
 using Xunit;
 
 namespace Vigil.Properties.Exhaust;

@@ -1,7 +1,7 @@
 using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies.Exhaust;
-using Vigil.Sim.World.Scopes;
 using Xunit;
 
 namespace Vigil.Properties.Exhaust;

@@ -1,11 +1,11 @@
 using Vigil.Model;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Clients;
-using Vigil.Sim.World.Faults;
-using Vigil.Sim.World.History;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
 using Xunit;
 
 namespace Vigil.Properties.Faults;

@@ -1,9 +1,10 @@
 using Vigil.Model;
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Faults;
-using Vigil.Sim.World.History;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
 using Xunit;
 using Xunit.Abstractions;
 

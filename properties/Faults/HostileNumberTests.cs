@@ -1,5 +1,5 @@
 using Vigil.Server.Node.Peers;
-using Vigil.Sim.World.Hostile;
+using Vigil.Sim.Harness.Suites.Peers;
 using Xunit;
 
 namespace Vigil.Properties.Faults;

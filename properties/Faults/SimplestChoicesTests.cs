@@ -1,6 +1,6 @@
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Workloads;
 using Xunit;
 
 namespace Vigil.Properties.Faults;

@@ -1,7 +1,7 @@
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Faults;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
 using Xunit;
 
 namespace Vigil.Properties.Faults;

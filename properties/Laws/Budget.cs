@@ -1,9 +1,9 @@
 using System.Globalization;
 using Vigil.Seams.Hosting;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Search;
 
 namespace Vigil.Properties.Laws;
 

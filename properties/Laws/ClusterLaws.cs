@@ -1,9 +1,9 @@
 using FsCheck;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Oracle;
-using Vigil.Sim.World.Search;
-using Vigil.Sim.World.Workloads;
 using Xunit;
 using Xunit.Abstractions;
 

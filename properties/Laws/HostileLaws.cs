@@ -1,6 +1,6 @@
-using Vigil.Sim.World;
-using Vigil.Sim.World.Faults;
-using Vigil.Sim.World.Search;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Workloads.Faults;
 using Xunit;
 
 namespace Vigil.Properties.Laws;

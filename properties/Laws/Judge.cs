@@ -1,12 +1,13 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Failures;
-using Vigil.Sim.World.Oracle;
-using Vigil.Sim.World.Search;
-using Vigil.Sim.World.Workloads;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,7 +1,7 @@
 using FsCheck;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.World.Oracle;
-using Vigil.Sim.World.Workloads;
 
 namespace Vigil.Properties.Laws;
 

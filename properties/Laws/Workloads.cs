@@ -1,9 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.World.Failures;
-using Vigil.Sim.World.Faults;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
 
 namespace Vigil.Properties.Laws;
 

@@ -1,10 +1,10 @@
 using Vigil.Server.Hosting.Gateway;
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Suites.Auth;
+using Vigil.Sim.Harness.Suites.Services;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Auth;
-using Vigil.Sim.World.Services;
-using Vigil.Sim.World.Workloads;
 using Xunit;
 
 namespace Vigil.Properties.Laws;

@@ -1,9 +1,9 @@
 using Vigil.Sim.Cli.Museum;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Faults;
-using Vigil.Sim.World.Museum;
-using Vigil.Sim.World.Oracle;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Mutation.Museum;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
 using Xunit;
 
 namespace Vigil.Properties.Museum;

@@ -1,4 +1,4 @@
-using Vigil.Sim.World.Museum;
+using Vigil.Sim.Harness.Mutation.Museum;
 using Xunit;
 
 namespace Vigil.Properties.Museum;

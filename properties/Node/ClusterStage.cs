@@ -3,8 +3,8 @@ using Vigil.Api;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.World.Servers;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Workloads;
 using Xunit;
 
 namespace Vigil.Properties.Node;

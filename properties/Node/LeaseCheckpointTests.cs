@@ -1,7 +1,7 @@
 using Vigil.Core;
 using Vigil.Server.Node;
-using Vigil.Sim.World.Servers;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Workloads;
 using Xunit;
 
 namespace Vigil.Properties.Node;

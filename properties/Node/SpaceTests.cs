@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Workloads;
 using Xunit;
 
 namespace Vigil.Properties.Node;

@@ -1,7 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Properties.Storage;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Storage;
 using Xunit;
 

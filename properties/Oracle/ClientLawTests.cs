@@ -2,8 +2,8 @@ using Grpc.Core;
 using Vigil.Client;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.World.Clients;
-using Vigil.Sim.World.Oracle;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Clients;
 using Xunit;
 
 namespace Vigil.Properties.Oracle;

@@ -1,6 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Vigil.Sim.World.Oracle;
+using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Properties.Oracle;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Vigil.Sim.World.History;
-using Vigil.Sim.World.Oracle;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Properties.Oracle;
 

@@ -1,6 +1,6 @@
 using Vigil.Model;
-using Vigil.Sim.World.History;
-using Vigil.Sim.World.Oracle;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Checks.Oracle;
 using Xunit;
 
 namespace Vigil.Properties.Oracle;

@@ -1,5 +1,5 @@
 using Vigil.Model;
-using Vigil.Sim.World.History;
+using Vigil.Sim.Harness.Checks.History;
 
 namespace Vigil.Properties.Oracle;
 

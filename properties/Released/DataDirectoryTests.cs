@@ -7,8 +7,8 @@ using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.World.Servers;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Storage;
 using Xunit;
 

@@ -3,7 +3,7 @@ using Vigil.Properties.Node;
 using Vigil.Properties.Storage;
 using Vigil.Server.Hosting;
 using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Storage;
 using Xunit;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.World.Failures;
-using Vigil.Sim.World.Search;
 using Xunit;
 
 namespace Vigil.Properties.Replay;

@@ -3,8 +3,8 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Vigil.Seams;
 using Vigil.Sim.Cli.Score;
+using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Mutation;
-using Vigil.Sim.World.Scoring;
 using Xunit;
 
 namespace Vigil.Properties.Scoring;

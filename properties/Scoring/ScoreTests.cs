@@ -1,5 +1,6 @@
 using Vigil.Sim.Cli.Score;
-using Vigil.Sim.World.Scoring;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Mutation.Scoring;
 using Xunit;
 
 namespace Vigil.Properties.Scoring;
@@ -72,7 +73,7 @@ public sealed class ScoreTests : IDisposable
             [3] = Result(3, Verdict.Survived),
             [4] = Result(4, Verdict.NotReached),
         };
-        Directory.CreateDirectory(Path.Combine(_path, "sim", "mutation"));
+        Directory.CreateDirectory(Path.Combine(_path, "sim", "mutants", "compiler"));
         File.WriteAllText(
             Path.Combine(_path, Equivalents.FileName),
             "# why\n\ncccccccccc | it | is the same\naaaaaaaaaa | it | no\n");
@@ -88,7 +89,7 @@ public sealed class ScoreTests : IDisposable
     [Fact]
     public void An_equivalent_mutant_without_a_reason_is_refused()
     {
-        Directory.CreateDirectory(Path.Combine(_path, "sim", "mutation"));
+        Directory.CreateDirectory(Path.Combine(_path, "sim", "mutants", "compiler"));
         File.WriteAllText(Path.Combine(_path, Equivalents.FileName), "cccccccccc | it |\n");
         var failure = Assert.Throws<InvalidDataException>(() => Equivalents.Read(_path));
         Assert.EndsWith(":1 is not `key | what | reason`.", failure.Message, StringComparison.Ordinal);
@@ -108,7 +109,7 @@ public sealed class ScoreTests : IDisposable
     [InlineData("a b c\n")]
     public void An_invalid_published_score_is_named(string text)
     {
-        Directory.CreateDirectory(Path.Combine(_path, "sim", "mutation"));
+        Directory.CreateDirectory(Path.Combine(_path, "sim", "mutants", "compiler"));
         File.WriteAllText(Path.Combine(_path, PublishedScore.FileName), text);
         var failure = Assert.Throws<InvalidDataException>(() => PublishedScore.Read(_path));
         Assert.EndsWith("has no line `killed reached cpu-seconds`.", failure.Message, StringComparison.Ordinal);

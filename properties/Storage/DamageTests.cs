@@ -1,5 +1,5 @@
 using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.World.Storage;
+using Vigil.Sim.Harness.Suites.Storage;
 using Vigil.Storage;
 using Xunit;
 

@@ -3,9 +3,9 @@ using Vigil.Properties.Replay;
 using Vigil.Properties.Tools;
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Sim.World.Storage;
-using Vigil.Storage;
 using Vigil.Seams.Hosting;
+using Vigil.Sim.Harness.Suites.Storage;
+using Vigil.Storage;
 using Xunit;
 
 namespace Vigil.Properties.Storage;

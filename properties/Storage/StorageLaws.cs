@@ -1,6 +1,6 @@
 using Vigil.Properties.Laws;
+using Vigil.Sim.Harness.Suites.Storage;
 using Vigil.Sim.Testing;
-using Vigil.Sim.World.Storage;
 using Xunit;
 
 namespace Vigil.Properties.Storage;

@@ -1,6 +1,6 @@
+using Vigil.Sim.Cli.Compare.Programs;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Strategies.Programs;
 using Xunit;
 
 namespace Vigil.Properties.Strategies;

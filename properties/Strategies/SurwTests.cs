@@ -1,7 +1,7 @@
+using Vigil.Sim.Cli.Compare.Programs;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Strategies.Programs;
 using Xunit;
 
 namespace Vigil.Properties.Strategies;

@@ -26,7 +26,7 @@ public sealed partial class NamespaceTests
     [Theory]
     [InlineData("sim/simulation/Engine/Network/Grpc/Codec.cs", "Vigil.Sim.Engine.Network.Grpc")]
     [InlineData("sim/simulation/Testing/Simulation.cs", "Vigil.Sim.Testing")]
-    [InlineData("sim/Cli/Program.cs", "Vigil.Sim.Cli")]
+    [InlineData("sim/cli/Program.cs", "Vigil.Sim.Cli")]
     [InlineData("impl/core/Watch/Watcher.cs", "Vigil.Core")]
     [InlineData("impl/client/Merging/WatchHub.cs", "Vigil.Client.Merging")]
     [InlineData("properties/coyote/Search.cs", "Vigil.Properties.Coyote")]

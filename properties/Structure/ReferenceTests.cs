@@ -23,17 +23,17 @@ public sealed class ReferenceTests
         ["impl/cli"] = ["impl/client", "impl/server", "impl/storage"],
         ["sim/hooks"] = [],
         ["sim/simulation"] = ["impl/seams", "sim/hooks"],
-        ["sim/xunit"] = ["sim/simulation"],
-        ["sim/xunit3"] = ["sim/simulation"],
-        ["sim/nunit"] = ["sim/simulation"],
-        ["sim/mstest"] = ["sim/simulation"],
-        ["sim/tunit"] = ["sim/simulation"],
-        ["sim/verification"] = ["model", "impl/client", "impl/raft", "impl/server", "impl/storage", "sim/simulation"],
-        ["sim"] = ["sim/verification"],
-        ["sim/mutation"] = [],
+        ["sim/adapters/xunit"] = ["sim/simulation"],
+        ["sim/adapters/xunit3"] = ["sim/simulation"],
+        ["sim/adapters/nunit"] = ["sim/simulation"],
+        ["sim/adapters/mstest"] = ["sim/simulation"],
+        ["sim/adapters/tunit"] = ["sim/simulation"],
+        ["sim/harness"] = ["model", "impl/client", "impl/raft", "impl/server", "impl/storage", "sim/simulation"],
+        ["sim"] = ["sim/harness"],
+        ["sim/mutants/compiler"] = [],
         ["properties"] =
         [
-            "sim", "sim/mutation", "impl/cli", "properties/frameworks", "properties/kinds", "properties/threads",
+            "sim", "sim/mutants/compiler", "impl/cli", "properties/frameworks", "properties/kinds", "properties/threads",
             "properties/xunit3", "samples/locks", "samples/unchanged", "samples/web",
         ],
         ["properties/bugs"] = ["properties"],
@@ -41,8 +41,8 @@ public sealed class ReferenceTests
         ["properties/frameworks"] = [],
         ["properties/kinds"] = [],
         ["properties/threads"] = ["impl/client", "impl/server"],
-        ["properties/xunit3"] = ["sim/xunit3"],
-        ["scenarios"] = ["sim/verification", "impl/cli"],
+        ["properties/xunit3"] = ["sim/adapters/xunit3"],
+        ["scenarios"] = ["sim/harness", "impl/cli"],
         ["bench"] = ["impl/client", "impl/core"],
         ["bench/coyote"] = ["bench/coyote/programs", "sim/simulation"],
         ["bench/coyote/programs"] = [],
@@ -53,8 +53,8 @@ public sealed class ReferenceTests
         ["samples/locks/xunit"] = ["samples/locks"],
         ["samples/packages"] = ["impl/server"],
         ["samples/unchanged"] = [],
-        ["samples/simulated"] = ["sim/xunit"],
-        ["interop"] = ["impl/cli", "sim/verification"],
+        ["samples/simulated"] = ["sim/adapters/xunit"],
+        ["interop"] = ["impl/cli", "sim/harness"],
         ["interop/dotnet-etcd"] = [],
     };
 
@@ -64,12 +64,12 @@ public sealed class ReferenceTests
     private static readonly Dictionary<string, string[]> Packages = new(StringComparer.Ordinal)
     {
         ["sim/simulation"] = ["Grpc.Core.Api", "dnlib"],
-        ["sim/verification"] = ["Microsoft.Coyote.Core", "Microsoft.Coyote.Test"],
-        ["sim/xunit"] = ["xunit.extensibility.execution"],
-        ["sim/xunit3"] = ["xunit.v3.extensibility.core"],
-        ["sim/nunit"] = ["NUnit"],
-        ["sim/mstest"] = ["MSTest.TestFramework"],
-        ["sim/tunit"] = ["TUnit.Core"],
+        ["sim/harness"] = ["Microsoft.Coyote.Core", "Microsoft.Coyote.Test"],
+        ["sim/adapters/xunit"] = ["xunit.extensibility.execution"],
+        ["sim/adapters/xunit3"] = ["xunit.v3.extensibility.core"],
+        ["sim/adapters/nunit"] = ["NUnit"],
+        ["sim/adapters/mstest"] = ["MSTest.TestFramework"],
+        ["sim/adapters/tunit"] = ["TUnit.Core"],
         ["sim"] = ["Spectre.Console", "System.CommandLine"],
     };
 
@@ -101,7 +101,7 @@ public sealed class ReferenceTests
     [InlineData("model", "../impl/core/Vigil.Core.csproj", "impl/core")]
     [InlineData("impl/client", "../server/Vigil.Server.csproj", "impl/server")]
     [InlineData("sim/simulation", "../../impl/server/Vigil.Server.csproj", "impl/server")]
-    [InlineData("sim/simulation", "../verification/Vigil.Verification.csproj", "sim/verification")]
+    [InlineData("sim/simulation", "../verification/Vigil.Harness.csproj", "sim/harness")]
     [InlineData("samples/locks", "../../sim/Vigil.Sim.csproj", "sim")]
     [InlineData("nowhere", "../sim/Vigil.Sim.csproj", "sim")]
     public void A_reference_in_the_wrong_direction_is_detected(string folder, string reference, string target)

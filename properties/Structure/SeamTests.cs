@@ -11,16 +11,16 @@ public sealed partial class SeamTests
     private static readonly string[] Deterministic =
     [
         "model", "impl/seams", "impl/core", "impl/raft", "impl/storage", "impl/client", "impl/server",
-        "sim", "sim/simulation", "sim/verification",
+        "sim", "sim/simulation", "sim/harness",
     ];
 
     private static readonly string[] Exempt =
     [
         "impl/server/Hosting", "impl/client/Hosting", "impl/storage/Hosting", "impl/seams/Hosting", "impl/cli",
-        "sim/Cli",
-        "sim/verification/Audit/Files", "sim/verification/Audit/Hosting", "sim/verification/Audit/Rounds",
-        "sim/verification/Audit/Servers", "sim/verification/Audit/Wires",
-        "sim/mutation", "sim/simulation/Framework", "sim/simulation/Control", "sim/xunit", "sim/mstest",
+        "sim/cli",
+        "sim/audit/Files", "sim/audit/Hosting", "sim/audit/Rounds",
+        "sim/audit/Servers", "sim/audit/Wires",
+        "sim/mutants/compiler", "sim/simulation/Framework", "sim/simulation/Control", "sim/adapters/xunit", "sim/adapters/mstest",
         "sim/simulation/Testing/Hosting", "sim/simulation/Engine/Network/Grpc",
     ];
 

@@ -1,11 +1,11 @@
 using System.Diagnostics;
-using Vigil.Properties.Replay;
-using Vigil.Properties.Tools;
-using Vigil.Sim.World.Sweeps;
-using Xunit;
-using YamlDotNet.Core;
 using k8s;
 using k8s.Models;
+using Vigil.Properties.Replay;
+using Vigil.Properties.Tools;
+using Vigil.Sim.Harness.Search.Sweeps;
+using Xunit;
+using YamlDotNet.Core;
 
 namespace Vigil.Properties.Sweeps;
 

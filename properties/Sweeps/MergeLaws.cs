@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Vigil.Properties.Replay;
-using Vigil.Sim.World.Failures;
-using Vigil.Sim.World.Sweeps;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search.Sweeps;
 using Xunit;
 
 namespace Vigil.Properties.Sweeps;

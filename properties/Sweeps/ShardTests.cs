@@ -1,5 +1,5 @@
 using FsCheck;
-using Vigil.Sim.World.Sweeps;
+using Vigil.Sim.Harness.Search.Sweeps;
 using Xunit;
 
 namespace Vigil.Properties.Sweeps;

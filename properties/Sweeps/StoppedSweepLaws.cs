@@ -1,6 +1,6 @@
 using Vigil.Properties.Replay;
 using Vigil.Properties.Tools;
-using Vigil.Sim.World.Sweeps;
+using Vigil.Sim.Harness.Search.Sweeps;
 using Xunit;
 
 namespace Vigil.Properties.Sweeps;

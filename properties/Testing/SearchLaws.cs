@@ -1,6 +1,6 @@
 using Vigil.Samples.Locks;
-using Vigil.Sim.Coyote;
 using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Harness.Search.Coyote;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 using Xunit;

@@ -1,6 +1,6 @@
 using Vigil.Properties.Laws;
+using Vigil.Sim.Harness.Suites.Auth;
 using Vigil.Sim.Testing;
-using Vigil.Sim.World.Auth;
 using Xunit;
 
 namespace Vigil.Properties.Users;

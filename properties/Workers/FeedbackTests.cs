@@ -1,8 +1,8 @@
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Hosting;
-using Vigil.Sim.World.Search;
-using Vigil.Sim.World.Workloads;
 using Xunit;
 
 namespace Vigil.Properties.Workers;

@@ -1,9 +1,10 @@
 using Vigil.Properties.Replay;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Hosting;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Raft;
-using Vigil.Sim.World.Search;
 using Xunit;
 
 namespace Vigil.Properties.Workers;

@@ -1,7 +1,7 @@
-using Vigil.Sim.World;
-using Vigil.Sim.World.Failures;
-using Vigil.Sim.World.Search;
-using Vigil.Sim.World.Workloads;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Workloads;
 using Xunit;
 
 namespace Vigil.Properties.Bugs;

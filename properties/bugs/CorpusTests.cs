@@ -1,4 +1,4 @@
-using Vigil.Sim.World.Failures;
+using Vigil.Sim.Harness.Reports;
 using Xunit;
 using Xunit.Abstractions;
 

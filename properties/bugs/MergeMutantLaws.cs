@@ -1,7 +1,7 @@
 using FsCheck;
 using Vigil.Properties.Sweeps;
+using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.World.Sweeps;
 using Xunit;
 
 namespace Vigil.Properties.Bugs;

@@ -1,8 +1,7 @@
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Mutation.Bugs;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Failures;
-using Vigil.Sim.World.Scoring;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -33,7 +32,7 @@ public sealed class MutantLaws(ITestOutputHelper output)
 
     [Fact]
     public void Every_patch_is_searched_for() => Assert.Empty(
-        BugPatch.ReadAll(Path.Combine(Repository.Root, "sim", "bugs")).Select(static bug => bug.Name)
+        BugPatch.ReadAll(Path.Combine(Repository.Root, "sim", "mutants", "patches")).Select(static bug => bug.Name)
             .Except(MutantCase.All.Select(static mutant => mutant.Name)).Except(OfOtherTests));
 
     [Fact]

@@ -1,7 +1,7 @@
 using Vigil.Properties.Faults;
 using Vigil.Properties.Node;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Search;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Search;
 using Xunit;
 
 namespace Vigil.Properties.Bugs;

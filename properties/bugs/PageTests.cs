@@ -1,10 +1,10 @@
 using Vigil.Properties.Replay;
 using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Reports.Explain;
+using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Explain;
-using Vigil.Sim.World.Explain;
-using Vigil.Sim.World.Failures;
-using Vigil.Sim.World.Search;
 using Xunit;
 
 namespace Vigil.Properties.Bugs;

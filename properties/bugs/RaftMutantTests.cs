@@ -1,5 +1,6 @@
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.World.Raft;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites.Raft;
 using Xunit;
 
 namespace Vigil.Properties.Bugs;

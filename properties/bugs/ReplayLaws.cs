@@ -1,9 +1,10 @@
 using Vigil.Properties.Replay;
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Failures;
-using Vigil.Sim.World.Search;
 using Xunit;
 
 namespace Vigil.Properties.Bugs;

@@ -1,6 +1,6 @@
 using Vigil.Properties.Replay;
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.World.Failures;
+using Vigil.Sim.Harness.Reports;
 using Xunit;
 
 namespace Vigil.Properties.Bugs;

@@ -1,9 +1,9 @@
 using Vigil.Seams;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Harness.Suites.Raft.Exhaust;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies.Exhaust;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Raft;
-using Vigil.Sim.World.Raft.Exhaust;
-using Vigil.Sim.World.Scopes;
 using Xunit;
 
 namespace Vigil.Properties.Bugs;

@@ -1,9 +1,9 @@
 using System.Globalization;
 using Vigil.Properties.Replay;
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.World.Failures;
-using Vigil.Sim.World.Search;
 using Xunit;
 
 namespace Vigil.Properties.Bugs;

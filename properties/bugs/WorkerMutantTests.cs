@@ -1,7 +1,7 @@
 using Vigil.Properties.Workers;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.World;
-using Vigil.Sim.World.Search;
 using Xunit;
 
 namespace Vigil.Properties.Bugs;

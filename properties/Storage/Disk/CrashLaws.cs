@@ -4,9 +4,9 @@ using Vigil.Api;
 using Vigil.Cli.Commands;
 using Vigil.Client.Hosting;
 using Vigil.Seams;
-using Vigil.Server.Hosting;
-using Vigil.Sim.Cli;
 using Vigil.Seams.Hosting;
+using Vigil.Server.Hosting;
+using Vigil.Sim.Cli.Sweeps;
 using Xunit;
 
 namespace Vigil.Properties.Storage.Disk;

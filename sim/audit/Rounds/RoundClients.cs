@@ -1,0 +1,232 @@
+using Grpc.Net.Client;
+using Vigil.Client;
+using Vigil.Client.Hosting;
+using Vigil.Sim.Audit.Hosting;
+using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit.Stories;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Workloads;
+
+namespace Vigil.Sim.Audit.Rounds;
+
+/// <summary>The clients of a round: the simulator's clients over real connections.</summary>
+internal sealed class RoundClients : IAsyncDisposable
+{
+    /// <summary>
+    /// The number of keys that are written at the end. Stories may use only these, so that every watch receives a
+    /// final event.
+    /// </summary>
+    private const int Keys = 9;
+
+    /// <summary>
+    /// How long a client waits for the creation of its watches, some of which are neither created nor refused.
+    /// </summary>
+    private static readonly TimeSpan WatchPatience = TimeSpan.FromSeconds(2);
+
+    private readonly List<SimClient> _all = [];
+    private readonly List<GrpcChannel> _streams = [];
+    private readonly Dictionary<(int Client, int Step), TaskCompletionSource> _begun = [];
+    private readonly AuditStory _story;
+    private readonly ExecutionHistory _seen;
+    private readonly Lane _lane;
+    private readonly SimClient _last;
+    private readonly TaskCompletionSource _over = new();
+    private volatile bool _isOver;
+
+    /// <param name="story">The story with their scripts.</param>
+    /// <param name="servers">The servers to connect to.</param>
+    /// <param name="first">The member that each client connects to first.</param>
+    /// <param name="lane">The thread that they run on.</param>
+    /// <param name="history">Records what they observe.</param>
+    /// <param name="fail">Called for violations that the history does not show.</param>
+    public RoundClients(
+        AuditStory story,
+        AuditServers servers,
+        IReadOnlyList<int> first,
+        Lane lane,
+        HistoryRecorder history,
+        Action<Law, string> fail)
+    {
+        _story = story;
+        _lane = lane;
+        _seen = history.Finish(null, converged: false);
+        var leases = new LeaseBook();
+        for (var i = 0; i < story.Clients.Count; i++)
+        {
+            _all.Add(Create(i, story.Clients[i], first[i]));
+        }
+
+        _last = Create(story.Clients.Count, new AuditClient([]), 0);
+        for (var i = 0; i < story.Clients.Count; i++)
+        {
+            for (var step = 0; step <= story.Clients[i].Steps.Count; step++)
+            {
+                _begun[(i, step)] = new TaskCompletionSource();
+            }
+        }
+
+        SimClient Create(int number, AuditClient client, int place)
+        {
+            var name = $"client {number}";
+            var count = client.KnowsOne ? 1 : servers.Count;
+            string[] urls =
+            [
+                .. Enumerable.Range(place, count).Select(i => servers.UrlFor(name, i % servers.Count)),
+            ];
+            var connected = VigilChannel.Connect(
+                urls,
+                new VigilClientOptions
+                {
+                    AttemptsMax = 40,
+                    BackoffMax = TimeSpan.FromMilliseconds(100),
+                    RequireLeader = client.RequiresLeader,
+                },
+                new VigilChannelOptions
+                {
+                    // etcd disconnects clients that ping more often than every five seconds.
+                    KeepAliveTime = TimeSpan.FromSeconds(6),
+                    KeepAliveTimeout = TimeSpan.FromSeconds(4),
+                    ReconnectPauseMax = TimeSpan.FromMilliseconds(50),
+                });
+            var stream = GrpcChannel.ForAddress(urls[0], new GrpcChannelOptions
+            {
+                HttpHandler = new SocketsHttpHandler { UseProxy = false },
+                DisposeHttpClient = true,
+            });
+            _streams.Add(stream);
+            return new SimClient(
+                number, new ClientScript([]), lane, TimeProvider.System, connected, stream.CreateCallInvoker(), history,
+                leases, fail, restsMs: 5, thinksMs: 0, operators: null);
+        }
+    }
+
+    /// <summary>
+    /// Completes when a client begins a step. The index after the last step stands for the end of the script.
+    /// </summary>
+    public Task BegunAsync(int client, int step) =>
+        _begun.TryGetValue((client, step), out var begun) ? begun.Task : Task.CompletedTask;
+
+    /// <summary>Completes when all scripts have finished or the time is up.</summary>
+    public Task Over => _over.Task;
+
+    /// <summary>Runs the scripts of all clients.</summary>
+    public Task RunAsync() =>
+        Task.WhenAll(_all.Select((client, i) => _lane.Spawn("client", () => RunAsync(client, i))));
+
+    /// <summary>Stops the clients after their current steps.</summary>
+    public void Stop() => _isOver = true;
+
+    /// <summary>Disables the pauses of slow readers.</summary>
+    public void Hurry()
+    {
+        _over.TrySetResult();
+        foreach (var begun in _begun.Values)
+        {
+            // Release the faults that wait for steps that will not be executed any more.
+            begun.TrySetResult();
+        }
+
+        _all.ForEach(client => client.Hurry(wakes: true));
+    }
+
+    /// <summary>Puts a value to every key, which every live watch of puts must receive.</summary>
+    public Task<Outcome> PutAllAsync() =>
+        TakeAsync(new TxnStep(0, TxnCondition.None, [.. Enumerable.Range(0, Keys)], [], false));
+
+    /// <summary>Deletes every key, which every live watch of deletions must receive.</summary>
+    public Task<Outcome> DeleteAllAsync() => TakeAsync(new DeleteStep(0, Keys, true));
+
+    /// <summary>Returns the store's revision; null when no server responds.</summary>
+    public async Task<long?> ReadRevisionAsync() => (await _last.ReadNewestAsync())?.Revision;
+
+    /// <summary>Called when all writes have ended.</summary>
+    public void CalmBegins() => _all.ForEach(client => client.Hurry(wakes: true));
+
+    /// <summary>Checks that watches that requested progress notifications received one.</summary>
+    public void CheckNotified(long newest, bool answersRequests) =>
+        _all.ForEach(client => client.CheckNotified(newest, answersRequests));
+
+    /// <summary>Stops every watch and all clients.</summary>
+    /// <returns>The unexpected errors with which watches ended.</returns>
+    public async Task<IReadOnlyList<string>> StopWatchesAsync()
+    {
+        var odd = new List<string>();
+        foreach (var client in _all.Append(_last))
+        {
+            try
+            {
+                await client.StopWatchesAsync();
+            }
+            catch (UnexpectedWatchException unexpected)
+            {
+                odd.Add(unexpected.Message);
+            }
+        }
+
+        return odd;
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _streams.ForEach(stream => stream.Dispose());
+        return ValueTask.CompletedTask;
+    }
+
+    private async Task<Outcome> TakeAsync(ScriptStep step)
+    {
+        await _last.TakeAsync(step);
+        return _seen.Operations.Last(operation => operation.Client == _story.Clients.Count).Outcome;
+    }
+
+    private async Task RunAsync(SimClient client, int number)
+    {
+        var steps = _story.Clients[number].Steps;
+        for (var place = 0; place < steps.Count && !_isOver; place++)
+        {
+            _begun[(number, place)].TrySetResult();
+            var watches = _seen.Watches.Count(watch => watch.Client == number);
+            await RepeatAsync(client, steps[place]);
+            if (_story.Clients[number].AwaitsWatches)
+            {
+                await AwaitWatchesAsync(number, watches + WatchesOf(steps[place]));
+            }
+        }
+
+        _begun[(number, steps.Count)].TrySetResult();
+    }
+
+    private static int WatchesOf(AuditStep step) => step.Do switch
+    {
+        WatchStep => step.Times,
+        StreamStep stream => step.Times * stream.Watches.Count,
+        _ => 0,
+    };
+
+    private async Task AwaitWatchesAsync(int client, int count)
+    {
+        var begin = TimeProvider.System.GetTimestamp();
+        while (_seen.Watches.Count(watch => watch.Client == client && watch.Items.Count > 0) < count
+            && TimeProvider.System.GetElapsedTime(begin) < WatchPatience)
+        {
+            await Task.Delay(1);
+        }
+    }
+
+    private async Task RepeatAsync(SimClient client, AuditStep step)
+    {
+        var left = step.Times;
+        await Task.WhenAll(Enumerable.Range(0, Math.Min(step.AtOnce, step.Times)).Select(async _ =>
+        {
+            while (left-- > 0 && !_isOver)
+            {
+                await client.TakeAsync(step.Do);
+                if (step.PauseMs > 0)
+                {
+                    await Task.Delay(step.PauseMs);
+                }
+            }
+        }));
+    }
+}

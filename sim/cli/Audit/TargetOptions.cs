@@ -1,0 +1,141 @@
+using System.CommandLine;
+using Vigil.Seams.Hosting;
+using Vigil.Sim.Audit;
+using Vigil.Sim.Audit.Rounds;
+using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Harness.Checks.Oracle;
+
+namespace Vigil.Sim.Cli.Audit;
+
+/// <summary>The options that select the server to audit, shared by all audit commands.</summary>
+internal static class TargetOptions
+{
+    public static readonly Option<string?> Etcd = new("--etcd")
+    {
+        Description = "The etcd program to test, such as /usr/bin/etcd. The audit starts, stops and kills its members.",
+    };
+
+    public static readonly Option<string?> Vigil = new("--vigil")
+    {
+        Description = "The Vigil program to test: vigil or vigil.dll.",
+    };
+
+    public static readonly Option<string?> Server = new("--server")
+    {
+        Description = "The command line of another server to test, with {name}, {data}, {client}, {peer}, "
+            + "{advertised}, {cluster} and {state} as placeholders for what differs between members.",
+    };
+
+    public static readonly Option<string[]> Endpoints = new("--endpoints")
+    {
+        Description = "Running members to test: http://host:2379,…. Their store must be empty.",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    public static readonly Option<bool> Wipe = new("--wipe")
+    {
+        Description = "Delete all data of the store at --endpoints first.",
+    };
+
+    public static readonly Option<string?> DataDir = new("--data-dir")
+    {
+        Description = "The directory for the members' data and logs; a temporary one by default.",
+    };
+
+    public static readonly Option<int> Patience = new("--patience")
+    {
+        Description = "The time that members have to recover after the last fault, in seconds.",
+        DefaultValueFactory = static _ => 20,
+    };
+
+    public static readonly Option<bool> Strict = new("--strict")
+    {
+        Description = "Also check guarantees that only Vigil gives; always on with --vigil.",
+    };
+
+    public static readonly Option<string[]> Except = new("--except")
+    {
+        Description = "Laws to ignore.",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    /// <summary>Adds the options to a command.</summary>
+    public static void AddTo(Command command)
+    {
+        foreach (var option in new Option[] { Etcd, Vigil, Server, Endpoints, Wipe, DataDir, Patience, Strict, Except })
+        {
+            command.Options.Add(option);
+        }
+
+        command.Needs(Endpoints, "is only for --endpoints.", Wipe);
+        command.Excludes(Endpoints, "is only for members that the audit starts.", DataDir);
+    }
+
+    /// <summary>Returns the target that the options select.</summary>
+    /// <exception cref="AuditException">The options select no target, several, or one that does not exist.</exception>
+    public static AuditTarget Read(ParseResult parsed)
+    {
+        var endpoints = (parsed.GetValue(Endpoints) ?? []).SelectMany(text => text.Split(',')).ToArray();
+        ServerProgram?[] programs =
+        [
+            parsed.GetValue(Etcd) is { } etcd ? ServerProgram.Etcd(Program("--etcd", etcd)) : null,
+            parsed.GetValue(Vigil) is { } vigil ? ServerProgram.Vigil(Program("--vigil", vigil)) : null,
+            parsed.GetValue(Server) is { } server ? ServerProgram.Other(server) : null,
+        ];
+        var program = programs.OfType<ServerProgram>().ToArray();
+        if (program.Length + (endpoints.Length > 0 ? 1 : 0) != 1)
+        {
+            throw new AuditException("Give one of --etcd, --vigil, --server and --endpoints.");
+        }
+
+        if (parsed.GetValue(Patience) < 1)
+        {
+            throw new AuditException("--patience must be at least 1.");
+        }
+
+        var options = new RoundOptions
+        {
+            Patience = TimeSpan.FromSeconds(parsed.GetValue(Patience)),
+            IsStrict = parsed.GetValue(Strict),
+            Except = Laws(parsed.GetValue(Except) ?? []),
+        };
+        Array.ForEach(endpoints, url => Addresses.Of(url));
+        return endpoints.Length > 0
+            ? AuditTarget.Of(endpoints, parsed.GetValue(Wipe), options)
+            : AuditTarget.Of(program[0], Data(parsed), options, new OsEntropy());
+    }
+
+    /// <summary>Returns the full path of a program.</summary>
+    /// <exception cref="AuditException">The program does not exist.</exception>
+    public static string Program(string option, string path)
+    {
+        if (File.Exists(path))
+        {
+            return Path.GetFullPath(path);
+        }
+
+        var found = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
+            .Select(directory => Path.Combine(directory, path)).FirstOrDefault(File.Exists);
+        return !path.Contains('/', StringComparison.Ordinal) && found is not null
+            ? found
+            : throw new AuditException($"{option}: {path} does not exist.");
+    }
+
+    private static string[] Laws(string[] names) =>
+        names.FirstOrDefault(name => Law.All.All(law => law.Name != name)) is { } unknown
+            ? throw new AuditException($"--except: there is no law {unknown}; docs/evidence.md lists them.")
+            : names;
+
+    private static string Data(ParseResult parsed)
+    {
+        var given = parsed.GetValue(DataDir);
+        if (given is not null && Directory.Exists(given) && Directory.EnumerateFileSystemEntries(given).Any())
+        {
+            throw new AuditException(
+                $"--data-dir {given} is not empty: give an empty one.");
+        }
+
+        return Path.GetFullPath(
+            given ?? Path.Combine(Path.GetTempPath(), $"vigil-audit-{Environment.ProcessId}"));
+    }
+}

@@ -1,0 +1,27 @@
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Strategies;
+
+namespace Vigil.Sim.Cli.Compare.Programs;
+
+/// <summary>Searches a small program for its bug.</summary>
+internal static class ProgramSearch
+{
+    /// <summary>
+    /// The number of executions until the bug was found, including the failing one; null if the maximum was not
+    /// enough.
+    /// </summary>
+    public static int? Find(Func<Threads, Task> program, ISearch search, ulong seed, int executionsMax)
+    {
+        // The seeds are far apart, so that two searches share no execution.
+        var executions = OneWorker.Instance.InOrder(
+            search, executionsMax, place => StepId.Mix(seed, (ulong)place), Run, static one => one.Choices);
+        return executions.Select(static one => one.FoundAt).FirstOrDefault(static found => found is not null);
+
+        (int? FoundAt, IReadOnlyList<Choice> Choices) Run(int place, IChooser chooser)
+        {
+            var choices = new ChoiceStream(chooser);
+            return (Threads.Run(program, choices).Failure is null ? null : place + 1, choices.Made);
+        }
+    }
+}

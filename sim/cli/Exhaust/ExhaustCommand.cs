@@ -1,0 +1,193 @@
+using System.CommandLine;
+using System.Globalization;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites.Raft.Exhaust;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Strategies.Exhaust;
+
+namespace Vigil.Sim.Cli.Exhaust;
+
+/// <summary><c>sim exhaust</c>: explores every equivalence class of executions in small scopes.</summary>
+internal static class ExhaustCommand
+{
+    private static readonly Option<string> Only = new("--scope")
+    {
+        Description = "The scope; all by default. Scopes with only Raft begin with 'raft-'.",
+    };
+
+    private static readonly Option<string> Mutant = new("--mutant")
+    {
+        Description = "The deliberate bug to switch on.",
+        DefaultValueFactory = static _ => "",
+    };
+
+    private static readonly Option<int> Budget = new("--executions", "-n")
+    {
+        Description = "The maximum number of executions. Larger scopes of Raft are only searched by states.",
+        DefaultValueFactory = static _ => 2_000_000,
+    };
+
+    private static readonly Option<int> States = new("--states")
+    {
+        Description = "The maximum number of states of Raft to search.",
+        DefaultValueFactory = static _ => 3_000_000,
+    };
+
+    private static readonly Option<int> More = new("--more")
+    {
+        Description = "The number of proposals to add to a scope of Raft.",
+    };
+
+    private static readonly Option<bool> AllMutants = new("--mutants")
+    {
+        Description = "Show which deliberate bugs are found in a scope, and in which execution.",
+    };
+
+    private static readonly Option<Strategy[]> Estimates = new("--estimate")
+    {
+        Description = "Compare the estimates of these strategies with the real numbers.",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    private static readonly Option<int> Sample = new("--sample")
+    {
+        Description = "With --estimate: the number of executions.",
+        DefaultValueFactory = static _ => 100_000,
+    };
+
+    public static Command Create()
+    {
+        var command = new Command("exhaust", "Runs every interleaving of small scopes, except equivalent ones")
+        {
+            Only, Mutant, AllMutants, Estimates, Sample, Budget, States, More,
+        };
+        command.Needs(Estimates, "only has an effect with --estimate.", Sample);
+        command.Excludes(AllMutants, "has no effect with --mutants.", Mutant, Estimates);
+        command.SetAction(parsed =>
+        {
+            var name = parsed.GetValue(Only);
+            var scopes = name is null ? Scope.All : Scope.Find(name) is { } one ? [one] : [];
+            var small = name is null ? SmallScopes.All : SmallScopes.Find(name) is { } other ? [other] : [];
+            if (scopes.Count + small.Count == 0)
+            {
+                var names = Scope.All.Select(scope => scope.Name).Concat(SmallScopes.All.Select(scope => scope.Name));
+                Console.Error.WriteLine($"--scope: there is no '{name}'. Choose one of: {string.Join(", ", names)}.");
+                return ExitCodes.Unusable;
+            }
+
+            var mutant = parsed.GetValue(Mutant) ?? "";
+            var (mutants, ofRaft) = (Mutants.Find(mutant), RaftScopes.FindMutant(mutant));
+            if ((mutants is null || scopes.Count == 0) && (small.Count == 0 || (ofRaft is null && mutant.Length > 0)))
+            {
+                Console.Error.WriteLine(
+                    $"--mutant: there is no '{mutant}' here. Raft's nodes have these: {RaftScopes.MutantNames}.");
+                return ExitCodes.Unusable;
+            }
+
+            var budget = parsed.GetValue(Budget);
+            if (budget < 1 || parsed.GetValue(States) < 1 || parsed.GetValue(More) < 0)
+            {
+                Console.Error.WriteLine("--executions and --states must be at least 1, --more at least 0.");
+                return ExitCodes.Unusable;
+            }
+
+            var strategies = parsed.GetValue(Estimates) ?? [];
+            if (strategies.Except(Searches.All).Any())
+            {
+                Console.Error.WriteLine(
+                    "--estimate does not support Coyote's strategies. Choose one of: "
+                        + $"{string.Join(", ", Searches.All)}.");
+                return ExitCodes.Unusable;
+            }
+
+            if (parsed.GetValue(Sample) < 200)
+            {
+                Console.Error.WriteLine("--sample must be at least 200.");
+                return ExitCodes.Unusable;
+            }
+
+            if ((small.Count == 0 && IsGiven(parsed, States, More))
+                || (scopes.Count == 0 && IsGiven(parsed, Estimates)))
+            {
+                return SearchOptions.ReportError(
+                    $"--states and --more are for scopes of Raft, --estimate for the others; {name} is "
+                    + (small.Count == 0 ? "not one of Raft." : "one of Raft."));
+            }
+
+            var faults = mutants ?? default;
+            var code = ExitCodes.Held;
+            foreach (var scope in mutants is null ? [] : scopes)
+            {
+                if (parsed.GetValue(AllMutants))
+                {
+                    ShowMutants(scope, budget);
+                    continue;
+                }
+
+                var (exitCode, result) = Run(scope, faults, budget);
+                code = Math.Max(code, exitCode);
+                if (strategies.Length > 0 && !result.IsComplete)
+                {
+                    Console.Error.WriteLine(
+                        $"--estimate: not all classes of {scope.Name} are known, so there is no truth to show. "
+                        + "Give it more --executions.");
+                    return ExitCodes.Unusable;
+                }
+
+                foreach (var strategy in strategies)
+                {
+                    EstimateTable.Print(scope, faults, result.Classes, strategy, parsed.GetValue(Sample));
+                }
+            }
+
+            foreach (var scope in mutant.Length > 0 && ofRaft is null ? [] : small)
+            {
+                var raft = new RaftScopes(scope.WithMore(parsed.GetValue(More)), budget, parsed.GetValue(States));
+                code = Math.Max(code, parsed.GetValue(AllMutants) ? raft.ShowMutants() : raft.Run(ofRaft));
+            }
+
+            return code;
+        });
+        return command;
+    }
+
+    private static bool IsGiven(ParseResult parsed, params Option[] options) =>
+        Array.Exists(options, option => parsed.GetResult(option) is { Implicit: false });
+
+    private static (int ExitCode, ExhaustResult Result) Run(Scope scope, Mutants mutants, int budget)
+    {
+        var started = TimeProvider.System.GetTimestamp();
+        var last = started;
+        var result = Exhaustion.Run(
+            choices => scope.Run(choices, mutants),
+            budget,
+            done =>
+            {
+                if (TimeProvider.System.GetElapsedTime(last).TotalSeconds >= 5)
+                {
+                    last = TimeProvider.System.GetTimestamp();
+                    Console.Error.WriteLine(string.Create(
+                        CultureInfo.InvariantCulture, $"{scope.Name}: {done:n0} …"));
+                }
+
+                return true;
+            });
+        var seconds = TimeProvider.System.GetElapsedTime(started).TotalSeconds;
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{scope.Name,-10} {(result.IsComplete ? "exhaustive" : "partial")}: {result.Classes.Count:n0} classes in "
+            + $"{result.Executions:n0} executions, {result.Redundant:n0} cut short, {seconds:n1} s; "
+            + $"{(result.Failure is null ? "all laws held" : $"{result.Failures:n0} broke a law: {result.Failure}")}"));
+        return (result.Failure is not null ? ExitCodes.Broken : ExitCodes.Held, result);
+    }
+
+    private static void ShowMutants(Scope scope, int budget)
+    {
+        var found = Mutants.Names.Select(name => (name, Result: Exhaustion.Run(
+                choices => scope.Run(choices, Mutants.Find(name) ?? default), budget, stopsAtFailure: true)))
+            .Where(one => one.Result.Failure is not null)
+            .Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.name} ({one.Result.Executions:n0})"));
+        Console.WriteLine($"{scope.Name,-10} {string.Join(", ", found)}");
+    }
+}

@@ -1,0 +1,130 @@
+using System.CommandLine;
+using Vigil.Sim.Harness.Mutation.Museum;
+using Vigil.Sim.Strategies;
+
+namespace Vigil.Sim.Cli.Museum;
+
+/// <summary>
+/// <c>sim museum</c>: measures how quickly bugs that etcd once had are found when they are reintroduced here.
+/// </summary>
+internal static class MuseumCommand
+{
+    private static readonly ProgressLabels Words = new("searches", "found nothing", "all found so far");
+
+    private static readonly Option<int> SeedCount = new("--seeds")
+    {
+        Description = "The number of searches per bug and strategy, each with its own seed.",
+        DefaultValueFactory = static _ => 30,
+    };
+
+    private static readonly Option<int> Budget = new("--executions", "-n")
+    {
+        Description = "The maximum number of executions per search.",
+        DefaultValueFactory = static _ => 1000,
+    };
+
+    private static readonly Option<string[]> Only = new("--exhibit")
+    {
+        Description = "Only these bugs, by the number of etcd's issue or the name in --list; all by default.",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    private static readonly Option<Strategy[]> By = new("--strategy")
+    {
+        Description = "The search strategy; several get a row each.",
+        AllowMultipleArgumentsPerToken = true,
+        DefaultValueFactory = static _ => [Strategy.Random],
+    };
+
+    private static readonly Option<string> Out = new("--out", "-o")
+    {
+        Description = "A folder for results and HTML pages. Existing results of this build are reused, and several "
+            + "processes can share the folder if each has its own bugs.",
+    };
+
+    private static readonly Option<bool> List = new("--list")
+    {
+        Description = "Only list the bugs: what happened in etcd, and the mutant and law for each.",
+    };
+
+    private static readonly Option<string> Format = new("--write-out", "-w")
+    {
+        Description = "The output format: simple or json.",
+        DefaultValueFactory = static _ => "simple",
+    };
+
+    public static Command Create()
+    {
+        var command = new Command(
+            "museum",
+            "Shows how soon past bugs of etcd are found. Their mechanisms are reproduced in Vigil, so this measures "
+            + "the simulation, not etcd's own tests.")
+        {
+            SeedCount, Budget, Only, By, Out, List, Format,
+        };
+        command.Excludes(List, "has no effect with --list.", SeedCount, Budget, By, Out);
+        command.SetAction(Run);
+        return command;
+    }
+
+    private static int Run(ParseResult parsed)
+    {
+        var isJson = parsed.GetValue(Format) == "json";
+        var (seeds, budget) = (parsed.GetValue(SeedCount), parsed.GetValue(Budget));
+        var strategies = parsed.GetValue(By) ?? [];
+        var keys = parsed.GetValue(Only) ?? [];
+        if (WhyNot(parsed.GetValue(Format), seeds, budget, strategies, keys) is { } reason)
+        {
+            return SearchOptions.ReportError(reason);
+        }
+
+        Exhibit[] exhibits =
+            keys.Length == 0 ? [.. Catalog.All] : [.. keys.Select(Catalog.Find).OfType<Exhibit>().Distinct()];
+        if (parsed.GetValue(List))
+        {
+            Console.Write(isJson ? MuseumJson.Of(exhibits) : MuseumList.Write());
+            return ExitCodes.Held;
+        }
+
+        try
+        {
+            return Run(exhibits, strategies, seeds, budget, parsed.GetValue(Out), isJson);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            return SearchOptions.ReportError($"--out: {failure.Message}");
+        }
+    }
+
+    private static int Run(
+        Exhibit[] exhibits, Strategy[] strategies, int seeds, int budget, string? path, bool isJson)
+    {
+        var folder = path is null ? null : new MuseumFolder(path);
+        folder?.Create();
+        var run = new MuseumRun(seeds, budget, folder);
+        var rows = Progress.Show(
+            (long)exhibits.Length * strategies.Length * seeds, Words,
+            onProgress => run.Run(exhibits, strategies, onProgress));
+        Console.Write(isJson ? MuseumJson.Of(rows) : MuseumTable.Write(rows));
+        if (folder is not null)
+        {
+            File.WriteAllText(folder.Index, MuseumPage.Write(rows, seeds, budget, folder));
+            if (!isJson)
+            {
+                Console.WriteLine($"page      {folder.Index}");
+            }
+        }
+
+        return rows.All(row => row.Found == row.Finds.Count) ? ExitCodes.Held : ExitCodes.Broken;
+    }
+
+    private static string? WhyNot(string? format, int seeds, int budget, Strategy[] strategies, string[] keys) =>
+        format is not ("simple" or "json") ? $"--write-out: '{format}' is neither simple nor json."
+        : seeds < 1 || budget < 1 ? "--seeds and --executions must be at least 1."
+        : strategies.Any(strategy => strategy is Strategy.CoyoteRandom or Strategy.CoyoteQLearning)
+            ? "--strategy: Coyote's are not measured here; `mutants` takes them."
+        : Array.Find(keys, key => Catalog.Find(key) is null) is { } unknown
+            ? $"--exhibit: there is no '{unknown}'. Choose one of: "
+                + $"{string.Join(", ", Catalog.All.Select(exhibit => exhibit.Key))}."
+        : null;
+}

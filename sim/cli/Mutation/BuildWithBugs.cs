@@ -1,0 +1,67 @@
+using System.Reflection;
+using System.Runtime.Loader;
+using System.Text.RegularExpressions;
+using Vigil.Sim.Harness.Mutation;
+
+namespace Vigil.Sim.Cli.Mutation;
+
+/// <summary>
+/// Runs this program with the assemblies in the folder <c>bugs</c>, which have the deliberate bugs. What ships has
+/// none.
+/// </summary>
+internal sealed partial class BuildWithBugs : AssemblyLoadContext
+{
+    private static readonly string[] Commands = ["mutants", "museum"];
+
+    private static readonly string Folder = AppContext.BaseDirectory;
+    private static readonly string Bugs = Path.Combine(Folder, "bugs");
+
+    /// <summary>
+    /// Whether a command line switches bugs on, by itself or by a schedule that was recorded with one, and this is the
+    /// shipped build.
+    /// </summary>
+    public static bool IsNeededFor(IReadOnlyList<string> words) => MutantSwitch.Find() is null && Directory.Exists(Bugs)
+        && (words.Take(1).Intersect(Commands).Any()
+            || words.Any(static word => word.StartsWith("--mutant", StringComparison.Ordinal) || IsOfMutant(word)));
+
+    /// <summary>Runs a command line.</summary>
+    /// <returns>The exit code.</returns>
+    public static int Run(string[] words)
+    {
+        var program = new BuildWithBugs().LoadFromAssemblyPath(typeof(BuildWithBugs).Assembly.Location);
+        return (int?)program.EntryPoint?.Invoke(null, [words]) ?? ExitCodes.Unusable;
+    }
+
+    /// <inheritdoc/>
+    protected override Assembly? Load(AssemblyName assemblyName)
+    {
+        // All of Vigil is loaded again, since the rest of it refers to the assemblies with the bugs.
+        var name = $"{assemblyName.Name}.dll";
+        return assemblyName.Name?.StartsWith("Vigil.", StringComparison.Ordinal) != true ? null
+            : new[] { Path.Combine(Bugs, name), Path.Combine(Folder, name) }.FirstOrDefault(File.Exists)
+                is { } file ? LoadFromAssemblyPath(file) : null;
+    }
+
+    /// <summary>Whether a word is the path of a schedule that names a bug, which its first lines do.</summary>
+    private static bool IsOfMutant(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return false;
+        }
+
+        try
+        {
+            var start = new char[4096];
+            using var reader = File.OpenText(path);
+            return NamedMutant().IsMatch(start.AsSpan(0, reader.ReadBlock(start)));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false; // The command reads the file too, and says why it can't.
+        }
+    }
+
+    [GeneratedRegex("\"mutant\"\\s*:\\s*\"[^\"]", RegexOptions.IgnoreCase)]
+    private static partial Regex NamedMutant();
+}

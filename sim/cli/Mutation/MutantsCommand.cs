@@ -1,0 +1,98 @@
+using System.CommandLine;
+using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Strategies;
+
+namespace Vigil.Sim.Cli.Mutation;
+
+/// <summary>
+/// <c>sim mutants</c>: measures how long it takes to detect each mutant, and how small its story becomes.
+/// </summary>
+internal static class MutantsCommand
+{
+    private static readonly Option<int> SeedCount = new("--seeds")
+    {
+        Description = "The number of searches per mutant; the median is shown.",
+        DefaultValueFactory = static _ => 10,
+    };
+
+    private static readonly Option<int?> Budget = new("--executions", "-n")
+    {
+        Description = "The maximum number of executions per search; by default 1000, and 3000 for the client, users, "
+            + "locks and recipes.",
+    };
+
+    private static readonly Option<Strategy[]> By = new("--strategy")
+    {
+        Description = "The search strategy; several get a column each.",
+        AllowMultipleArgumentsPerToken = true,
+        DefaultValueFactory = static _ => [Strategy.Random],
+    };
+
+    private static readonly Option<bool> Shrinks = new("--shrink")
+    {
+        Description = "Also shrink the first strategy's failures of servers and clusters, and show their sizes.",
+    };
+
+    private static readonly Option<int> ShrinkBudget = new("--shrink-executions")
+    {
+        Description = "The maximum number of executions to shrink a failure.",
+        DefaultValueFactory = static _ => new ShrinkLimits().ExecutionsMax,
+    };
+
+    private static readonly Option<bool> OfClusters = new("--of-clusters")
+    {
+        Description = "Only mutants that need a cluster.",
+    };
+
+    private static readonly Option<string[]> Only = new("--mutant")
+    {
+        Description = "Only these mutants; all by default.",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    private static readonly Option<string> Keep = new("--keep")
+    {
+        Description =
+            "A folder for the first shrunk schedule of each mutant. Existing files are not overwritten.",
+    };
+
+    public static Command Create()
+    {
+        var command = new Command(
+            "mutants", "Shows after how many executions each deliberate bug is found")
+        {
+            SeedCount, Budget, By, Shrinks, ShrinkBudget, OfClusters, Only, Keep,
+        };
+        command.Needs(Shrinks, "only has an effect with --shrink.", ShrinkBudget, Keep);
+        command.Excludes(Only, "has no effect with --mutant.", OfClusters);
+        command.SetAction(parsed =>
+        {
+            var only = parsed.GetValue(Only) ?? [];
+            string[] names = [.. MutantCase.All.Select(static mutant => mutant.Name).Distinct()];
+            if (only.Except(names).FirstOrDefault() is { } unknown)
+            {
+                Console.Error.WriteLine(
+                    $"--mutant: there is no '{unknown}'. Choose one of: {string.Join(", ", names)}.");
+                return ExitCodes.Unusable;
+            }
+
+            if (parsed.GetValue(SeedCount) < 1 || parsed.GetValue(Budget) < 1 || parsed.GetValue(ShrinkBudget) < 1)
+            {
+                Console.Error.WriteLine("--seeds, --executions and --shrink-executions must be at least 1.");
+                return ExitCodes.Unusable;
+            }
+
+            var table = new MutantTable(parsed.GetValue(By) ?? [], parsed.GetValue(SeedCount))
+            {
+                Executions = parsed.GetValue(Budget),
+                ShrinkExecutions = parsed.GetValue(Shrinks) ? parsed.GetValue(ShrinkBudget) : 0,
+                Keep = parsed.GetValue(Keep),
+            };
+            return table.Print([.. MutantCase.All.Where(mutant => only.Length > 0
+                ? only.Contains(mutant.Name)
+                : mutant.Setup == Setup.Clusters || !parsed.GetValue(OfClusters))]);
+        });
+        return command;
+    }
+}

@@ -1,0 +1,16 @@
+using Spectre.Console;
+using Vigil.Sim.Cli;
+using Vigil.Sim.Cli.Mutation;
+
+if (BuildWithBugs.IsNeededFor(args))
+{
+    return BuildWithBugs.Run(args);
+}
+
+if (Console.IsOutputRedirected)
+{
+    // Output to a file should not be wrapped.
+    AnsiConsole.Profile.Width = 400;
+}
+
+return await SimCommand.RunAsync(args);

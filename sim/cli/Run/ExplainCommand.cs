@@ -1,0 +1,122 @@
+using System.CommandLine;
+using System.Globalization;
+using Vigil.Sim.Cli.Tests;
+using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Reports.Explain;
+using Vigil.Sim.Testing.Explain;
+
+namespace Vigil.Sim.Cli.Run;
+
+/// <summary><c>sim explain</c>: replays a recorded execution and shows it as an HTML page.</summary>
+internal static class ExplainCommand
+{
+    private static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(1);
+
+    private static readonly Argument<string> PathArgument = new("schedule")
+    {
+        Description = "The schedule file of the failure.",
+    };
+
+    private static readonly Option<string> Output = new("--out", "-o", "--output")
+    {
+        Description = "The page to write; by default, the path of the schedule file with .html appended.",
+    };
+
+    private static readonly Option<bool> NoCause = new("--no-cause")
+    {
+        Description = "Don't search for the decisive choice.",
+    };
+
+    private static readonly Option<bool> Force = new("--force")
+    {
+        Description = "Overwrite the file even if this command did not write it.",
+    };
+
+    public static Command Create()
+    {
+        var command = new Command(
+            "explain",
+            "Turns a failure into an HTML page: shows what happened, and which choice was decisive. Exits with 1 if "
+            + "the failure was reproduced, and with 3 if it was not.")
+        {
+            PathArgument, Output, NoCause, Force, RecordedSchedule.Exact,
+        };
+        command.SetAction(async (parsed, stop) =>
+        {
+            var path = parsed.GetRequiredValue(PathArgument);
+            var page = parsed.GetValue(Output) ?? Path.ChangeExtension(path, ".html");
+            if (!parsed.GetValue(Force) && !PageFile.MayWrite(page))
+            {
+                return ExitCodes.Unusable;
+            }
+
+            var ranks = !parsed.GetValue(NoCause);
+            return RecordedTest.IsIn(path)
+                ? await RecordedTest.RunAsync(
+                    path, ranks ? ReplayMode.RanksCauses : ReplayMode.Plain, failure => Write(page, failure), stop)
+                : RecordedSchedule.Run(
+                    path, parsed.GetValue(RecordedSchedule.Exact), found => Write(path, page, found, ranks));
+        });
+        return command;
+    }
+
+    private static int Write(string page, WorkerFailure failure)
+    {
+        if (!PageFile.Write(page, failure.Page))
+        {
+            return ExitCodes.Unusable;
+        }
+
+        var cause = failure.Cause is null ? "" : $"cause     {failure.Cause}\n";
+        Console.WriteLine($"BROKEN    {failure.Message}\n{cause}page      {page}");
+        return ExitCodes.Broken;
+    }
+
+    private static int Write(string path, string page, ReplayResult found, bool ranks)
+    {
+        Console.Write(RecordedSchedule.Describe(path, found));
+        var data = Explanation.Of(found.Schedule, FailureText.CommandFor(path, ThisProgram.Name), ranks, NewProgress());
+        var html = PageWriter.Write(data);
+        if (!PageFile.Write(page, html))
+        {
+            return ExitCodes.Unusable;
+        }
+
+        Print(data);
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture, $"page      {page} ({data.Moments.Count} steps, {html.Length / 1024} KiB)"));
+        return found.Report.Holds ? ExitCodes.Held : ExitCodes.Broken;
+    }
+
+    private static void Print(PageData data)
+    {
+        if (data.Violations.Count == 0)
+        {
+            Console.WriteLine("All laws held.");
+            return;
+        }
+
+        Console.WriteLine($"BROKEN  {data.Violations[0].Law}: {data.Violations[0].Guarantee}");
+        Console.WriteLine($"        {data.Violations[0].Message}");
+        Console.WriteLine();
+        if (data.Cause is { } cause)
+        {
+            Console.WriteLine($"cause     {cause.Text}");
+        }
+    }
+
+    /// <summary>Reports progress periodically once the search has taken a while.</summary>
+    private static Action<int, int> NewProgress()
+    {
+        var last = TimeProvider.System.GetTimestamp();
+        return (done, all) =>
+        {
+            if (TimeProvider.System.GetElapsedTime(last) >= QuietFor)
+            {
+                last = TimeProvider.System.GetTimestamp();
+                Console.Error.WriteLine($"looking for the cause: {done} of {all} prefixes");
+            }
+        };
+    }
+}

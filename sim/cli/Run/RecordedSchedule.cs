@@ -1,0 +1,88 @@
+using System.CommandLine;
+using System.Globalization;
+using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Harness.Reports;
+
+namespace Vigil.Sim.Cli.Run;
+
+/// <summary>Replays schedule files; errors are reported on stderr.</summary>
+internal static class RecordedSchedule
+{
+    /// <summary>The option for commands that take a schedule file.</summary>
+    public static readonly Option<bool> Exact = new("--exact")
+    {
+        Description = "Only replay the recorded choices; don't search if the build has changed.",
+    };
+
+    /// <summary>Reads a schedule file, replays the execution, and calls a function with the result.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="isExact">True to stop where the recorded choices no longer apply.</param>
+    /// <param name="then">Receives the result and returns the exit code.</param>
+    /// <returns>The exit code.</returns>
+    public static int Run(string path, bool isExact, Func<ReplayResult, int> then)
+    {
+        if (Read(path) is not { } schedule)
+        {
+            return ExitCodes.Unusable;
+        }
+
+        try
+        {
+            var mayLook = !isExact && schedule.Build != Schedule.ThisBuild && schedule.Law.Length > 0;
+            var replay = ReplayResult.Of(schedule, mayLook ? 2000 : 0);
+            if (replay.Kind == ReplayResultKind.Exact || mayLook)
+            {
+                return then(replay);
+            }
+
+            Console.Error.WriteLine(Complaint(path, schedule, replay));
+            return ExitCodes.Diverged;
+        }
+        catch (InvalidOperationException unknown)
+        {
+            Console.Error.WriteLine($"{path} can't be used. {unknown.Message}");
+            return ExitCodes.Unusable;
+        }
+    }
+
+    /// <summary>Reads a schedule file; null on failure, which is reported on stderr.</summary>
+    public static Schedule? Read(string path)
+    {
+        try
+        {
+            return Schedule.Read(File.ReadAllText(path));
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            Console.Error.WriteLine($"{path} can't be read: {failure.Message}");
+        }
+        catch (ScheduleFormatException failure)
+        {
+            Console.Error.WriteLine($"{path} can't be used. {failure.Message}");
+        }
+
+        return null;
+    }
+
+    /// <summary>Describes the result in a line or two; empty for an exact replay.</summary>
+    public static string Describe(string path, ReplayResult replay) => replay.Kind switch
+    {
+        ReplayResultKind.Refound => string.Create(
+            CultureInfo.InvariantCulture,
+            $"re-found in execution {replay.Executions}: {path} was recorded in another build"
+            + $"{(replay.Divergence is { } where ? $" ({where})" : "")}.\n"),
+        ReplayResultKind.Gone => string.Create(
+            CultureInfo.InvariantCulture,
+            $"gone: {path} was recorded in another build. {replay.Executions:n0} executions of its workload, with "
+            + $"the recorded order of events, similar and random ones, did not break {replay.Law} again.\n"),
+        _ => "",
+    };
+
+    private static string Complaint(string path, Schedule schedule, ReplayResult replay) =>
+        schedule.Build == Schedule.ThisBuild
+            ? $"{path} was recorded in this build, but the same choices now lead to another execution"
+                + $"{(replay.Divergence is { } place ? $": {place}" : "")}. "
+                + "Something outside the scheduler makes a choice, or the file was changed."
+            : $"{path} no longer fits this build: {replay.Divergence ?? "its hash differs"}. "
+                + $"Leave --exact out, or search again with `run --seed 0x{schedule.Seed:x}`.";
+}

@@ -1,0 +1,114 @@
+using System.CommandLine;
+using System.Globalization;
+using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Reports;
+
+namespace Vigil.Sim.Cli.Run;
+
+/// <summary><c>sim shrink</c>: minimizes a recorded failure; it can be interrupted and resumed.</summary>
+internal static class ShrinkCommand
+{
+    private static readonly Argument<string> PathArgument = new("schedule")
+    {
+        Description = "The schedule file of the failure.",
+    };
+
+    private static readonly Option<string> Output = new("--out", "-o")
+    {
+        Description = "The file for the smaller schedule; by default, beside the given one with 'small' in its name. "
+            + "If it exists, shrinking continues from it.",
+    };
+
+    private static readonly Option<int> Executions = new("--executions", "-n")
+    {
+        Description = "The maximum number of executions.",
+        DefaultValueFactory = static _ => 20_000,
+    };
+
+    private static readonly Option<int> Seconds = new("--seconds")
+    {
+        Description = "The maximum time, in seconds; 0 for no limit.",
+    };
+
+    public static Command Create()
+    {
+        var command = new Command(
+            "shrink",
+            "Shrinks a failure: first its workload, then its choices. Each smaller schedule is saved at once, so you "
+            + "can stop with ^C, and continue with the same command.")
+        {
+            PathArgument, Output, Executions, Seconds,
+        };
+        command.SetAction(parsed =>
+        {
+            var path = parsed.GetRequiredValue(PathArgument);
+            var target = parsed.GetValue(Output) ?? Beside(path);
+            if (parsed.GetValue(Executions) < 1 || parsed.GetValue(Seconds) < 0)
+            {
+                Console.Error.WriteLine("--executions must be at least 1, --seconds at least 0.");
+                return ExitCodes.Unusable;
+            }
+
+            return RecordedSchedule.Run(
+                File.Exists(target) ? target : path,
+                isExact: false,
+                found =>
+                    Shrink(found, target, parsed.GetValue(Executions), TimeSpan.FromSeconds(parsed.GetValue(Seconds))));
+        });
+        return command;
+    }
+
+    private static string Beside(string path)
+    {
+        const string Ending = ".schedule.json";
+        return path.EndsWith(Ending, StringComparison.Ordinal)
+            ? path[..^Ending.Length] + ".small" + Ending
+            : path + ".small" + Ending;
+    }
+
+    private static int Shrink(ReplayResult found, string target, int executionsMax, TimeSpan timeMax)
+    {
+        if (found.Report.Holds)
+        {
+            Console.WriteLine("All laws held: there is nothing to shrink.");
+            return ExitCodes.Held;
+        }
+
+        var mutants = Mutants.Find(found.Schedule.Mutant) ?? default;
+        var from = (found.Report.Workload.Size, found.Schedule.Choices.Count(choice => choice.Value > 0));
+        var canWrite = true;
+        var done = 0L;
+        var start = TimeProvider.System.GetTimestamp();
+        var (smallest, isMinimal) = Progress.Show(executionsMax, onProgress => SweepFailures.Shrink(
+            found.Report,
+            mutants,
+            new ShrinkLimits
+            {
+                ExecutionsMax = executionsMax,
+                IsOver = () => timeMax > TimeSpan.Zero && TimeProvider.System.GetElapsedTime(start) >= timeMax,
+                OnExecution = () => onProgress(++done, 0),
+            },
+            report => canWrite = canWrite && FailureFiles.Replace(target, found.Schedule.As(report))));
+        var schedule = found.Schedule.As(smallest);
+        var gotSmaller = schedule.Write() != found.Schedule.As(found.Report).Write();
+        if (!canWrite || !FailureFiles.Replace(target, schedule))
+        {
+            return ExitCodes.Unusable;
+        }
+
+        Console.Write(FailureText.Write(smallest, schedule, from.Size, target, ThisProgram.Name));
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{done:n0} executions; {DescribeNextStep(isMinimal, gotSmaller, executionsMax)}."));
+        return ExitCodes.Broken;
+    }
+
+    /// <remarks>
+    /// Resuming starts with the largest reductions again, so a low number of executions might never finish.
+    /// </remarks>
+    private static string DescribeNextStep(bool isMinimal, bool gotSmaller, int executionsMax) =>
+        isMinimal ? "it can't be shrunk further"
+        : gotSmaller ? "the same command continues from here"
+        : $"nothing smaller was found; try -n {2L * executionsMax}";
+}

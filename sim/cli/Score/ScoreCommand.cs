@@ -1,0 +1,268 @@
+using System.CommandLine;
+using System.Globalization;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Mutation.Scoring;
+using Vigil.Sim.Harness.Search.Sweeps;
+using Vigil.Sim.Testing.Hosting;
+
+namespace Vigil.Sim.Cli.Score;
+
+/// <summary>
+/// <c>sim score</c>: computes a mutation score, the share of generated source changes that the simulation detects.
+/// </summary>
+internal static class ScoreCommand
+{
+    public const string Name = "score";
+
+    private static readonly Option<string[]> Project = new("--project")
+    {
+        Description = "Only mutants of these projects: core, raft, storage, server, client.",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    private static readonly Option<string> ShardOption = new("--shard")
+    {
+        Description = "The shard to run: 2/16 is the second of sixteen. Each needs a folder; `--merge` joins them.",
+        DefaultValueFactory = static _ => "1/1",
+    };
+
+    private static readonly Option<string> Out = new("--out", "-o")
+    {
+        Description = "The folder for the results. Existing results of the same sources are reused.",
+        DefaultValueFactory = static _ => "score",
+    };
+
+    private static readonly Option<int> Executions = new("--executions", "-n")
+    {
+        Description = "The maximum number of executions per mutant.",
+        DefaultValueFactory = static _ => 2000,
+    };
+
+    private static readonly Option<int> Cpu = new("--cpu-seconds")
+    {
+        Description = "The maximum CPU time per mutant, in seconds.",
+        DefaultValueFactory = static _ => 20,
+    };
+
+    private static readonly Option<int> Workers = new("--workers")
+    {
+        Description = "The number of processes; one per core by default.",
+        DefaultValueFactory = static _ => Environment.ProcessorCount,
+    };
+
+    private static readonly Option<int> Shrink = new("--shrink-seconds")
+    {
+        Description = "CPU time to shrink the failure of a mutant, in seconds; 0 to skip it.",
+        DefaultValueFactory = static _ => 1,
+    };
+
+    private static readonly Option<int> Hang = new("--hang-seconds")
+    {
+        Description = "The CPU time after which an execution counts as hung, in seconds.",
+        DefaultValueFactory = static _ => 30,
+    };
+
+    private static readonly Option<int> Sample = new("--sample")
+    {
+        Description = "The size of a random sample, chosen by --seed; 0 for all mutants.",
+    };
+
+    private static readonly Option<string[]> Only = new("--mutant")
+    {
+        Description = "Only the mutants with these keys, even if they have results.",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    private static readonly Option<string[]> Merge = new("--merge")
+    {
+        Description = "Adds results from other folders of the same sources.",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    private static readonly Option<bool> Held = new("--published")
+    {
+        Description = "Fails if significantly fewer mutants are found than the published score says.",
+    };
+
+    private static readonly Option<bool> KeepBuild = new("--no-build")
+    {
+        Description = "Reuses the build in the folder.",
+    };
+
+    public static Command Create()
+    {
+        var command = new Command(
+            Name, "Mutates Vigil's sources and shows which mutants are found")
+        {
+            Project, ShardOption, Out, Executions, Cpu, Workers, Shrink, Hang, Sample, SearchOptions.Seed, Only,
+            Merge, KeepBuild, Held,
+        };
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
+    {
+        if (Shard.Parse(parsed.GetValue(ShardOption) ?? "") is not { } shard)
+        {
+            return SearchOptions.ReportError(
+                $"--shard: '{parsed.GetValue(ShardOption)}' is not a shard; shards of 4 are 1/4, 2/4, 3/4 and 4/4.");
+        }
+
+        if (SearchOptions.ReadSeed(parsed) is not { } seed)
+        {
+            return ExitCodes.Unusable;
+        }
+
+        var limits = new ScoreLimits(
+            parsed.GetValue(Executions), parsed.GetValue(Cpu), parsed.GetValue(Workers),
+            parsed.GetValue(Shrink), TimeSpan.FromSeconds(parsed.GetValue(Hang)));
+        if (limits is not { Executions: >= 1, CpuSeconds: >= 1, Workers: >= 1 and <= ThreadWorkers.CountMax }
+            || limits.ShrinkSeconds < 0 || limits.Patience < TimeSpan.FromSeconds(1) || parsed.GetValue(Sample) < 0)
+        {
+            return SearchOptions.ReportError(
+                "--executions, --cpu-seconds, --workers and --hang-seconds must be at least 1, --sample and "
+                + "--shrink-seconds at least 0.");
+        }
+
+        if (ScoreBuild.FindRoot(Environment.CurrentDirectory) is not { } root)
+        {
+            return SearchOptions.ReportError(
+                "score mutates Vigil's sources: run it in the repository.");
+        }
+
+        var path = Path.GetFullPath(parsed.GetValue(Out) ?? "");
+        try
+        {
+            return await RunAsync(parsed, root, path, shard, seed, limits, stop);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException
+            or InvalidOperationException)
+        {
+            return SearchOptions.ReportError(failure.Message);
+        }
+    }
+
+    private static async Task<int> RunAsync(
+        ParseResult parsed,
+        string root,
+        string path,
+        Shard shard,
+        ulong seed,
+        ScoreLimits limits,
+        CancellationToken stop)
+    {
+        var folder = new ScoreFolder(path);
+        if (!parsed.GetValue(KeepBuild) || !File.Exists(folder.Program))
+        {
+            ScoreBuild.Make(root, folder, Step);
+        }
+
+        var catalog = folder.ReadCatalog();
+        if (Select(parsed, catalog, seed) is not { } chosen)
+        {
+            return ExitCodes.Unusable;
+        }
+
+        var results = folder.ReadResults(folder.Results);
+        foreach (var other in parsed.GetValue(Merge) ?? [])
+        {
+            foreach (var (id, result) in folder.ReadResults(Path.Combine(other, Path.GetFileName(folder.Results))))
+            {
+                results[id] = result;
+            }
+        }
+
+        var run = new ScoreRun(folder, path, limits);
+        await run.ExploreAsync(Step);
+        var isForced = (parsed.GetValue(Only) ?? []).Length > 0;
+        var waiting = chosen
+            .Where((_, place) => place % shard.Count == shard.Index - 1)
+            .Where(mutant => isForced || !results.ContainsKey(mutant.Id))
+            .ToList();
+        Step($"{waiting.Count:n0} of {chosen.Count:n0} mutants are to be tried");
+        var (done, survived) = (0, 0);
+        var watch = TimeProvider.System.GetTimestamp();
+        var words = new ProgressLabels("mutants", "noticed", "none noticed so far");
+        // The progress bar is only drawn while its work runs on the drawing thread.
+        Progress.Show(waiting.Count, words, onProgress =>
+        {
+            run.TryAsync(waiting, result => Note(result, onProgress), stop).GetAwaiter().GetResult();
+            return done;
+        });
+        var equivalents = Equivalents.Read(root);
+        var table = new ScoreTable(chosen, results, equivalents);
+        Console.Write(table.Write());
+        if (isForced)
+        {
+            foreach (var mutant in chosen.Where(mutant => results.ContainsKey(mutant.Id)))
+            {
+                Console.WriteLine(ScoreTable.Describe(mutant, results[mutant.Id]));
+                foreach (var line in results[mutant.Id].Story)
+                {
+                    Console.WriteLine($"    {line}");
+                }
+            }
+        }
+
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{done:n0} tried now in {TimeProvider.System.GetElapsedTime(watch).TotalMinutes:n1} minutes by "
+            + $"{limits.Workers} processes; at most {limits.Executions:n0} executions or {limits.CpuSeconds} s each."));
+        File.WriteAllText(Path.Combine(path, "score.md"), table.Write());
+        File.WriteAllText(
+            Path.Combine(path, "score.html"), ScorePage.Write(chosen, results, equivalents, root));
+        Console.WriteLine($"{Path.Combine(path, "score.md")} and score.html say which.");
+        return stop.IsCancellationRequested ? ExitCodes.Stopped
+            : parsed.GetValue(Held) ? Hold(table.Of(null), PublishedScore.Read(root))
+            : ExitCodes.Held;
+
+        void Note(TrialResult result, Action<long, long> onProgress)
+        {
+            results[result.Id] = result;
+            survived += result.Verdict == Verdict.Survived ? 1 : 0;
+            onProgress(++done, done - survived);
+        }
+    }
+
+    private static List<SourceMutant>? Select(ParseResult parsed, IReadOnlyList<SourceMutant> catalog, ulong seed)
+    {
+        var projects = parsed.GetValue(Project) ?? [];
+        var known = catalog.Select(mutant => mutant.ShortProject).ToHashSet();
+        if (Array.Find(projects, project => !known.Contains(project)) is { } unknown)
+        {
+            SearchOptions.ReportError(
+                $"--project: there is no '{unknown}'. They are: "
+                + $"{string.Join(", ", known.Order(StringComparer.Ordinal))}.");
+            return null;
+        }
+
+        var keys = parsed.GetValue(Only) ?? [];
+        if (Array.Find(keys, key => catalog.All(mutant => mutant.Key != key)) is { } missing)
+        {
+            SearchOptions.ReportError($"--mutant: no mutant has the key '{missing}'; mutants.json lists them.");
+            return null;
+        }
+
+        var chosen = catalog
+            .Where(mutant => projects.Length == 0 || projects.Contains(mutant.ShortProject))
+            .Where(mutant => keys.Length == 0 || keys.Contains(mutant.Key));
+        var sample = parsed.GetValue(Sample);
+        return sample == 0
+            ? [.. chosen]
+            : [.. chosen.OrderBy(mutant => StepId.Mix(seed, mutant.Hash)).Take(sample)];
+    }
+
+    private static int Hold(ScoreTable.Counts counts, PublishedScore published)
+    {
+        var reached = counts.Killed + counts.Survived;
+        var least = published.LeastOf(reached);
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"{counts.Killed:n0} of {reached:n0} reached mutants were found; at least {least:n0} are expected "
+            + $"(published: {published.Killed:n0} of {published.Reached:n0})."));
+        return counts.Killed >= least ? ExitCodes.Held : ExitCodes.Broken;
+    }
+
+    private static void Step(string what) => Console.Error.WriteLine(what + " …");
+}

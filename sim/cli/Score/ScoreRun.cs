@@ -1,0 +1,132 @@
+using Vigil.Seams;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Mutation.Scoring;
+
+namespace Vigil.Sim.Cli.Score;
+
+/// <summary>The limits of a scoring run.</summary>
+/// <param name="Executions">The maximum number of executions per mutant.</param>
+/// <param name="CpuSeconds">The maximum CPU time per mutant, in seconds.</param>
+/// <param name="Workers">The number of worker processes.</param>
+/// <param name="ShrinkSeconds">
+/// The CPU time for shrinking the story of a detected mutant, in seconds; 0 for no story.
+/// </param>
+/// <param name="Patience">The CPU time after which an execution counts as hung.</param>
+internal sealed record ScoreLimits(int Executions, int CpuSeconds, int Workers, int ShrinkSeconds, TimeSpan Patience);
+
+/// <summary>Distributes mutants to worker processes and stores the results.</summary>
+internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limits)
+{
+    /// <summary>The number of seeds per setup that are run to find out what they reach.</summary>
+    private static readonly int[] Explored = [.. Enum.GetValues<Setup>().Select(ExploredOf)];
+
+    private readonly object _gate = new();
+
+    private static int ExploredOf(Setup setup) => setup switch
+    {
+        Setup.Server => 1_500,
+        Setup.Clusters or Setup.Raft or Setup.Auth => 300,
+        Setup.Storage => 1_000,
+        Setup.Client => 2_000,
+        Setup.Locks or Setup.Recipes => 500,
+        Setup.RangeStreams or Setup.Operators => 50,
+        _ => throw Invariant.Unreachable("Every setup is explored."),
+    };
+
+    /// <summary>Determines which seeds reach which mutants; once for each build.</summary>
+    /// <exception cref="InvalidOperationException">A law was broken without a mutant.</exception>
+    public async Task<ReachMap> ExploreAsync(Action<string> onStep)
+    {
+        if (folder.ReadReach() is { } known)
+        {
+            return known;
+        }
+
+        onStep($"which seeds reach which mutant ({string.Join(", ", Explored)} executions)");
+        using var worker = Start(
+            limits.Patience, ["--explore", .. Explored.Select(count => $"{count}")]);
+        var (_, isHung) = await worker.ReadAsync();
+        return worker.ExitCode == ExitCodes.Held && !isHung && folder.ReadReach() is { } map
+            ? map
+            : throw new InvalidOperationException($"The seeds could not be run: {worker.Errors}");
+    }
+
+    /// <summary>Tests mutants.</summary>
+    /// <param name="mutants">The mutants, in the order to test them.</param>
+    /// <param name="onResult">Called with each result, one call at a time.</param>
+    /// <param name="stop">Starts no further mutants; those in progress are finished.</param>
+    public async Task TryAsync(IEnumerable<SourceMutant> mutants, Action<TrialResult> onResult, CancellationToken stop)
+    {
+        var waiting = new Queue<SourceMutant>(mutants);
+        var fingerprint = folder.Fingerprint;
+        await using var results = new StreamWriter(folder.Results, append: true) { AutoFlush = true };
+        await Task.WhenAll(Enumerable.Range(0, limits.Workers).Select(_ => WorkAsync()));
+
+        async Task WorkAsync()
+        {
+            ScoreWorker? worker = null;
+            while (!stop.IsCancellationRequested && Next() is { } mutant)
+            {
+                worker ??= Start(limits.Patience);
+                var (result, isAlive) = await TryAsync(worker, mutant);
+                lock (_gate)
+                {
+                    results.WriteLine(ScoreFolder.LineOf(fingerprint, result));
+                    onResult(result);
+                }
+
+                if (!isAlive)
+                {
+                    worker.Dispose();
+                    worker = null;
+                }
+            }
+
+            worker?.Dispose();
+        }
+
+        SourceMutant? Next()
+        {
+            lock (_gate)
+            {
+                return waiting.TryDequeue(out var next) ? next : null;
+            }
+        }
+    }
+
+    private async Task<(TrialResult Result, bool IsAlive)> TryAsync(ScoreWorker worker, SourceMutant mutant)
+    {
+        var begin = TimeProvider.System.GetTimestamp();
+        worker.Send(mutant);
+        var (line, isHung) = await worker.ReadAsync();
+        if (line is not null)
+        {
+            var result = ScoreFolder.Parse<TrialResult>(line);
+            if (result.Verdict != Verdict.Killed || limits.ShrinkSeconds == 0)
+            {
+                return (result, true);
+            }
+
+            // Run the failure once more to get its story. If the mutant ends the process this time, it still counts
+            // as detected.
+            var (told, _) = await worker.ReadAsync();
+            return told is null ? (result, false) : (ScoreFolder.Parse<TrialResult>(told), true);
+        }
+
+        var how = isHung ? TrialResult.Watchdog
+            : worker.ExitCode == ExitCodes.Hung || worker.Errors.Contains("OutOfMemory", StringComparison.Ordinal)
+                ? TrialResult.Memory
+            : worker.ExitCode == ExitCodes.Unusable
+                ? throw new InvalidOperationException($"A process could not try mutants: {worker.Errors}")
+            : TrialResult.Crash;
+        var seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
+        return (TrialResult.Ended(mutant.Id, mutant.Key, how, 0, seconds), false);
+    }
+
+    private ScoreWorker Start(TimeSpan patience, params IEnumerable<string> more) => new(
+        folder, path, patience,
+        [
+            "--executions", $"{limits.Executions}", "--cpu-seconds", $"{limits.CpuSeconds}",
+            "--shrink-seconds", $"{limits.ShrinkSeconds}", .. more,
+        ]);
+}

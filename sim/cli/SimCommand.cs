@@ -1,0 +1,109 @@
+using System.CommandLine;
+using Vigil.Cli;
+using Vigil.Sim.Cli.Audit;
+using Vigil.Sim.Cli.Compare;
+using Vigil.Sim.Cli.Exhaust;
+using Vigil.Sim.Cli.Museum;
+using Vigil.Sim.Cli.Mutation;
+using Vigil.Sim.Cli.Run;
+using Vigil.Sim.Cli.Score;
+using Vigil.Sim.Cli.Sweeps;
+using Vigil.Sim.Cli.Tests;
+using Vigil.Sim.Engine.Determinism;
+
+namespace Vigil.Sim.Cli;
+
+/// <summary>The root command.</summary>
+internal static class SimCommand
+{
+    private static readonly HelpPage Help = new(ThisProgram.Name, static command => command is RootCommand
+        ? $"Each command has a help with examples: {ThisProgram.Name} run --help"
+        : "");
+
+    /// <summary>Runs a command line.</summary>
+    /// <returns>The exit code, one of <see cref="ExitCodes"/>.</returns>
+    public static async Task<int> RunAsync(string[] args)
+    {
+        var parsed = Create().Parse(args);
+        var command = parsed.CommandResult.Command;
+        if (CommandErrors.Find(parsed) is { } error)
+        {
+            await Console.Error.WriteLineAsync(error);
+            await Console.Error.WriteLineAsync($"For help: {ThisProgram.Name} {PathOf(command)}--help");
+            return ExitCodes.Unusable;
+        }
+
+        try
+        {
+            return await parsed.InvokeAsync(new InvocationConfiguration
+            {
+                EnableDefaultExceptionHandler = false,
+                ProcessTerminationTimeout = TerminationTimeout(command),
+            });
+        }
+        catch (OperationCanceledException)
+        {
+            return ExitCodes.Stopped;
+        }
+        catch (Exception failure) when (failure.GetBaseException() is NotDeterministicException leak)
+        {
+            await Console.Error.WriteLineAsync(leak.Message);
+            return ExitCodes.Diverged;
+        }
+        catch (Exception failure)
+        {
+            // The runtime's own exit code would mean that a law was broken.
+            await Console.Error.WriteLineAsync($"This is a bug of the simulator; please report it.\n{failure}");
+            return ExitCodes.Unusable;
+        }
+    }
+
+    /// <summary>The names of a command and those above it, such as <c>audit replay</c>.</summary>
+    public static string PathOf(Command command) => string.Concat(command.Parents.OfType<Command>()
+        .Where(parent => parent is not RootCommand).Append(command).Where(one => one is not RootCommand)
+        .Select(one => one.Name + " "));
+
+    /// <summary>Creates all commands.</summary>
+    public static RootCommand Create()
+    {
+        var root = new RootCommand(
+            "Finds races in your own .NET tests, and replays them. The same search tests Vigil itself.")
+        {
+            RunCommand.Create(),
+            CheckCommand.Create(),
+            ReplayCommand.Create(),
+            ShrinkCommand.Create(),
+            ExplainCommand.Create(),
+            SweepCommand.Create(),
+            MergeCommand.Create(),
+            ExhaustCommand.Create(),
+            RaftCommand.Create(),
+            MutantsCommand.Create(),
+            MuseumCommand.Create(),
+            CompareCommand.Create(),
+            BenchCommand.Create(),
+            ScoreCommand.Create(),
+            AuditCommand.Create(),
+            ScoreWorkerCommand.Create(),
+        };
+        HelpPage.Group(root, "Your tests", "run", "check", "replay", "explain");
+        HelpPage.Group(
+            root, "Vigil's simulation", "shrink", "sweep", "merge", "exhaust", "raft", "mutants", "museum", "compare",
+            "bench", "score");
+        HelpPage.Group(root, "Servers", "audit");
+        Examples.AddTo(root);
+        Help.AddTo(root);
+        root.SetAction(parsed => Help.Invoke(parsed));
+        return root;
+    }
+
+    /// <summary>The time that a command gets to finish after SIGINT or SIGTERM.</summary>
+    /// <remarks>
+    /// Commands that manage processes and file systems finish the current work and clean up; the others can be ended
+    /// at any time without leaving anything behind.
+    /// </remarks>
+    public static TimeSpan TerminationTimeout(Command command) =>
+        command.Parents.Append(command).Any(one => one.Name is AuditCommand.Name or ScoreCommand.Name)
+            ? TimeSpan.FromMinutes(3)
+            : TimeSpan.FromSeconds(2);
+}

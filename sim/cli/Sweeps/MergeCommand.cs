@@ -1,0 +1,107 @@
+using System.CommandLine;
+using System.Globalization;
+using Vigil.Sim.Harness.Search.Sweeps;
+
+namespace Vigil.Sim.Cli.Sweeps;
+
+/// <summary><c>sim merge</c>: merges the results of the parts that <c>sim sweep</c> wrote.</summary>
+internal static class MergeCommand
+{
+    private static readonly Argument<string> FolderArgument = new("folder")
+    {
+        Description = "The folder with the shards.",
+    };
+
+    private static readonly Option<string> Out = new("--out", "-o")
+    {
+        Description = "A file for the merged result.",
+    };
+
+    private static readonly Option<Form> As = new("--write-out", "-w")
+    {
+        Description = "The output format: simple for tables, or json.",
+    };
+
+    private static readonly Option<bool> Partial = new("--partial")
+    {
+        Description = "Merge although shards are missing or unfinished.",
+    };
+
+    /// <summary>The output format.</summary>
+    private enum Form
+    {
+        Simple,
+        Json,
+    }
+
+    public static Command Create()
+    {
+        var command = new Command("merge", "Merges the shards of a sweep. Exits with 1 if a law was broken")
+        {
+            FolderArgument, Out, As, Partial,
+        };
+        command.SetAction(parsed =>
+        {
+            var folder = parsed.GetRequiredValue(FolderArgument);
+            try
+            {
+                return Run(folder, parsed.GetValue(Out), parsed.GetValue(As), parsed.GetValue(Partial));
+            }
+            catch (SweepFormatException failure)
+            {
+                return SearchOptions.ReportError(failure.Message);
+            }
+            catch (SweepMergeException failure)
+            {
+                return SearchOptions.ReportError($"{folder} can't be merged. {failure.Message}");
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+            {
+                return SearchOptions.ReportError($"{folder} can't be merged: {failure.Message}");
+            }
+        });
+        return command;
+    }
+
+    private static int Run(string path, string? target, Form form, bool isPartialAllowed)
+    {
+        if (target is not null && File.Exists(target) && !SweepFile.IsMerged(File.ReadAllBytes(target)))
+        {
+            return SearchOptions.ReportError(
+                $"--out: {target} exists and is not a merged sweep; it was left unchanged.");
+        }
+
+        var folder = new SweepFolder(path);
+        var merge = new SweepMerge(isPartialAllowed);
+        foreach (var shard in merge.Order(folder.Shards()))
+        {
+            merge.Add(folder.Load(shard) ?? throw new IOException($"{shard.FileName} has gone"));
+        }
+
+        var plan = merge.Plan ?? throw new InvalidOperationException("A sweep of no shards has been joined.");
+        var answer = merge.Answer;
+        if (target is not null)
+        {
+            SweepFolder.Write(target, SweepFile.WriteMerged(plan, answer));
+        }
+
+        if (answer.Counts.Executions < plan.Executions)
+        {
+            Console.Error.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"Partial: {answer.Counts.Executions:n0} of {plan.Executions:n0} executions."));
+        }
+
+        if (form == Form.Json)
+        {
+            using var output = Console.OpenStandardOutput();
+            output.Write(SweepFile.WriteMerged(plan, answer));
+        }
+        else
+        {
+            SweepTables.Print(answer, plan, path);
+        }
+
+        return answer.BrokenCount > 0 ? ExitCodes.Broken : ExitCodes.Held;
+    }
+}

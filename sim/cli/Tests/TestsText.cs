@@ -1,0 +1,103 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Vigil.Sim.Harness.Reports;
+
+namespace Vigil.Sim.Cli.Tests;
+
+/// <summary>The formats of <c>--output</c>.</summary>
+internal enum TestsFormat
+{
+    /// <summary>For people.</summary>
+    Text,
+
+    /// <summary>One object on a line for each test.</summary>
+    Json,
+}
+
+/// <summary>Writes the verdicts of tests.</summary>
+internal static class TestsText
+{
+    private const string Indent = "        ";
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Web)
+    {
+        Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    };
+
+    /// <summary>A verdict for people: one line, and then all that there is to say.</summary>
+    public static string AsText(TestVerdict verdict)
+    {
+        var result = verdict.Result;
+        var counts =
+            string.Create(CultureInfo.InvariantCulture, $"{result.Counted}, {verdict.Took.TotalSeconds:0.0} s");
+        var first = verdict.Outcome switch
+        {
+            Outcome.Passed => $"passed  {result.Test}: {counts}; {Explored(verdict)}",
+            Outcome.Broken => $"BROKEN  {result.Test}: {counts}",
+            Outcome.Race => $"RACE    {result.Test}: {counts}",
+            Outcome.NotSearched => $"not searched  {result.Test}: {verdict.Message}",
+            Outcome.Unfinished => $"UNFINISHED  {result.Test}: {verdict.Message}",
+            _ => $"stopped  {result.Test}: {counts}. {verdict.Message ?? "None has failed."}",
+        };
+        return $"{first}\n{string.Concat(result.Remarks.Select(static remark => $"{Indent}{remark}\n"))}"
+            + (Report(verdict) is { } report ? $"\n{report}\n\n" : "");
+    }
+
+    /// <summary>A verdict for programs.</summary>
+    public static string AsJson(TestVerdict verdict) => JsonSerializer.Serialize(
+        new
+        {
+            verdict.Result.Test,
+            verdict.Outcome,
+            verdict.Result.Executions,
+            Seconds = Math.Round(verdict.Took.TotalSeconds, 3),
+            Explored = verdict.Outcome == Outcome.Passed ? Explored(verdict) : null,
+            verdict.Message,
+            verdict.Result.Failure?.Found.StackTrace,
+            verdict.Result.Remarks,
+            verdict.Files?.Schedule,
+            verdict.Files?.Page,
+            Report = Report(verdict),
+        },
+        Json) + "\n";
+
+    /// <summary>The failure in full, with the command that replays it; null for none.</summary>
+    public static string? Report(TestVerdict verdict) => verdict.Files is var (schedule, page)
+        ? verdict.Result.Failure?.Tell(page, FailureText.CommandFor(schedule, ThisProgram.Name))
+        : null;
+
+    /// <summary>The last lines, after some of a number of tests have begun.</summary>
+    public static string Summary(IReadOnlyList<TestVerdict> verdicts, int tests)
+    {
+        var (red, passed) = (verdicts.Count(static one => one.IsRed), Count(Outcome.Passed));
+        var text = new StringBuilder().AppendLine(
+            passed == tests ? $"All {tests:n0} tests passed."
+            : red > 0 ? $"{red:n0} of {tests:n0} tests failed or have a data race."
+            : $"None of {tests:n0} tests failed; {passed:n0} passed.");
+        (int Count, string What)[] others =
+        [
+            (Count(Outcome.NotSearched), "could not be searched, for the reasons above"),
+            (Count(Outcome.Unfinished), "could not be run to the end, so their result is unknown"),
+            (Count(Outcome.Stopped) + tests - verdicts.Count, "were stopped, or had not begun"),
+        ];
+        foreach (var (count, what) in others.Where(static other => other.Count > 0))
+        {
+            text.AppendLine(CultureInfo.InvariantCulture, $"{count:n0} {what}.");
+        }
+
+        return text.ToString();
+
+        int Count(Outcome outcome) => verdicts.Count(one => one.Outcome == outcome);
+    }
+
+    /// <summary>What the search of a test that passed has explored.</summary>
+    public static string Explored(TestVerdict verdict) => verdict.Result.All switch
+    {
+        null => verdict.Result.Explored,
+        { IsComplete: true } => "all schedules were run, except equivalent ones",
+        _ => "not all schedules were run: increase -n",
+    };
+}

@@ -1,0 +1,75 @@
+using System.Runtime.CompilerServices;
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Server;
+using Vigil.Sim.Harness.Checks.Oracle;
+
+namespace Vigil.Sim.Harness.Checks;
+
+/// <summary>
+/// Checks that an answer is true in the step in which a member gives it. When a client could look, it has usually
+/// become true by itself.
+/// </summary>
+/// <param name="name">The member's name.</param>
+/// <param name="member">The member.</param>
+/// <param name="written">The highest revision of a put that any member has confirmed.</param>
+/// <param name="fail">Called for each violation.</param>
+internal sealed class AnswerCheck(string name, LocalMember member, StrongBox<long> written, Action<Law, string> fail)
+{
+    /// <summary>Called before a unary call is served; the result is called with its response or refusal.</summary>
+    public Action<object>? OnCalled(string method, object request)
+    {
+        if (!method.StartsWith("/etcdserverpb.", StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var (before, writtenBefore) = (member.Cluster.Status, written.Value);
+        return answer =>
+        {
+            var mustRefuse = before.IsLearner && request is not (StatusRequest or RangeRequest { Serializable: true });
+            if (mustRefuse != (answer is RpcException refusal && StatusCheck.IsOfLearner(refusal)))
+            {
+                var (role, said) = (before.IsLearner ? "learner" : "voter", (answer as RpcException)?.Status ?? answer);
+                fail(Law.Compatible, $"{name} is a {role}, and answered {method} with {said}.");
+            }
+
+            switch (request, answer)
+            {
+                case (MoveLeaderRequest move, MoveLeaderResponse):
+                    CheckMoved(move.TargetID, before);
+                    break;
+                case (_, PutResponse put):
+                    written.Value = Math.Max(written.Value, put.Header.Revision);
+                    break;
+                case (LeaseTimeToLiveRequest { Keys: true }, LeaseTimeToLiveResponse keys)
+                    when keys.Header.Revision < writtenBefore:
+                    fail(Law.Reported, $"{name} lists a lease's keys without the put at {writtenBefore}: {keys}.");
+                    break;
+                case (CompactionRequest { Physical: true } compaction, CompactionResponse):
+                    CheckFreed(compaction.Revision);
+                    break;
+            }
+        };
+    }
+
+    /// <summary>The target must lead, unless there has been another election since the one that it won.</summary>
+    private void CheckMoved(ulong target, ClusterStatus before)
+    {
+        var now = member.Cluster.Status;
+        if (now.Leader != target && now.Term <= before.Term + (now.Leader == 0 ? 0 : 1))
+        {
+            fail(Law.Reported, $"{name} confirmed that {target:x} leads, but its leader is {now.Leader:x}.");
+        }
+    }
+
+    private void CheckFreed(long revision)
+    {
+        var store = member.Store;
+        var before = store.ReadStats();
+        if (before.CompactRevision == revision && (store.Scrub(int.MaxValue / 2) || store.SizeBytes < before.SizeBytes))
+        {
+            fail(Law.MemoryFreed, $"{name} confirmed a physical compaction at {revision} before its memory was free.");
+        }
+    }
+}

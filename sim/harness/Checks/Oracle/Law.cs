@@ -1,0 +1,224 @@
+namespace Vigil.Sim.Harness.Checks.Oracle;
+
+/// <summary>
+/// A guarantee of the system, identified by name. There is one instance per law; compare by reference.
+/// </summary>
+public sealed class Law
+{
+    private Law(string name, string guarantee)
+    {
+        Name = name;
+        Guarantee = guarantee;
+    }
+
+    /// <summary>
+    /// Every response is consistent with a single order of writes, given by their revisions, that respects real time.
+    /// </summary>
+    public static Law LinearizableRevisions { get; } = new(
+        nameof(LinearizableRevisions),
+        "Each write takes the next revision, each response matches the store at its revision, and this order respects "
+        + "real time.");
+
+    /// <summary>Events arrive in revision order.</summary>
+    public static Law Ordered { get; } = new(
+        nameof(Ordered), "A watch delivers events in revision order.");
+
+    /// <summary>No event is delivered twice.</summary>
+    public static Law Unique { get; } = new(nameof(Unique), "A watch never delivers an event twice.");
+
+    /// <summary>No event is lost.</summary>
+    public static Law Reliable { get; } = new(
+        nameof(Reliable), "A watch delivers events without gaps.");
+
+    /// <summary>The events of one revision are delivered together.</summary>
+    public static Law Atomic { get; } = new(
+        nameof(Atomic), "A watch delivers all events of a revision in one response.");
+
+    /// <summary>A new stream resumes where the previous one ended.</summary>
+    public static Law Resumable { get; } = new(
+        nameof(Resumable), "After a reconnect, a watch continues with the event after the last one delivered.");
+
+    /// <summary>A progress notification means that all events up to its revision were delivered.</summary>
+    public static Law Bookmarkable { get; } = new(
+        nameof(Bookmarkable),
+        "A progress notification means that everything up to its revision was delivered: its revision never decreases, "
+        + "and no event at or below it follows.");
+
+    /// <summary>Only requested events are delivered.</summary>
+    public static Law Filtered { get; } = new(
+        nameof(Filtered), "A watch delivers only changes to its keys, and no event types that it filters out.");
+
+    /// <summary>Events match the changes that were made.</summary>
+    public static Law Faithful { get; } = new(
+        nameof(Faithful), "Every event is a change that happened, with the right key, value and revisions.");
+
+    /// <summary>prev_kv is the pair before the change.</summary>
+    public static Law PrevKvRight { get; } = new(
+        nameof(PrevKvRight),
+        "An event carries the previous key-value pair exactly when it was requested and existed; only a compaction may "
+        + "remove it.");
+
+    /// <summary>Creations can be distinguished from modifications.</summary>
+    public static Law IsCreateRight { get; } = new(
+        nameof(IsCreateRight),
+        "An event's create_revision equals its mod_revision exactly when the put created the key.");
+
+    /// <summary>A watch delivers nothing from before its start revision.</summary>
+    public static Law NothingBelowStart { get; } = new(
+        nameof(NothingBelowStart), "A watch delivers nothing below its start revision.");
+
+    /// <summary>Compaction errors are reported exactly when history is missing.</summary>
+    public static Law CompactionError { get; } = new(
+        nameof(CompactionError),
+        "A read, a compaction or a watch gets the compaction error exactly when it needs compacted history, and a "
+        + "watch is told the revision from which it can resume.");
+
+    /// <summary>The store's state can be rebuilt from a watch.</summary>
+    public static Law StateRebuilt { get; } = new(
+        nameof(StateRebuilt),
+        "The snapshot that a watch delivers in place of compacted history is the store's state at its revision, and "
+        + "later events continue from there.");
+
+    /// <summary>Resuming from a saved position loses no events.</summary>
+    public static Law CursorKept { get; } = new(
+        nameof(CursorKept), "After its consumer crashes, a watch delivers everything again that was not processed.");
+
+    /// <summary>A lease does not expire before its TTL.</summary>
+    public static Law LeaseKept { get; } = new(
+        nameof(LeaseKept),
+        "No lease expires, and none of its keys is deleted, before the TTL of its last acknowledged renewal is over.");
+
+    /// <summary>An expired or revoked lease does not exist any more.</summary>
+    public static Law LeaseEnds { get; } = new(
+        nameof(LeaseEnds),
+        "A lease that is revoked or no longer renewed ends, all its keys are deleted at one revision, and no key can "
+        + "be attached to it again.");
+
+    /// <summary>Memory for buffered events is bounded.</summary>
+    public static Law MemoryBounded { get; } = new(
+        nameof(MemoryBounded), "Events that wait for readers never use more memory than configured.");
+
+    /// <summary>Compaction frees memory.</summary>
+    public static Law MemoryFreed { get; } = new(
+        nameof(MemoryFreed),
+        "After a compaction and a scrub, a store uses as much memory as a new store with the same content.");
+
+    /// <summary>Automatic compaction keeps the configured history.</summary>
+    public static Law HistoryKept { get; } = new(
+        nameof(HistoryKept),
+        "Members that compact by a policy keep at least the history that it guarantees, and drop the rest in time.");
+
+    /// <summary>Alarms are raised and enforced correctly.</summary>
+    public static Law QuotaKept { get; } = new(
+        nameof(QuotaKept),
+        "A member refuses requests that it has no room for, requests that add data while it knows of a NOSPACE alarm, "
+        + "and all writes while it knows of a CORRUPT alarm, and nothing else; each alarm is raised for a reason, and "
+        + "stays until it is disarmed.");
+
+    /// <summary>Equal hashes mean equal histories.</summary>
+    public static Law HashRight { get; } = new(
+        nameof(HashRight),
+        "A hash at a revision covers the history up to it and nothing later, and is the same on every member.");
+
+    /// <summary>Status reports are accurate.</summary>
+    public static Law Reported { get; } = new(
+        nameof(Reported), "What a server reports about itself, its members, leases and content is true.");
+
+    /// <summary>The server is compatible with etcd's clients.</summary>
+    public static Law Compatible { get; } = new(
+        nameof(Compatible),
+        "A server refuses the same requests as etcd, with the same codes and messages, and answers all others; without "
+        + "a leader, it refuses clients that require one.");
+
+    /// <summary>Synced watches don't wait for unsynced ones.</summary>
+    public static Law NotStarved { get; } = new(
+        nameof(NotStarved),
+        "A live watch with events to deliver waits for at most one turn of each other watch on its stream.");
+
+    /// <summary>Responses on a stream match the order of their requests.</summary>
+    public static Law AnsweredInOrder { get; } = new(
+        nameof(AnsweredInOrder),
+        "A watch stream answers its requests in order, with one answer each; only a progress request may be answered "
+        + "later, while a watch is behind.");
+
+    /// <summary>Idle watches receive progress notifications.</summary>
+    public static Law ProgressNotified { get; } = new(
+        nameof(ProgressNotified),
+        "An idle watch that wants progress notifications gets one from each server that it is connected to for longer "
+        + "than the interval; one that requests progress gets an answer.");
+
+    /// <summary>Every call gets a response.</summary>
+    public static Law Answered { get; } = new(
+        nameof(Answered),
+        "A member answers every request within the request time-out, if only with an error, whatever its disk and the "
+        + "other members do.");
+
+    /// <summary>The client library respects its user's deadlines.</summary>
+    public static Law InTime { get; } = new(
+        nameof(InTime),
+        "A client's call ends within its time-out, or as soon as its user cancels it, and reports which; a watch ends "
+        + "only when its user or the server ends it.");
+
+    /// <summary>Clients back off from failing servers.</summary>
+    public static Law BacksOff { get; } = new(
+        nameof(BacksOff),
+        "A client that finds no server pauses before it tries again, longer after each failure up to a limit, and "
+        + "sends no request more often than its options allow.");
+
+    /// <summary>Watches that can share a server watch do.</summary>
+    public static Law Shares { get; } = new(
+        nameof(Shares),
+        "A client that merges watches uses one server watch where the range of one covers another's, and only there.");
+
+    /// <summary>The cluster stays available when it loses one member.</summary>
+    public static Law Available { get; } = new(
+        nameof(Available),
+        "While one member of three or more is lost and everything else works, clients that know another one are "
+        + "served: their writes and reads are answered, and their watches continue, whatever membership changes an "
+        + "operator requests meanwhile.");
+
+    /// <summary>Once faults are healed, everything is delivered.</summary>
+    public static Law Convergence { get; } = new(
+        nameof(Convergence), "Once all faults are healed, every live watch gets every event, and the members agree.");
+
+    /// <summary>Members hold identical data.</summary>
+    public static Law MembersAgree { get; } = new(
+        nameof(MembersAgree),
+        "Members that have applied the same entries hold the same keys, history, leases, alarms and members.");
+
+    /// <summary>The peer port accepts only members.</summary>
+    public static Law Proven { get; } = new(
+        nameof(Proven), "Members that share a secret serve nobody without it at their peer ports.");
+
+    /// <summary>No message can crash a member.</summary>
+    public static Law Refused { get; } = new(
+        nameof(Refused), "A member refuses every message at its peer port that no correct member sends.");
+
+    /// <summary>No resources are leaked.</summary>
+    public static Law NoLeak { get; } = new(
+        nameof(NoLeak), "At the end no task, watcher, stream or timer is left, and no queue has exceeded its limit.");
+
+    /// <summary>The code's internal invariants hold.</summary>
+    public static Law InvariantHeld { get; } = new(
+        nameof(InvariantHeld),
+        "No invariant is violated, and the code throws exactly the exceptions that it documents.");
+
+    /// <summary>All laws.</summary>
+    public static IReadOnlyList<Law> All { get; } =
+    [
+        LinearizableRevisions, Ordered, Unique, Reliable, Atomic, Resumable, Bookmarkable, Filtered, Faithful,
+        PrevKvRight, IsCreateRight, NothingBelowStart, CompactionError, StateRebuilt, CursorKept, LeaseKept, LeaseEnds,
+        MemoryBounded, MemoryFreed, HistoryKept, QuotaKept, HashRight, Reported, Compatible, NotStarved,
+        AnsweredInOrder, ProgressNotified, Answered, InTime, BacksOff, Shares, Available, Convergence, MembersAgree,
+        Proven, Refused, NoLeak, InvariantHeld,
+    ];
+
+    /// <summary>A single word, for tables and file names.</summary>
+    public string Name { get; }
+
+    /// <summary>The guarantee as a sentence.</summary>
+    public string Guarantee { get; }
+
+    /// <summary>Returns the name.</summary>
+    public override string ToString() => Name;
+}

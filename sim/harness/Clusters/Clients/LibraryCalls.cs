@@ -1,0 +1,75 @@
+using Vigil.Client;
+using Vigil.Model;
+using Vigil.Seams;
+using KeyRange = Vigil.Model.KeyRange;
+
+namespace Vigil.Sim.Harness.Clusters.Clients;
+
+/// <summary>
+/// Sends requests through the client library, using either the full API or its shorthand methods for simple requests.
+/// </summary>
+internal sealed class LibraryCalls(VigilClient client)
+{
+    private int _calls;
+
+    /// <summary>Sends a request. Every other simple one uses the shorthand method.</summary>
+    public Task<Response> SendAsync(Request request, CancellationToken stop)
+    {
+        _calls++;
+        return (_calls % 2 == 0 ? SendShorthand(request, stop) : null) ?? SendInFullAsync(request, stop);
+    }
+
+    /// <summary>Sends a simple request by its shorthand method; null if there is none.</summary>
+    private Task<Response>? SendShorthand(Request request, CancellationToken stop) => request switch
+    {
+        PutRequest { PrevKv: false, Lease: 0, IgnoreValue: false, IgnoreLease: false } put =>
+            AnswerAsync(PutAsync(put, stop), ModelMapping.FromApi),
+        RangeRequest range when range == new RangeRequest(range.Range) =>
+            AnswerAsync(client.GetAsync(Select(range.Range), stop), ModelMapping.FromApi),
+        DeleteRangeRequest { PrevKv: false } delete =>
+            AnswerAsync(client.DeleteAsync(Select(delete.Range), stop), ModelMapping.FromApi),
+        _ => null,
+    };
+
+    private async Task<Response> SendInFullAsync(Request request, CancellationToken stop) => request switch
+    {
+        PutRequest put => ModelMapping.FromApi(await client.PutAsync(ModelMapping.ToApi(put), stop)),
+        DeleteRangeRequest delete => ModelMapping.FromApi(await client.DeleteAsync(ModelMapping.ToApi(delete), stop)),
+        RangeRequest range => ModelMapping.FromApi(await client.GetAsync(ModelMapping.ToApi(range), stop)),
+        TxnRequest txn => ModelMapping.FromApi(await client.TxnAsync(ModelMapping.ToApi(txn), stop)),
+        CompactRequest compact => new CompactResponse(
+            (await client.CompactAsync(ToApi(compact), stop)).Header.Revision),
+        LeaseGrantRequest grant => ModelMapping.FromApi(
+            await client.GrantLeaseAsync(new Api.LeaseGrantRequest { ID = grant.Id, TTL = grant.Seconds }, stop)),
+        LeaseRevokeRequest revoke => new LeaseRevokeResponse(
+            (await client.RevokeLeaseAsync(revoke.Id, stop)).Header.Revision),
+        LeaseKeepAliveRequest keep => ModelMapping.FromApi(await client.KeepLeaseAliveOnceAsync(keep.Id, stop)),
+        _ => throw Invariant.Unreachable("Every request is covered."),
+    };
+
+    private static async Task<Response> AnswerAsync<T>(Task<T> call, Func<T, Response> translate) =>
+        translate(await call);
+
+    private Task<Api.PutResponse> PutAsync(PutRequest put, CancellationToken stop) =>
+        IsText(put.Key) && IsText(put.Value)
+            ? client.PutAsync(put.Key.ToString(), put.Value.ToString(), stop)
+            : client.PutAsync(put.Key.Span.ToArray(), put.Value.Span.ToArray(), stop);
+
+    /// <summary>Converts a range to the selector that a user would write.</summary>
+    private static KeySelector Select(KeyRange range) =>
+        range == KeyRange.All ? KeySelector.All
+        : range.IsSingleKey ? IsText(range.Key) ? range.Key.ToString() : KeySelector.Exactly(range.Key.Span)
+        : range == KeyRange.Prefix(range.Key) ? KeySelector.Prefix(range.Key.Span)
+        : !IsText(range.Key) ? new KeySelector(ModelMapping.ToApi(range.Key), ModelMapping.ToApi(range.RangeEnd))
+        : range.IsUnbounded ? KeySelector.From(range.Key.ToString())
+        : IsText(range.RangeEnd) ? KeySelector.Between(range.Key.ToString(), range.RangeEnd.ToString())
+        : new KeySelector(ModelMapping.ToApi(range.Key), ModelMapping.ToApi(range.RangeEnd));
+
+    /// <summary>Whether the bytes are non-empty printable text.</summary>
+    private static bool IsText(Blob bytes) =>
+        !bytes.IsEmpty && !bytes.Span.ContainsAnyExceptInRange((byte)' ', (byte)'~');
+
+    /// <summary>Every other compaction waits until the memory has been freed.</summary>
+    private static Api.CompactionRequest ToApi(CompactRequest compact) =>
+        new() { Revision = compact.Revision, Physical = compact.Revision % 2 == 0 };
+}

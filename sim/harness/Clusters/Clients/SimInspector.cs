@@ -1,0 +1,208 @@
+using System.Security.Cryptography;
+using Grpc.Core;
+using Vigil.Client;
+using Vigil.Core;
+using Vigil.Seams;
+using Vigil.Server;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Workloads;
+
+namespace Vigil.Sim.Harness.Clusters.Clients;
+
+/// <summary>Checks what a server reports about itself against what is known from outside.</summary>
+internal sealed class SimInspector(
+    IServers servers, VigilClient client, SimProcess process, SimNetwork network, HistoryRecorder history,
+    LeaseBook leases, Action<Law, string> fail)
+{
+    /// <summary>
+    /// The maximum number of seconds by which a server may extend a TTL, either at the grant or after an election.
+    /// Both follow from its timeouts.
+    /// </summary>
+    private const long GraceMax = 30;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    /// <summary>Performs one check. A server that does not respond in time is not judged.</summary>
+    public async Task LookAsync(LookStep step)
+    {
+        var member = step.Member % servers.Names.Count;
+        var server = network.Connect(process, servers.Names[member]);
+        using var patience = new CancellationTokenSource(Patience, process.Clock);
+        var options = new CallOptions(cancellationToken: patience.Token);
+        try
+        {
+            await (step.What switch
+            {
+                LookAt.Status => LookAtStatusAsync(new Api.Maintenance.MaintenanceClient(server), member, options),
+                LookAt.Members => LookAtMembersAsync(new Api.Cluster.ClusterClient(server), member, options),
+                LookAt.Leases => LookAtLeasesAsync(new Api.Lease.LeaseClient(server), member, options),
+                LookAt.Lease => LookAtLeaseAsync(
+                    new Api.Lease.LeaseClient(server), member, leases.Find(step.Lease), options),
+                LookAt.Snapshot => LookAtSnapshotAsync(patience.Token),
+                LookAt.Room => DefragmentAsync(new Api.Maintenance.MaintenanceClient(server), options),
+                _ => throw Invariant.Unreachable("Every look is covered."),
+            });
+        }
+        catch (RpcException failure) when (!Api.BrokenConnection.Ended(failure))
+        {
+            StatusCheck.Check(failure, ModelMapping.OutcomeOf(failure), step, fail);
+        }
+        catch (RpcException)
+        {
+            // The connection broke before anything was reported.
+        }
+    }
+
+    private async Task LookAtStatusAsync(Api.Maintenance.MaintenanceClient server, int member, CallOptions options)
+    {
+        using var call = server.StatusAsync(new Api.StatusRequest(), options);
+        var status = await call.ResponseAsync;
+        CheckHeader(member, status.Header);
+        Check(status.Version == Versions.Served, status);
+        Check(status.DbSize == status.DbSizeInUse && status.DbSize >= 0 && status.DbSizeQuota >= 0, status);
+        Check(status.Leader == 0 || IsMember(status.Leader), status);
+        Check(status.RaftAppliedIndex <= status.RaftIndex, status);
+        Check(status.Leader != 0 || status.Errors.Contains(Api.EtcdErrors.NoLeader.Message), status);
+        Check(status.Leader == 0 || !status.Errors.Contains(Api.EtcdErrors.NoLeader.Message), status);
+    }
+
+    private async Task LookAtMembersAsync(Api.Cluster.ClusterClient server, int member, CallOptions options)
+    {
+        using var call = server.MemberListAsync(new Api.MemberListRequest(), options);
+        var list = await call.ResponseAsync;
+        // The header has no revision, as in etcd.
+        Check(Serves(member, list.Header.MemberId) && IsTermOf(list.Header), list);
+        Check(list.Members.Count > 0, list);
+        Check(list.Members.Select(other => other.ID).Distinct().Count() == list.Members.Count, list);
+        foreach (var other in list.Members)
+        {
+            var known = servers is ClusterHost cluster
+                ? cluster.Members.FirstOrDefault(host => host.Identity.MemberId == other.ID)?.Identity
+                : ServerHost.Identity;
+
+            // A cluster member publishes its client URLs once it has started. Its name is published then too, unless
+            // it is an initial member.
+            var mayLack = servers is ClusterHost;
+            Check(known is null || (mayLack && other.Name.Length == 0) || other.Name == known.Name, list);
+            Check(
+                known is null || (mayLack && other.ClientURLs.Count == 0)
+                || other.ClientURLs.SequenceEqual(known.ClientUrls), list);
+            Check(known is null || other.PeerURLs.SequenceEqual(known.PeerUrls), list);
+        }
+    }
+
+    private async Task LookAtLeasesAsync(Api.Lease.LeaseClient server, int member, CallOptions options)
+    {
+        using var call = server.LeaseLeasesAsync(new Api.LeaseLeasesRequest(), options);
+        var list = await call.ResponseAsync;
+        CheckHeader(member, list.Header);
+        Check(list.Leases.All(lease => leases.TimesOf(lease.ID).Count > 0), list);
+        Check(list.Leases.Select(lease => lease.ID).Distinct().Count() == list.Leases.Count, list);
+    }
+
+    private async Task LookAtLeaseAsync(Api.Lease.LeaseClient server, int member, long id, CallOptions options)
+    {
+        using var call = server.LeaseTimeToLiveAsync(new Api.LeaseTimeToLiveRequest { ID = id, Keys = true }, options);
+        var lease = await call.ResponseAsync;
+        CheckHeader(member, lease.Header);
+        Check(lease.ID == id, lease);
+        if (lease.GrantedTTL == 0)
+        {
+            Check(lease is { TTL: -1, Keys.Count: 0 }, lease);
+            return;
+        }
+
+        // As in etcd, the remaining TTL of a lease that has expired but not ended yet is negative.
+
+        var keys = lease.Keys.Select(ModelMapping.FromApi).ToList();
+        Check(IsGrantOf(lease.GrantedTTL, leases.TimesOf(id)) && lease.TTL <= lease.GrantedTTL + GraceMax, lease);
+        Check(keys.TrueForAll(leases.KeysOf(id).Contains) && keys.Distinct().Count() == keys.Count, lease);
+    }
+
+    /// <summary>The TTL was requested, or is the server's minimum if that is larger.</summary>
+    private static bool IsGrantOf(long granted, IReadOnlySet<long> requested) => requested.Contains(granted)
+        || (granted <= GraceMax && requested.Any(seconds => seconds < granted));
+
+    private async Task LookAtSnapshotAsync(CancellationToken stop)
+    {
+        var content = new List<byte>();
+        var left = new List<(int Length, ulong Remaining)>();
+        try
+        {
+            await foreach (var part in client.SnapshotAsync(stop))
+            {
+                content.AddRange(part.Blob.Span);
+                left.Add((part.Blob.Length, part.RemainingBytes));
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            return;
+        }
+
+        // The hash follows the content.
+        var rest = 0UL;
+        foreach (var (length, remaining) in left.AsEnumerable().Reverse().Skip(1))
+        {
+            if (remaining != rest)
+            {
+                fail(Law.Reported, $"A snapshot reports {remaining} remaining bytes, but {rest} follow.");
+            }
+
+            rest += (ulong)length;
+        }
+
+        var bytes = content.ToArray();
+        var state = bytes.AsSpan(0, bytes.Length - SHA256.HashSizeInBytes);
+        if (!SHA256.HashData(state).AsSpan().SequenceEqual(bytes.AsSpan(state.Length)))
+        {
+            fail(Law.Reported, $"A snapshot does not match its hash.");
+        }
+
+        var (store, _) = BackupFormat.Read((at, length) => [bytes.AsMemory((int)at, (int)length)], state.Length);
+        var hash = new WatchableStore(store).Hash().Value;
+        history.Hash(new HashRecord("a snapshot", 0, hash.CompactRevision, hash.HashRevision, hash.Hash)
+        {
+            IsOfClient = true,
+        });
+    }
+
+    private static async Task DefragmentAsync(Api.Maintenance.MaintenanceClient server, CallOptions options)
+    {
+        using var call = server.DefragmentAsync(new Api.DefragmentRequest(), options);
+        await call.ResponseAsync;
+    }
+
+    private void CheckHeader(int member, Api.ResponseHeader header) =>
+        Check(Serves(member, header.MemberId) && header.Revision >= 1 && IsTermOf(header), header);
+
+    /// <summary>
+    /// Whether the term is plausible: initial members start in the first term, and joining members have none.
+    /// </summary>
+    private bool IsTermOf(Api.ResponseHeader header) => header.RaftTerm > 0
+        || (servers is ClusterHost cluster && cluster.Founders.All(host => host.Identity.MemberId != header.MemberId));
+
+    /// <summary>
+    /// Whether the ID belongs to the member name at that index. A removed member may return under the same name with
+    /// a new ID.
+    /// </summary>
+    private bool Serves(int member, ulong id) => servers is not ClusterHost cluster
+        ? id == servers.IdOf(member)
+        : cluster.Members.Any(host => host.Name == cluster.Names[member] && host.Identity.MemberId == id);
+
+    private bool IsMember(ulong id) => servers is not ClusterHost cluster
+        || cluster.Members.Any(member => member.Identity.MemberId == id);
+
+    private void Check(bool isSo, object answer)
+    {
+        if (!isSo)
+        {
+            fail(Law.Reported, $"A server sent an impossible {answer.GetType().Name}: {answer}.");
+        }
+    }
+}

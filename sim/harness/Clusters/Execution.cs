@@ -1,0 +1,430 @@
+using Vigil.Core;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Determinism;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Checks.Probes;
+using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
+
+namespace Vigil.Sim.Harness.Clusters;
+
+/// <summary>
+/// One run of the whole system (servers, clients, network and faults) under one scheduler, judged at the end.
+/// </summary>
+/// <remarks>
+/// There are two phases. In the first, faults are injected while the clients run their scripts. In the second, every
+/// fault is healed; within bounded virtual time every watch must have delivered all its events, and all tasks must
+/// finish.
+/// </remarks>
+internal sealed class Execution
+{
+    private static readonly HistoryOracle Oracle = new();
+
+    /// <summary>The oracle for clusters, where a watch may be served by a member that lags behind.</summary>
+    private static readonly HistoryOracle ClusterOracle = new(new OracleOptions { SingleMember = false });
+
+    private readonly Workload _workload;
+    private readonly PhaseTimes _times;
+    private readonly ChoiceStream _choices;
+    private readonly Scheduler _scheduler;
+    private readonly SimNetwork _network;
+    private readonly HistoryRecorder _history;
+    private readonly SimProcess _driver;
+    private readonly IServers _servers;
+    private readonly FaultInjector _faults;
+    private readonly List<SimClient> _clients = [];
+    private readonly LeaseBook _leases = new();
+    private readonly List<Violation> _failures = [];
+    private long? _finalRevision;
+    private bool _hasConverged;
+    private TimeSpan _busy;
+    private ulong? _class;
+
+    private Execution(SimWorld world, Workload workload, Mutants mutants, MessageLog? log, StepTrace? trace)
+    {
+        _workload = workload;
+        _times = PhaseTimes.Of(workload);
+        _scheduler = world.Scheduler;
+        _choices = _scheduler.Choices;
+        _network = world.Network;
+        _network.Options = new LinkOptions
+        {
+            LatencyMin = TimeSpan.FromMilliseconds(workload.World.Latencies > 1 ? 1 : 0),
+            Latencies = workload.World.Latencies,
+            WindowBytes = workload.World.WindowBytes,
+        };
+        if (workload.Faults.Any(fault => fault.Kind == FaultKind.HostilePeer))
+        {
+            _network.Tap = new Wiretap(_network, "/vigil.peerpb.");
+        }
+
+        _driver = world.Test;
+        _driver.OnFailure = Failed;
+        _history = new HistoryRecorder(_driver.Clock, workload.World.FastestDrift)
+        {
+            OnRecorded = log is null ? null : log.Recorded,
+        };
+        _servers = workload.World.Members == 0
+            ? new ServerHost(
+                _scheduler,
+                _network,
+                new WatchableStore(workload.World.ToStoreOptions()),
+                Failed,
+                workload.World.ToServerLimits(),
+                Fail,
+                workload.World.ServerDrift,
+                RecordedCompactionPolicy.FactoryFor(workload.World, _history, Fail),
+                workload.World.UsesGateway)
+            : new ClusterHost(
+                _scheduler, _network, workload.World, ClusterPlan.Of(workload.World, mutants, Failed, Fail) with
+                {
+                    NewCompaction = RecordedCompactionPolicy.FactoryFor(workload.World, _history, Fail),
+                });
+        for (var i = 0; i < workload.Clients.Count; i++)
+        {
+            _clients.Add(NewClient(i, workload.Clients[i]));
+        }
+
+        if (trace is not null)
+        {
+            _scheduler.OnStep = lane => trace.Add(lane, Digest());
+        }
+
+        _faults = new FaultInjector(
+            workload.Faults, _servers, _network, _history, _driver,
+            client => _clients[client % _clients.Count].Process);
+    }
+
+    /// <summary>Runs a workload and judges it.</summary>
+    /// <param name="workload">The clients' scripts and the faults.</param>
+    /// <param name="choices">Decides everything else; the workload may already have been drawn from it.</param>
+    /// <param name="mutants">The deliberate faults in the code under test.</param>
+    /// <param name="log">Records the messages on the network; null for none.</param>
+    /// <param name="trace">Records a digest of the state after each step; null for none.</param>
+    /// <param name="seed">The seed, to report a step that does not end; null for a replay.</param>
+    public static ExecutionReport Run(
+        Workload workload,
+        ChoiceStream choices,
+        Mutants mutants,
+        MessageLog? log = null,
+        StepTrace? trace = null,
+        ulong? seed = null)
+    {
+        using var bug = mutants.SwitchOn();
+
+        // The history is judged as a whole, so nothing ends the execution early. Saved schedules name the driver.
+        var story = log is null ? null : new StoryRecorder { Messages = log };
+        var world = new SimWorld(new Scheduler(choices), "driver", new LinkOptions(), story, static _ => { });
+        var execution = new Execution(world, workload, mutants, log, trace);
+        Watchdog.Watch(world.Scheduler, seed);
+        if (!world.Scheduler.Run(world.Test.Spawn("driver", execution.DriveAsync), execution._times.StepsMax))
+        {
+            var waiting = execution.DescribeWaiting();
+            execution.Fail(Law.Convergence, $"The execution did not end. Still waiting: {waiting}.");
+        }
+
+        return execution.Judge();
+    }
+
+    /// <summary>
+    /// Draws a workload and runs it as a test of <see cref="Simulation"/>, which also notices exceptions that nobody
+    /// awaits, and code that leaves the simulation.
+    /// </summary>
+    public static async Task RunAsync(SimWorld world, WorkloadScope scope)
+    {
+        var workload = WorkloadGenerator.Draw(world.Scheduler.Choices, scope);
+        var execution = new Execution(world, workload, mutants: default, log: null, trace: null);
+        await execution.DriveAsync();
+        if (execution.Judge().Violations is [var first, ..])
+        {
+            world.Fail(first.Law.Name, first.Message);
+        }
+    }
+
+    private ExecutionReport Judge()
+    {
+        var history = _history.Finish(_finalRevision, _hasConverged);
+        var verdict = (_workload.World.Members == 0 ? Oracle : ClusterOracle).Judge(history);
+        HashCheck.Check(history.Hashes, verdict.AppliedUnknownWrites == 0 ? verdict.Order : null, Fail);
+        var marks =
+            MarkFinder.History(history, verdict.Order, _servers.Totals, [.. _clients.Select(client => client.Shared)]);
+        marks.Add(_faults.Reached);
+        marks.Reach(Mark.AlarmDisarmed, _servers.Alarms.Disarmed);
+        BatchSizeCheck.Check(history, _workload.World, Fail);
+        MarkFinder.Reach(marks, _servers as ClusterHost);
+        marks.Reach(Mark.ClockDrift, _workload.World.ServerDrift != _workload.World.ClientDrift ? 1 : 0);
+        foreach (var stats in _servers.Stores.Select(store => store.ReadStats()))
+        {
+            _choices.Note((ulong)stats.Revision);
+            _choices.Note((ulong)stats.Keys);
+        }
+
+        _choices.Note((ulong)_history.Seq);
+        return new ExecutionReport(
+            _workload,
+            _choices.Made,
+            _choices.Hash,
+            _class ?? _scheduler.Causality.Class,
+            _scheduler.Steps,
+            _scheduler.Now,
+            history,
+            [.. verdict.Violations, .. _failures],
+            marks)
+        {
+            Lanes = _scheduler.Lanes,
+            Volume = SweepVolume.Of(history, _servers, _busy),
+            Order = verdict.Order,
+        };
+    }
+
+    /// <summary>A digest of the choices, the clients' history and the contents of the stores.</summary>
+    private ulong Digest()
+    {
+        var digest = StepId.Mix(_choices.Hash, (ulong)_scheduler.Now.Ticks);
+        digest = StepId.Mix(digest, (ulong)_history.Seq);
+        foreach (var stats in _servers.Stores.Select(store => store.ReadStats()))
+        {
+            digest = StepId.Mix(digest, (ulong)stats.Revision);
+            digest = StepId.Mix(digest, (ulong)stats.Keys);
+            digest = StepId.Mix(digest, (ulong)stats.BufferedBytesPeak);
+        }
+
+        return digest;
+    }
+
+    private async Task DriveAsync()
+    {
+        using var stopFaults = new CancellationTokenSource();
+        var faults = _workload.Faults.Count == 0
+            ? Task.CompletedTask
+            : _driver.Spawn("nemesis", () => _faults.RunAsync(stopFaults.Token));
+        await WithinAsync(
+            SpawnAll("script", client => client.RunScriptAsync()), _times.Script, "the clients' scripts");
+        stopFaults.Cancel();
+        await faults;
+        _busy = _scheduler.Now;
+        await Task.Delay(_times.Quiet, _driver.Clock);
+        if (_workload.World.FreezesWhenQuiet)
+        {
+            _choices.Freeze();
+            _class = _scheduler.Causality.Class;
+        }
+
+        await ConvergeAsync();
+        await EndAsync();
+    }
+
+    /// <summary>Heals all faults, then waits until every watch has delivered everything.</summary>
+    private async Task ConvergeAsync()
+    {
+        _network.Heal();
+        (_servers as ClusterHost)?.StartAll();
+        foreach (var client in _clients)
+        {
+            client.Hurry(wakes: _servers is ClusterHost);
+        }
+
+        // Messages that were stuck in the network may still change the store, so the newest revision is read after
+        // them.
+        await RestAsync(PhaseTimes.CalmWithClients);
+        await MemberOperator.PromoteRemainingAsync(_servers, _network, _driver, Fail);
+        await LoseAsync();
+        await ProbeAsync();
+        var reader = NewClient(_clients.Count, new ClientScript([]));
+        await WithinAsync(
+            reader.Process.Spawn("read newest", () => ReadNewestAsync(reader)),
+            _times.Healing,
+            "a read after healing");
+        if (_servers is ServerHost)
+        {
+            // The wait was longer than three progress notification intervals. In a cluster it is shorter than one.
+            _clients.ForEach(client => client.CheckNotified(_finalRevision ?? 0));
+        }
+
+        await RestAsync(PhaseTimes.CalmAlone);
+        _hasConverged = true;
+        _history.End();
+    }
+
+    /// <summary>
+    /// Takes one member down if the workload asks for it, checks that the others stay available, and heals again.
+    /// </summary>
+    private async Task LoseAsync()
+    {
+        if (_workload.World.Loss == MemberLoss.None || _servers is not ClusterHost cluster)
+        {
+            return;
+        }
+
+        var victim = cluster.Members[_workload.World.LosesLeader ? cluster.Resolve(-1) : cluster.Names.Count - 1];
+        var operators = new MemberOperator(cluster, _network, _driver);
+        var loss = new Availability(
+            cluster, operators, _network, _history, _scheduler, _driver, _workload.World, Fail);
+        if (loss.MayLose(victim))
+        {
+            var begin = _scheduler.Now;
+            await loss.CheckAsync(_workload.World.Loss, victim, _clients);
+            _busy += _scheduler.Now - begin;
+            await RestAsync(PhaseTimes.CalmWithClients);
+            if (_workload.World.Mistake != OperatorMistake.None)
+            {
+                await operators.RemoveUnstartedAsync(Fail);
+                await MemberOperator.PromoteRemainingAsync(cluster, _network, _driver, Fail);
+            }
+        }
+    }
+
+    /// <summary>Checks the client library and the servers' responses while there are no faults.</summary>
+    private async Task ProbeAsync()
+    {
+        if (!_workload.World.ProbesClient)
+        {
+            return;
+        }
+
+        var client = NewClient(_clients.Count, new ClientScript([]));
+        _clients.Add(client);
+        var probing = new Probing(_workload.World, _servers, _network, _history, _choices, Fail);
+        await WithinAsync(
+            client.Process.Spawn("probe", () => probing.RunAsync(client, Maker.OptionsOf(_clients.Count - 1))),
+            PhaseTimes.Probing,
+            "a check of the responses");
+        await RestAsync(PhaseTimes.CalmWithClients);
+    }
+
+    /// <summary>Waits until the system is idle.</summary>
+    /// <param name="calm">
+    /// How long a cluster must have been idle. A single server just waits for the healing time.
+    /// </param>
+    private Task RestAsync(TimeSpan calm) => _servers is ClusterHost cluster
+        ? new IdleWait(cluster, _network, _driver.Clock).WaitAsync(calm, _times.Healing)
+        : Task.Delay(_times.Healing, _driver.Clock);
+
+    private async Task ReadNewestAsync(SimClient reader)
+    {
+        if (await reader.ReadNewestAsync() is not { } newest)
+        {
+            Fail(Law.Convergence,
+                $"A read was not answered, though all faults were healed. Still waiting: {DescribeWaiting()}.");
+            return;
+        }
+
+        _finalRevision = newest.Revision;
+        foreach (var kv in newest.Kvs)
+        {
+            if (kv.Lease != 0)
+            {
+                Fail(Law.LeaseEnds, $"Lease {kv.Lease} should have expired long ago, but {kv} still exists.");
+            }
+        }
+    }
+
+    /// <summary>Stops every watch, then checks that no resources are left behind.</summary>
+    private async Task EndAsync()
+    {
+        await WithinAsync(
+            SpawnAll("stop", client => client.StopWatchesAsync()), _times.Healing, "the end of the watches");
+        (_servers as ServerHost)?.Stop();
+        await RestAsync(PhaseTimes.CalmAlone);
+        LeakCheck.CheckStores(_servers.Stores, Fail);
+        LeakCheck.CheckLeases(_servers, Fail);
+        await RetentionCheck.CheckAsync(_servers, _driver.Clock, Fail);
+        foreach (var (name, store) in _servers.Stores.Select((store, place) => ($"server {place + 1}", store)))
+        {
+            RecordedCompactionPolicy.CheckCompactedRevisions(_workload.World, store, Fail);
+            HashCheck.Note(name, store, _history);
+        }
+
+        foreach (var store in _servers.Stores)
+        {
+            MemoryCheck.Check(store, hasRested: _servers is ServerHost { WasKilled: false }, Fail);
+        }
+
+        if (_servers is ClusterHost cluster)
+        {
+            await EndClusterAsync(cluster);
+        }
+
+        MemoryCheck.Check(_servers.Totals, _workload.World.BuffersBytesMax, Fail);
+        LeakCheck.CheckProcesses(_clients.Select(client => client.Process).Concat(_servers.Processes), Fail);
+    }
+
+    /// <summary>Checks that the members agree, then stops them one after the other.</summary>
+    private async Task EndClusterAsync(ClusterHost cluster)
+    {
+        await RecordedCompactionPolicy.CheckRestAsync(_workload.World, cluster, _driver.Clock, Fail);
+        var compacts = _workload.World is not { KeepsMs: 0, KeepsRevisions: 0 };
+        AgreementCheck.Check(cluster, compacts, Fail);
+        LeakCheck.CheckMembers(cluster, compacts, Fail);
+        await DirectoryCheck.CheckSpaceAsync(cluster, _driver.Clock, Fail);
+        foreach (var member in cluster.Members.Where(member => member.IsRunning))
+        {
+            await WithinAsync(member.StopAsync(), _times.Healing, $"the stop of {member.Name}");
+            await DirectoryCheck.NoteSnapshotAsync(member, _driver, _history);
+        }
+
+        // The connections are closed by now; this gives the other ends time to notice.
+        await Task.Delay(_times.Healing, _driver.Clock);
+    }
+
+    private Task SpawnAll(string name, Func<SimClient, Task> body)
+    {
+        var join = new Join(_scheduler, _clients.Count);
+        foreach (var client in _clients)
+        {
+            _ = client.Process.Spawn(name, () => join.RunAsync(() => body(client)));
+        }
+
+        return WaitAsync();
+
+        async Task WaitAsync() => await join;
+    }
+
+    private async Task WithinAsync(Task work, TimeSpan time, string what)
+    {
+        using var stop = new CancellationTokenSource();
+        var first = await Task.WhenAny([work, Task.Delay(time, _driver.Clock, stop.Token)]);
+        if (first != work)
+        {
+            Fail(
+                Law.Convergence,
+                $"After {time.TotalSeconds:0} s of virtual time {what} had not ended. Still waiting: "
+                    + $"{DescribeWaiting()}.");
+        }
+
+        stop.Cancel();
+    }
+
+    private string DescribeWaiting() => Waiting.Describe(
+        _history.Finish(null, converged: false), _clients.Select(client => client.Process).Concat(_servers.Processes));
+
+    private ClientFactory Maker => new(
+        _workload.World, _servers, _network, _history, _leases, _workload.IsCalm, Fail);
+
+    private SimClient NewClient(int number, ClientScript script) =>
+        Maker.Make(
+            number, script, NewProcess($"client-{number}", _workload.World.ClientDrift),
+            (to, process) => _faults.MoveLeaderAsync(to, process));
+
+    private SimProcess NewProcess(string name, int drift = 0)
+    {
+        var process = _scheduler.NewProcess(name, drift);
+        process.OnFailure = Failed;
+        return process;
+    }
+
+    private void Failed(string where, Exception failure) =>
+        Fail(Law.InvariantHeld, $"{where}: {failure.GetType().Name}: {failure.Message}");
+
+    private void Fail(Law law, string message) => _failures.Add(new Violation(law, message));
+}

@@ -1,0 +1,121 @@
+using System.Runtime.CompilerServices;
+using Vigil.Core;
+using Vigil.Server;
+using Vigil.Server.Node;
+using Vigil.Server.Node.Proofs;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Storage;
+
+namespace Vigil.Sim.Harness.Clusters.Servers;
+
+/// <summary>The configuration shared by all members of a cluster.</summary>
+/// <param name="Store">The options of each store.</param>
+/// <param name="Node">The options of each node.</param>
+/// <param name="Storage">The options of each log.</param>
+/// <param name="Limits">The limits of each member's services.</param>
+/// <param name="OnFailure">Called for unexpected exceptions in tasks and handlers.</param>
+internal sealed record ClusterPlan(
+    StoreOptions Store,
+    NodeOptions Node,
+    StorageOptions Storage,
+    ServerLimits Limits,
+    Action<string, Exception> OnFailure)
+{
+    /// <summary>
+    /// Creates the compaction policy of a member, given its name; null for none. Each process has its own instance.
+    /// </summary>
+    public Func<string, ICompactionPolicy>? NewCompaction { get; init; }
+
+    /// <summary>See <see cref="NodeParts.OnForged"/>; null to ignore forged messages.</summary>
+    public Action<string, bool>? OnForged { get; init; }
+
+    /// <summary>The secret with which members authenticate each other; null for none.</summary>
+    public PeerSecret? Secret { get; init; }
+
+    /// <summary>The authentication options, with the cheapest password hashing.</summary>
+    public AuthOptions Auth { get; init; } = new() { BcryptCost = 4 };
+
+    /// <summary>See <see cref="WorldOptions.UsesGateway"/>.</summary>
+    public bool UsesGateway { get; init; }
+
+    /// <summary>Whether authentication may be enabled.</summary>
+    public bool HasUsers { get; init; }
+
+    /// <summary>
+    /// The log format version that a member's build supports, by member name; null for the current one.
+    /// </summary>
+    public Func<string, int>? VersionOf { get; init; }
+
+    /// <summary>The name of the member that writes no checkpoints of leases; null for none.</summary>
+    public string? OlderMember { get; init; }
+
+    /// <summary>
+    /// Modifies what a member reads back from its disk, by member name; null for no modification. The checksums stay
+    /// valid.
+    /// </summary>
+    public Func<string, Recovered, Recovered>? Rot { get; init; }
+
+    /// <summary>Called with the violated law and a description.</summary>
+    public required Action<Law, string> OnBroken { get; init; }
+
+    /// <summary>The highest revision of a put that any member has confirmed.</summary>
+    public StrongBox<long> Written { get; } = new();
+
+    /// <summary>The alarms of all members.</summary>
+    public required AlarmTracker Alarms { get; init; }
+
+    /// <summary>
+    /// Ticks are long in virtual time, so that heartbeats don't dominate executions of several minutes. Only their
+    /// number per lease, timeout and fault matters.
+    /// </summary>
+    public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>
+    /// More proposals than the clients of an execution can have pending, but few enough to reach in a test.
+    /// </summary>
+    public const int ProposalsMax = 100;
+
+    /// <summary>A few sectors: most batches overwrite preallocated zeros, and some don't fit.</summary>
+    private const int FillBytes = 4096;
+
+    /// <summary>The node options for a member's next start.</summary>
+    public NodeOptions NodeOf(string name) => Node with
+    {
+        Version = VersionOf?.Invoke(name) ?? Node.Version,
+        LeaseGrace = name == OlderMember ? TimeSpan.FromSeconds(MvccStore.LeaseSecondsMax) : Node.LeaseGrace,
+    };
+
+    public static ClusterPlan Of(
+        WorldOptions world, Mutants mutants, Action<string, Exception> onFailure, Action<Law, string> onBroken)
+    {
+        var ticks = world.HasShortTicks
+            ? new NodeOptions()
+            : new NodeOptions { TickInterval = world.HasLongTicks ? 2 * Tick : Tick, ElectionTicks = 4 };
+        var node = ticks with
+        {
+            SnapshotAfterBytes = world.SnapshotAfterBytes,
+            AppliedBytesMax = world.AppliedBytesMax,
+            ProposalsMax = ProposalsMax,
+            KeepEntries = world.KeepEntries,
+            ChunkBytes = world.ChunkBytes,
+            ReadMode = mutants.Reads,
+            LeaseGrace = world.CheckpointsAllLeases ? TimeSpan.Zero : ticks.LeaseGrace,
+            LeaseCheckpointInterval = world.CheckpointsAllLeases ? 6 * Tick : ticks.LeaseCheckpointInterval,
+        };
+        var storage = new StorageOptions
+        {
+            SegmentBytes = world.SegmentBytes,
+            FillBytes = (int)Math.Min(FillBytes, world.SegmentBytes),
+        };
+        return new ClusterPlan(world.ToStoreOptions(), node, storage, world.ToServerLimits(), onFailure)
+        {
+            OnBroken = onBroken,
+            UsesGateway = world.UsesGateway,
+            OlderMember = world.HasOlderMember ? ServerNames.OfMember(0) : null,
+            Alarms = new AlarmTracker(onBroken),
+            Secret = world.HasPeerSecret ? new PeerSecret("nobody else knows it"u8) : null,
+        };
+    }
+}

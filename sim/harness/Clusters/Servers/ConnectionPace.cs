@@ -1,0 +1,38 @@
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Vigil.Api.Peers;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks.Oracle;
+
+namespace Vigil.Sim.Harness.Clusters.Servers;
+
+/// <summary>
+/// Checks how often a member connects to another one. It must back off when the connection fails, or a member that is
+/// down would keep all others busy.
+/// </summary>
+internal sealed class ConnectionPace(SimProcess process, TimeSpan pause, Action<Law, string> fail) : Interceptor
+{
+    private long? _begunAt;
+
+    /// <inheritdoc/>
+    public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
+        ClientInterceptorContext<TRequest, TResponse> context,
+        AsyncClientStreamingCallContinuation<TRequest, TResponse> continuation)
+    {
+        if (context.Method.Name == nameof(Peer.PeerClient.Send))
+        {
+            if (_begunAt is { } before && process.Clock.GetElapsedTime(before) <= pause - SimClock.Tick)
+            {
+                fail(
+                    Law.BacksOff,
+                    $"{process.Name} connected to another member again after "
+                    + $"{process.Clock.GetElapsedTime(before).TotalMilliseconds} ms; the minimum is "
+                    + $"{pause.TotalMilliseconds} ms.");
+            }
+
+            _begunAt = process.Clock.GetTimestamp();
+        }
+
+        return continuation(context);
+    }
+}

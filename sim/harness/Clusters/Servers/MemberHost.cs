@@ -1,0 +1,340 @@
+using Vigil.Core;
+using Vigil.Server;
+using Vigil.Server.Auth;
+using Vigil.Server.Node;
+using Vigil.Server.Node.Machine;
+using Vigil.Server.Node.Members;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Storage;
+
+namespace Vigil.Sim.Harness.Clusters.Servers;
+
+/// <summary>One member of a cluster: its machine, which survives restarts, and its current process.</summary>
+internal sealed class MemberHost
+{
+    /// <summary>Methods that wait for another caller, without a time limit.</summary>
+    private static readonly string[] Waiting = ["/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign"];
+
+    private readonly Scheduler _scheduler;
+    private readonly SimNetwork _network;
+    private readonly ClusterPlan _plan;
+    private readonly Founding? _founding;
+    private readonly IReadOnlyList<Api.Member> _hosts;
+    private readonly MachineProfile _nature;
+    private StoreStats? _before;
+    private (long LeaderChanges, long SnapshotsInstalled) _countsBefore;
+    private SimServer? _server;
+
+    /// <summary>The file of values that is damaged, its content since then, and the wrong bit; null for none.</summary>
+    private (string Name, byte[] Bytes, int Bit)? _damaged;
+    private CancellationTokenSource _stop = new();
+    private Task _life = Task.CompletedTask;
+
+    /// <summary>Creates a machine that is powered off.</summary>
+    /// <param name="scheduler">The scheduler to run on.</param>
+    /// <param name="network">The network to connect to.</param>
+    /// <param name="plan">The configuration shared by all members.</param>
+    /// <param name="identity">The member's identity.</param>
+    /// <param name="founding">The initial members if it is one of them; null when it joins later.</param>
+    /// <param name="hosts">The members that it knows when it joins.</param>
+    /// <param name="nature">The machine's properties without faults.</param>
+    public MemberHost(
+        Scheduler scheduler,
+        SimNetwork network,
+        ClusterPlan plan,
+        ServerIdentity identity,
+        Founding? founding,
+        IReadOnlyList<Api.Member> hosts,
+        MachineProfile nature)
+    {
+        _hosts = hosts;
+        _scheduler = scheduler;
+        _network = network;
+        _plan = plan;
+        _founding = founding;
+        _nature = nature;
+        Identity = identity;
+        Disk = new DiskImage(identity.Name);
+        HealDisk();
+        Process = scheduler.NewProcess(identity.Name, nature.Drift);
+        Process.Kill();
+    }
+
+    public ServerIdentity Identity { get; }
+
+    public string Name => Identity.Name;
+
+    /// <summary>The disk, which survives restarts.</summary>
+    public DiskImage Disk { get; }
+
+    /// <summary>The names of the files of values on the disk.</summary>
+    public IReadOnlyList<string> ValueFiles => [.. Disk.Names.Where(name => FileNames.ReadValues(name) is not null)];
+
+    public SimProcess Process { get; private set; }
+
+    /// <summary>The parts of the running process; null until it has read its disk, as are the next three.</summary>
+    public MemberAssembly? Assembly { get; private set; }
+
+    public WatchableStore? Store => Assembly?.Member.Store;
+
+    public ClusterNode? Node => Assembly?.Node;
+
+    public AuthStore? Auth => Assembly?.Member.Auth;
+
+    /// <summary>The alarms that it knows; empty until it has read its disk.</summary>
+    public IReadOnlyList<Api.AlarmMember> Alarms => Assembly?.Member.Alarms.List(Api.AlarmType.None) ?? [];
+
+    /// <summary>The accumulated counters of its nodes, across all restarts.</summary>
+    public (long LeaderChanges, long SnapshotsInstalled) Counts => (
+        _countsBefore.LeaderChanges + (Node?.Stats.LeaderChanges ?? 0),
+        _countsBefore.SnapshotsInstalled + (Node?.Stats.SnapshotsInstalled ?? 0));
+
+    public bool IsRunning => Process.IsAlive;
+
+    public StoreStats? Totals => Store is null ? _before : Store.ReadStats().After(_before);
+
+    /// <summary>The members that it knew when its last process ended; empty before.</summary>
+    private IReadOnlyList<ulong> Known { get; set; } = [];
+
+    /// <summary>
+    /// Whether it knows another member's address. A member that knows no others can't be reached by them either.
+    /// </summary>
+    public bool Knows(MemberHost other)
+    {
+        var known = Node?.Members.Select(member => member.ID).ToList() ?? Known;
+        return known.Count == 0 || known.Contains(other.Identity.MemberId);
+    }
+
+    /// <summary>Whether an operator has requested its removal.</summary>
+    public bool IsLeaving { get; set; }
+
+    /// <summary>Whether it was removed from the cluster and has learned so; it is then not restarted.</summary>
+    public bool HasRetired { get; private set; }
+
+    /// <summary>How often one of its processes ended because of a disk error.</summary>
+    public int DiskDeaths { get; private set; }
+
+    /// <summary>Starts the member. Does nothing if it is running or was removed.</summary>
+    public void Start()
+    {
+        if (IsRunning || HasRetired)
+        {
+            return;
+        }
+
+        Process = _scheduler.NewProcess(Name, _nature.Drift);
+        Process.EntropyOffset = ServerNames.PlaceOf(Name);
+        Process.OnFailure = _plan.OnFailure;
+        _stop = new CancellationTokenSource();
+        _life = Process.Spawn("member", RunAsync);
+    }
+
+    public void Kill(bool isSilent)
+    {
+        End();
+        _network.Killed(Process, isSilent);
+    }
+
+    /// <summary>Shuts the machine down for good after the member was removed.</summary>
+    public void Retire()
+    {
+        if (IsRunning)
+        {
+            Kill(isSilent: false);
+        }
+
+        HasRetired = true;
+    }
+
+    /// <summary>Removes all disk faults.</summary>
+    public void HealDisk() => Disk.Faults = _nature.SyncMs == 0
+        ? DiskFaults.None
+        : new DiskFaults { SlowSyncPercent = 100, SlowSync = TimeSpan.FromMilliseconds(_nature.SyncMs) };
+
+    /// <summary>Flips a bit in one of its files of values, or chooses not to.</summary>
+    /// <returns>The file's name; null if nothing was changed.</returns>
+    public string? DamageValues()
+    {
+        var names = ValueFiles;
+        if (_damaged is not null || names.Count == 0 || Below("rot", 2) == 0)
+        {
+            return null;
+        }
+
+        var name = names[Below("rot.file", names.Count)];
+        var bit = Below("rot.bit", 8 * Disk.Read(name).Length);
+        Disk.Flip(name, bit);
+        _damaged = (name, Disk.Read(name), bit);
+        return name;
+
+        int Below(string site, int bound) => _scheduler.Choices.Next(ChoiceKind.Disk, site, bound);
+    }
+
+    /// <summary>Undoes <see cref="DamageValues"/>, unless the file was deleted since.</summary>
+    public void RestoreValues()
+    {
+        if (_damaged is var (name, bytes, bit) && Disk.Names.Contains(name) && Disk.Read(name).SequenceEqual(bytes))
+        {
+            Disk.Flip(name, bit);
+        }
+
+        _damaged = null;
+    }
+
+    /// <summary>Stops the member gracefully, as an operator would.</summary>
+    public Task StopAsync()
+    {
+        _stop.Cancel();
+        return _life;
+    }
+
+    private void End()
+    {
+        CheckUnanswered();
+        _before = Totals;
+        _countsBefore = Counts;
+        Known = Node?.Members.Select(member => member.ID).ToList() ?? Known;
+        Process.Kill();
+        Disk.Crash(_scheduler.Choices);
+        Assembly = null;
+    }
+
+    private async Task RunAsync()
+    {
+        var (process, stop, refused) = (Process, _stop, Disk.Refused);
+        try
+        {
+            HasRetired = await ServeAsync(process, stop) == NodeEnd.Removed;
+        }
+        catch (Exception failure) when (process.IsAlive && (failure is IOException || IsAboutDamage(failure)))
+        {
+            // As in production, a process whose disk fails ends, and an operator restarts it.
+            if (Disk.Refused == refused && failure is IOException)
+            {
+                _plan.OnFailure($"{Name}, whose disk had not failed", failure);
+            }
+
+            DiskDeaths++;
+            End();
+            _network.Killed(process, isSilent: false);
+            return;
+        }
+
+        if (HasRetired)
+        {
+            End();
+            _network.Killed(process, isSilent: false);
+        }
+    }
+
+    private bool IsAboutDamage(Exception failure) => failure is StorageException
+        && _damaged is { Name: var name } && failure.Message.Contains(name, StringComparison.Ordinal);
+
+    private async Task<NodeEnd> ServeAsync(SimProcess process, CancellationTokenSource ending)
+    {
+        var stop = ending.Token;
+        var disk = new SimDisk(process, Disk);
+        var (storage, recovered) = await OpenAsync(disk);
+        recovered = _plan.Rot?.Invoke(Name, recovered) ?? recovered;
+        var assembly = new MemberAssembly(
+            new MemberSeams(process.Clock, process, process, _plan.OnFailure),
+            Identity,
+            new WatchableStore(_plan.Store),
+            _plan.Limits,
+            _plan.NewCompaction?.Invoke(Name),
+            new MemberLog(storage, recovered, new MemberConnector(_network, process, _plan), _plan.NodeOf(Name))
+            {
+                KnownPeers = _hosts,
+                Secret = _plan.Secret,
+                OnForged = _plan.OnForged,
+            },
+            _plan.Auth,
+            stop);
+        var server = new SimServer(process)
+        {
+            OnFailure = _plan.OnFailure,
+            OnAnswered = CheckAnswered,
+            OnLeft = CheckLeft,
+        };
+        assembly.Bind(_plan.UsesGateway ? new GatewayCheck(_plan.OnBroken).Before(server) : server);
+        Assembly = assembly;
+        if (assembly is { Node: { } node, Member: var member })
+        {
+            var quota = new QuotaCheck(
+                Name, Identity.MemberId, member.Store, member.Alarms, _plan.Limits.QuotaBytes,
+                () => node.Counted.Applied, _plan.Alarms, _plan.OnBroken);
+            member.Space.OnRoom = quota.OnRoom;
+            var answers = new AnswerCheck(Name, member, _plan.Written, _plan.OnBroken);
+            server.OnCalled = (method, request) => quota.OnCalled(method, request) + answers.OnCalled(method, request);
+        }
+
+        _network.Listen(server);
+        _server = server;
+        return await assembly.RunAsync(stop);
+    }
+
+    /// <summary>Reports calls that have been open for longer than the time limit.</summary>
+    public void CheckUnanswered()
+    {
+        if (IsRunning && _server?.Process == Process)
+        {
+            foreach (var (method, took) in _server.Unanswered)
+            {
+                CheckAnswered(method, took);
+            }
+        }
+    }
+
+    /// <remarks>
+    /// The time limit depends on the method. A promotion makes three requests: to find out whether this member leads,
+    /// whether the learner is ready, and for the change itself. A leader about to be removed may transfer leadership
+    /// first. With authentication, the member may have to catch up before it knows the caller, and a login that races
+    /// with a password change is retried.
+    /// </remarks>
+    private void CheckAnswered(string method, TimeSpan took)
+    {
+        if (Waiting.Contains(method))
+        {
+            return;
+        }
+
+        var requests = method.EndsWith("Promote", StringComparison.Ordinal) ? 3
+            : method.EndsWith("MemberRemove", StringComparison.Ordinal) ? 2
+            : method.EndsWith("Authenticate", StringComparison.Ordinal) ? 3
+            : 1;
+        requests += _plan.HasUsers ? 1 : 0;
+        var most = requests * _plan.Node.RequestTimeout;
+        if (took > most + (2 * _plan.Node.TickInterval))
+        {
+            _plan.OnBroken(Law.Answered, $"{Name} has not answered {method} for {took.TotalSeconds:0.0} s.");
+        }
+    }
+
+    private void CheckLeft(string method, TimeSpan since)
+    {
+        if (since > _plan.Node.TickInterval)
+        {
+            _plan.OnBroken(
+                Law.Answered, $"{Name} still ran {method} {since.TotalSeconds:0.0} s after its caller had left.");
+        }
+    }
+
+    private async Task<(LogStore Storage, Recovered Recovered)> OpenAsync(SimDisk disk)
+    {
+        var identity = new StorageIdentity(Identity.ClusterId, Identity.MemberId);
+        if (await LogStore.IdentityAsync(disk) is not null)
+        {
+            return await LogStore.OpenAsync(
+                disk, identity, _plan.Storage with { StateReader = MemberSnapshotReader.Create });
+        }
+
+        var (hardState, snapshot) = _founding?.Begin() ?? default;
+        var storage = await LogStore.CreateAsync(disk, identity, hardState, snapshot, _plan.Storage);
+        return (storage, new Recovered(hardState, snapshot, [], CutBytes: 0));
+    }
+}

@@ -1,0 +1,35 @@
+namespace Vigil.Sim.Harness.Mutation;
+
+/// <summary>What is run to find out whether a source mutant is detected.</summary>
+internal enum Setup
+{
+    /// <summary>A single in-memory server, with clients and faults.</summary>
+    Server,
+
+    /// <summary>Clusters of one, three and five members with disks.</summary>
+    Clusters,
+
+    /// <summary>Raft nodes alone.</summary>
+    Raft,
+
+    /// <summary>The log alone, with its disk.</summary>
+    Storage,
+
+    /// <summary>The client library alone, against misbehaving fake servers.</summary>
+    Client,
+
+    /// <summary>Clusters whose users send requests while their permissions change.</summary>
+    Auth,
+
+    /// <summary>The lock and election services, with callers that compete for one lock.</summary>
+    Locks,
+
+    /// <summary>The client library's recipes, used by several workers together.</summary>
+    Recipes,
+
+    /// <summary>Ranges that are streamed while others write.</summary>
+    RangeStreams,
+
+    /// <summary>Operators who change members, alarms, leases and users while a member is away.</summary>
+    Operators,
+}

@@ -1,0 +1,190 @@
+using Vigil.Model;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Testing.Explain;
+
+namespace Vigil.Sim.Harness.Reports.Explain;
+
+/// <summary>
+/// Prepares an execution for a page: what happened, what should have happened, and what caused the difference.
+/// </summary>
+internal static class Explanation
+{
+    /// <summary>
+    /// The number of moments that a person can read. Beyond it, heartbeats without new information are omitted.
+    /// </summary>
+    private const int ReadableMax = 300;
+
+    /// <summary>Replays a schedule, and creates the data of its page.</summary>
+    /// <param name="schedule">The schedule, which must fit this build.</param>
+    /// <param name="command">The command that replays it.</param>
+    /// <param name="ranksCauses">Whether to search for the choice that decides the failure.</param>
+    /// <param name="onProgress">Called during that search, as in <see cref="CauseRanking"/>; null for none.</param>
+    public static PageData Of(Schedule schedule, string command, bool ranksCauses, Action<int, int>? onProgress = null)
+    {
+        var log = new MessageLog();
+        var report = schedule.Run(isStrict: true, log);
+        var keys = new KeySpace(report.History, report.Order);
+        var moments = Timeline.Of(report, log, keys);
+        var cause = ranksCauses && !report.Holds ? RankCauses(schedule, onProgress) : null;
+        var target = CausalPast.Target(moments, report);
+        var kept = Keep(moments, target);
+        var momentOf = MomentsOf(kept);
+        return new PageData
+        {
+            Violations = [.. report.Violations.GroupBy(v => (v.Law.Name, v.Message)).Take(5).Select(ToPage)],
+            Command = command,
+            Seed = $"0x{schedule.Seed:x}",
+            Strategy = schedule.Strategy,
+            Mutant = schedule.Mutant,
+            Hash = $"0x{schedule.Hash:x16}",
+            Choices = schedule.Choices.Count,
+            Lanes = LanesOf(report.History, kept, ServerNames.First(report.Workload.World)),
+            Keys = keys.All,
+            Moments = [.. kept.Select(moment => moment with { Text = PageData.Cut(moment.Text) })],
+            LeftOut = moments.Count - kept.Count,
+            Target = CausalPast.Target(kept, report),
+            Story =
+            [
+                .. Story.Lines(report).Select(
+                    line => new PageLine(line.Number, line.Who, line.What, line.IsMarked, momentOf[line.Seq])),
+            ],
+            Faults = FaultsOf(report.History, momentOf, kept.Count),
+            Panels = new StorePanels(
+                report.Order is not null,
+                RevisionsOf(report, kept),
+                [.. report.History.Watches.Select(watch => WatchComparison.Of(report, watch, momentOf))]),
+            Cause = cause?.ToPage($"{schedule.Law} breaks", schedule.Choices, kept),
+        };
+    }
+
+    /// <summary>Ranks the choices of a schedule that breaks a law.</summary>
+    public static CauseReport RankCauses(Schedule schedule, Action<int, int>? onProgress = null) => new CauseRanking(
+        schedule.Choices,
+        chooser => schedule.Run(chooser).Violations.Any(violation => violation.Law.Name == schedule.Law),
+        schedule.Seed,
+        onProgress).Rank();
+
+    /// <summary>
+    /// Omits messages from an execution that is too long: first heartbeats, then those far from the violation.
+    /// </summary>
+    private static IReadOnlyList<Moment> Keep(IReadOnlyList<Moment> moments, int target)
+    {
+        var kept = moments.Count <= ReadableMax ? moments : [.. moments.Where(moment => !moment.IsRoutine)];
+        if (moments.Count == kept.Count && moments.Count <= PageData.MomentsMax)
+        {
+            return moments;
+        }
+
+        var room = PageData.MomentsMax - moments.Count(moment => moment.Message < 0);
+        var last = target < 0 ? moments.Count : target;
+        var messages = kept.Where(moment => moment.Message >= 0)
+            .OrderBy(moment => Math.Abs(last - moment.Id))
+            .Take(Math.Max(0, room))
+            .Select(moment => moment.Id)
+            .ToHashSet();
+        return
+        [
+            .. moments.Where(moment => moment.Message < 0 || messages.Contains(moment.Id))
+                .Select((moment, id) => moment with { Id = id }),
+        ];
+    }
+
+    private static SortedDictionary<long, int> MomentsOf(IReadOnlyList<Moment> moments)
+    {
+        var momentOf = new SortedDictionary<long, int>();
+        foreach (var moment in moments)
+        {
+            if (moment.Message < 0 && moment.Kind != MomentKind.Write)
+            {
+                momentOf.TryAdd(moment.Seq, moment.Id);
+            }
+        }
+
+        return momentOf;
+    }
+
+    private static PageViolation ToPage(IGrouping<(string, string), Violation> alike)
+    {
+        var violation = alike.First();
+        return new PageViolation(violation.Law.Name, violation.Law.Guarantee, violation.Message, alike.Count());
+    }
+
+    /// <summary>Places the servers in the middle, so that arrows cross as few lanes as possible.</summary>
+    private static IReadOnlyList<PageLane> LanesOf(
+        ExecutionHistory history, IReadOnlyList<Moment> moments, string firstServer)
+    {
+        var servers = moments.Select(moment => moment.Lane).Append(firstServer)
+            .Concat(history.Faults.SelectMany(fault => fault.Processes))
+            .Where(ServerNames.Contains)
+            .Distinct()
+            .Order(StringComparer.Ordinal)
+            .Select(name => new PageLane(name, name))
+            .ToArray();
+        var clients = history.Operations.Select(operation => operation.Client)
+            .Concat(history.Watches.Select(watch => watch.Client))
+            .Where(client => client >= 0)
+            .Distinct()
+            .Order()
+            .Select(client => new PageLane(Timeline.LaneOf(client), $"client {client}"))
+            .ToArray();
+        var left = (clients.Length + 1) / 2;
+        return [.. clients[..left], .. servers, .. clients[left..]];
+    }
+
+    private static List<PageFault> FaultsOf(
+        ExecutionHistory history, SortedDictionary<long, int> momentOf, int moments)
+    {
+        var faults = new List<PageFault>();
+        for (var i = 0; i < history.Faults.Count; i++)
+        {
+            var fault = history.Faults[i];
+            if (fault.Effect == FaultEffect.Heals)
+            {
+                continue;
+            }
+
+            var end = fault.Effect == FaultEffect.Lasts
+                ? history.Faults.FirstOrDefault(other => other.Begin == fault) : fault;
+            faults.Add(new PageFault(
+                fault.Effect.ToString(),
+                fault.Text,
+                fault.Processes,
+                momentOf[fault.Seq],
+                end is null ? moments - 1 : momentOf[end.Seq]));
+        }
+
+        return faults;
+    }
+
+    private static IReadOnlyList<PageRevision> RevisionsOf(ExecutionReport report, IReadOnlyList<Moment> moments) =>
+    [
+        .. moments.Where(moment => moment.Kind == MomentKind.Write).Select(moment => new PageRevision(
+            moment.Revision,
+            WriterOf(report.History, moment.Operation),
+            moment.Id,
+            report.Order is { } order
+                ? [.. order.Changes(moment.Revision).Select(ToPage)]
+                : ToPage(ClaimedWrite.Of(report.History.Operations[moment.Operation])))),
+    ];
+
+    private static IReadOnlyList<PageChange> ToPage(ClaimedWrite? claim) =>
+        claim is null
+            ? []
+            : [new PageChange(claim.Key, IsPut: true, PageData.Cut(claim.Value), 0, 0, claim.Text)];
+
+    private static string WriterOf(ExecutionHistory history, int operation) => operation < 0
+        ? "unknown"
+        : history.Operations[operation] is { IsOfClient: true } call ? $"client {call.Client}" : "the store";
+
+    private static PageChange ToPage(Change change) => new(
+        change.Kv.Key.ToString(),
+        change.Type == ChangeType.Put,
+        PageData.Cut(change.Kv.Value.ToString()),
+        change.Kv.Version,
+        change.Kv.CreateRevision,
+        EventText.Of(change.Type, change.Kv));
+}

@@ -1,0 +1,110 @@
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Strategies.Estimates;
+
+namespace Vigil.Sim.Harness.Search.Sweeps;
+
+/// <summary>The results of a part of a sweep. Adjacent parts can be added up in the order of their seeds.</summary>
+internal sealed class SweepTotals
+{
+    /// <summary>The maximum number of failures to keep per law: those with the first seeds.</summary>
+    public const int FailuresMax = 10;
+
+    /// <summary>The totals.</summary>
+    public SweepCounts Counts { get; set; }
+
+    /// <summary>The marks that were reached.</summary>
+    public Marks Marks { get; } = new();
+
+    /// <summary>The number of executions that broke each law, by name; laws that always held are omitted.</summary>
+    public SortedDictionary<string, long> Broken { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The first failures of each law, ordered by seed.</summary>
+    public List<FoundFailure> Failures { get; } = [];
+
+    /// <summary>The number of executions in each equivalence class; see <see cref="ExecutionReport.Class"/>.</summary>
+    public Dictionary<ulong, long> Behaviours { get; } = [];
+
+    /// <summary>
+    /// The number of executions that reached each combination of marks; see <see cref="ExecutionReport.Situation"/>.
+    /// </summary>
+    public Dictionary<ulong, long> Situations { get; } = [];
+
+    /// <summary>The real time, summed over all parts.</summary>
+    public TimeSpan Elapsed { get; set; }
+
+    /// <summary>The CPU time, summed over all parts.</summary>
+    public TimeSpan Cpu { get; set; }
+
+    /// <summary>The number of executions that broke a law.</summary>
+    public long BrokenCount => Broken.Values.Sum();
+
+    /// <summary>True when another failure of this law would be kept.</summary>
+    public bool Keeps(string law) => Broken.GetValueOrDefault(law) < FailuresMax;
+
+    /// <summary>Estimates whether continuing the search is worthwhile.</summary>
+    /// <param name="strategy">The strategy that was used.</param>
+    public SweepStop ToStop(Strategy strategy) =>
+        SweepStop.Of(Counts, new SpeciesCounts(Behaviours), new SpeciesCounts(Situations), strategy, BrokenCount > 0);
+
+    /// <summary>Adds the next execution.</summary>
+    /// <param name="report">The result of the execution.</param>
+    /// <param name="failure">
+    /// The failure to store if the execution broke a law whose limit is not reached; otherwise null.
+    /// </param>
+    public void Add(ExecutionReport report, FoundFailure? failure)
+    {
+        Counts = Counts.Plus(SweepCounts.Of(report));
+        Marks.Add(report.Marks);
+        if (failure is not null)
+        {
+            Failures.Add(failure);
+        }
+
+        if (!report.Holds)
+        {
+            AddTo(Broken, report.Violations[0].Law.Name, 1);
+        }
+
+        AddTo(Behaviours, report.Class, 1);
+        AddTo(Situations, report.Situation, 1);
+    }
+
+    /// <summary>Adds the results of the part with the next seeds.</summary>
+    public void Add(SweepTotals next)
+    {
+        Counts = Counts.Plus(next.Counts);
+        Elapsed += next.Elapsed;
+        Cpu += next.Cpu;
+        Marks.Add(next.Marks);
+        var kept = Failures.CountBy(failure => failure.Law).ToDictionary(StringComparer.Ordinal);
+        foreach (var failure in next.Failures)
+        {
+            var before = kept.GetValueOrDefault(failure.Law);
+            if (before < FailuresMax)
+            {
+                kept[failure.Law] = before + 1;
+                Failures.Add(failure);
+            }
+        }
+
+        foreach (var (law, times) in next.Broken)
+        {
+            AddTo(Broken, law, times);
+        }
+
+        foreach (var (behaviour, times) in next.Behaviours)
+        {
+            AddTo(Behaviours, behaviour, times);
+        }
+
+        foreach (var (situation, times) in next.Situations)
+        {
+            AddTo(Situations, situation, times);
+        }
+    }
+
+    private static void AddTo<TKey>(IDictionary<TKey, long> counts, TKey key, long times) =>
+        counts[key] = counts.TryGetValue(key, out var before) ? before + times : times;
+}

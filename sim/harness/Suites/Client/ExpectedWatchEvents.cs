@@ -1,0 +1,216 @@
+using Vigil.Api;
+using Vigil.Client;
+
+namespace Vigil.Sim.Harness.Suites.Client;
+
+/// <summary>
+/// Tracks what one watch should deliver according to the client library's documentation, and what it has delivered.
+/// </summary>
+internal sealed class ExpectedWatchEvents(
+    FakeServers servers, ClientWatchOptions options, long splitBytesMax, Action<string> fail)
+{
+    private readonly WatchCreateRequest _wanted = options.ToRequest(options.StartRevision).CreateRequest;
+
+    /// <summary>
+    /// The next revision to deliver; 0 while a watch from the current revision does not know which one that is.
+    /// </summary>
+    private long _next;
+
+    /// <summary>
+    /// The next revision after the last response that the user finished processing; null before the first.
+    /// </summary>
+    private long? _done;
+
+    /// <summary>The newest revision when the watch started.</summary>
+    private long _begun;
+
+    /// <summary>The first revision of a delivered event; 0 before the first.</summary>
+    private long _first;
+
+    private bool _isFirst;
+    private bool _wasCreated;
+    private int _asked;
+    private int _answered;
+
+    /// <summary>The newest revision at the last progress request; 0 once it was answered.</summary>
+    private long _askedAt;
+
+    /// <summary>
+    /// Records that the watch starts, or resumes from a saved position after its user was interrupted.
+    /// </summary>
+    /// <param name="saved">The saved position; null for none.</param>
+    public void Begin(long? saved)
+    {
+        if (_done is null && !IsFromRange && options.StartRevision == 0)
+        {
+            CheckNow(saved);
+        }
+        else if (saved != _done && !(_done is null && !IsFromRange && saved == options.StartRevision))
+        {
+            fail($"a watch's user was done with all below {_done}, and is to go on from {saved}");
+        }
+
+        (_isFirst, _wasCreated, _begun) = (saved is null, false, servers.History.Revision);
+        (_asked, _answered, _askedAt) = (0, 0, 0);
+        _next = saved ?? (IsFromRange ? 0 : options.StartRevision);
+    }
+
+    /// <summary>Records that the user finished processing the last response.</summary>
+    public void Done() => _done = _next > 0 ? _next : _done;
+
+    /// <summary>Records that the user requests progress.</summary>
+    public void Ask()
+    {
+        _asked++;
+        _askedAt = servers.History.Revision;
+    }
+
+    /// <summary>Checks a response.</summary>
+    public void Take(WatchResponse response)
+    {
+        if (response.Fragment || servers.Watches.BytesOf(response) > splitBytesMax)
+        {
+            fail($"a watch whose fragments may come to {splitBytesMax} bytes got {response}");
+        }
+
+        var isFirst = _isFirst && !response.Created;
+        _isFirst &= response.Created;
+        if (response.Created)
+        {
+            TakeCreation(response.Header.Revision);
+        }
+        else if (response.Snapshot is { } range)
+        {
+            TakeRange(range, isOwed: options.Resync || (isFirst && options.SnapshotFirst));
+        }
+        else if (isFirst && options.FromLastRevision)
+        {
+            TakeNewest(response);
+        }
+        else if (isFirst && options.SnapshotFirst)
+        {
+            fail($"a watch was to begin with the range as it is, and began with {response}");
+        }
+        else if (response.Events.Count == 0)
+        {
+            TakeProgress(response.Header.Revision);
+        }
+        else
+        {
+            TakeEvents(response);
+        }
+    }
+
+    /// <summary>Checks, long after all faults were healed, that everything was delivered.</summary>
+    public void CheckServed()
+    {
+        if (servers.History.Read(_wanted, _next == 0 ? _begun + 1 : _next).Any())
+        {
+            fail($"a watch of {_wanted} has got nothing from {_next} on; {servers.History.Revision} is the newest");
+        }
+
+        if (_askedAt > 0)
+        {
+            fail($"a watch has requested progress at {_askedAt}, and was told of none since");
+        }
+
+        if (options.CreatedNotify && !_wasCreated)
+        {
+            fail("a watch was not shown its creation");
+        }
+    }
+
+    /// <summary>Checks that the history needed by the watch was really compacted.</summary>
+    public void CheckCompacted(long at)
+    {
+        if (options.Resync || at > servers.History.Compacted || _next >= at)
+        {
+            fail($"a watch that has got all below {_next} ended as compacted at {at}");
+        }
+    }
+
+    /// <summary>
+    /// Checks the position of a watch from the current revision whose user was interrupted before it finished any
+    /// response: the watch must resume from its creation, not from a later revision.
+    /// </summary>
+    private void CheckNow(long? saved)
+    {
+        if (saved is { } from ? from <= _begun || (_first > 0 && from > _first) : _first > 0)
+        {
+            fail($"a watch from now, then {_begun}, whose user got {_first} and was cut off, is to go on from {saved}");
+        }
+    }
+
+    private bool IsFromRange => options.SnapshotFirst || options.FromLastRevision;
+
+    private void TakeCreation(long revision)
+    {
+        if (!options.CreatedNotify || _wasCreated)
+        {
+            fail(_wasCreated ? "a watch was shown its creation twice" : "a watch was shown its creation unasked");
+        }
+
+        _wasCreated = true;
+        _next = _next == 0 ? revision + 1 : _next;
+    }
+
+    private void TakeRange(RangeResponse range, bool isOwed)
+    {
+        var revision = range.Header.Revision;
+        if (!isOwed || !range.Kvs.SequenceEqual(servers.History.Read(_wanted.Key, _wanted.RangeEnd, revision)))
+        {
+            fail($"a watch of {_wanted} got {range} in place of history");
+        }
+
+        _next = revision + 1;
+    }
+
+    private void TakeNewest(WatchResponse response)
+    {
+        var revision = response.Header.Revision;
+        var newest = servers.History.Read(_wanted.Key, _wanted.RangeEnd, revision)
+            .Max(static pair => (long?)pair.ModRevision);
+        if (response.Events.Count != (newest is null || options.NoPut ? 0 : 1)
+            || response.Events.Any(change => change.Kv.ModRevision != newest))
+        {
+            fail($"a watch was to begin with the newest pair, of {newest}, and began with {response}");
+        }
+
+        _next = revision + 1;
+    }
+
+    private void TakeProgress(long revision)
+    {
+        _answered++;
+        _askedAt = revision >= _askedAt ? 0 : _askedAt;
+        if (_answered > _asked)
+        {
+            fail($"a watch has requested progress {_asked} times, and was answered {_answered} times");
+        }
+
+        if (revision + 1 < _next)
+        {
+            fail($"a watch that has got all below {_next} was told that it has all up to {revision}");
+        }
+
+        if (_next > 0 && servers.History.Read(_wanted, _next, revision).Any())
+        {
+            fail($"a watch was told that it has all up to {revision}, and lacks some from {_next} on");
+        }
+
+        _next = revision + 1;
+    }
+
+    private void TakeEvents(WatchResponse response)
+    {
+        var (first, last) = (response.Events[0].Kv.ModRevision, response.Events[^1].Kv.ModRevision);
+        var owed = servers.History.Read(_wanted, _next == 0 ? first : _next, last);
+        if (first <= (_next == 0 ? _begun : 0) || !owed.SequenceEqual(response.Events))
+        {
+            fail($"a watch of {_wanted} that has got all below {_next} got {response}");
+        }
+
+        _first = _first == 0 ? first : _first;
+        _next = last + 1;
+    }
+}

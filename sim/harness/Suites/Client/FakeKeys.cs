@@ -1,0 +1,47 @@
+using Grpc.Core;
+using Vigil.Api;
+
+namespace Vigil.Sim.Harness.Suites.Client;
+
+/// <summary>Serves reads and writes, and records which writes arrived.</summary>
+internal sealed class FakeKeys(FakeHistory history, ResponseFaults trouble) : KV.KVBase
+{
+    private readonly SortedDictionary<string, int> _puts = new(StringComparer.Ordinal);
+
+    /// <summary>How often the pairs of a range were read, not counting single keys and counts.</summary>
+    public int PairsRead { get; private set; }
+
+    /// <summary>How often a write with this value arrived.</summary>
+    public int CountOf(string value) => _puts.GetValueOrDefault(value);
+
+    /// <inheritdoc/>
+    public override async Task<RangeResponse> Range(RangeRequest request, ServerCallContext context)
+    {
+        await trouble.InjectAsync(context);
+        var pairs = history.Read(request.Key, request.RangeEnd, history.Revision);
+        if (request.SortTarget == RangeRequest.Types.SortTarget.Mod)
+        {
+            pairs = request.SortOrder == RangeRequest.Types.SortOrder.Descend
+                ? pairs.OrderByDescending(static pair => pair.ModRevision)
+                : pairs.OrderBy(static pair => pair.ModRevision);
+        }
+
+        PairsRead += request.RangeEnd.IsEmpty || request.CountOnly ? 0 : 1;
+        var response = new RangeResponse
+        {
+            Header = new ResponseHeader { Revision = history.Revision },
+            Count = pairs.Count(),
+        };
+        response.Kvs.Add(request.CountOnly ? [] : request.Limit > 0 ? pairs.Take((int)request.Limit) : pairs);
+        return response;
+    }
+
+    /// <inheritdoc/>
+    public override async Task<PutResponse> Put(PutRequest request, ServerCallContext context)
+    {
+        var value = request.Value.ToStringUtf8();
+        _puts[value] = CountOf(value) + 1;
+        await trouble.InjectAsync(context);
+        return new PutResponse { Header = new ResponseHeader { Revision = history.Revision } };
+    }
+}

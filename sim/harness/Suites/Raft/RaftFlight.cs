@@ -1,0 +1,14 @@
+using Vigil.Raft;
+using Vigil.Sim.Engine.Scheduling;
+
+namespace Vigil.Sim.Harness.Suites.Raft;
+
+/// <summary>A message in flight.</summary>
+/// <param name="Message">The message.</param>
+/// <param name="Lane">The direction of the link that it takes.</param>
+/// <param name="IsCopy">Whether it is a duplicate.</param>
+internal sealed record RaftFlight(Message Message, Lane Lane, bool IsCopy)
+{
+    /// <summary>Whether it was delayed before.</summary>
+    public bool WasHeld { get; init; }
+}

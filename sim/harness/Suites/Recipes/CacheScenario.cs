@@ -1,0 +1,115 @@
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Client;
+using Vigil.Client.Caching;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Harness.Suites.Recipes;
+
+/// <summary>
+/// Tests the cache: its contents match the store at its revision, and it reaches every revision even if history is
+/// compacted in the meantime.
+/// </summary>
+internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRecipeScenario
+{
+    private const int KeysMax = 3;
+
+    private long _written;
+
+    public async Task WorkAsync(RecipeWorker worker)
+    {
+        if (worker.Number > 0)
+        {
+            await WriteAsync(worker);
+            return;
+        }
+
+        var range = KeySelector.Prefix(worker.Shared("c/"));
+        await using var cache = await worker.RepeatAsync(
+            () => RangeCache.OpenAsync(worker.Client, range, CancellationToken.None));
+        var last = 0L;
+        for (var left = 2 + world.Choose("reads", 5); left > 0; left--)
+        {
+            // Random faults rarely cut a worker off long enough for the history that it needs to be compacted.
+            var isCutOff = world.Choose("cut off", 2) == 1;
+            cluster.CutOff(worker.Name, isCutOff);
+            await worker.RestAsync(10);
+            cluster.CutOff(worker.Name, isCutOff: false);
+            var wanted = _written;
+            var view = await cache.WaitForAsync(wanted, CancellationToken.None);
+            if (view.Revision < Math.Max(last, wanted))
+            {
+                world.Fail("Current", $"a cache is at {view.Revision}, after {last}, but should be at {wanted}");
+            }
+
+            last = view.Revision;
+            await CompareAsync(worker, range, view);
+        }
+    }
+
+    public void Check(StoreReader store)
+    {
+        // All checks were made while it was running.
+    }
+
+    private async Task WriteAsync(RecipeWorker worker)
+    {
+        for (var left = 3 + world.Choose("writes", 8); left > 0; left--)
+        {
+            var key = worker.Shared($"c/{world.Choose("key", KeysMax)}");
+            try
+            {
+                var revision = world.Choose("kind of write", 4) switch
+                {
+                    0 => (await worker.Client.DeleteAsync(key, CancellationToken.None)).Header.Revision,
+                    1 => await CompactAsync(worker),
+                    _ => (await worker.Client.PutAsync(key, $"{left}", CancellationToken.None)).Header.Revision,
+                };
+                _written = Math.Max(_written, revision);
+            }
+            catch (Exception e) when (RecipeWorker.IsPassing(e))
+            {
+                // The write may have been applied.
+            }
+
+            await worker.RestAsync(3);
+        }
+    }
+
+    private async Task<long> CompactAsync(RecipeWorker worker)
+    {
+        try
+        {
+            await worker.Client.CompactAsync(_written, CancellationToken.None);
+        }
+        catch (RpcException e) when (EtcdErrors.Compacted.Is(e))
+        {
+            // Another worker did it.
+        }
+
+        return _written;
+    }
+
+    private async Task CompareAsync(RecipeWorker worker, KeySelector range, RangeView view)
+    {
+        try
+        {
+            var stored = await worker.RepeatAsync(() => worker.Client.GetAsync(
+                new RangeRequest { Key = range.Key, RangeEnd = range.RangeEnd, Revision = view.Revision },
+                CancellationToken.None));
+            world.Reach(RecipeTest.Used);
+            if (!stored.Kvs.SequenceEqual(view.Kvs))
+            {
+                world.Fail(
+                    "SameRange", $"at {view.Revision} the cache has {Text(view.Kvs)}, the store {Text(stored.Kvs)}");
+            }
+        }
+        catch (RpcException e) when (EtcdErrors.Compacted.Is(e))
+        {
+            // The revision was compacted, so its contents can't be checked any more.
+        }
+    }
+
+    private static string Text(IEnumerable<KeyValue> kvs) => string.Join(", ", kvs.Select(kv => $"{kv}"));
+}

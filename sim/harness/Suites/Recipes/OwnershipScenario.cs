@@ -1,0 +1,246 @@
+using System.Globalization;
+using Google.Protobuf;
+using Vigil.Api;
+using Vigil.Client.Concurrency;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Harness.Suites.Recipes;
+
+/// <summary>
+/// Tests recipes with exclusive or shared ownership. Workers with exclusive ownership write protected keys, and
+/// no write with an older fencing number may follow one with a newer number, even if clocks drift.
+/// </summary>
+internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, RecipeKind kind) : IRecipeScenario
+{
+    private const string Name = "r/held";
+    private const string Guarded = "guarded/";
+    private const int Places = 2;
+
+    private readonly Holders _holders = new(
+        world,
+        cluster,
+        kind switch
+        {
+            RecipeKind.Semaphore => Places,
+            RecipeKind.ReaderWriterLock => int.MaxValue,
+            _ => 1,
+        });
+
+    private int _writes;
+
+    /// <summary>The token of the latest leader that led for so long that an observer must have seen it.</summary>
+    private long _settledLeader;
+
+    public async Task WorkAsync(RecipeWorker worker)
+    {
+        await worker.PutNeighborAsync(Name);
+        if (worker.Number == 1 && kind == RecipeKind.Mutex && cluster.IsCalm)
+        {
+            await worker.RepeatAsync(times: 1, owner => RevokeWaiterAsync(worker, owner));
+        }
+
+        await (worker.Number == 0 && kind == RecipeKind.Election
+            ? worker.RepeatAsync(times: 1, session => ListenAsync(worker, session))
+            : worker.RepeatAsync(1 + world.Choose("times", 3), session => HoldAsync(worker, session), mayShare: true));
+    }
+
+    public void Check(StoreReader store)
+    {
+        var fences = store.ReadAll(Guarded).Select(text => long.Parse(text, CultureInfo.InvariantCulture)).ToArray();
+        for (var i = 1; i < fences.Length; i++)
+        {
+            if (fences[i] < fences[i - 1])
+            {
+                world.Fail("Fenced", $"a write with token {fences[i]} came after one with {fences[i - 1]}");
+            }
+        }
+
+        if (store.ReadAll(Name + "/").Count > 0)
+        {
+            world.Fail("Released", "all workers have ended, but a claim remains");
+        }
+    }
+
+    /// <summary>A waiter whose lease was revoked does not get the lock, though it doesn't know of that yet.</summary>
+    private async Task RevokeWaiterAsync(RecipeWorker worker, Session owner)
+    {
+        var name = worker.Shared("r/revoked");
+        await using var waiter = await Session.OpenAsync(worker.Client, CancellationToken.None);
+        var held = await new DistributedMutex(owner, name).LockAsync(CancellationToken.None);
+        var waiting = new DistributedMutex(waiter, name).LockAsync(CancellationToken.None);
+        await worker.RestAsync(3);
+        await worker.Client.RevokeLeaseAsync(waiter.LeaseId, CancellationToken.None);
+        await held.DisposeAsync();
+        if ((await Task.WhenAny(waiting)).Exception?.InnerException is not SessionLostException)
+        {
+            world.Fail("Exclusive", $"a waiter has lost its lease, and its call is {waiting.Status}");
+        }
+    }
+
+    private async Task HoldAsync(RecipeWorker worker, Session session)
+    {
+        var isAlone = kind != RecipeKind.Semaphore
+            && (kind != RecipeKind.ReaderWriterLock || world.Choose("writes", 2) == 1);
+
+        // A worker that gives up and asks again would hide a wait that never ends.
+        using var patience = world.Choose("gives up", 2) == 1 ? worker.Patience(20) : new CancellationTokenSource();
+        LockHandle? held;
+        try
+        {
+            held = await _holders.WaitAsync(AcquireAsync(worker, session, isAlone, patience.Token), isAlone);
+        }
+        catch (OperationCanceledException)
+        {
+            return;
+        }
+
+        if (held is null)
+        {
+            return;
+        }
+
+        await using (held)
+        {
+            if (_holders.Enter(worker.Name, held, isAlone))
+            {
+                await UseAsync(worker, held, isAlone);
+                _holders.Leave(held);
+            }
+        }
+
+        if (!held.IsLost && world.Choose("uses again", 3) == 2 && await IsStillOwnerAsync(session, held))
+        {
+            world.Fail("Fenced", $"{worker.Name} can still write with token {held.Fence}, which it has released");
+        }
+    }
+
+    private static async Task<bool> IsStillOwnerAsync(Session session, LockHandle released)
+    {
+        if (released is not Leadership former)
+        {
+            var write = new TxnRequest { Compare = { released.IsOwner } };
+            return (await session.CommitAsync(write, CancellationToken.None)).Succeeded;
+        }
+
+        try
+        {
+            await former.ProclaimAsync("late", CancellationToken.None);
+            return true;
+        }
+        catch (SessionLostException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<LockHandle?> AcquireAsync(
+        RecipeWorker worker, Session session, bool isAlone, CancellationToken patience)
+    {
+        var name = worker.Shared(Name);
+        return kind switch
+        {
+            RecipeKind.Mutex when world.Choose("tries", 4) == 0 =>
+                await new DistributedMutex(session, name).TryLockAsync(patience),
+            RecipeKind.Mutex => await new DistributedMutex(session, name).LockAsync(patience),
+            RecipeKind.Election => await new LeaderElection(session, name).CampaignAsync("0", patience),
+            RecipeKind.Semaphore when world.Choose("tries", 4) == 3 =>
+                await new DistributedSemaphore(session, name, Places).TryAcquireAsync(patience),
+            RecipeKind.Semaphore => await new DistributedSemaphore(session, name, Places).AcquireAsync(patience),
+            _ when isAlone => await new DistributedReaderWriterLock(session, name).WriteLockAsync(patience),
+            _ => await new DistributedReaderWriterLock(session, name).ReadLockAsync(patience),
+        };
+    }
+
+    /// <summary>
+    /// Uses the resource without checking whether it is still held, because a process that was paused can't check at
+    /// every step.
+    /// </summary>
+    private async Task UseAsync(RecipeWorker worker, LockHandle held, bool isAlone)
+    {
+        var begin = cluster.Now;
+        for (var left = 1 + world.Choose("uses", 3); left > 0; left--)
+        {
+            await worker.RestAsync(5);
+            if (held is Leadership leadership)
+            {
+                _settledLeader = cluster.Now - begin > RecipeTest.Soon ? held.Fence : _settledLeader;
+                await leadership.ProclaimAsync(left.ToString(CultureInfo.InvariantCulture), CancellationToken.None);
+            }
+
+            if (isAlone)
+            {
+                await WriteAsync(worker, held);
+            }
+        }
+    }
+
+    private async Task WriteAsync(RecipeWorker worker, LockHandle held)
+    {
+        var put = new PutRequest
+        {
+            Key = ByteString.CopyFromUtf8(worker.Shared($"{Guarded}{_writes++}")),
+            Value = ByteString.CopyFromUtf8(held.Fence.ToString(CultureInfo.InvariantCulture)),
+        };
+        var write = new TxnRequest { Compare = { held.IsOwner }, Success = { new RequestOp { RequestPut = put } } };
+        try
+        {
+            await worker.Client.TxnAsync(write, CancellationToken.None);
+        }
+        catch (Exception e) when (RecipeWorker.IsPassing(e))
+        {
+            // The write may have been applied, or may still be.
+        }
+    }
+
+    /// <summary>Observes the others, and then leads itself until it has observed that too.</summary>
+    private async Task ListenAsync(RecipeWorker worker, Session session)
+    {
+        var election = new LeaderElection(session, worker.Shared(Name));
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(session.Lost);
+        var observing = ObserveAsync(election, session.LeaseId, over.Token);
+        try
+        {
+            await worker.RestAsync(60);
+            await using var own = await election.CampaignAsync("observer", CancellationToken.None);
+            await observing;
+        }
+        finally
+        {
+            over.Cancel();
+            await observing;
+        }
+    }
+
+    /// <summary>Checks that an observer sees the leaders in order, and each leader's values in order.</summary>
+    private async Task ObserveAsync(LeaderElection election, long lastLease, CancellationToken over)
+    {
+        var last = (Led: 0L, Said: 0L);
+        try
+        {
+            await foreach (var said in election.ObserveAsync(over))
+            {
+                var next = (said.CreateRevision, said.ModRevision);
+                if (next.CompareTo(last) <= 0)
+                {
+                    world.Fail("Ordered", $"{next} was reported after {last}");
+                }
+
+                if (cluster.IsCalm && last.Led < _settledLeader && _settledLeader < said.CreateRevision)
+                {
+                    world.Fail("Observed", $"an observer missed the leader with token {_settledLeader}");
+                }
+
+                last = next;
+                if (said.Lease == lastLease)
+                {
+                    return;
+                }
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The session is lost, or its campaign has failed.
+        }
+    }
+}

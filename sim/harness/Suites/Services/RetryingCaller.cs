@@ -1,0 +1,45 @@
+using Grpc.Core;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Harness.Suites.Services;
+
+/// <summary>Calls one member after another until one answers, as a client without Vigil's library does.</summary>
+internal sealed class RetryingCaller(SimWorld world, VigilCluster cluster, MachineProcess process)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    private readonly CallInvoker[] _members = cluster.Connect(process);
+    private int _member = world.Choose("member", cluster.Names.Count);
+
+    /// <summary>The virtual time at which it gives up.</summary>
+    public TimeSpan Until { get; set; } = TimeSpan.MaxValue;
+
+    /// <summary>Returns the first answer; null when the time is up.</summary>
+    public async Task<T?> CallAsync<T>(Func<CallInvoker, CallOptions, Task<T>> call)
+        where T : class
+    {
+        for (var failures = 0; cluster.Now < Until; failures++)
+        {
+            try
+            {
+                // Giving up and asking again would hide a call that is never answered.
+                var seconds = cluster.IsCalm ? 3600 : 1 + (5 * ((world.Choose("patience", 3) + failures) % 3));
+                using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(seconds), process.Clock);
+                return await call(_members[_member], new CallOptions(cancellationToken: patience.Token));
+            }
+            catch (RpcException failure)
+            {
+                if (cluster.IsCalm)
+                {
+                    world.Fail(VigilCluster.Progress, $"without a fault, {process.Name} got {failure.Status}");
+                }
+
+                _member = (_member + 1) % _members.Length;
+                await process.Delay(Pause);
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,109 @@
+namespace Vigil.Sim.Harness.Workloads.Faults;
+
+/// <summary>The kinds of faults.</summary>
+/// <remarks>
+/// Messages are never dropped or duplicated individually, because a TCP stream either delivers them in order or
+/// breaks. To its user, packet loss shows as a slow or blocked link or a broken connection.
+/// </remarks>
+public enum FaultKind
+{
+    /// <summary>A client's connection breaks at both ends at once.</summary>
+    Reset,
+
+    /// <summary>No messages are delivered between a client and the server.</summary>
+    Partition,
+
+    /// <summary>No messages are delivered from a client to the server: a half-open link.</summary>
+    BlockRequests,
+
+    /// <summary>No messages are delivered from the server to a client: a half-open link.</summary>
+    BlockResponses,
+
+    /// <summary>The server is killed and restarted; its machine resets the connections.</summary>
+    Restart,
+
+    /// <summary>The server's machine fails and is replaced, without resetting connections.</summary>
+    SilentRestart,
+
+    /// <summary>The link between a client and the server alternates between blocked and open.</summary>
+    Flapping,
+
+    /// <summary>Messages between a client and the server take much longer, in both directions.</summary>
+    SlowLink,
+
+    /// <summary>A process is paused, then resumes.</summary>
+    Pause,
+
+    /// <summary>Each step of a process takes time.</summary>
+    SlowProcess,
+
+    /// <summary>The wall clock of a process jumps.</summary>
+    ClockJump,
+
+    /// <summary>No messages are delivered between a member and the others.</summary>
+    PeerPartition,
+
+    /// <summary>No messages are delivered from a member to the others.</summary>
+    PeerMute,
+
+    /// <summary>No messages are delivered to a member from the others.</summary>
+    PeerDeaf,
+
+    /// <summary>The connections between a member and the others break, interrupting any snapshot in transit.</summary>
+    PeerReset,
+
+    /// <summary>All members' machines lose power at once.</summary>
+    PowerCut,
+
+    /// <summary>Syncs of a member's disk take a long time.</summary>
+    SlowDisk,
+
+    /// <summary>
+    /// Syncs of a member's disk fail, or a bit of a file of values is wrong: the process ends, and is restarted when
+    /// the disk works again.
+    /// </summary>
+    FailingDisk,
+
+    /// <summary>A member's disk is full: the process ends and is restarted when there is space.</summary>
+    FullDisk,
+
+    /// <summary>An operator transfers leadership.</summary>
+    LeaderMove,
+
+    /// <summary>
+    /// An operator adds a learner, waits until it has caught up, promotes it and removes another member.
+    /// </summary>
+    MemberChange,
+
+    /// <summary>
+    /// A member's writes and syncs hang for the duration of the fault. The process is then killed, since they might
+    /// never return.
+    /// </summary>
+    HangingDisk,
+
+    /// <summary>Messages between a member and the others take much longer, in both directions.</summary>
+    SlowPeer,
+
+    /// <summary>
+    /// A process outside the cluster sends messages to a member's peer port that no correct member sends: impossible
+    /// terms and indexes, invalid entries and snapshots, messages under another member's name, and replays of
+    /// recorded messages. If members share a secret, it also forges messages that a member could have sent.
+    /// </summary>
+    HostilePeer,
+
+    /// <summary>
+    /// A member's disk stalls for the duration of the fault and then continues; the process survives and has to catch
+    /// up.
+    /// </summary>
+    FrozenDisk,
+
+    /// <summary>
+    /// An operator adds a member and immediately removes or promotes it, while another operator transfers leadership.
+    /// </summary>
+    ChangeBesideMove,
+
+    /// <summary>
+    /// An operator removes a member and adds a new one with the same name and address on a new machine.
+    /// </summary>
+    MemberReturn,
+}

@@ -1,0 +1,50 @@
+namespace Vigil.Sim.Harness.Workloads.Faults;
+
+/// <summary>The faults that may occur in drawn workloads.</summary>
+public sealed record FaultOptions
+{
+    /// <summary>No faults.</summary>
+    public static readonly FaultOptions None = new() { StepsMax = 0, DriftMax = 0 };
+
+    /// <summary>The faults for clusters.</summary>
+    public static readonly FaultOptions Cluster = new()
+    {
+        Kinds = [.. Enum.GetValues<FaultKind>().Where(kind => kind < FaultKind.ChangeBesideMove)],
+        StepsMax = 6,
+        AfterMax = 250,
+        DurationsMs = [500, 3_000, 6_000, 20_000],
+    };
+
+    /// <summary>
+    /// The kinds that may be enabled. Each execution first draws which of them are: omitting some leaves more room
+    /// for the others.
+    /// </summary>
+    public IReadOnlyList<FaultKind> Kinds { get; init; } =
+        [.. Enum.GetValues<FaultKind>().Where(kind => kind < FaultKind.PeerPartition)];
+
+    /// <summary>The percentage chance that each kind is enabled in an execution.</summary>
+    public int OnPercent { get; init; } = 50;
+
+    /// <summary>The maximum number of faults in an execution; 0 for none.</summary>
+    public int StepsMax { get; init; } = 4;
+
+    /// <summary>The exclusive maximum of the number of steps to yield before each fault; at least 1.</summary>
+    public int AfterMax { get; init; } = 60;
+
+    /// <summary>The candidate delays before the next fault of a cluster, in milliseconds of virtual time.</summary>
+    public IReadOnlyList<int> WaitsMs { get; init; } = [0, 500, 2_500, 4_000, 8_000];
+
+    /// <summary>The candidate durations of faults, in milliseconds of virtual time.</summary>
+    public IReadOnlyList<int> DurationsMs { get; init; } = [5, 500, 20_000];
+
+    /// <summary>
+    /// The percentage chance that a member fault affects the current leader instead of a random member.
+    /// </summary>
+    public int LeaderPercent { get; init; } = 40;
+
+    /// <summary>The candidate distances by which clocks jump, forward or backward, in milliseconds.</summary>
+    public IReadOnlyList<int> JumpsMs { get; init; } = [1_500, 3_600_000];
+
+    /// <summary>The maximum clock drift, in parts per thousand; 0 for synchronous clocks. Below 1000.</summary>
+    public int DriftMax { get; init; } = 100;
+}

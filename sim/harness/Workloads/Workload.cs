@@ -1,0 +1,30 @@
+using Vigil.Sim.Harness.Workloads.Faults;
+
+namespace Vigil.Sim.Harness.Workloads;
+
+/// <summary>The external inputs of an execution: the clients' scripts and the faults.</summary>
+/// <param name="World">The environment.</param>
+/// <param name="Clients">One script per client.</param>
+/// <param name="Faults">The faults to inject, in order.</param>
+public sealed record Workload(
+    WorldOptions World, IReadOnlyList<ClientScript> Clients, IReadOnlyList<FaultStep> Faults)
+{
+    /// <summary>The number of steps, including faults. Shrinking minimizes it.</summary>
+    public int Size => Clients.Sum(client => client.Steps.Count) + Faults.Count;
+
+    /// <summary>Whether there are no faults and a single server responds without latency.</summary>
+    internal bool IsCalm => World is { Members: 0, Latencies: <= 1 } && Faults.Count == 0;
+
+    /// <summary>The longest pause of a watch's reader after a response.</summary>
+    internal TimeSpan LongestRest => TimeSpan.FromMilliseconds(
+        Clients.SelectMany(client => client.Steps).Max(step => step switch
+        {
+            WatchStep watch => watch.RestMs,
+            StreamStep stream => stream.Watches[0].RestMs,
+            _ => (int?)0,
+        }) ?? 0);
+}
+
+/// <summary>The script of one client.</summary>
+/// <param name="Steps">The steps. Each one waits for the previous one, except that watches run concurrently.</param>
+public sealed record ClientScript(IReadOnlyList<ScriptStep> Steps);

@@ -1,0 +1,217 @@
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Workloads.Faults;
+
+namespace Vigil.Sim.Harness.Workloads;
+
+/// <summary>Adds rarer features to some of the drawn workloads, each as a short sequence of related steps.</summary>
+/// <remarks>Additions are drawn separately, so that workloads without them stay the same.</remarks>
+internal static class WorkloadAdditions
+{
+    private static readonly long[] Quotas = [1_200, 2_500, 6_000];
+    private static readonly int[] Paddings = [0, 300, 1_500];
+    private static readonly int[] Periods = [5_000, 12_000];
+    private static readonly int[] Retentions = [1, 3, 8];
+    private static readonly int[] Thinks = [300, 1_000];
+    private static readonly int[] LifeTimes = [2, 3, 10];
+    private static readonly int[] Keeps = [700, 4_000, 12_000];
+    private static readonly int[] Sleeps = [300, 1_500, 2_500];
+    private static readonly int[] Waits = [0, 500, 2_500, 8_000];
+
+    /// <summary>Returns the workload with the additions drawn for it.</summary>
+    public static Workload Add(ChoiceStream choices, WorkloadScope scope, Workload drawn)
+    {
+        var draw = new WorkloadDrawer(choices, ChoiceKind.Addition);
+        var (added, world) = (scope.Added, drawn.World);
+        List<List<ScriptStep>> scripts = [.. drawn.Clients.Select(client => client.Steps.ToList())];
+        List<FaultStep> faults = [.. drawn.Faults];
+        if (draw.Chance("quota", added.Quota))
+        {
+            world = world with { QuotaBytes = draw.OneOf("quota bytes", Quotas) };
+            Times(2 + draw.Below("alarms", 5), () => Insert(draw, scripts, DrawQuota(draw, world)));
+        }
+
+        if (draw.Chance("hashes", added.Hashes))
+        {
+            Times(1 + draw.Below("hash steps", 4), () => Insert(
+                draw, scripts, [new HashStep(draw.Below("member", 1 + world.Members), draw.Below("back", 6))]));
+        }
+
+        if (draw.Chance("keeps", added.Keeps))
+        {
+            world = Keep(draw, world);
+        }
+
+        if (draw.Chance("leases", added.Leases))
+        {
+            Times(1 + draw.Below("lives", 2), () => Insert(draw, scripts, DrawReusedLease(draw, world)));
+        }
+
+        if (draw.Chance("watches", added.Watches))
+        {
+            Insert(draw, scripts, [WorkloadGenerator.DrawStream(draw, world) with
+            {
+                ChoosesIds = draw.Chance("ids", 75),
+                CancelsAfter = 1 + draw.Below("cancels after", 4),
+                Recreates = 1 + draw.Below("recreates", 3),
+            }]);
+        }
+
+        if (draw.Chance("txns", added.Txns))
+        {
+            Times(1 + draw.Below("transactions", 8), () => Insert(draw, scripts, [TxnAdditions.Draw(draw, world)]));
+        }
+
+        if (draw.Chance("looks", added.Looks))
+        {
+            Times(1 + draw.Below("look steps", 5), () => Insert(
+                draw,
+                scripts,
+                [new LookStep((LookAt)draw.Below("look", 6), draw.Below("member", 1 + world.Members))
+                {
+                    Lease = draw.Below("lease", 3),
+                }]));
+        }
+
+        if (world is { Members: >= 3, KnowsOneMember: false } && draw.Chance("losses", added.Losses))
+        {
+            world = world with
+            {
+                Loss = (MemberLoss)(1 + draw.Below("loss", 6)),
+                LosesLeader = draw.Chance("leader", 70),
+            };
+        }
+
+        var mayChange = scope.Faults.StepsMax > 0 && scope.Faults.Kinds.Contains(FaultKind.MemberChange);
+        if (world.Members > 1 && mayChange && draw.Chance("members", added.Members))
+        {
+            Times(1 + draw.Below("changes", 2), () => faults.Insert(
+                draw.Below("place", faults.Count + 1), DrawChange(draw, world)));
+        }
+
+        if (draw.Chance("given up", added.GivenUp))
+        {
+            world = world with { GivesUpAfter = 1 + draw.Below("gives up after", 12) };
+        }
+
+        world = world with { ProbesClient = draw.Chance("probes", added.Probes) };
+        if (world.Loss != MemberLoss.None && draw.Chance("mistakes", added.Mistakes))
+        {
+            world = world with { Mistake = (OperatorMistake)(1 + draw.Below("mistake", 3)) };
+        }
+
+        world = world with { UsesGateway = draw.Chance("gateway", added.Gateway) };
+        if (world.Members > 1 && draw.Chance("checkpoints", added.Checkpoints))
+        {
+            world = world with { CheckpointsAllLeases = true, HasOlderMember = draw.Chance("older member", 40) };
+            Insert(draw, scripts, DrawLeaseAcrossLeaders(draw, world));
+        }
+
+        return new Workload(world, [.. scripts.Select(steps => new ClientScript(steps))], faults);
+    }
+
+    private static void Times(int times, Action add)
+    {
+        for (; times > 0; times--)
+        {
+            add();
+        }
+    }
+
+    /// <summary>Inserts steps in order at random positions of a script.</summary>
+    private static void Insert(WorkloadDrawer draw, List<List<ScriptStep>> scripts, IEnumerable<ScriptStep> steps)
+    {
+        var script = scripts[draw.Below("client", scripts.Count)];
+        script.InsertRange(draw.Below("place", script.Count + 1), steps);
+    }
+
+    private static WorldOptions Keep(WorkloadDrawer draw, WorldOptions world)
+    {
+        // Add think time between the steps; otherwise the script is over before the compaction policy runs.
+        var slow = world with { ThinksMs = Math.Max(world.ThinksMs, draw.OneOf("thinks", Thinks)) };
+        return draw.Chance("by revision", 50)
+            ? slow with { KeepsMs = 0, KeepsRevisions = draw.OneOf("revisions", Retentions) }
+            : slow with { KeepsMs = draw.OneOf("period", Periods) };
+    }
+
+    private static ScriptStep[] DrawQuota(WorkloadDrawer draw, WorldOptions world)
+    {
+        var key = draw.Below("key", world.Keys);
+        var member = draw.Below("member", world.Members + 2);
+        var isCorrupt = draw.Chance("corrupt", 15);
+        return draw.Below("quota step", 8) switch
+        {
+            0 or 1 => [new PutStep(key, false) { Padding = draw.OneOf("padding", Paddings) }],
+            2 => [new TxnStep(
+                key, (TxnCondition)(1 + draw.Below("compare", 3)), draw.Some("puts", world.Keys), [], false)
+            {
+                Otherwise = draw.Some("otherwise", world.Keys),
+                OtherwisePadding = draw.OneOf("padding", Paddings),
+            }],
+            3 => [new AlarmStep(AlarmAct.Raise, member, isCorrupt), new PutStep(key, false)],
+            4 => [new AlarmStep(AlarmAct.Disarm, member, isCorrupt), new PutStep(key, false)],
+            5 => [new AlarmStep(AlarmAct.DisarmAll, 0, false), new PutStep(key, false)],
+            6 =>
+            [
+                new DeleteStep(0, world.Keys, false),
+                new CompactStep(0),
+                new AlarmStep(AlarmAct.DisarmAll, 0, false),
+                new PutStep(key, false),
+                new AlarmStep(AlarmAct.List, 0, false),
+            ],
+            _ => [new AlarmStep(AlarmAct.List, 0, isCorrupt)],
+        };
+    }
+
+    /// <summary>A lease that is renewed between changes of the leader, and read just before it may end.</summary>
+    private static List<ScriptStep> DrawLeaseAcrossLeaders(WorkloadDrawer draw, WorldOptions world)
+    {
+        var key = draw.Below("key", world.Keys);
+        List<ScriptStep> life = [new GrantStep(10), new PutStep(key, false) { Lease = 1 }];
+        Times(1 + draw.Below("leaders", 3), () => life.AddRange(
+        [
+            new SleepStep(draw.OneOf("sleep", Sleeps) + draw.OneOf("sleep", Sleeps)),
+            new KeepAliveStep(1),
+            new MoveLeaderStep(draw.Below("to", world.Members)),
+        ]));
+        return [.. life, new SleepStep(8_500), new GetStep(key, 1, 0, 0)];
+    }
+
+    /// <summary>A lease that ends, followed by a new one with the same ID.</summary>
+    private static List<ScriptStep> DrawReusedLease(WorkloadDrawer draw, WorldOptions world)
+    {
+        var key = draw.Below("key", world.Keys);
+        var lives = new List<ScriptStep>
+        {
+            new GrantStep(draw.OneOf("life time", LifeTimes)),
+            new PutStep(key, false) { Lease = 1 },
+            new SleepStep(draw.OneOf("sleep", Sleeps)),
+        };
+        if (draw.Chance("revoked", 70))
+        {
+            lives.Add(new RevokeStep(1));
+        }
+
+        lives.Add(new GrantStep(draw.OneOf("life time", LifeTimes)) { Again = 1 });
+        lives.Add(new PutStep(draw.Below("key", world.Keys), false) { Lease = 1 });
+        lives.Add(new SleepStep(draw.OneOf("sleep", Sleeps)));
+        if (draw.Chance("renewed", 50))
+        {
+            lives.Add(draw.Chance("kept", 50) ? new KeepStep(1, draw.OneOf("keep", Keeps)) : new KeepAliveStep(1));
+            lives.Add(new SleepStep(draw.OneOf("sleep", Sleeps)));
+        }
+
+        lives.Add(new GetStep(0, world.Keys, 0, 0));
+        return lives;
+    }
+
+    private static FaultStep DrawChange(WorkloadDrawer draw, WorldOptions world) => new(
+        draw.Chance("returns", 50) ? FaultKind.MemberReturn : FaultKind.ChangeBesideMove,
+        draw.Below("which", 2),
+        draw.Below("after", 100),
+        LastsMs: 500)
+    {
+        Member = draw.Below("member", world.Members),
+        WaitsMs = draw.OneOf("waits", Waits),
+        Overlaps = draw.Chance("overlaps", 50),
+    };
+}
