@@ -1,5 +1,5 @@
 using System.Globalization;
-using Vigil.Scenarios.Cluster;
+using Vigil.Tests.Support;
 
 namespace Vigil.Bench.Durable;
 

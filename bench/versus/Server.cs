@@ -1,6 +1,6 @@
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Scenarios.Cluster;
+using Vigil.Tests.Support;
 
 namespace Vigil.Bench.Versus;
 

@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Grpc.Net.Client;
-using Vigil.Scenarios.Cluster;
+using Vigil.Tests.Support;
 
 namespace Vigil.Interop.Differential;
 

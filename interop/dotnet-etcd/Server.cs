@@ -1,4 +1,4 @@
-using Vigil.Scenarios.Cluster;
+using Vigil.Tests.Support;
 
 namespace Vigil.Interop.DotnetEtcd;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Grpc.Net.Client;
-using Vigil.Scenarios.Cluster;
+using Vigil.Tests.Support;
 
 namespace Vigil.Interop.Fuzz;
 

@@ -4,7 +4,7 @@ using System.Net.Http.Json;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
-using Vigil.Scenarios;
+using Vigil.Tests.Support;
 
 namespace Vigil.Interop.Kubernetes;
 

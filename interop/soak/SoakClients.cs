@@ -2,7 +2,6 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Scenarios;
 using Vigil.Sim.Audit.Hosting;
 using Vigil.Sim.Audit.Servers;
 using Vigil.Sim.Audit.Stories;
@@ -10,6 +9,7 @@ using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Harness.Workloads;
+using Vigil.Tests.Support;
 
 namespace Vigil.Interop.Soak;
 

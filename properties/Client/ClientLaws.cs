@@ -1,6 +1,6 @@
-using Vigil.Properties.Laws;
 using Vigil.Sim.Harness.Suites.Client;
 using Vigil.Sim.Testing;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Properties.Client;

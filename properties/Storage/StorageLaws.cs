@@ -1,6 +1,7 @@
-using Vigil.Properties.Laws;
+using Vigil.Properties.Support;
 using Vigil.Sim.Harness.Suites.Storage;
 using Vigil.Sim.Testing;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Properties.Storage;

@@ -5,6 +5,7 @@ using Grpc.Health.V1;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Scenarios.Cluster;

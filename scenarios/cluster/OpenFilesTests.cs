@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Scenarios.Cluster;

@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using Vigil.Client;
 using Vigil.Client.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Scenarios.Cluster;

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Client;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Scenarios.Cluster;

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Scenarios.Cluster;

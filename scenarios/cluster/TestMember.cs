@@ -1,5 +1,6 @@
 using Vigil.Client;
 using Vigil.Client.Hosting;
+using Vigil.Tests.Support;
 
 namespace Vigil.Scenarios.Cluster;
 

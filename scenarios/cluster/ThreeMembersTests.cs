@@ -1,5 +1,6 @@
 using Vigil.Api;
 using Vigil.Client;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Scenarios.Cluster;

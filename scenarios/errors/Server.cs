@@ -3,6 +3,7 @@ using Vigil.Api;
 using Vigil.Core;
 using Vigil.Server;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 
 namespace Vigil.Scenarios.Errors;
 

@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 
 namespace Vigil.Scenarios.Gateway;
 

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Scenarios.Gateway;

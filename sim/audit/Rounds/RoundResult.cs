@@ -41,8 +41,8 @@ internal sealed record RoundResult(
         : Violations.Any(violation => violation.Law.Name == law
             || (IsMissingEventLaw(law) && IsMissingEventLaw(violation.Law.Name)));
 
-    private static bool IsMissingEventLaw(string law) => law is nameof(World.Oracle.Law.Reliable)
-        or nameof(World.Oracle.Law.Convergence);
+    private static bool IsMissingEventLaw(string law) => law is nameof(Harness.Checks.Oracle.Law.Reliable)
+        or nameof(Harness.Checks.Oracle.Law.Convergence);
 
     /// <summary>The name of the first broken law; empty when there is none.</summary>
     public string Law => Violations.Count > 0 ? Violations[0].Law.Name : Complaints.Count > 0 ? NoLaw : "";

@@ -119,7 +119,7 @@ internal sealed record Schedule
     private static string Fingerprint()
     {
         var hash = 0UL;
-        foreach (var c in string.Concat(Sweeps.BuildFingerprint.OfThisBuild().Values))
+        foreach (var c in string.Concat(Search.Sweeps.BuildFingerprint.OfThisBuild().Values))
         {
             hash = StepId.Mix(hash, c);
         }

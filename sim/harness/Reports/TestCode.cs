@@ -14,9 +14,9 @@ internal static class TestCode
         var choices = string.Join(", ", schedule.Choices);
         return $$"""
             using Vigil.Sim.Engine.Choices;
-            using Vigil.Sim.World.Failures;
-            using Vigil.Sim.World.Faults;
-            using Vigil.Sim.World.Workloads;
+            using Vigil.Sim.Harness.Reports;
+            using Vigil.Sim.Harness.Workloads;
+            using Vigil.Sim.Harness.Workloads.Faults;
             using Xunit;
 
             /// <summary>Broke {{schedule.Law}}; found by {{schedule.Strategy}}, seed {{seed}}, then shrunk.</summary>

@@ -373,7 +373,7 @@ internal sealed class SimClient
         }
     }
 
-    private History.WatchRequest ToRequest(WatchStep step) => new(EdgeCaseKeys.RangeOf(step.Key, step.Count))
+    private Checks.History.WatchRequest ToRequest(WatchStep step) => new(EdgeCaseKeys.RangeOf(step.Key, step.Count))
     {
         StartRevision = step.Exact != 0 ? step.Exact
             : step.FromCompacted && _compacted > 0 ? _compacted

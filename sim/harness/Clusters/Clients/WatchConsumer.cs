@@ -17,7 +17,7 @@ internal sealed class WatchConsumer(
     VigilClient client,
     int clientNumber,
     WatchStep step,
-    History.WatchRequest request,
+    Checks.History.WatchRequest request,
     HistoryRecorder history,
     Func<Task> rest,
     Action<Law, string> fail) : IWatchObserver, IProgressReader
@@ -153,7 +153,7 @@ internal sealed class WatchConsumer(
 
     public void DisbelievedProgress(long revision) => history.Progress(_record, revision);
 
-    public static ClientWatchOptions ToOptions(History.WatchRequest request, bool progressNotify) => new()
+    public static ClientWatchOptions ToOptions(Checks.History.WatchRequest request, bool progressNotify) => new()
     {
         Key = ModelMapping.ToApi(request.Range.Key),
         RangeEnd = ModelMapping.ToApi(request.Range.RangeEnd),

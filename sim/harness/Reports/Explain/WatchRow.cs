@@ -1,5 +1,3 @@
-using Vigil.Sim.Harness.Checks;
-
 namespace Vigil.Sim.Harness.Reports.Explain;
 
 /// <summary>One watch compared with the order of writes: the expected and the delivered events.</summary>

@@ -1,6 +1,5 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Mutation;
 
 namespace Vigil.Sim.Harness.Suites.Raft;

@@ -1,6 +1,5 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Harness.Suites.Raft;

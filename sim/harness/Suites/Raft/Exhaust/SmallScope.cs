@@ -1,5 +1,4 @@
 using Vigil.Raft;
-using Vigil.Sim.Harness.Mutation;
 
 namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
 

@@ -1,5 +1,3 @@
-using Vigil.Sim.Harness.Mutation;
-
 namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
 
 /// <summary>The small scopes of Raft.</summary>

@@ -1,0 +1,21 @@
+using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Suites.Auth;
+using Vigil.Sim.Testing;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Properties.Auth;
+
+/// <summary>
+/// Every request is permitted or refused according to its user's permissions at that moment, and all members have the
+/// same users.
+/// </summary>
+public sealed class AuthLaws
+{
+    [Fact]
+    public void Requests_are_served_exactly_if_the_user_has_permission()
+    {
+        var result = Simulation.Check(AuthTest.RunAsync, Budget.For(300));
+        Assert.All(Enum.GetNames<AuthVerdict>(), verdict => result.MustReach(verdict, perExecution: 1));
+    }
+}

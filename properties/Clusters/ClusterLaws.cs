@@ -1,0 +1,60 @@
+using FsCheck;
+using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Strategies;
+using Vigil.Tests.Support;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Vigil.Properties.Clusters;
+
+/// <summary>
+/// The laws of the whole system for clusters of 1, 3 and 5 members with disks, and with all kinds of faults.
+/// </summary>
+public sealed class ClusterLaws(ITestOutputHelper output)
+{
+    private const int Cases = 25;
+    private const int Schedules = 3;
+
+    [Fact]
+    public void Every_law_holds_on_clusters_in_tier_A() =>
+        Sweep_holds(new SweepOptions { Executions = 900, Scope = WorkloadScope.Clusters }, mustReachAll: true);
+
+    /// <remarks>
+    /// Only with random choices: Coyote's Q-learning keeps a row for every state, which would exhaust the memory.
+    /// </remarks>
+    [Fact]
+    public void Every_law_holds_on_clusters_in_tier_B() => Sweep_holds(
+        new SweepOptions { Executions = 150, Scope = WorkloadScope.Clusters, Strategy = Strategy.CoyoteRandom },
+        mustReachAll: false);
+
+    /// <summary>Ordered, Unique, Reliable, Resumable, Bookmarkable: whichever member serves or leads.</summary>
+    [SeededProperty(MaxTest = Cases, Arbitrary = [typeof(LeaderChanges)])]
+    public Property A_watch_that_moves_between_members_has_no_gap_and_no_duplicate(Workload workload) =>
+        Judge.Holds(
+            workload,
+            Strategy.Random,
+            Schedules,
+            Law.Ordered,
+            Law.Unique,
+            Law.Reliable,
+            Law.Resumable,
+            Law.Bookmarkable,
+            Law.Convergence);
+
+    /// <summary>No acknowledged write is lost, whatever part of the unsynced data a crash leaves.</summary>
+    [SeededProperty(MaxTest = Cases, Arbitrary = [typeof(PowerCuts)])]
+    public Property Acknowledged_writes_survive_power_failures(Workload workload) =>
+        Judge.Holds(workload, Strategy.Random, Schedules, Law.LinearizableRevisions, Law.MembersAgree);
+
+    /// <summary>Members that join and leave have the same data, including those that received a snapshot.</summary>
+    [SeededProperty(MaxTest = Cases, Arbitrary = [typeof(MemberChanges)])]
+    public Property Members_agree_during_membership_changes(Workload workload) =>
+        Judge.Holds(workload, Strategy.Random, Schedules, Law.MembersAgree, Law.Convergence);
+
+    private void Sweep_holds(SweepOptions options, bool mustReachAll) => Judge.Sweep_holds(
+        options, Marks.OfClusters, mustReachAll ? 500 : null, shrinksMax: 2_000, output);
+}

@@ -1,0 +1,47 @@
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Properties.Clusters;
+
+/// <summary>
+/// An attacker at the peer port breaks no law: with impossible or replayed messages in any cluster, and with
+/// plausible ones in clusters with a peer secret.
+/// </summary>
+[Trait("Category", "Long")]
+public sealed class HostileLaws
+{
+    private const int Executions = 300;
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(100, false)]
+    [InlineData(0, true)]
+    [InlineData(100, true)]
+    public void An_attacker_at_the_peer_port_breaks_no_law(int secretPercent, bool amongOthers)
+    {
+        var scope = Mutants.ScopeFor("TrustRoles") with { PeerSecretPercent = secretPercent };
+        var faults = amongOthers
+            ? scope.Faults with
+            {
+                Kinds =
+                [
+                    FaultKind.HostilePeer, FaultKind.Restart, FaultKind.PeerPartition, FaultKind.PowerCut,
+                    FaultKind.LeaderMove, FaultKind.PeerReset, FaultKind.MemberChange,
+                ],
+                DurationsMs = [500, 3_000, 20_000],
+            }
+            : scope.Faults;
+        var options = Budget.Scale(new SweepOptions
+        {
+            Executions = Executions,
+            Scope = scope with { Faults = faults },
+        });
+        var result = Sweep.Run(options, TimeProvider.System);
+        Assert.True(
+            result.Failure is null,
+            $"Seed 0x{result.FailureSeed:x}: {string.Join("\n", result.Failure?.Violations ?? [])}");
+    }
+}

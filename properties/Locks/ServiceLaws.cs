@@ -1,0 +1,23 @@
+using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Suites.Services;
+using Vigil.Sim.Testing;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Properties.Locks;
+
+/// <summary>The services that the sweeps don't call keep their guarantees whatever fails.</summary>
+public sealed class ServiceLaws
+{
+    [Fact]
+    public void A_lock_never_has_two_owners_at_once() =>
+        Simulation.Check(LockTest.RunAsync, Budget.For(1000)).MustReach(Ownership.Owned, perExecution: 2);
+
+    [Fact]
+    public void A_streamed_range_is_the_range_at_one_revision() => Simulation
+        .Check(RangeStreamTest.RunAsync, Budget.For(100)).MustReach(RangeStreamTest.SeveralParts, perExecution: 2);
+
+    [Fact]
+    public void Members_agree_on_all_that_operators_change() =>
+        Simulation.Check(OperatorTest.RunAsync, Budget.For(200)).MustReach(OperatorTest.Changed, perExecution: 5);
+}

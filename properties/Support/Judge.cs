@@ -1,0 +1,84 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Strategies;
+using Vigil.Tests.Support;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Vigil.Properties.Support;
+
+/// <summary>Runs a workload under several schedules and reports the law that broke.</summary>
+internal static class Judge
+{
+    /// <summary>Holds if no law breaks; the listed laws are those that the property is about.</summary>
+    public static Property Holds(Workload workload, Strategy strategy, int schedules, params Law[] laws)
+    {
+        var options = new SweepOptions
+        {
+            Workload = workload,
+            Executions = Budget.SchedulesFor(schedules),
+            Strategy = strategy,
+        };
+        var result = Sweep.Run(options, TimeProvider.System);
+        if (result.Failure is not { } failure)
+        {
+            return true.ToProperty();
+        }
+
+        var isOther = !failure.Violations.Any(violation => laws.Contains(violation.Law));
+        var label = (isOther ? "another law broke:\n" : "") + Explain(failure, "", result.FailureSeed, strategy);
+        return false.Label(label);
+    }
+
+    /// <summary>Fails if a law breaks in a sweep; reports how often each situation occurred.</summary>
+    /// <param name="options">The options before scaling by the environment.</param>
+    /// <param name="marks">The situations.</param>
+    /// <param name="reachesAllFrom">
+    /// The number of executions from which on each situation must have occurred; null for never.
+    /// </param>
+    /// <param name="shrinksMax">The maximum number of executions for shrinking a failure.</param>
+    /// <param name="output">Receives the report.</param>
+    public static void Sweep_holds(
+        SweepOptions options, IEnumerable<Mark> marks, int? reachesAllFrom, int shrinksMax, ITestOutputHelper output)
+    {
+        var scaled = Budget.Scale(options);
+        var result = Sweep.Run(scaled, TimeProvider.System);
+        output.WriteLine($"{result.Executions} executions, {result.Choices} choices, {scaled.Strategy}");
+        if (result.Failure is { } failure)
+        {
+            var smallest = SweepFailures.Shrink(failure, default, executionsMax: shrinksMax);
+            Assert.Fail(Explain(smallest, "", result.FailureSeed, scaled.Strategy));
+        }
+
+        foreach (var mark in marks)
+        {
+            output.WriteLine($"{mark}: {result.Marks[mark]}");
+            if (result.Executions >= reachesAllFrom)
+            {
+                Assert.True(result.Marks[mark] > 0, $"The sweep never reached {mark}.");
+            }
+        }
+    }
+
+    /// <summary>The text of a failure, whose schedule is written to a file.</summary>
+    public static string Explain(ExecutionReport failure, string mutant, ulong seed, Strategy strategy)
+    {
+        var schedule = Schedule.Of(failure, mutant, seed, strategy.ToString());
+        var folder = Path.Combine(Repository.Root, "failures");
+        Directory.CreateDirectory(folder);
+        var path = Path.Combine(folder, $"{schedule.Law}-{seed:x}-{schedule.Hash:x16}.schedule.json");
+        File.WriteAllText(path, schedule.Write());
+        return FailureText.Write(failure, schedule, failure.Workload.Size, path);
+    }
+
+    /// <summary>Runs a workload once, with the choices of <paramref name="chooser"/>.</summary>
+    public static ExecutionReport Once(Workload workload, IChooser chooser) =>
+        Execution.Run(workload, new ChoiceStream(chooser), default);
+}

@@ -1,0 +1,20 @@
+using Vigil.Sim.Testing;
+using Xunit;
+
+namespace Vigil.Properties.Support;
+
+/// <summary>Makes sure that the laws of a search did not hold merely because nothing happened.</summary>
+internal static class Reaching
+{
+    /// <summary>Fails unless the executions reached a mark often enough.</summary>
+    /// <param name="result">The result of the search; null when a schedule was replayed instead.</param>
+    /// <param name="mark">The mark.</param>
+    /// <param name="perExecution">The minimum, on average.</param>
+    public static void MustReach(this SimulationResult? result, string mark, double perExecution)
+    {
+        if (result is not null)
+        {
+            Assert.InRange(result.Reached(mark), perExecution * result.Executions, double.MaxValue);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using System.Diagnostics;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Cli;
+
+/// <summary>The script <c>deploy/cluster/run</c>, with a fake <c>vigil</c> that only prints messages.</summary>
+public sealed class ClusterScriptTests : IDisposable
+{
+    /// <summary>Often enough for the script to look for a log before the member has created it.</summary>
+    private const int Starts = 10;
+
+    /// <summary>A member that runs until all URLs have been announced.</summary>
+    private const string Member = """
+        #!/usr/bin/env bash
+        echo "The data are in memory."
+        until grep -q ENDPOINTS "${0%/*}/output"; do :; done
+        """;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("vigil-run-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [ToolFact(Tool.Bash)]
+    public async Task The_cluster_script_starts_in_a_new_directory_without_errors()
+    {
+        var member = Path.Combine(_folder, "member");
+        await File.WriteAllTextAsync(member, Member);
+        var script = $"""
+            chmod +x '{member}'
+            for i in $(seq {Starts}); do
+              : >'{_folder}/output'
+              '{Repository.Root}/deploy/cluster/run' --dir "{_folder}/$i" --vigil '{member}' >>'{_folder}/output'
+            done
+            """;
+        var start = new ProcessStartInfo(Tool.PathOf(Tool.Bash), ["--norc", "-c", script])
+        {
+            RedirectStandardError = true,
+        };
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var process = Process.Start(start) ?? throw new InvalidOperationException("bash could not be started.");
+        Assert.Equal("", await process.StandardError.ReadToEndAsync(patience.Token));
+        await process.WaitForExitAsync(patience.Token);
+        Assert.Equal(0, process.ExitCode);
+    }
+}

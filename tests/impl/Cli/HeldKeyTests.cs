@@ -1,0 +1,72 @@
+using Vigil.Client;
+using Vigil.Client.Concurrency;
+using Vigil.Client.Hosting;
+using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Cli;
+
+/// <summary>How <c>lock</c> and <c>elect</c> end when they can't acquire the key or can't release it.</summary>
+public sealed class HeldKeyTests : IDisposable
+{
+    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(100));
+
+    public void Dispose() => _patience.Dispose();
+
+    [Theory]
+    [InlineData("session expired", "lock", "a")]
+    [InlineData("elect: session expired", "elect", "a", "me")]
+    public async Task Losing_the_session_while_waiting_is_an_error(string message, params string[] words)
+    {
+        await using var host = await VigilHost.StartAsync(
+            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _patience.Token);
+        using var client = VigilChannel.Connect(host.Urls[0]);
+        await using var session = await Session.OpenAsync(client, _patience.Token);
+        await using var held = await new DistributedMutex(session, "a").LockAsync(_patience.Token);
+        var waiting = FlagTests.RunAsync(["--endpoints", host.Urls[0], .. words]);
+        long lease = 0;
+        while (lease == 0)
+        {
+            await Task.Delay(20, _patience.Token);
+            var line = await client.GetAsync(KeySelector.Prefix("a/"), _patience.Token);
+            lease = line.Kvs.FirstOrDefault(kv => kv.Lease != session.LeaseId)?.Lease ?? 0;
+        }
+
+        await client.RevokeLeaseAsync(lease, _patience.Token);
+        await held.DisposeAsync();
+        Assert.Equal((1, "", $"Error: {message}\n"), await waiting.WaitAsync(_patience.Token));
+    }
+
+    /// <summary>Separate processes, which can receive signals.</summary>
+    [ToolFact(Tool.Bash)]
+    public async Task A_second_signal_ends_a_command_whose_server_is_gone()
+    {
+        var (code, output, errors) = await VigilShell.RunAsync(
+            "",
+            """
+            cd "$(mktemp -d)"
+            trap 'kill -KILL $server; rm -r "$PWD"' EXIT
+            export ETCDCTL_ENDPOINTS="unix://$PWD/socket"
+            dotnet "$program" serve --listen-client-urls "$ETCDCTL_ENDPOINTS" > log & server=$!
+            until [ -s log ]; do sleep 0.1; done
+
+            dotnet "$program" lock a -- sh -c 'echo runs; until [ -e go ]; do sleep 0.1; done; echo done' > work &
+            until [ -s work ]; do sleep 0.1; done
+            for i in 1 2 3 4 5; do kill -TERM $!; sleep 0.1; done
+            touch go
+            wait $!
+            echo "$? $(tail -n 1 work)"
+
+            dotnet "$program" elect a me > key & leader=$!
+            until [ -s key ]; do sleep 0.1; done
+            kill -KILL $server
+            while kill -TERM $leader; do sleep 0.1; done 2> /dev/null
+            wait $leader
+            echo $?
+            """,
+            _patience.Token);
+        Assert.True(output == "0 done\n143\n", $"{output}{errors}");
+        Assert.Equal(0, code);
+    }
+}

@@ -1,0 +1,115 @@
+using Vigil.Client;
+using Vigil.Client.Caching;
+using Vigil.Client.Concurrency;
+using Vigil.Client.Hosting;
+using Vigil.Server.Hosting;
+using Xunit;
+using ClientWatchOptions = Vigil.Client.ClientWatchOptions;
+
+namespace Vigil.Tests.Impl.Client;
+
+/// <summary>Callers may block on a result: the library never needs the caller's context to complete a call.</summary>
+public sealed class BlockedCallerTests
+{
+    private static readonly VigilServerOptions Server = new() { ListenClientUrls = ["http://127.0.0.1:0"] };
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Calls_complete_when_the_callers_synchronization_context_is_blocked(bool merges)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var host = await VigilHost.StartAsync(Server, patience.Token);
+        string[] urls = [.. host.Urls];
+        Assert.Equal(0, await Task.Run(() => Blocked.Run(() => UseAll(urls, merges, patience.Token))));
+    }
+
+    [Fact]
+    public async Task Calls_complete_on_an_exclusive_task_scheduler()
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var host = await VigilHost.StartAsync(Server, patience.Token);
+        string[] urls = [.. host.Urls];
+        var one = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
+        await Task.Factory.StartNew(
+            () => UseAll(urls, merges: false, patience.Token), patience.Token, TaskCreationOptions.None, one);
+    }
+
+    [Fact]
+    public async Task A_server_starts_and_stops_under_a_blocked_synchronization_context() =>
+        Assert.Equal(0, await Task.Run(() => Blocked.Run(() =>
+        {
+            var host = Blocked.Get(VigilHost.StartAsync(Server, CancellationToken.None));
+            Blocked.Wait(host.DisposeAsync().AsTask());
+        })));
+
+    [Fact]
+    public async Task Watch_positions_are_saved_under_a_blocked_synchronization_context()
+    {
+        var folder = Directory.CreateTempSubdirectory("vigil-blocked-");
+        try
+        {
+            var store = new FileCursorStore(folder.FullName);
+            var posts = await Task.Run(() => Blocked.Run(() =>
+            {
+                Blocked.Wait(store.SaveAsync("w", 7, CancellationToken.None).AsTask());
+                Assert.Equal(7, Blocked.Get(store.LoadAsync("w", CancellationToken.None).AsTask()));
+            }));
+            Assert.Equal(0, posts);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    private static void UseAll(string[] urls, bool merges, CancellationToken patience)
+    {
+        var client = VigilChannel.Connect(
+            urls, new VigilClientOptions { MergeWatches = merges }, new VigilChannelOptions());
+        Assert.Equal(2, Blocked.Get(client.PutAsync("k", "v", patience)).Header.Revision);
+        Assert.Equal("v", Blocked.Get(client.GetAsync("k", patience)).Kvs[0].Value.ToStringUtf8());
+        var watch = client.Watch(ClientWatchOptions.For("k") with { StartRevision = 2 }, patience);
+        Blocked.Wait(watch.RequestProgressAsync());
+        var responses = watch.GetAsyncEnumerator(CancellationToken.None);
+        Assert.True(Blocked.Get(responses.MoveNextAsync().AsTask()));
+        Assert.Equal("v", responses.Current.Events[0].Kv.Value.ToStringUtf8());
+        Blocked.Wait(responses.DisposeAsync().AsTask());
+
+        var lease = Blocked.Get(client.GrantLeaseAsync(TimeSpan.FromSeconds(60), patience)).ID;
+        Assert.Equal(60, Blocked.Get(client.KeepLeaseAliveOnceAsync(lease, patience)).TTL);
+        var renewals = client.KeepLeaseAliveAsync(lease, patience).GetAsyncEnumerator(CancellationToken.None);
+        Assert.True(Blocked.Get(renewals.MoveNextAsync().AsTask()));
+        Blocked.Wait(renewals.DisposeAsync().AsTask());
+        Blocked.Get(client.RevokeLeaseAsync(lease, patience));
+
+        var session = Blocked.Get(Session.OpenAsync(client, patience));
+        var held = Blocked.Get(new DistributedMutex(session, "m").LockAsync(patience));
+        Blocked.Wait(held.DisposeAsync().AsTask());
+        var leads = Blocked.Get(new LeaderElection(session, "e").CampaignAsync("me", patience));
+        Blocked.Wait(leads.ProclaimAsync("still me", patience));
+        Blocked.Wait(leads.DisposeAsync().AsTask());
+        var queue = new DistributedQueue(session, "q");
+        Blocked.Get(queue.EnqueueAsync("item"u8.ToArray(), patience));
+        Assert.Equal("item"u8.ToArray(), Blocked.Get(queue.DequeueAsync(patience)).ToArray());
+        var barrier = new DistributedBarrier(session, "b");
+        Assert.True(Blocked.Get(barrier.CloseAsync(patience)));
+        Blocked.Wait(barrier.OpenAsync(patience));
+        Blocked.Wait(barrier.WaitAsync(patience));
+        Blocked.Wait(new Stm(session).RunAsync(
+            async keys => keys.Put("copy", (await keys.GetAsync("k"))?.ToStringUtf8() ?? ""), patience));
+        Blocked.Wait(session.DisposeAsync().AsTask());
+        var cache = Blocked.Get(RangeCache.OpenAsync(client, "copy", patience));
+        var view = Blocked.Get(cache.WaitForAsync(cache.Current.Revision, patience));
+        Assert.Equal("v", view.Find("copy")?.Value.ToStringUtf8());
+        Blocked.Wait(cache.DisposeAsync().AsTask());
+        var snapshot = client.SnapshotAsync(patience).GetAsyncEnumerator(CancellationToken.None);
+        Assert.True(Blocked.Get(snapshot.MoveNextAsync().AsTask()));
+        Blocked.Wait(snapshot.DisposeAsync().AsTask());
+        Assert.Single(Blocked.Get(client.ListMembersAsync(patience)).Members);
+
+        // Must be the last call: the server advertises the address that it was configured with, which has port 0.
+        Assert.Single(Blocked.Get(client.SyncEndpointsAsync(patience)));
+        Blocked.Wait(client.DisposeAsync().AsTask());
+    }
+}

@@ -1,0 +1,67 @@
+using Vigil.Client;
+using Vigil.Client.Hosting;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Client;
+
+/// <summary>Stores that keep watch positions in files and in memory.</summary>
+public sealed class CursorStoreTests : IDisposable
+{
+    private readonly string _directory = Directory.CreateTempSubdirectory("vigil-cursors-").FullName;
+
+    public void Dispose() => Directory.Delete(_directory, recursive: true);
+
+    [Theory]
+    [InlineData("orders")]
+    [InlineData("a/b ../ü %2F")]
+    public async Task A_saved_position_is_loaded_by_another_store(string name)
+    {
+        var first = new FileCursorStore(_directory);
+        Assert.Null(await first.LoadAsync(name, default));
+        await first.SaveAsync(name, 7, default);
+        await first.SaveAsync(name, long.MaxValue, default);
+        Assert.Equal(long.MaxValue, await new FileCursorStore(_directory).LoadAsync(name, default));
+        Assert.Equal(_directory, Path.GetDirectoryName(Assert.Single(Directory.GetFiles(_directory))));
+    }
+
+    [Fact]
+    public async Task Each_name_has_its_own_position()
+    {
+        foreach (var store in new IWatchCursorStore[] { new FileCursorStore(_directory), new MemoryCursorStore() })
+        {
+            await store.SaveAsync("a", 3, default);
+            await store.SaveAsync("b", 4, default);
+            Assert.Equal(3, await store.LoadAsync("a", default));
+            Assert.Equal(4, await store.LoadAsync("b", default));
+            Assert.Null(await store.LoadAsync("c", default));
+        }
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("7\n")]
+    [InlineData("vigil watch cursor 1\n")]
+    [InlineData("vigil watch cursor 1\nseven\n")]
+    [InlineData("vigil watch cursor 1\n-7\n")]
+    [InlineData("vigil watch cursor 2\n7\n")]
+    public async Task A_corrupt_position_file_is_refused_instead_of_ignored(string text)
+    {
+        var path = Path.Combine(_directory, "a.cursor");
+        await File.WriteAllTextAsync(path, text);
+        var store = new FileCursorStore(_directory);
+        var refused = await Assert.ThrowsAsync<InvalidDataException>(async () => await store.LoadAsync("a", default));
+        Assert.Contains(path, refused.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>A crash during a write leaves a partial file; the previous position stays valid.</summary>
+    [Fact]
+    public async Task A_partially_written_position_is_ignored()
+    {
+        var store = new FileCursorStore(_directory);
+        await store.SaveAsync("a", 7, default);
+        await File.WriteAllTextAsync(Path.Combine(_directory, "a.cursor.part"), "vigil wat");
+        Assert.Equal(7, await store.LoadAsync("a", default));
+        await store.SaveAsync("a", 8, default);
+        Assert.Equal(8, await store.LoadAsync("a", default));
+    }
+}

@@ -1,0 +1,245 @@
+using System.Reflection;
+using System.Text;
+using Google.Protobuf;
+using Vigil.Api;
+using Vigil.Client;
+using Vigil.Client.Caching;
+using Vigil.Client.Concurrency;
+using Vigil.Client.Hosting;
+using Vigil.Seams.Hosting;
+using Vigil.Server.Hosting;
+using Vigil.Sim.Audit.Servers;
+using Vigil.Sim.Audit.Stories;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Client;
+
+/// <summary>The recipes as the docs show them, against a real server: Vigil, and etcd.</summary>
+public sealed class RecipeExamples
+{
+    /// <summary>The server's URL.</summary>
+    private string _url = "";
+
+    /// <summary>Whether the server is an external one that is already running.</summary>
+    private bool _isRunning;
+
+    [ToolFact(Tool.Etcd)]
+    public async Task All_recipes_work_with_etcd()
+    {
+        var folder = Directory.CreateTempSubdirectory("vigil-recipes-");
+        try
+        {
+            var program = ServerProgram.Etcd(Tool.PathOf(Tool.Etcd));
+            await using var etcd = await Fleet.StartAsync(
+                program, members: 1, new Dictionary<Setting, int>(), folder.FullName, new OsEntropy());
+            (_url, _isRunning) = (etcd.Urls[0], true);
+
+            // Debian's etcd answers progress requests before it has delivered earlier events (#15220).
+            foreach (var example in typeof(RecipeExamples).GetMethods()
+                .Where(method => method.GetCustomAttribute<FactAttribute>()?.GetType() == typeof(FactAttribute))
+                .Where(method => method.Name != nameof(A_range_cache_follows_the_server)))
+            {
+                await (Task)(example.Invoke(this, null) ?? throw new InvalidOperationException(example.Name));
+            }
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    [Fact]
+    public Task A_mutex_is_held_by_one_session_at_a_time() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        var mutex = new DistributedMutex(session, "locks/report");
+        await using (var held = await mutex.LockAsync(token))
+        {
+            // Written only while the lock is held, however long this process was paused before.
+            var write = new TxnRequest { Compare = { held.IsOwner }, Success = { Put("report", "done") } };
+            var written = await session.CommitAsync(write, token);
+            Assert.True(written.Succeeded);
+            Assert.Null(await mutex.TryLockAsync(token));
+        }
+
+        await using var again = await mutex.TryLockAsync(token);
+        Assert.NotNull(again);
+    });
+
+    [Fact]
+    public Task A_reader_writer_lock_admits_many_readers_or_one_writer() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        var prices = new DistributedReaderWriterLock(session, "locks/prices");
+        await using (await prices.ReadLockAsync(token))
+        await using (await prices.ReadLockAsync(token))
+        {
+            // Other readers may enter; a writer waits.
+        }
+
+        await using var alone = await prices.WriteLockAsync(token);
+        Assert.False(alone.IsLost);
+    });
+
+    [Fact]
+    public Task An_election_has_one_leader_that_others_can_observe() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        var election = new LeaderElection(session, "elections/billing");
+        await using (var leadership = await election.CampaignAsync("10.0.0.7:8080", token))
+        {
+            await leadership.ProclaimAsync("10.0.0.7:8081", token);
+            await foreach (var leader in election.ObserveAsync(token))
+            {
+                Assert.Equal("10.0.0.7:8081", leader.Value.ToStringUtf8());
+                break;
+            }
+        }
+
+        Assert.Null(await election.LeaderAsync(token));
+    });
+
+    [Fact]
+    public Task A_semaphore_admits_no_more_holders_than_it_has_places() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        var downloads = new DistributedSemaphore(session, "downloads", places: 2);
+        await using var one = await downloads.AcquireAsync(token);
+        await using var other = await downloads.AcquireAsync(token);
+        Assert.Null(await downloads.TryAcquireAsync(token));
+    });
+
+    [Fact]
+    public Task A_queue_delivers_each_item_once_in_order() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        var mails = new DistributedQueue(session, "mails");
+        await mails.EnqueueAsync("to alice"u8.ToArray(), token);
+        await mails.EnqueueAsync("to bob"u8.ToArray(), token);
+        Assert.Equal("to alice", Encoding.UTF8.GetString((await mails.DequeueAsync(token)).Span));
+    });
+
+    [Fact]
+    public Task A_barrier_blocks_until_it_is_opened() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        var migrated = new DistributedBarrier(session, "migrated");
+        await migrated.CloseAsync(token);
+        var waiting = migrated.WaitAsync(token);
+        Assert.False(waiting.IsCompleted);
+        await migrated.OpenAsync(token);
+        await waiting;
+    });
+
+    [Fact]
+    public Task An_STM_transaction_reads_and_writes_atomically() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        await client.PutAsync("stock/bolts", "7", token);
+        var left = await new Stm(session).RunAsync(
+            async keys =>
+            {
+                var bolts = int.Parse((await keys.GetAsync("stock/bolts"))?.ToStringUtf8() ?? "0", null);
+                keys.Put("stock/bolts", $"{bolts - 2}");
+                keys.Put("orders/1", "2 bolts");
+                return bolts - 2;
+            },
+            token);
+        Assert.Equal(5, left);
+    });
+
+    [Fact]
+    public Task An_STM_transaction_reruns_when_a_key_is_added_to_a_range_it_read() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        var runs = 0;
+        var seen = await new Stm(session).RunAsync(
+            async keys =>
+            {
+                var orders = await keys.RangeAsync(KeySelector.Prefix("orders/"));
+                if (++runs == 1)
+                {
+                    await client.PutAsync("orders/1", "late", token);
+                }
+
+                keys.Put("count", $"{orders.Count}");
+                return orders.Count;
+            },
+            token);
+        Assert.Equal((2, 1), (runs, seen));
+    });
+
+    [Fact]
+    public Task A_range_cache_follows_the_server() => RunAsync(async (client, token) =>
+    {
+        await using var settings = await RangeCache.OpenAsync(client, KeySelector.Prefix("settings/"), token);
+        var written = await client.PutAsync("settings/colour", "green", token);
+        var view = await settings.WaitForAsync(written.Header.Revision, token);
+        Assert.Equal("green", view.Find("settings/colour")?.Value.ToStringUtf8());
+    });
+
+    [Fact]
+    public Task A_namespaced_client_sees_only_its_own_keys() => RunAsync(async (client, token) =>
+    {
+        await using var billing = client.WithNamespace("billing/");
+        await billing.PutAsync("colour", "green", token);
+        Assert.Equal("billing/colour", (await client.GetAsync(KeySelector.All, token)).Kvs[0].Key.ToStringUtf8());
+        Assert.Equal("colour", (await billing.GetAsync(KeySelector.All, token)).Kvs[0].Key.ToStringUtf8());
+        await client.PutAsync("billinga", "outside", token);
+        Assert.Equal(1, (await billing.GetAsync(KeySelector.All, token)).Count);
+        Assert.Equal(1, (await billing.DeleteAsync(KeySelector.All, token)).Deleted);
+        Assert.Equal(1, (await client.GetAsync(KeySelector.All, token)).Count);
+    });
+
+    [Fact]
+    public Task Syncing_endpoints_requires_a_client_from_VigilChannel() => RunAsync(async (client, token) =>
+    {
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => client.WithNamespace("n/").SyncEndpointsAsync(token));
+        Assert.Contains("VigilChannel.Connect", refusal.Message, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public Task SyncEndpoints_switches_to_the_advertised_members() => RunAsync(async (client, token) =>
+    {
+        await client.PutAsync("here", "yes", token);
+        await using var door = await VigilHost.StartAsync(
+            new VigilServerOptions
+            {
+                ListenClientUrls = ["http://127.0.0.1:0"],
+                AdvertiseClientUrls = [_url],
+            },
+            token);
+        await using var guest = VigilChannel.Connect(door.Urls[0]);
+        Assert.Equal(0, (await guest.GetAsync("here", token)).Count);
+        Assert.Equal([_url], await guest.SyncEndpointsAsync(token));
+        Assert.Equal(1, (await guest.GetAsync("here", token)).Count);
+    });
+
+    [Fact]
+    public Task Using_a_lost_session_throws_and_suggests_a_new_one() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        await client.RevokeLeaseAsync(session.LeaseId, token);
+        var lost = await Assert.ThrowsAsync<SessionLostException>(
+            () => new DistributedMutex(session, "m").LockAsync(token));
+        Assert.Contains("Open another session", lost.Message, StringComparison.Ordinal);
+    });
+
+    private static RequestOp Put(string key, string value) => new()
+    {
+        RequestPut = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(value) },
+    };
+
+    private async Task RunAsync(Func<VigilClient, CancellationToken, Task> use)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        await using var host = _isRunning ? null : await VigilHost.StartAsync(
+            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, patience.Token);
+        _url = host?.Urls[0] ?? _url;
+        await using var client = VigilChannel.Connect(_url);
+        await client.DeleteAsync(KeySelector.All, patience.Token);
+        await use(client, patience.Token);
+    }
+}

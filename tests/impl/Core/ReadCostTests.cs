@@ -1,0 +1,77 @@
+using Vigil.Core;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Core;
+
+/// <summary>
+/// A read looks at the keys that it returns, however many there are, since all writes wait for it.
+/// </summary>
+public sealed class ReadCostTests
+{
+    private const int Keys = 5000;
+    private const int Page = 10;
+
+    private readonly WatchableStore _store = new();
+    private readonly long _filled;
+
+    public ReadCostTests()
+    {
+        for (var i = 0; i < Keys; i++)
+        {
+            _store.Put(new PutOp(Key(i), "value"));
+        }
+
+        _filled = _store.CurrentRevision;
+    }
+
+    [Fact]
+    public void A_page_or_a_count_of_the_current_revision_does_not_visit_the_other_keys()
+    {
+        Check(new RangeOp(KeyRange.All) { Limit = 1 }, Keys, visitedMax: 2);
+        Check(new RangeOp(KeyRange.From(Key(1000))) { Limit = Page }, Keys - 1000, visitedMax: Page + 1);
+        Check(new RangeOp(KeyRange.Prefix("key/2")) { Limit = Page, Revision = _filled }, 1000, visitedMax: Page + 1);
+        Check(new RangeOp(KeyRange.All) { CountOnly = true }, Keys, visitedMax: 1);
+        Check(new RangeOp(new KeyRange(Key(7), Key(70))) { CountOnly = true }, 63, visitedMax: 1);
+        Check(new RangeOp(new KeyRange(Key(70), Key(7))) { CountOnly = true }, 0, visitedMax: 1);
+    }
+
+    [Fact]
+    public void A_page_of_an_earlier_revision_costs_the_changes_since()
+    {
+        _store.DeleteRange(new DeleteRangeOp(KeyRange.Prefix("key/00")));
+        _store.Put(new PutOp("key/0000", "again"));
+        _store.Put(new PutOp("key/x", "new"));
+        Check(new RangeOp(KeyRange.All) { Limit = Page, Revision = _filled }, Keys, visitedMax: Page + 1 + (2 * 102));
+        Check(
+            new RangeOp(KeyRange.Prefix("key/4")) { CountOnly = true, Revision = _filled },
+            1000,
+            visitedMax: 1 + (2 * 102));
+        Check(new RangeOp(KeyRange.All) { CountOnly = true }, Keys - 98, visitedMax: 1);
+    }
+
+    [Fact]
+    public void A_count_in_a_transaction_includes_its_writes()
+    {
+        var all = new RangeOp(KeyRange.All) { CountOnly = true };
+        var txn = _store.Txn(new TxnOp(
+            [],
+            [
+                new DeleteRangeOp(KeyRange.Prefix("key/3")), new PutOp("new", ""), all, all with { Revision = _filled },
+                new RangeOp(KeyRange.All) { Revision = _filled, Limit = 1 },
+            ],
+            [])).Value;
+        Assert.Equal(
+            [Keys - 999, Keys, Keys], txn.Responses.OfType<RangeResult>().Select(found => (int)found.Count));
+    }
+
+    private void Check(RangeOp op, long count, int visitedMax)
+    {
+        var before = _store.ReadStats().VisitedTotal;
+        var found = _store.Range(op).Value;
+        Assert.Equal(count, found.Count);
+        Assert.Equal(op is { Limit: > 0 } && count > op.Limit, found.More);
+        Assert.InRange(_store.ReadStats().VisitedTotal - before, 0, visitedMax);
+    }
+
+    private static Bytes Key(int number) => $"key/{number:d4}";
+}

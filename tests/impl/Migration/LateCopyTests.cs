@@ -1,0 +1,110 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Vigil.Api;
+using Vigil.Cli;
+using Vigil.Cli.Mirror;
+using Vigil.Client;
+using Vigil.Client.Concurrency;
+using Vigil.Client.Hosting;
+using Vigil.Seams.Hosting;
+using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Migration;
+
+/// <summary>Writes that a mirror repeats don't undo newer ones, even if the first attempt arrives late.</summary>
+public sealed class LateCopyTests
+{
+    private static readonly Terminal Silent = new(Stream.Null, Stream.Null, TextWriter.Null);
+
+    [Fact]
+    public async Task A_delayed_duplicate_write_changes_nothing()
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var host = await StartAsync(patience.Token);
+        using var channel = Direct.Channel(host.Urls[0]);
+        var network = new SlowNetwork();
+        await using var client = new VigilClient(
+            [channel.Intercept(network)], new VigilClientOptions(), TimeProvider.System, new OsEntropy());
+        var key = ByteString.CopyFromUtf8("a");
+        await using (var target = new MirrorTarget(client, new Persistence(Silent, "destination"), opsMax: 128))
+        {
+            foreach (var value in (string[])["older", "newer"])
+            {
+                await target.PutAsync(key, ByteString.CopyFromUtf8(value), patience.Token);
+                await target.FlushAsync(patience.Token);
+            }
+
+            await network.DeliverAsync();
+            Assert.Equal("newer", (await client.GetAsync("a", patience.Token)).Kvs[0].Value.ToStringUtf8());
+
+            // As many keys as fit in a transaction besides the session's own.
+            for (var i = 0; i < 300; i++)
+            {
+                await target.PutAsync(ByteString.CopyFromUtf8($"b{i}"), key, patience.Token);
+            }
+
+            await target.FlushAsync(patience.Token);
+            Assert.Equal(302, target.Written);
+        }
+
+        Assert.Equal(301, (await client.GetAsync(KeySelector.Prefix(""), patience.Token)).Count);
+    }
+
+    [Fact]
+    public async Task The_internal_keys_of_sessions_are_not_mirrored()
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var from = await StartAsync(patience.Token);
+        await using var to = await StartAsync(patience.Token);
+        using var source = VigilChannel.Connect(from.Urls[0]);
+        using var destination = VigilChannel.Connect(to.Urls[0]);
+        await using var session = await Session.OpenAsync(source, patience.Token);
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8("a"), Value = ByteString.CopyFromUtf8("1") };
+        await session.CommitAsync(
+            new TxnRequest { Success = { new RequestOp { RequestPut = put } } }, patience.Token);
+        Assert.Equal(2, (await source.GetAsync(KeySelector.Prefix(""), patience.Token)).Count);
+        await using (var target = new MirrorTarget(destination, new Persistence(Silent, "destination"), opsMax: 3))
+        {
+            await new MirrorSource(source, new Persistence(Silent, "source"), "", "").CopyAsync(target, patience.Token);
+        }
+
+        var arrived = await destination.GetAsync(KeySelector.Prefix(""), patience.Token);
+        Assert.Equal("a", Assert.Single(arrived.Kvs).Key.ToStringUtf8());
+    }
+
+    private static Task<VigilHost> StartAsync(CancellationToken cancellationToken) => VigilHost.StartAsync(
+        new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, cancellationToken);
+
+    /// <summary>Delays the first transaction while its sender is told that the connection broke.</summary>
+    private sealed class SlowNetwork : Interceptor
+    {
+        private Func<Task>? _late;
+
+        /// <summary>Delivers the delayed transaction.</summary>
+        public Task DeliverAsync() => _late?.Invoke() ?? throw new InvalidOperationException("Nothing was sent.");
+
+        public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
+            TRequest request,
+            ClientInterceptorContext<TRequest, TResponse> context,
+            AsyncUnaryCallContinuation<TRequest, TResponse> continuation)
+        {
+            if (_late is not null || request is not TxnRequest)
+            {
+                return continuation(request, context);
+            }
+
+            var unbounded = new ClientInterceptorContext<TRequest, TResponse>(context.Method, context.Host, default);
+            _late = async () => await continuation(request, unbounded);
+            var broken = new Status(StatusCode.Unavailable, "The connection broke.");
+            return new AsyncUnaryCall<TResponse>(
+                Task.FromException<TResponse>(new RpcException(broken)),
+                Task.FromResult(new Metadata()),
+                () => broken,
+                () => [],
+                () => { });
+        }
+    }
+}

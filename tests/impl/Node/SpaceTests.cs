@@ -1,0 +1,85 @@
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Sim.Harness.Workloads;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Node;
+
+/// <summary>The NOSPACE alarm begins when a member has no room, and ends when it has room again.</summary>
+public sealed class SpaceTests
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void The_alarm_ends_by_itself_when_a_tenth_of_the_quota_is_free(int members)
+    {
+        var stage = new ClusterStage(new WorldOptions { Members = members, QuotaBytes = 100_000 });
+        stage.Run(async () =>
+        {
+            await stage.PutAsync("little", 2000);
+            await FillAsync(stage, 1000);
+            await stage.FreeAsync("little");
+            await stage.SleepAsync(30);
+            Assert.All(stage.Cluster.Members, member => Assert.Single(member.Alarms));
+            await stage.FreeAsync("key1");
+            await stage.SleepAsync(30);
+            Assert.All(stage.Cluster.Members, member => Assert.Empty(member.Alarms));
+            await stage.PutAsync("again", 1000);
+        });
+    }
+
+    [Fact]
+    public void An_alarm_that_an_operator_has_raised_stays()
+    {
+        var stage = new ClusterStage(new WorldOptions { Members = 1, QuotaBytes = 100_000 });
+        stage.Run(async () =>
+        {
+            await FillAsync(stage, 1000);
+            await stage.FreeAsync("key");
+            await stage.SleepAsync(30);
+            Assert.Empty(stage.Leader.Alarms);
+            using var call = new Maintenance.MaintenanceClient(stage.Connect()).AlarmAsync(new AlarmRequest
+            {
+                Action = AlarmRequest.Types.AlarmAction.Activate,
+                Alarm = AlarmType.Nospace,
+                MemberID = stage.Leader.Identity.MemberId,
+            });
+            await call.ResponseAsync;
+            await stage.SleepAsync(30);
+            Assert.Single(stage.Leader.Alarms);
+        });
+    }
+
+    /// <summary>A third of the budget is for the index; the values of a durable member don't count.</summary>
+    [Fact]
+    public void The_memory_budget_limits_the_index()
+    {
+        var stage = new ClusterStage(
+            new WorldOptions { Members = 1 },
+            plan => plan with { Limits = plan.Limits with { MemoryBudgetBytes = 90_000 } });
+        stage.Run(async () =>
+        {
+            await FillAsync(stage, 2000);
+            var store = stage.Leader.Store;
+            Assert.InRange(store?.IndexBytes ?? 0, 27_000, 30_000);
+            Assert.InRange(store?.SizeBytes ?? 0, 270_000, 330_000);
+
+            // The check of the quota knows nothing of a budget.
+            stage.Failures.RemoveAll(
+                static failure => failure.Message.StartsWith("QuotaKept", StringComparison.Ordinal));
+        });
+    }
+
+    /// <summary>Puts keys until one is refused.</summary>
+    private static async Task FillAsync(ClusterStage stage, int bytes)
+    {
+        var refusal = await Assert.ThrowsAsync<RpcException>(async () =>
+        {
+            for (var i = 0; i < 1000; i++)
+            {
+                await stage.PutAsync($"key{i}", bytes);
+            }
+        });
+        Assert.True(EtcdErrors.NoSpace.Is(refusal), refusal.Message);
+    }
+}

@@ -1,0 +1,97 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Vigil.Api;
+using Vigil.Client.Hosting;
+using Vigil.Server.Hosting;
+using Vigil.Server.Hosting.Observing;
+using Vigil.Tests.Impl.Node;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Server;
+
+/// <summary>What a durable member logs.</summary>
+public sealed class NodeLogTests : IDisposable
+{
+    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-log-");
+    private readonly LogLines _log = new();
+
+    public void Dispose()
+    {
+        _log.Dispose();
+        _patience.Dispose();
+        _folder.Delete(recursive: true);
+    }
+
+    [Fact]
+    public void A_slow_disk_and_an_unreachable_member_are_logged_once()
+    {
+        using var loggers = LoggerFactory.Create(_log.To);
+        var clock = new ManualTime();
+        var log = new NodeLog(Options.Create(new VigilServerOptions()), clock, loggers.CreateLogger<NodeLog>());
+        log.Synced(3, TimeSpan.FromSeconds(1));
+        log.Synced(4, TimeSpan.FromSeconds(2));
+
+        // A member that is shutting down still writes for a moment after it has closed its port.
+        for (var i = 0; i < 3; i++)
+        {
+            log.Unreachable(0xa1);
+            log.Received(0xa1);
+            clock.Pass(TimeSpan.FromMilliseconds(400));
+        }
+
+        clock.Pass(TimeSpan.FromMilliseconds(600));
+        log.Received(0xa1);
+        log.Received(0xa1);
+        Assert.Equal(
+            [
+                "The disk took 2000 ms to make 4 entries durable: is it busy?",
+                "Member a1 can't be reached",
+                "Member a1 can be reached again",
+            ],
+            _log.Lines.Select(line => line.Split("NodeLog ")[1].Trim()));
+    }
+
+    [Fact]
+    public async Task Events_and_slow_calls_are_logged_without_keys_or_values()
+    {
+        await using (var host = await VigilHost.StartAsync(
+            new VigilServerOptions
+            {
+                ListenClientUrls = ["http://127.0.0.1:0"],
+                DataDir = Path.Combine(_folder.FullName, "data"),
+                Cluster = new ClusterOptions { ListenPeerUrls = [$"http://127.0.0.1:{Ports.Next()}"] },
+                Logging = _log.To,
+                Observing = new ObservingOptions { SlowApply = TimeSpan.Zero, SlowCall = TimeSpan.Zero },
+            },
+            _patience.Token))
+        {
+            await using var client = VigilChannel.Connect(host.Urls[0]);
+            var revision = (await client.PutAsync("a-key", "a-value", _patience.Token)).Header.Revision;
+            await client.CompactAsync(revision, _patience.Token);
+            using var channel = Direct.Channel(host.Urls[0]);
+            var maintenance = new Maintenance.MaintenanceClient(channel);
+            foreach (var action in new[]
+            {
+                AlarmRequest.Types.AlarmAction.Activate, AlarmRequest.Types.AlarmAction.Deactivate,
+            })
+            {
+                await maintenance.AlarmAsync(
+                    new AlarmRequest { Action = action, Alarm = AlarmType.Nospace, MemberID = 0xa1 },
+                    cancellationToken: _patience.Token);
+            }
+        }
+
+        var lines = string.Join('\n', _log.Lines);
+        Assert.Matches("Information .* Member [0-9a-f]+ is the leader of term 2", lines);
+        Assert.Matches("Information .* History before revision 2 was compacted", lines);
+        Assert.Matches("Warning .* Alarm Nospace of member a1 was raised", lines);
+        Assert.Matches("Information .* Alarm Nospace of member a1 was disarmed", lines);
+        Assert.Matches(@"Warning .* Entry \d+ of the log took \d+ ms to apply: PutOp", lines);
+        Assert.Matches(
+            @"Warning .* A call to /etcdserverpb.KV/Put took \d+ ms. 127.0.0.1:\d+ made it, and got OK", lines);
+        Assert.DoesNotContain("a-key", lines, StringComparison.Ordinal);
+        Assert.DoesNotContain("a-value", lines, StringComparison.Ordinal);
+    }
+}

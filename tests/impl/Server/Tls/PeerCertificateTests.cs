@@ -1,0 +1,170 @@
+using Grpc.Core;
+using Vigil.Client;
+using Vigil.Client.Hosting;
+using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Server.Tls;
+
+/// <summary>Members that authenticate each other by certificates, in one process, over real connections.</summary>
+public sealed class PeerCertificateTests : IAsyncLifetime
+{
+    private static readonly string[] Names = ["a", "b", "c"];
+
+    private readonly TlsServer _files = new();
+    private readonly SortedDictionary<string, VigilHost> _members = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, (string Cert, string Key)> _certificates = new(StringComparer.Ordinal);
+    private readonly string _initial;
+
+    public PeerCertificateTests()
+    {
+        foreach (var name in Names)
+        {
+            _certificates[name] = _files.Authority.Issue(name);
+        }
+
+        // Each member also has an address at which nobody listens.
+        _initial = string.Join(',', Names.Select(
+            name => $"{name}=https://127.0.0.1:{Ports.Next()},{name}=https://localhost:{Ports.Next()}"));
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await Task.WhenAll([.. _members.Values.Select(member => member.DisposeAsync().AsTask())]);
+        await _files.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Members_pick_up_replaced_certificates()
+    {
+        await Task.WhenAll([.. Names.Select(name => StartAsync(name))]);
+        await AllServeAsync("1");
+
+        // All certificates are replaced, and one member restarts, so that it can connect and be connected to only
+        // with the new ones.
+        foreach (var name in Names)
+        {
+            var next = _files.Authority.Issue($"{name}2");
+            File.Move(next.Cert, _certificates[name].Cert, overwrite: true);
+            File.Move(next.Key, _certificates[name].Key, overwrite: true);
+        }
+
+        _files.Authority.Revoke(isPem: false);
+        await _members["a"].DisposeAsync();
+        await StartAsync("a");
+        await AllServeAsync("2");
+    }
+
+    /// <summary>Both directions fail, and both sides log the reason.</summary>
+    [Fact]
+    public async Task A_member_with_a_certificate_of_another_authority_is_excluded()
+    {
+        _certificates["c"] = _files.Stranger.Issue("c");
+        await Task.WhenAll(StartAsync("a"), StartAsync("b"), StartAsync("c", _files.Stranger.CaFile));
+        await ServesAsync("a", "1");
+        await ServesAsync("b", "1");
+        await using var client = Client("c");
+        Assert.Equal(0UL, (await client.GetStatusAsync(_files.Token)).Leader);
+        Assert.Contains(_files.Log.Lines, line => line.Contains(
+            ": it has a certificate of CN=c, issued by CN=stranger, which is not a trusted authority:"
+            + " --peer-trusted-ca-file",
+            StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_member_with_a_revoked_certificate_is_excluded()
+    {
+        var revoked = _files.Authority.Revoke(isPem: false, _certificates["c"].Cert);
+        await Task.WhenAll([.. Names.Select(name => StartAsync(name, revoked: revoked))]);
+        await ServesAsync("a", "1");
+        await ServesAsync("b", "1");
+        await using var client = Client("c");
+        Assert.Equal(0UL, (await client.GetStatusAsync(_files.Token)).Leader);
+        Assert.Contains(
+            _files.Log.Lines, line => line.Contains("it has a certificate that was revoked", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_peer_port_refuses_callers_without_a_certificate()
+    {
+        await Task.WhenAll(StartAsync("a"), StartAsync("b"));
+        await ServesAsync("a", "1");
+        var url = PeerUrl("a");
+        foreach (var address in new[] { url, url.Replace("https", "http", StringComparison.Ordinal) })
+        {
+            using var channel = Direct.Channel(address);
+            var failure = await Assert.ThrowsAsync<RpcException>(() => new Api.Peers.Peer.PeerClient(channel)
+                .MembersAsync(new Api.Peers.MembersCall(), cancellationToken: _files.Token).ResponseAsync);
+            Assert.NotEqual(StatusCode.OK, failure.StatusCode);
+        }
+    }
+
+    [Theory]
+    [InlineData("--listen-peer-urls mixes http and https", "https://127.0.0.1:1", "http://127.0.0.1:2")]
+    [InlineData("--peer-cert-file and --peer-key-file must be given where a URL begins with https", "https://[::1]:1")]
+    public async Task Inconsistent_schemes_of_peer_URLs_are_refused(string reason, params string[] urls)
+    {
+        var folder = Path.Combine(_files.Folder, "data");
+        var refusal = await Assert.ThrowsAsync<StartException>(() => VigilHost.StartAsync(
+            new VigilServerOptions { DataDir = folder, Cluster = new ClusterOptions { ListenPeerUrls = urls } },
+            _files.Token));
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(folder));
+    }
+
+    private string PeerUrl(string name) => _initial.Split(',')
+        .Last(member => member.StartsWith($"{name}=", StringComparison.Ordinal))[2..];
+
+    private async Task StartAsync(string name, string? trusted = null, string? revoked = null)
+    {
+        var advertised = _initial.Split(',')
+            .Where(member => member.StartsWith($"{name}=", StringComparison.Ordinal))
+            .Select(member => member[2..]);
+        _members[name] = await VigilHost.StartAsync(
+            new VigilServerOptions
+            {
+                Name = name,
+                DataDir = Path.Combine(_files.Folder, $"data-{name}"),
+                ListenClientUrls = ["http://127.0.0.1:0"],
+                Logging = _files.Log.To,
+                Cluster = new ClusterOptions
+                {
+                    ListenPeerUrls = [PeerUrl(name)],
+                    AdvertisePeerUrls = [.. advertised],
+                    InitialCluster = _initial,
+                    ElectionTimeout = TimeSpan.FromSeconds(2),
+                    Tls = new TlsOptions
+                    {
+                        CertFile = _certificates[name].Cert,
+                        KeyFile = _certificates[name].Key,
+                        TrustedCaFile = trusted ?? _files.Authority.CaFile,
+                        CrlFile = revoked,
+                        ClientCertAuth = true,
+                        ChecksAddress = true,
+                    },
+                },
+            },
+            _files.Token);
+    }
+
+    private VigilClient Client(string name) => VigilChannel.Connect(
+        _members[name].Urls, new VigilClientOptions { RequestTimeout = TimeSpan.FromSeconds(30) }, new());
+
+    private async Task AllServeAsync(string value)
+    {
+        foreach (var name in Names)
+        {
+            await ServesAsync(name, value);
+        }
+    }
+
+    private async Task ServesAsync(string name, string value)
+    {
+        await using var client = Client(name);
+        await client.PutAsync(name, value, _files.Token);
+        Assert.Equal(value, (await client.GetAsync(name, _files.Token)).Kvs[0].Value.ToStringUtf8());
+    }
+}

@@ -1,0 +1,100 @@
+using System.Diagnostics;
+using System.Reflection;
+using Vigil.Seams.Hosting;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Storage.Disk;
+
+/// <summary>
+/// Runs a test's code in a process of its own, whose system calls fail or whose mounts nobody else sees. This is also
+/// the entry point of that process.
+/// </summary>
+internal static class DiskProcess
+{
+    /// <summary>The directory in which <c>faults.c</c> looks for errors.</summary>
+    public const string Faults = "DISK_FAULTS";
+
+    /// <summary>Compiles <c>faults.c</c>, and adds it to a process that will be started.</summary>
+    /// <param name="start">The process.</param>
+    /// <param name="folder">An existing folder for the library and the errors.</param>
+    public static void Preload(ProcessStartInfo start, string folder)
+    {
+        var library = Path.Combine(folder, "faults.so");
+        var source = Path.Combine(Repository.Root, "tests", "impl", "Storage", "Disk", "faults.c");
+        Run(Tool.PathOf(Tool.Cc), "-shared", "-fPIC", "-o", library, source, "-ldl");
+        start.Environment["LD_PRELOAD"] = library;
+        start.Environment[Faults] = folder;
+
+        // The lock of a directory must not depend on it.
+        start.Environment["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1";
+    }
+
+    /// <summary>Runs a law on a directory, with <c>faults.c</c>.</summary>
+    public static void RunPreloaded(MethodInfo law)
+    {
+        var folder = Directory.CreateTempSubdirectory("vigil-disk-");
+        try
+        {
+            var start = new ProcessStartInfo("dotnet", ArgumentsFor(law, folder.FullName));
+            Preload(start, folder.FullName);
+            Check(start);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    /// <summary>Runs a method on a small file system of its own, which is gone when the process ends.</summary>
+    public static void RunMounted(MethodInfo method)
+    {
+        var folder = Directory.CreateTempSubdirectory("vigil-disk-");
+        try
+        {
+            Check(new ProcessStartInfo(
+                Tool.PathOf(Tool.Mounts), ["--mount", "dotnet", .. ArgumentsFor(method, folder.FullName)]));
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    /// <summary>Runs a program, which must succeed.</summary>
+    public static void Run(string program, params string[] arguments) =>
+        Check(new ProcessStartInfo(program, arguments));
+
+    private static async Task<int> Main(string[] arguments)
+    {
+        var (type, name, folder) = (arguments[0], arguments[1], arguments[2]);
+        var method = typeof(DiskProcess).Assembly.GetType(type)?.GetMethod(name)
+            ?? throw new ArgumentException($"There is no method {type}.{name}.");
+        if (method.GetParameters().Length == 1)
+        {
+            await InvokeAsync(method, folder);
+            return 0;
+        }
+
+        if (Environment.GetEnvironmentVariable(Faults) is null)
+        {
+            folder = MountedImage.Create(folder).Path;
+        }
+
+        await InvokeAsync(
+            method, new FileDisk(Path.Combine(folder, "data")), new SystemTrouble(folder));
+        return 0;
+    }
+
+    private static Task InvokeAsync(MethodInfo method, params object[] arguments) =>
+        method.Invoke(null, BindingFlags.DoNotWrapExceptions, null, arguments, null) as Task ?? Task.CompletedTask;
+
+    private static string[] ArgumentsFor(MethodInfo method, string folder) =>
+        [typeof(DiskProcess).Assembly.Location, method.DeclaringType?.FullName ?? "", method.Name, folder];
+
+    private static void Check(ProcessStartInfo start)
+    {
+        var (exitCode, output, errors) = SimProcessRun.Run(start);
+        Assert.True(exitCode == 0, $"{start.FileName} {string.Join(' ', start.ArgumentList)}: {output}{errors}");
+    }
+}

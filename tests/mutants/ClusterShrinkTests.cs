@@ -1,0 +1,48 @@
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Workloads;
+using Xunit;
+
+namespace Vigil.Tests.Mutants;
+
+/// <summary>Failures of clusters shrink as well as those of a single server.</summary>
+public sealed class ClusterShrinkTests
+{
+    [Fact]
+    public void A_cluster_failure_shrinks_to_a_few_steps()
+    {
+        const string Mutant = "CompactLocally";
+        var options = new SweepOptions
+        {
+            Mutant = Mutant,
+            Laws = [.. Mutants.LawsFor(Mutant).Select(law => law.Name)],
+            Scope = Mutants.ScopeFor(Mutant),
+        };
+        var failure = Sweep.Run(options, TimeProvider.System).Failure;
+        Assert.NotNull(failure);
+        Assert.True(failure.Workload.Size > 40, "This one is large, or there is nothing to see.");
+        var found = Mutants.Find(Mutant);
+        Assert.NotNull(found);
+        var smallest = SweepFailures.Shrink(failure, found.Value, executionsMax: 300);
+        Assert.Equal(failure.Violations[0].Law, smallest.Violations[0].Law);
+        Assert.InRange(smallest.Workload.Size, 1, 8);
+        Assert.InRange(Story.Write(smallest).Count, 1, 12);
+    }
+
+    [Fact]
+    public void Any_range_of_items_can_be_removed_from_a_workload_part()
+    {
+        var workload = ClusterWorkload.Create();
+        foreach (var part in WorkloadParts.All)
+        {
+            var count = part.Count(workload);
+            for (var start = 0; start < count; start++)
+            {
+                var smaller = part.Without(workload, start, start + 1);
+                Assert.NotNull(smaller);
+                Assert.True(part.Count(smaller) < count);
+            }
+        }
+    }
+}

@@ -1,0 +1,43 @@
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Reports.Explain;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Explain;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Mutants;
+
+/// <summary>A shrunk failure of a mutant, and the page that explains it.</summary>
+internal sealed class Explained
+{
+    private Explained(PageData data) => Data = data;
+
+    public PageData Data { get; }
+
+    public StorePanels Store => Assert.IsType<StorePanels>(Data.Panels);
+
+    public string Page => PageWriter.Write(Data);
+
+    /// <summary>The schedule of the first failure in which a mutant breaks a law.</summary>
+    public static Schedule Find(string mutant, string law)
+    {
+        var options = new SweepOptions { Mutant = mutant, Executions = 2000, Laws = [law] };
+        var result = Sweep.Run(options, TimeProvider.System);
+        var failure = result.Failure ?? throw new InvalidOperationException($"{law} did not notice {mutant}.");
+        var ordered = failure with { Violations = [.. failure.Violations.OrderBy(v => v.Law.Name == law ? 0 : 1)] };
+        var mutants = Mutants.Find(mutant) ?? throw new InvalidOperationException($"There is no mutant {mutant}.");
+        var smallest = SweepFailures.Shrink(ordered, mutants, executionsMax: 2000);
+        return Schedule.Of(smallest, mutant, result.FailureSeed, nameof(Strategy.Random));
+    }
+
+    /// <summary>Explains a schedule.</summary>
+    /// <param name="schedule">The schedule to explain.</param>
+    /// <param name="ranks">Whether to search for the decisive choice.</param>
+    public static Explained Of(Schedule schedule, bool ranks = false) =>
+        new(Explanation.Of(schedule, "vigil-sim replay some.schedule.json", ranks));
+
+    /// <summary>Writes the page to a file.</summary>
+    public TemporaryFile ToFile() => TemporaryFile.With(Page, ".html");
+}

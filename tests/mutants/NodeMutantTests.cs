@@ -1,0 +1,60 @@
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Search;
+using Vigil.Tests.Impl.Node;
+using Vigil.Tests.Sim.Faults;
+using Xunit;
+
+namespace Vigil.Tests.Mutants;
+
+/// <summary>Deliberate bugs of a member that only specific tests of its node catch.</summary>
+public sealed class NodeMutantTests
+{
+    [Fact]
+    public void A_revocation_that_outlives_its_term_is_caught()
+    {
+        using var bug = Mutants.SwitchOn("EndInLaterTerm");
+        NodeTests.CheckEarlierExpiry(survives: false);
+    }
+
+    [Fact]
+    public void A_read_that_an_old_answer_confirms_is_caught()
+    {
+        using var bug = Mutants.SwitchOn("NumberReadsFromOne");
+        new NodeTests().CheckEarlierAnswer(isConfirmed: true);
+    }
+
+    [Theory]
+    [InlineData("HashAnyHistory")]
+    [InlineData("BelieveAnybody")]
+    [Trait("Category", "Long")]
+    public void Every_corruption_check_mutant_is_caught(string mutant)
+    {
+        using var bug = Mutants.SwitchOn(mutant);
+        Assert.Contains(
+            Enumerable.Range(1, CorruptionTests.Executions),
+            static seed => new CorruptionTests.Execution((ulong)seed, members: 3).Run() is not null);
+    }
+
+    [Fact]
+    public void A_leader_that_commits_its_own_removal_alone_is_caught()
+    {
+        using var bug = Mutants.SwitchOn("LeaveAlone");
+        Assert.NotEqual(0, TwoMemberRemovalTests.CountBroken());
+    }
+
+    /// <summary>Forged messages do harm if they are accepted; otherwise `HostileLaws` would prove nothing.</summary>
+    [Fact]
+    public void Forged_messages_break_laws_if_proofs_are_not_verified()
+    {
+        var result = Sweep.Run(
+            new SweepOptions
+            {
+                Mutant = "TrustAnyProof",
+                Executions = 1000,
+                Laws = ["LinearizableRevisions", "MembersAgree", "InvariantHeld", "Convergence"],
+                Scope = Mutants.ScopeFor("TrustAnyProof"),
+            },
+            TimeProvider.System);
+        Assert.NotNull(result.Failure);
+    }
+}

@@ -1,0 +1,139 @@
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Reports.Explain;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Explain;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Mutants;
+
+/// <summary>The contents of explanation pages, and the command that writes them.</summary>
+public sealed class PageTests
+{
+    private const int PageMax = 2 * 1024 * 1024;
+
+    private static readonly Lazy<Schedule> Duplicate =
+        new(() => Explained.Find("ResumeFromLastDelivered", "Resumable"));
+
+    [Fact]
+    public void Recording_an_execution_does_not_change_it()
+    {
+        var recorded = Duplicate.Value.Run(isStrict: true, new MessageLog());
+        Assert.Equal(Duplicate.Value.Hash, recorded.Hash);
+        Assert.Equal(Story.Write(Duplicate.Value.Run(isStrict: true)), Story.Write(recorded));
+    }
+
+    [Fact]
+    public void The_page_of_a_schedule_is_deterministic() =>
+        Assert.Equal(Explained.Of(Duplicate.Value).Page, Explained.Of(Duplicate.Value).Page);
+
+    [Fact]
+    public void A_written_page_is_recognized() => Assert.True(PageWriter.IsPage(Explained.Of(Duplicate.Value).Page));
+
+    [Fact]
+    public void Pages_of_unshrunk_executions_are_below_two_megabytes()
+    {
+        var pages = Enumerable.Range(1, 20)
+            .Select(seed => Sweep.Execute(new Sim.Engine.Choices.RandomWalk((ulong)seed), new SweepOptions(), default))
+            .Select(report => Explained.Of(Schedule.Of(report, "", 1, nameof(Strategy.Random))).Page);
+        Assert.All(pages, page => Assert.InRange(page.Length, 1, PageMax));
+    }
+
+    [Theory]
+    [InlineData("</script><script>alert(1)</script>")]
+    [InlineData("<!--")]
+    [InlineData("\u2028\u2029 & ' \" \\")]
+    public void Text_is_escaped_inside_the_page_script(string text)
+    {
+        var data = Explained.Of(Duplicate.Value).Data;
+        var page = PageWriter.Write(data with { Command = text });
+        Assert.Equal(2, page.Split("</script>").Length - 1);
+        Assert.Single(page.Split("<!--").Skip(1));
+    }
+
+    [Fact]
+    public void The_event_that_breaks_the_law_is_marked()
+    {
+        var explained = Explained.Of(Duplicate.Value);
+        var marked = explained.Store.Watches.SelectMany(watch => watch.Delivered).Where(item => item.IsBroken);
+        Assert.Equal("duplicate", Assert.Single(marked).Mark);
+        Assert.True(explained.Data.Moments[explained.Data.Target].IsBroken);
+    }
+
+    [Fact]
+    public void The_causal_past_includes_the_sending_of_each_received_message()
+    {
+        var moments = Explained.Of(Duplicate.Value).Data.Moments;
+        var came = moments.Where(m => m.IsCausal && m.Kind == MomentKind.Arrive).Select(m => m.Message).ToArray();
+        Assert.NotEmpty(came);
+        Assert.All(came, message =>
+            Assert.True(moments.Single(m => m.Kind == MomentKind.Send && m.Message == message).IsCausal));
+        Assert.DoesNotContain(moments.Skip(moments.Count - 1), moment => moment.IsCausal);
+    }
+
+    [Fact]
+    public void The_ranking_of_causes_is_deterministic_and_ends_with_certainty()
+    {
+        var first = Explanation.RankCauses(Duplicate.Value);
+        var second = Explanation.RankCauses(Duplicate.Value);
+        Assert.Equal(first.Points, second.Points);
+        Assert.Equal((first.From, first.To), (second.From, second.To));
+        Assert.Equal(Duplicate.Value.Choices.Count, first.Points[^1].Choices);
+        Assert.Equal(1, first.Points[^1].Share);
+        Assert.Equal(1, first.To.Choices - first.From.Choices);
+        Assert.True(first.To.Share > first.From.Share);
+    }
+
+    [Fact]
+    public void The_explain_command_writes_the_page_next_to_the_schedule()
+    {
+        using var file = TemporaryFile.With(Duplicate.Value.Write(), ".schedule.json");
+        var page = Path.ChangeExtension(file.Path, ".html");
+        try
+        {
+            var (exitCode, output, _) = SimProcessRun.Run("explain", file.Path);
+            Assert.Equal(1, exitCode);
+            Assert.Contains("BROKEN  Resumable", output, StringComparison.Ordinal);
+            Assert.Contains("It leads to step", output, StringComparison.Ordinal);
+            Assert.True(PageWriter.IsPage(File.ReadAllText(page)));
+            Assert.Equal(1, SimProcessRun.Run("explain", file.Path, "--no-cause").ExitCode);
+        }
+        finally
+        {
+            File.Delete(page);
+        }
+    }
+
+    [Fact]
+    public void The_explain_command_overwrites_only_its_own_pages()
+    {
+        using var file = TemporaryFile.With(Duplicate.Value.Write());
+        using var precious = TemporaryFile.With("precious", ".html");
+        var (exitCode, _, errors) = SimProcessRun.Run("explain", file.Path, "--no-cause", "-o", precious.Path);
+        Assert.Equal(2, exitCode);
+        Assert.Contains("--force", errors, StringComparison.Ordinal);
+        Assert.Equal("precious", File.ReadAllText(precious.Path));
+        Assert.Equal(1, SimProcessRun.Run("explain", file.Path, "--no-cause", "-o", precious.Path, "--force").ExitCode);
+        Assert.True(PageWriter.IsPage(File.ReadAllText(precious.Path)));
+    }
+
+    [Fact]
+    public void Explain_refuses_invalid_schedules_like_replay()
+    {
+        using var file = TemporaryFile.With("not json");
+        Assert.Equal(
+            Refusal("replay", file.Path),
+            Refusal("explain", file.Path));
+        using var other = TemporaryFile.With(
+            (Duplicate.Value with { Choices = [.. Duplicate.Value.Choices.Skip(1)] }).Write());
+        Assert.Equal(3, SimProcessRun.Run("explain", other.Path).ExitCode);
+    }
+
+    private static (int ExitCode, string Errors) Refusal(string command, string path)
+    {
+        var (exitCode, _, errors) = SimProcessRun.Run(command, path);
+        return (exitCode, errors);
+    }
+}

@@ -1,0 +1,92 @@
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Strategies;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Mutants;
+
+/// <summary>
+/// An execution is determined by its choices: in the same process, in another one, and when replayed from a file.
+/// </summary>
+public sealed class ReplayLaws
+{
+    private const string Mutant = "DropWhenBlocked";
+
+    [Fact]
+    public void A_seed_gives_the_same_executions_in_two_fresh_processes()
+    {
+        string[] arguments = ["run", "--hash", "--executions", "200", "--seed", "77"];
+        var first = SimProcessRun.Run(arguments);
+        var second = SimProcessRun.Run(arguments);
+        Assert.Equal(0, first.ExitCode);
+        Assert.Equal(200, first.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
+        Assert.Equal(first.Output, second.Output);
+    }
+
+    [Fact]
+    public void Different_seeds_give_different_executions()
+    {
+        var hashes = Enumerable.Range(1, 100)
+            .Select(seed => Sweep.Execute(new RandomWalk((ulong)seed), new SweepOptions(), default).Hash)
+            .ToArray();
+        Assert.Equal(hashes.Length, hashes.Distinct().Count());
+    }
+
+    [Fact]
+    public void A_schedule_file_replays_its_failure_exactly()
+    {
+        var (schedule, report) = FindFailure();
+        var read = Schedule.Read(schedule.Write());
+        var again = read.Run(isStrict: true);
+        Assert.Equal(schedule.Hash, again.Hash);
+        Assert.Equal(report.Violations.Select(v => v.Message), again.Violations.Select(v => v.Message));
+        Assert.Equal(Story.Write(report), Story.Write(again));
+    }
+
+    [Fact]
+    public void The_replay_command_is_deterministic()
+    {
+        var (schedule, report) = FindFailure();
+        using var file = TemporaryFile.With(schedule.Write());
+        var first = SimProcessRun.Run("replay", file.Path);
+        var second = SimProcessRun.Run("replay", file.Path);
+        Assert.Equal(1, first.ExitCode);
+        Assert.Contains($"BROKEN  {report.Violations[0].Law}", first.Output, StringComparison.Ordinal);
+        Assert.Equal(first.Output, second.Output);
+    }
+
+    [Fact]
+    public void A_failure_found_by_Coyote_replays_without_Coyote()
+    {
+        var options = new SweepOptions { Mutant = Mutant, Strategy = Strategy.CoyoteRandom };
+        var failure = Sweep.Run(options, TimeProvider.System).Failure;
+        Assert.NotNull(failure);
+        var schedule = Schedule.Of(failure, Mutant, 1, nameof(Strategy.CoyoteRandom));
+        Assert.Equal(
+            failure.Violations.Select(v => v.Message),
+            schedule.Run(isStrict: true).Violations.Select(v => v.Message));
+    }
+
+    [Fact]
+    public void A_shrunk_workload_breaks_the_same_law()
+    {
+        var failure = Sweep.Run(new SweepOptions { Mutant = Mutant }, TimeProvider.System).Failure;
+        Assert.NotNull(failure);
+        var found = Mutants.Find(Mutant);
+        Assert.NotNull(found);
+        var smallest = SweepFailures.Shrink(failure, found.Value, executionsMax: 20_000);
+        Assert.Equal(failure.Violations[0].Law, smallest.Violations[0].Law);
+        Assert.InRange(smallest.Workload.Size, 1, Math.Min(12, failure.Workload.Size));
+    }
+
+    private static (Schedule Schedule, ExecutionReport Report) FindFailure()
+    {
+        var result = Sweep.Run(new SweepOptions { Mutant = Mutant }, TimeProvider.System);
+        Assert.NotNull(result.Failure);
+        return (Schedule.Of(result.Failure, Mutant, result.FailureSeed, nameof(Strategy.Random)), result.Failure);
+    }
+}

@@ -1,0 +1,110 @@
+using System.Diagnostics;
+using Vigil.Sim.Cli;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Sim.Cli;
+
+/// <summary>
+/// An option of the simulator either has an effect or is refused with the reason, and a wrong command line never exits
+/// with the code for a broken law.
+/// </summary>
+public sealed class SimCommandTests
+{
+    [Theory]
+    [InlineData("run --races", "--races is for tests of your own")]
+    [InlineData("run --filter Foo -n 20", "--filter is for tests of your own")]
+    [InlineData("run --exhaust", "--exhaust is for tests of your own")]
+    [InlineData("run --faults http", "--faults is for tests of your own")]
+    [InlineData("run --schedule f.json", "--schedule is for tests of your own")]
+    [InlineData("run a.dll --members 3", "--members is for Vigil's own simulation")]
+    [InlineData("run a.dll --mutant RepeatAfterSync", "--mutant is for Vigil's own simulation")]
+    [InlineData("run a.dll --hash", "--hash is for Vigil's own simulation")]
+    [InlineData("run a.dll --step-seconds 1", "--step-seconds is for Vigil's own simulation")]
+    [InlineData("run a.dll --schedule f.json --races", "--races has no effect with --schedule")]
+    [InlineData("run a.dll --determinism --faults http", "--faults can't be combined with --determinism")]
+    [InlineData("run a.dll --exhaust --strategy Pos", "--strategy can't be combined with --exhaust")]
+    [InlineData("run --hash --check-every 5", "--check-every has no effect with --hash")]
+    [InlineData("mutants --keep x", "--keep only has an effect with --shrink")]
+    [InlineData("museum --list --seeds 3", "--seeds has no effect with --list")]
+    [InlineData("exhaust --sample 300", "--sample only has an effect with --estimate")]
+    [InlineData("exhaust --mutants --mutant X", "--mutant has no effect with --mutants")]
+    [InlineData("raft --mutants --workers 1", "--workers has no effect with --mutants")]
+    [InlineData("replay f.json --test --exact", "--exact has no effect with --test")]
+    [InlineData("audit --etcd etcd --wipe", "--wipe is only for --endpoints")]
+    [InlineData("audit --endpoints http://h:1 --data-dir d", "--data-dir is only for members that the audit starts")]
+    public void An_option_without_effect_is_refused(string line, string complaint) =>
+        Assert.StartsWith(complaint, Find(line), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("run -n x", "-n: 'x' is not a whole number")]
+    [InlineData("run --strategy foo", "--strategy: 'foo' is not known; choose one of: Random, ")]
+    [InlineData("run --strategy 3", "--strategy: '3' is not known; choose one of: Random, ")]
+    [InlineData("run --filtre x", "There is no option --filtre; the nearest one is --filter.")]
+    [InlineData("run --xyzzy", "There is no option --xyzzy.")]
+    [InlineData("replay --tset f.json", "There is no option --tset; the nearest one is --test.")]
+    [InlineData("repaly f.json", "There is no command repaly; the nearest one is replay.")]
+    [InlineData("run a.dll b.dll", "run takes no further argument 'b.dll'")]
+    [InlineData("merge x -w xml", "-w: 'xml' is not known; choose one of: Simple, Json")]
+    [InlineData("sweep --out x --checkpoint soon", "--checkpoint: 'soon' is not a number")]
+    public void A_wrong_command_line_is_explained_without_the_names_of_types(string line, string complaint) =>
+        Assert.StartsWith(complaint, Find(line), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("run --races=false -n 5")]
+    [InlineData("run a.dll --races --filter Foo --locks -n 20 --seed 0x2a --strategy Pct3 --faults http")]
+    [InlineData("run a.dll --exhaust --races --filter Foo -n 20")]
+    [InlineData("run a.dll --schedule f.json")]
+    [InlineData("run --members 3 --slowly --seconds 5 --workers 1 --check-every 5")]
+    [InlineData("merge x -w json")]
+    [InlineData("explain f.json --output page.html")]
+    public void A_valid_command_line_is_accepted(string line) => Assert.Null(Find(line));
+
+    [Theory]
+    [InlineData("run", "--bogus")]
+    [InlineData("run", "-n", "x")]
+    [InlineData("run", "--races")]
+    [InlineData("replay")]
+    [InlineData("bogus")]
+    public void A_wrong_command_line_exits_with_2(params string[] words)
+    {
+        var (code, output, errors) = SimProcessRun.Run(words);
+        Assert.Equal((2, ""), (code, output));
+        Assert.Equal(2, errors.TrimEnd().Split('\n').Length);
+        Assert.Contains(" --help", errors, StringComparison.Ordinal);
+    }
+
+    /// <summary>The printed command is run as it is, in the directory where it was printed.</summary>
+    [Fact]
+    public void The_printed_replay_command_works_outside_the_repository()
+    {
+        var folder = Directory.CreateTempSubdirectory("vigil sim");
+        try
+        {
+            string[] search = [SimProcessRun.Assembly, "run", "--mutant", "RepeatAfterSync"];
+            var (code, output, _) = SimProcessRun.Run(
+                new ProcessStartInfo("dotnet", search) { WorkingDirectory = folder.FullName });
+            Assert.Equal(1, code);
+            var words = output.Split('\n').Single(line => line.StartsWith("replay ", StringComparison.Ordinal))
+                .Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            Assert.Equal(["dotnet", SimProcessRun.Assembly, "replay"], words[1..4]);
+            (code, output, _) = SimProcessRun.Run(
+                new ProcessStartInfo(words[1], words[2..]) { WorkingDirectory = folder.FullName });
+            Assert.Equal(1, code);
+            Assert.Contains("BROKEN", output, StringComparison.Ordinal);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    [Theory]
+    [InlineData("failures/Unique-1-a.schedule.json", "vigil-sim replay failures/Unique-1-a.schedule.json")]
+    [InlineData("my sweeps/it's.json", @"vigil-sim replay 'my sweeps/it'\''s.json'")]
+    public void A_path_in_a_printed_command_is_one_word(string path, string command) =>
+        Assert.Equal(command, FailureText.CommandFor(path));
+
+    private static string? Find(string line) => CommandErrors.Find(SimCommand.Create().Parse(line.Split(' ')));
+}

@@ -1,0 +1,115 @@
+using System.Net;
+using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Vigil.Api;
+using Vigil.Client.Hosting;
+using Vigil.Sim.Audit.Wires;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine.Scheduling;
+using Xunit;
+
+namespace Vigil.Tests.Sim.Contracts;
+
+/// <summary>A client and a server with a network between them.</summary>
+/// <param name="Client">Calls the server, as Vigil's client does.</param>
+/// <param name="Machine">The client's machine.</param>
+/// <param name="Reset">Breaks all connections.</param>
+internal sealed record NetworkStage(CallInvoker Client, Machine Machine, Action Reset)
+{
+    private const int StepsMax = 100_000;
+
+    /// <summary>Runs a test with real sockets on this machine, or in the simulation under several schedules.</summary>
+    public static Task RunAsync(Side side, Service service, Func<NetworkStage, Task> test) =>
+        side == Side.Real ? RunRealAsync(service, test) : RunSimulatedAsync(service, test);
+
+    private static async Task RunRealAsync(Service service, Func<NetworkStage, Task> test)
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.ConfigureKestrel(static kestrel =>
+            kestrel.Listen(IPAddress.Loopback, 0, static listen => listen.Protocols = HttpProtocols.Http2));
+        builder.Services.AddGrpc();
+        builder.Services.AddSingleton(service.Calls);
+        builder.Services.AddSingleton(service.Streams);
+        await using var app = builder.Build();
+        app.MapGrpcService<ServiceCalls>();
+        app.MapGrpcService<ServiceStreams>();
+        await app.StartAsync();
+        var server = new Uri(app.Urls.Single());
+        using var proxy = new TcpProxy(
+            "server",
+            new IPEndPoint(IPAddress.Loopback, server.Port),
+            new Links(TimeProvider.System),
+            static (_, _) => "client");
+        using var channel = VigilChannel.Open(
+            $"http://{proxy.Address}",
+            new VigilChannelOptions().Check(),
+            new ClientTls(new VigilTlsOptions(), log: null));
+        await Machine.RunAsync(Side.Real, machine => test(
+            new NetworkStage(channel.CreateCallInvoker(), machine, () => proxy.Reset(null))));
+    }
+
+    private static async Task RunSimulatedAsync(Service service, Func<NetworkStage, Task> test)
+    {
+        for (var seed = 1UL; seed <= 20; seed++)
+        {
+            var scheduler = new Scheduler(new ChoiceStream(new RandomWalk(seed)));
+            var network = new SimNetwork(scheduler, new LinkOptions());
+            var (client, server) = (scheduler.NewProcess("client"), new SimServer(scheduler.NewProcess("server")));
+            KV.BindService(server, service.Calls);
+            Watch.BindService(server, service.Streams);
+            network.Listen(server);
+            var stage = new NetworkStage(
+                network.Connect(client, "server"),
+                new Machine(client.Clock, client, client),
+                () => network.Reset("client", "server"));
+            var end = client.Spawn("test", () => test(stage));
+            Assert.True(scheduler.Run(end, StepsMax), $"The test does not end with seed {seed}.");
+            await end;
+        }
+    }
+
+    /// <summary>Serves a stream.</summary>
+    internal delegate Task StreamHandler(
+        IAsyncStreamReader<WatchRequest> requests,
+        IServerStreamWriter<WatchResponse> responses,
+        ServerCallContext context);
+
+    /// <summary>What the server does with a call and with a stream.</summary>
+    internal sealed record Service
+    {
+        /// <summary>Answers a call.</summary>
+        public Func<RangeRequest, ServerCallContext, Task<RangeResponse>> OnCall { get; init; } =
+            static (_, _) => Task.FromResult(new RangeResponse());
+
+        /// <summary>Serves a stream until it completes.</summary>
+        public StreamHandler OnStream { get; init; } = static (_, _, _) => Task.CompletedTask;
+
+        internal ServiceCalls Calls => new(OnCall);
+
+        internal ServiceStreams Streams => new(OnStream);
+    }
+
+    /// <summary>The calls of the server; other calls of the same service are not implemented.</summary>
+    internal sealed class ServiceCalls(Func<RangeRequest, ServerCallContext, Task<RangeResponse>> onCall) : KV.KVBase
+    {
+        /// <inheritdoc/>
+        public override Task<RangeResponse> Range(RangeRequest request, ServerCallContext context) =>
+            onCall(request, context);
+    }
+
+    /// <summary>The streams of the server.</summary>
+    internal sealed class ServiceStreams(StreamHandler onStream) : Watch.WatchBase
+    {
+        /// <inheritdoc/>
+        public override Task Watch(
+            IAsyncStreamReader<WatchRequest> requestStream,
+            IServerStreamWriter<WatchResponse> responseStream,
+            ServerCallContext context) => onStream(requestStream, responseStream, context);
+    }
+}

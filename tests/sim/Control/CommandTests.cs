@@ -1,0 +1,115 @@
+using System.Diagnostics;
+using System.Text;
+using System.Text.Json;
+using System.Xml.Linq;
+using Vigil.Sim.Control;
+using Vigil.Sim.Control.Races;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Sim.Control;
+
+/// <summary>What <c>vigil-sim</c> prints, writes and exits with for a user's tests.</summary>
+[Trait("Category", "Long")]
+public sealed class CommandTests : IDisposable
+{
+    private const string Tests = "Vigil.Fixtures.Frameworks";
+
+    private static readonly string Assembly = TestAssembly.PathOf(Tests);
+    private static readonly string Kinds = TestAssembly.PathOf("Vigil.Fixtures.Kinds");
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-command-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public void The_results_can_be_read_as_JSON_and_as_JUnit_XML()
+    {
+        var (exitCode, output, _) =
+            Run("run", Assembly, "--filter", "NUnitTests", "--output", "json", "--junit", "r.xml");
+        Assert.Equal(1, exitCode);
+        var results = output.TrimEnd().Split('\n').Select(static line => JsonElement.Parse(line))
+            .ToLookup(static one => one.GetProperty("outcome").GetString());
+        Assert.Equal((4, 1), (results["passed"].Count(), results["notSearched"].Count()));
+        var schedule = Assert.Single(results["broken"]).GetProperty("schedule").GetString()!;
+        Assert.Equal(1, SimProcessRun.Run("replay", schedule).ExitCode);
+
+        var suite = XDocument.Load(Path.Combine(_folder.FullName, "r.xml")).Descendants("testsuite").Single();
+        Assert.Equal(["6", "1", "0", "1"], suite.Attributes().Skip(1).Take(4).Select(static count => count.Value));
+        Assert.Equal("Lost_update", (string?)suite.Descendants("failure").Single().Parent?.Attribute("name"));
+    }
+
+    [Fact]
+    public void A_test_that_is_not_searched_does_not_fail_the_run_and_check_names_it()
+    {
+        Assert.Equal(0, Run("run", Assembly, "--filter", "NUnitTests.Skips").ExitCode);
+        var (exitCode, output, _) = Run("check", Assembly, "--filter", "NUnitTests.S");
+        Assert.Equal(0, exitCode);
+        Assert.Contains(
+            $"no   {Tests}.NUnitTests.Skips_itself: The test skips itself", output, StringComparison.Ordinal);
+        Assert.EndsWith("3 of 4 tests can be searched.\n", output, StringComparison.Ordinal);
+    }
+
+    /// <summary>Without the limit of time, the search would run two billion executions.</summary>
+    [Fact]
+    public void A_search_ends_when_its_time_is_up() =>
+        Assert.Equal(0, Run("run", Kinds, "--filter", "Generous_time_limit", "--seconds", "1").ExitCode);
+
+    [ToolFact(Tool.Env)]
+    public async Task A_signal_stops_the_run_with_the_results_so_far()
+    {
+        using var process = SimProcessRun.Start(
+            "run", Kinds, "--filter", "CorrectTests.D", "-n", "2000000000", "--workers", "1");
+
+        // The first test is sequential, so that its search ends by itself.
+        Assert.StartsWith("passed  ", await process.ReadLineAsync(), StringComparison.Ordinal);
+        process.Signal("INT");
+        var (exitCode, output, _) = process.End();
+        Assert.Equal(4, exitCode);
+        Assert.EndsWith(
+            "None of 2 tests failed; 1 passed.\n1 were stopped, or had not begun.\n", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_project_file_is_refused()
+    {
+        var (exitCode, _, errors) =
+            Run("run", Path.Combine(Repository.Root, "samples/unchanged/Vigil.Samples.Unchanged.csproj"));
+        Assert.Equal(2, exitCode);
+        Assert.Contains("is not an assembly. Build the tests", errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_race_that_is_listed_as_harmless_is_not_reported()
+    {
+        var copy = _folder.CreateSubdirectory("bin").FullName;
+        foreach (var file in Directory.GetFiles(Path.GetDirectoryName(Kinds)!, "*", new EnumerationOptions()))
+        {
+            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+        }
+
+        string[] arguments =
+            ["run", Path.Combine(copy, Path.GetFileName(Kinds)), "--filter", "Flag_that", "--races", "-n", "100"];
+        Assert.Equal(1, Run(arguments).ExitCode);
+        WriteKnownRaces("# Harmless\r\n\r\nCorrectTests._isReady: it is only polled\r\n", Encoding.Unicode);
+        Assert.Equal(0, Run(arguments).ExitCode);
+    }
+
+    [Theory]
+    [InlineData("Cache._hash")]
+    [InlineData("Cache._hash: ")]
+    [InlineData("the hash: it is harmless")]
+    public void A_known_race_needs_a_name_and_a_reason(string line)
+    {
+        WriteKnownRaces($"Cache.Get: it is harmless\n{line}", Encoding.UTF8);
+        var refused =
+            Assert.Throws<ControlledTestException>(() => KnownRaces.Read(Path.Combine(_folder.FullName, "x.dll")));
+        Assert.Contains($"{KnownRaces.FileName}:2: a line needs", refused.Message, StringComparison.Ordinal);
+    }
+
+    private void WriteKnownRaces(string text, Encoding encoding) =>
+        File.WriteAllText(Path.Combine(_folder.FullName, KnownRaces.FileName), text, encoding);
+
+    private (int ExitCode, string Output, string Errors) Run(params string[] arguments) => SimProcessRun.Run(
+        new ProcessStartInfo("dotnet", [SimProcessRun.Assembly, .. arguments]) { WorkingDirectory = _folder.FullName });
+}

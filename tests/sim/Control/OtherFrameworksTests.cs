@@ -1,0 +1,41 @@
+using Vigil.Sim.Control;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Sim.Control;
+
+/// <summary>
+/// The tests of NUnit, MSTest and TUnit are found, set up, skipped and cleaned up as by their runners.
+/// </summary>
+[Trait("Category", "Long")]
+public sealed class OtherFrameworksTests
+{
+    private const string Tests = "Vigil.Fixtures.Frameworks";
+
+    private static readonly Lazy<Task<ControlledTests>> Opened = TestAssembly.Open(Tests);
+
+    [Theory]
+    [InlineData("NUnitTests")]
+    [InlineData("MSTestTests")]
+    [InlineData("TUnitTests")]
+    public async Task Each_test_has_the_outcome_that_it_should(string type)
+    {
+        var tests = await Opened.Value;
+        var prefix = $"{Tests}.{type}.";
+        List<(string, string)> outcomes = [];
+        foreach (var name in tests.Names.Where(name => name.StartsWith(prefix, StringComparison.Ordinal)))
+        {
+            var result = await tests.SearchAsync(name, new ScheduleOptions());
+            var output = result.Failure?.Text.Split('\n').Single(static line => line is ['o', 'u', 't', ..]);
+            outcomes.Add(
+                (name[prefix.Length..], output ?? result.NotSearched?.Split(':')[0] ?? result.Restart ?? "passed"));
+        }
+
+        Assert.Equal(
+            [
+                ("Lost_update", "output    after class test"), ("Row(1)", "passed"), ("Set_up", "passed"),
+                ("Skips_itself", "The test skips itself"), ("Source(1)", "passed"), ("Source(2)", "passed"),
+            ],
+            outcomes);
+    }
+}

@@ -1,0 +1,51 @@
+using Vigil.Seams;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Strategies.Exhaust;
+using Xunit;
+
+namespace Vigil.Tests.Sim.Exhaust;
+
+/// <summary>
+/// All equivalence classes of executions of the real code in small scopes: their number, and that each satisfies the
+/// laws.
+/// </summary>
+public sealed class ScopeTests
+{
+    [Theory]
+    [InlineData("put", 768)]
+    [InlineData("compact", 612)]
+    [InlineData("blocked", 13_210)]
+    [InlineData("reconnect", 15_468)]
+    public void All_classes_of_a_scope_satisfy_the_laws(string name, int classes)
+    {
+        var result = Search(name);
+        Assert.Null(result.Failure);
+        Assert.True(result.IsComplete);
+        Assert.Equal(classes, result.Classes.Count);
+    }
+
+    [Theory]
+    [InlineData("put")]
+    [InlineData("compact")]
+    [InlineData("blocked")]
+    [InlineData("reconnect")]
+    [Trait("Category", "Long")]
+    public void A_random_walk_finds_no_class_that_the_search_missed(string name)
+    {
+        var known = Search(name).Classes;
+        var seen = new HashSet<ulong>();
+        for (var seed = 0UL; seed < 4_000; seed++)
+        {
+            seen.Add(Find(name).Run(new ChoiceStream(new RandomOrder(seed)), default).Class);
+        }
+
+        Assert.Empty(seen.Except(known));
+        Assert.True(seen.Count > 150, $"Only {seen.Count} classes were seen of {known.Count}.");
+    }
+
+    private static ExhaustResult Search(string name) =>
+        Exhaustion.Run(choices => Find(name).Run(choices, default), 2_000_000, stopsAtFailure: true);
+
+    private static Scope Find(string name) => Scope.Find(name) ?? throw Invariant.Unreachable($"{name} is a scope.");
+}

@@ -1,0 +1,43 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Tests.Support;
+
+namespace Vigil.Tests.Sim.Oracle;
+
+/// <summary>The certificate check, compared with a brute-force search that shares only the model with it.</summary>
+public sealed class LinearizabilityLaws
+{
+    /// <summary>On small histories, correct and corrupted ones, the two always agree.</summary>
+    [SeededProperty(MaxTest = 6_000)]
+    public Property The_certificate_and_the_brute_force_search_never_disagree(
+        DoNotSize<int> seed, bool areValuesUnique, bool isCorrupted)
+    {
+        var random = new Random(seed.Item);
+        var history = new RandomHistories(seed.Item).Next(
+            random.Next(2, 8), random.Next(3) * 20, areValuesUnique, isCorrupted);
+        var verdict = new HistoryOracle().Judge(history);
+        var isLinearizable = WglSearch.IsLinearizable(history);
+        return (verdict.Holds == isLinearizable && !verdict.IsUndecided)
+            .Label($"brute force: {isLinearizable}; {Stories.Write(history, verdict)}")
+            .Classify(isLinearizable, "linearizable")
+            .Classify(!isLinearizable, "not linearizable")
+            .Classify(verdict.AppliedUnknownWrites > 0, "with unknown writes that took effect");
+    }
+
+    /// <summary>
+    /// No false alarms: the history of a correct store is accepted even if many outcomes are unknown.
+    /// </summary>
+    [SeededProperty(MaxTest = 1_000)]
+    public Property A_correct_history_is_always_accepted(DoNotSize<int> seed, bool areValuesUnique)
+    {
+        var random = new Random(seed.Item);
+        var history = new RandomHistories(seed.Item).Next(
+            random.Next(5, 40), random.Next(3) * 20, areValuesUnique, isCorrupted: false, watches: random.Next(4));
+        var verdict = new HistoryOracle().Judge(history);
+        return verdict.Holds
+            .Label(Stories.Write(history, verdict))
+            .Classify(verdict.IsUndecided, "undecided")
+            .Classify(verdict.AppliedUnknownWrites > 0, "with unknown writes that took effect");
+    }
+}

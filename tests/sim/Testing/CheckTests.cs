@@ -1,0 +1,133 @@
+using System.Text.RegularExpressions;
+using Vigil.Samples.Locks;
+using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
+using Xunit;
+
+namespace Vigil.Tests.Sim.Testing;
+
+/// <summary>
+/// The message of a failed one-line test names the law, the seed, the story and how to reproduce it, and the
+/// reproduction fails the same way.
+/// </summary>
+public sealed partial class CheckTests : IDisposable
+{
+    private const string Law = "Two workers hold the lock at once.";
+
+    private static readonly SimulationOptions Few = new() { ShrinkExecutionsMax = 100 };
+    private static readonly LockTest Broken = new(checksAgain: false);
+    private static readonly LockTest Fixed = new(checksAgain: true);
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-check-");
+
+    private TestSettings Nothing => new("", "", _folder.FullName);
+
+    /// <inheritdoc/>
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public void The_failure_message_has_the_law_seed_story_and_reproduction()
+    {
+        var message = Fail(Few, Nothing).Message;
+        Assert.StartsWith($"BROKEN    {Law}", message, StringComparison.Ordinal);
+        Assert.Contains("seed      0x6 (Random)", message, StringComparison.Ordinal);
+        Assert.Contains("takes the lock for its own until", message, StringComparison.Ordinal);
+        Assert.Contains($"BROKEN: {Law}", message, StringComparison.Ordinal);
+        Assert.Contains("dotnet test --filter \"FullyQualifiedName~.A_test\"", message, StringComparison.Ordinal);
+        Assert.True(File.Exists(Schedule().Match(message).Groups[1].Value));
+        Assert.Contains("VIGIL_TEST_SEED='0x6' dotnet test", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_reported_schedule_reproduces_the_failure()
+    {
+        var message = Fail(Few, Nothing).Message;
+        var again = Fail(Few, Nothing with { Schedule = Schedule().Match(message).Groups[1].Value });
+        Assert.Equal(Rest(message), Rest(again.Message));
+        Assert.Equal(0, again.Failure.Execution);
+
+        // The rest starts with the story and includes the same file; the size before shrinking is known only to the
+        // search.
+        static string Rest(string text) => text[text.IndexOf("story", StringComparison.Ordinal)..];
+    }
+
+    [Fact]
+    public void The_reported_seed_fails_in_the_first_execution()
+    {
+        var message = Fail(Few, Nothing).Message;
+        var again = Fail(Few, Nothing with { Seed = Seed().Match(message).Groups[1].Value });
+        Assert.Equal(message, again.Message);
+        Assert.Equal(1, again.Failure.Execution);
+    }
+
+    [Fact]
+    public void A_fixed_service_passes_a_search_and_the_failing_schedule()
+    {
+        var file = Schedule().Match(Fail(Few, Nothing).Message).Groups[1].Value;
+        Assert.Null(Simulation.Check(Fixed.RunAsync, Few, "A_test", Nothing with { Schedule = file }));
+        var result = Simulation.Check(Fixed.RunAsync, Few with { Executions = 20 }, "A_test", Nothing);
+        Assert.Equal(20, result?.Executions);
+    }
+
+    [Fact]
+    public void A_schedule_of_another_test_is_ignored()
+    {
+        var file = Schedule().Match(Fail(Few, Nothing).Message).Groups[1].Value;
+        var result = Simulation.Check(
+            Fixed.RunAsync, Few with { Executions = 3 }, "Another_test", Nothing with { Schedule = file });
+        Assert.Equal(3, result?.Executions);
+    }
+
+    [Fact]
+    public void A_learning_strategy_reports_no_seed()
+    {
+        var message = Fail(Few with { Strategy = Strategy.Pct2, ShrinkExecutionsMax = 0 }, Nothing).Message;
+        Assert.Contains("VIGIL_TEST_SCHEDULE", message, StringComparison.Ordinal);
+        Assert.DoesNotContain("VIGIL_TEST_SEED", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_invalid_schedule_or_seed_is_refused_with_the_reason()
+    {
+        var missing = Path.Combine(_folder.FullName, "missing.json");
+        var refused = Assert.Throws<ScheduleFormatException>(
+            () => Simulation.Check(Fixed.RunAsync, Few, "A_test", Nothing with { Schedule = missing }));
+        Assert.Contains(missing, refused.Message, StringComparison.Ordinal);
+        Assert.Throws<FormatException>(
+            () => Simulation.Check(Fixed.RunAsync, Few, "A_test", Nothing with { Seed = "six" }));
+    }
+
+    /// <summary>The settings come from the process's environment, and the test's name from the compiler.</summary>
+    [Fact]
+    public void The_schedule_is_read_from_the_environment()
+    {
+        var found = Assert.Throws<SimulationFailedException>(() => Simulation.Check(Broken.RunAsync, Few));
+        Assert.Contains(
+            $"~.{nameof(The_schedule_is_read_from_the_environment)}\"", found.Message, StringComparison.Ordinal);
+        var file = Schedule().Match(found.Message).Groups[1].Value;
+        Assert.StartsWith(AppContext.BaseDirectory, file, StringComparison.Ordinal);
+        Environment.SetEnvironmentVariable("VIGIL_TEST_SCHEDULE", file);
+        try
+        {
+            Assert.Null(Simulation.Check(Fixed.RunAsync, Few));
+            var again = Assert.Throws<SimulationFailedException>(() => Simulation.Check(Broken.RunAsync, Few));
+            Assert.Equal(0, again.Failure.Execution);
+        }
+        finally
+        {
+            Environment.SetEnvironmentVariable("VIGIL_TEST_SCHEDULE", null);
+            File.Delete(file);
+        }
+    }
+
+    private static SimulationFailedException Fail(SimulationOptions options, TestSettings settings) =>
+        Assert.Throws<SimulationFailedException>(() => Simulation.Check(Broken.RunAsync, options, "A_test", settings));
+
+    [GeneratedRegex("VIGIL_TEST_SCHEDULE='([^']+)' dotnet test")]
+    private static partial Regex Schedule();
+
+    [GeneratedRegex("VIGIL_TEST_SEED='([^']+)' dotnet test")]
+    private static partial Regex Seed();
+}

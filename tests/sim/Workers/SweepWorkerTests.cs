@@ -1,0 +1,117 @@
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing.Hosting;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Sim.Workers;
+
+/// <summary>The result of a sweep doesn't depend on the number of workers.</summary>
+public sealed class SweepWorkerTests
+{
+    [Theory]
+    [InlineData(Strategy.Random, 2)]
+    [InlineData(Strategy.Random, 5)]
+    [InlineData(Strategy.Pos, 2)]
+    [InlineData(Strategy.Pct3, 2)]
+    [InlineData(Strategy.FairPct3, 3)]
+    [InlineData(Strategy.Urw, 3)]
+    [InlineData(Strategy.Surw, 2)]
+    [InlineData(Strategy.Delay2, 5)]
+    [InlineData(Strategy.QLearning, 2)]
+    [InlineData(Strategy.Mutation, 3)]
+    [InlineData(Strategy.Portfolio, 2)]
+    public void A_sweep_has_the_same_result_with_several_workers(Strategy strategy, int count)
+    {
+        var options = new SweepOptions { Executions = 60, Seed = 77, Strategy = strategy, CheckEvery = 7 };
+        Assert.Equal(Words(options, 1), Words(options, count));
+    }
+
+    [Theory]
+    [InlineData(Strategy.Random)]
+    [InlineData(Strategy.Pct3)]
+    [InlineData(Strategy.Urw)]
+    [InlineData(Strategy.Mutation)]
+    public void A_Raft_sweep_has_the_same_result_with_several_workers(Strategy strategy) => CheckRaft("", strategy);
+
+    /// <summary>Compares one worker with two, with a deliberate bug or without.</summary>
+    internal static void CheckRaft(string mutant, Strategy strategy)
+    {
+        var found = RaftMutantCase.Find(mutant);
+        var options = new RaftSweepOptions
+        {
+            Executions = found is null ? 200 : 3_000,
+            Strategy = strategy,
+            Scope = found?.Scope(3) ?? new RaftScope(),
+            Law = found?.Law,
+        };
+        var (alone, progressAlone) = Run(OneWorker.Instance);
+        var (many, progressOfMany) = Run(ThreadWorkers.Of(2));
+        Assert.Equal(found is null, alone.Failure is null);
+        Assert.Equal(alone.Failure?.Hash, many.Failure?.Hash);
+        Assert.Equal(alone.Marks, many.Marks);
+        Assert.Equal(progressAlone, progressOfMany);
+        Assert.Equal(
+            alone with { Failure = null, Marks = [], Elapsed = default },
+            many with { Failure = null, Marks = [], Elapsed = default });
+
+        (RaftSweepResult Result, List<int> Progress) Run(IWorkers workers)
+        {
+            var progress = new List<int>();
+            return (RaftSweep.Run(options, TimeProvider.System, progress.Add, workers), progress);
+        }
+    }
+
+    [Theory]
+    [InlineData("run", "--mutant", "RepeatAfterSync")]
+    [InlineData("raft", "--mutant", "SkipMatch")]
+    [InlineData("run", "--hash", "-n", "20")]
+    [InlineData("run", "--hash", "-n", "20", "--strategy", "Pct3")]
+    [InlineData("run", "--mutant", "RepeatAfterSync", "--strategy", "Pct3")]
+    [Trait("Category", "Long")]
+    public void The_command_prints_the_same_output_with_several_workers(params string[] arguments)
+    {
+        // Standard error has the progress, whose lines depend on the speed of the machine.
+        var (exitCode, output, _) = SimProcessRun.Run([.. arguments, "--workers", "1"]);
+        var several = SimProcessRun.Run([.. arguments, "--workers", "2"]);
+        Assert.NotEmpty(output);
+        Assert.Equal((exitCode, output), (several.ExitCode, several.Output));
+    }
+
+    [Fact]
+    public void The_hash_option_uses_the_selected_strategy()
+    {
+        var hashes = SimProcessRun.Run("run", "--hash", "-n", "20", "--strategy", "Pos").Output;
+        Assert.NotEqual(SimProcessRun.Run("run", "--hash", "-n", "20").Output, hashes);
+        var (code, _, errors) = SimProcessRun.Run("run", "--hash", "-n", "1", "--strategy", "CoyoteRandom");
+        Assert.Equal(2, code);
+        Assert.Contains("--hash does not support", errors, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("0")]
+    [InlineData("513")]
+    public void An_invalid_number_of_workers_is_refused(string count)
+    {
+        var (code, _, errors) = SimProcessRun.Run("run", "-n", "1", "--workers", count);
+        Assert.Equal(2, code);
+        Assert.Contains("--workers must be from 1 to 512.", errors, StringComparison.Ordinal);
+    }
+
+    internal static string Words(SweepOptions options, int count)
+    {
+        var progress = new List<int>();
+        var result = Sweep.Run(options, TimeProvider.System, progress.Add, ThreadWorkers.Of(count));
+        Assert.Equal(Enumerable.Range(1, result.Executions), progress);
+        var marks = Enum.GetValues<Mark>().Select(mark => $"{mark} {result.Marks[mark]}");
+        return $"{result.Counts} {string.Join(", ", marks)} {result.ToStop(options.Strategy)} "
+            + $"{result.Behaviours.Seen}/{result.Behaviours.Singletons}/{result.Behaviours.Doubletons} "
+            + $"{result.Situations.Seen}/{result.Situations.Singletons}/{result.Situations.Doubletons} "
+            + (result.Failure is { } failure
+                ? $"0x{result.FailureSeed:x} 0x{failure.Hash:x16} {failure.Violations[0]}"
+                : "held");
+    }
+}

@@ -1,0 +1,79 @@
+using System.Globalization;
+using Vigil.Seams.Hosting;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Tests.Support;
+
+/// <summary>The size of sweeps, as set by environment variables.</summary>
+/// <remarks>
+/// VIGIL_SIM_EXECUTIONS: the executions of a sweep; VIGIL_SIM_SECONDS: its maximum duration; VIGIL_SIM_SEED: its
+/// first seed, which also determines the cases of properties, or <c>fresh</c> for a new one; VIGIL_SIM_STRATEGY: its
+/// strategy; VIGIL_SIM_SHARD=i/n: the i-th of n parts of its seeds, starting at 1.
+/// </remarks>
+internal static class Budget
+{
+    private static readonly ulong? MovedSeed = Environment.GetEnvironmentVariable("VIGIL_SIM_SEED") == "fresh"
+        ? (ulong)new OsEntropy().Next("seed", int.MaxValue)
+        : ReadNumber("VIGIL_SIM_SEED");
+
+    /// <summary>The seed of the properties' cases.</summary>
+    public static ulong Seed { get; } = MovedSeed ?? 1;
+
+    public static SweepOptions Scale(SweepOptions options)
+    {
+        var executions = ReadNumber("VIGIL_SIM_EXECUTIONS") ?? (ulong)options.Executions;
+        var seed = MovedSeed ?? options.Seed;
+        var seconds = ReadNumber("VIGIL_SIM_SECONDS");
+        var (shard, shards) = ReadShard();
+        var each = Math.Max(1, executions / shards);
+        return options with
+        {
+            Executions = (int)each,
+            Seed = unchecked(seed + ((shard - 1) * each)),
+            Time = seconds is { } limit ? TimeSpan.FromSeconds(limit) : null,
+            Strategy = Environment.GetEnvironmentVariable("VIGIL_SIM_STRATEGY") is { Length: > 0 } name
+                ? Enum.Parse<Strategy>(name, ignoreCase: true)
+                : options.Strategy,
+        };
+    }
+
+    /// <summary>The options for a test in the simulated world, with its usual number of executions.</summary>
+    public static SimulationOptions For(int executions)
+    {
+        var sweep = Scale(new SweepOptions { Executions = executions });
+        return VigilCluster.Options with { Executions = sweep.Executions, Seed = sweep.Seed, Time = sweep.Time };
+    }
+
+    /// <summary>The number of schedules for each generated workload.</summary>
+    public static int SchedulesFor(int usual) =>
+        ReadNumber("VIGIL_SIM_EXECUTIONS") is { } executions
+            ? (int)Math.Clamp((double)usual * executions / 10_000, 1, 1_000_000)
+            : usual;
+
+    private static ulong? ReadNumber(string name)
+    {
+        var text = Environment.GetEnvironmentVariable(name);
+        if (string.IsNullOrEmpty(text))
+        {
+            return null;
+        }
+
+        return text.StartsWith("0x", StringComparison.OrdinalIgnoreCase)
+            ? ulong.Parse(text.AsSpan(2), NumberStyles.HexNumber, CultureInfo.InvariantCulture)
+            : ulong.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture);
+    }
+
+    private static (ulong Shard, ulong Shards) ReadShard()
+    {
+        var parts = (Environment.GetEnvironmentVariable("VIGIL_SIM_SHARD") ?? "").Split('/');
+        return parts.Length == 2
+            && ulong.TryParse(parts[0], CultureInfo.InvariantCulture, out var shard)
+            && ulong.TryParse(parts[1], CultureInfo.InvariantCulture, out var shards)
+            && shard >= 1 && shard <= shards
+                ? (shard, shards)
+                : (1, 1);
+    }
+}

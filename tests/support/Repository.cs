@@ -1,0 +1,15 @@
+namespace Vigil.Tests.Support;
+
+/// <summary>The location of the repository.</summary>
+internal static class Repository
+{
+    /// <summary>The folder that contains Sim.sln.</summary>
+    public static string Root { get; } = Find(AppContext.BaseDirectory);
+
+    private static string Find(string folder) =>
+        File.Exists(Path.Combine(folder, "Sim.sln"))
+            ? folder
+            : Find(Path.GetDirectoryName(folder.TrimEnd(Path.DirectorySeparatorChar))
+                ?? throw new InvalidOperationException(
+                    "The tests run outside the repository: Sim.sln is nowhere above them."));
+}

@@ -1,0 +1,127 @@
+using System.Diagnostics;
+
+namespace Vigil.Tests.Support;
+
+/// <summary>
+/// A program that tests use and that a machine may lack. Tests start no programs except these and <c>dotnet</c>, and
+/// never install any.
+/// </summary>
+internal sealed class Tool
+{
+    /// <summary>A headless browser.</summary>
+    public const string Chromium = "chromium";
+
+    /// <summary>Runs the scripts in <c>deploy/</c>.</summary>
+    public const string Bash = "bash";
+
+    /// <summary>Locks a file from another process.</summary>
+    public const string Flock = "flock";
+
+    /// <summary>Resets signal handlers as in a terminal.</summary>
+    public const string Env = "env";
+
+    /// <summary>Checks systemd units, without a running systemd.</summary>
+    public const string SystemdAnalyze = "systemd-analyze";
+
+    /// <summary>A C compiler, for a library that lets system calls fail.</summary>
+    public const string Cc = "cc";
+
+    /// <summary>Gives a process mounts of its own, which end with it. Only root may do that.</summary>
+    public const string Mounts = "unshare";
+
+    /// <summary>The original, whose answers Vigil should give.</summary>
+    public const string Etcd = "etcd";
+
+    /// <summary>Restores snapshots for etcd, up to version 3.5.</summary>
+    public const string Etcdctl = "etcdctl";
+
+    private static readonly Dictionary<string, Tool> All = new(StringComparer.Ordinal)
+    {
+        [Chromium] = new("Chromium", "chromium", "chromium-browser", "google-chrome") { Variable = "VIGIL_CHROMIUM" },
+        [Bash] = new("bash", "bash"),
+        [Cc] = new("C compiler", "cc"),
+        [Etcd] = new("etcd", "etcd"),
+        [Etcdctl] = new("etcdctl that restores snapshots, beside etcd", "etcdctl")
+        {
+            Probe = ["snapshot", "restore", "--data-dir", "none", "--help"],
+            Needs = Etcd,
+        },
+        [Flock] = new("util-linux' flock", "flock"),
+        [Env] =
+            new("env with --default-signal, as GNU's from 8.31 on", "env") { Probe = ["--default-signal=INT", "true"] },
+        [Mounts] = new("unshare that may mount, and mkfs.ext4", "unshare") { Probe = ["--mount", "mkfs.ext4", "-V"] },
+        [SystemdAnalyze] = new("systemd-analyze", "systemd-analyze"),
+    };
+
+    private readonly string _what;
+    private readonly string[] _programs;
+    private readonly Lazy<string?> _path;
+
+    private Tool(string what, params string[] programs)
+    {
+        _what = what;
+        _programs = programs;
+        _path = new Lazy<string?>(Find);
+    }
+
+    /// <summary>The environment variable that names the program; null if it is always taken from PATH.</summary>
+    private string? Variable { get; init; }
+
+    /// <summary>Arguments with which the right program succeeds; null if its name is sufficient.</summary>
+    private string[]? Probe { get; init; }
+
+    /// <summary>Another tool, without which this one counts as missing; null for none.</summary>
+    private string? Needs { get; init; }
+
+    /// <summary>The path of a tool.</summary>
+    /// <exception cref="InvalidOperationException">
+    /// The tool is missing; tests that need it should have <see cref="ToolFactAttribute"/>.
+    /// </exception>
+    public static string PathOf(string tool) =>
+        All[tool]._path.Value
+        ?? throw new InvalidOperationException($"Mark the test by its tool. {FindMissingReason(tool)}");
+
+    /// <summary>Why a test that needs a tool is skipped; null if the tool is present.</summary>
+    public static string? FindMissingReason(string tool)
+    {
+        var (it, advice) = (All[tool], All[tool].Variable is { } variable ? $", or name it in {variable}" : "");
+        return it._path.Value is null
+            ? $"There is no {it._what} on PATH (looked for {string.Join(", ", it._programs)}): install it{advice}."
+            : it.Needs is { } other ? FindMissingReason(other) : null;
+    }
+
+    private string? Find()
+    {
+        // If the variable names a program that can't be started, the test must fail instead of being skipped.
+        if (Variable is not null && Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } named)
+        {
+            return named;
+        }
+
+        var folders = (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
+        return _programs
+            .SelectMany(_ => folders, (program, folder) => Path.Combine(folder, program))
+            .FirstOrDefault(path => IsProgram(path) && Passes(path));
+    }
+
+    private static bool IsProgram(string path) =>
+        File.Exists(path)
+        && (OperatingSystem.IsWindows()
+            || (File.GetUnixFileMode(path)
+                & (UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0);
+
+    private bool Passes(string path)
+    {
+        if (Probe is null)
+        {
+            return true;
+        }
+
+        var start = new ProcessStartInfo(path, Probe) { RedirectStandardOutput = true, RedirectStandardError = true };
+        using var process = Process.Start(start)
+            ?? throw new InvalidOperationException($"{path} could not be started.");
+        process.WaitForExit();
+        return process.ExitCode == 0;
+    }
+}
