@@ -36,7 +36,7 @@ public sealed class PageTests
     public void Pages_of_unshrunk_executions_are_below_two_megabytes()
     {
         var pages = Enumerable.Range(1, 20)
-            .Select(seed => Sweep.Execute(new Sim.Engine.Choices.RandomWalk((ulong)seed), new SweepOptions(), default))
+            .Select(seed => Sweep.Execute(new Vigil.Sim.Engine.Choices.RandomWalk((ulong)seed), new SweepOptions(), default))
             .Select(report => Explained.Of(Schedule.Of(report, "", 1, nameof(Strategy.Random))).Page);
         Assert.All(pages, page => Assert.InRange(page.Length, 1, PageMax));
     }

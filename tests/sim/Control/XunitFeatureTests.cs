@@ -13,7 +13,7 @@ public sealed class XunitFeatureTests
     private const string Tests = "Vigil.Fixtures.Kinds";
     private const int Executions = 5;
 
-    private static readonly string Assembly = TestAssembly.PathOf(Tests);
+    private static readonly string Assembly = Support.TestAssembly.PathOf(Tests);
 
     private static readonly Lazy<Task<ControlledTests>> Opened = new(() => ControlledTests.OpenAsync(Assembly));
 

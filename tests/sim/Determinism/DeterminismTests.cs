@@ -4,6 +4,7 @@ using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Workloads;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Determinism;
@@ -109,7 +110,7 @@ public sealed class DeterminismTests
     [Fact]
     public void The_run_command_repeats_the_requested_share_of_executions()
     {
-        var (code, output, _) = Replay.SimProcessRun.Run("run", "-n", "11", "--check-every", "5");
+        var (code, output, _) = SimProcessRun.Run("run", "-n", "11", "--check-every", "5");
         Assert.Equal(0, code);
         Assert.Contains("3 were run twice, with the same result", output, StringComparison.Ordinal);
     }

@@ -153,7 +153,7 @@ public sealed class BadInputLaws
 
     private static Schedule SomeSchedule()
     {
-        var report = Sweep.Execute(new Sim.Engine.Choices.RandomWalk(5), new SweepOptions(), default);
+        var report = Sweep.Execute(new Vigil.Sim.Engine.Choices.RandomWalk(5), new SweepOptions(), default);
         return Schedule.Of(report, "", 5, nameof(Strategy.Random));
     }
 }

@@ -55,7 +55,7 @@ public sealed class LearningTests
 
     private static int Median(Func<Threads, Task> program, Strategy strategy) => Enumerable.Range(1, Searches)
         .Select(seed =>
-            ProgramSearch.Find(program, Sim.Strategies.Searches.Create(strategy), (ulong)seed, Budget) ?? Budget)
+            ProgramSearch.Find(program, Vigil.Sim.Strategies.Searches.Create(strategy), (ulong)seed, Budget) ?? Budget)
         .Order().ElementAt(Searches / 2);
 
     private sealed class Same : ISearch
