@@ -44,18 +44,6 @@ internal static class RaftExecution
     public static RaftReport Run(ChoiceStream choices, RaftScope scope)
     {
         using var bug = new Mutants(scope.Mutant).SwitchOn();
-        var world = new RaftWorld(choices, scope);
-        world.Run();
-        choices.Note(unchecked((ulong)world.Oracle.Committed));
-        choices.Note(unchecked((ulong)world.Steps));
-        return new RaftReport(
-            choices.Made,
-            choices.Hash,
-            world.Oracle.Violations,
-            world.Oracle.Marks,
-            world.Steps,
-            world.Oracle.Elections,
-            world.HealingTicks,
-            world.Story);
+        return new RaftWorld(choices, scope).Run();
     }
 }

@@ -8,9 +8,9 @@ internal ref struct RaftLine
 {
     private DefaultInterpolatedStringHandler _text;
 
-    public RaftLine(int literalLength, int formattedCount, RaftWorld world, out bool isWanted)
+    public RaftLine(int literalLength, int formattedCount, RaftCluster cluster, out bool isWanted)
     {
-        isWanted = world.KeepsStory;
+        isWanted = cluster.Scope.KeepsStory;
         _text = isWanted ? new DefaultInterpolatedStringHandler(literalLength, formattedCount) : default;
     }
 
