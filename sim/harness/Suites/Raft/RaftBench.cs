@@ -78,8 +78,7 @@ internal sealed class RaftBench : IEntropy
         _members.Add(id, member);
         if (_founders.Contains(id))
         {
-            var (hardState, snapshot) = RaftNode.Founding(_founders, new RaftState(1, 0).Write());
-            member.Disk.Found(hardState, snapshot);
+            member.Disk.Found(_founders);
         }
 
         Start(id);
@@ -224,8 +223,7 @@ internal sealed class RaftBench : IEntropy
         var (member, node) = (_members[id], this[id]);
         var term = node.Log.TermAt(member.State.Index) ?? throw Invariant.Unreachable("An applied entry has a term.");
         var snapshot = new Snapshot(member.State.Index, term, node.Conf, member.State.Write());
-        member.Disk.Save(snapshot, keepFrom);
-        node.Compact(snapshot, keepFrom);
+        member.Disk.Compact(node, snapshot, keepFrom);
     }
 
     /// <inheritdoc/>
@@ -242,26 +240,15 @@ internal sealed class RaftBench : IEntropy
     private void Work(RaftMember member, RaftNode node)
     {
         var ready = node.Ready();
-        if (ready.HardState is { } hardState)
-        {
-            member.Disk.Write(hardState);
-        }
-
+        member.Disk.Write(ready, writesCommits: true);
+        member.Disk.Sync();
         if (ready.Snapshot is { } snapshot)
         {
-            member.Disk.Write(snapshot);
             member.State = RaftState.Read(snapshot.Data);
             OnSeen($"  n{member.Id} installs {snapshot}");
         }
 
-        foreach (var entry in ready.Entries)
-        {
-            member.Disk.Write(entry);
-        }
-
-        member.Disk.Sync();
-        Messages.AddRange(Reachable(ready.Messages.Concat(ready.MessagesAfterSync).Select(message =>
-            message.Kind == MessageKind.InstallSnapshot ? message with { Snapshot = member.Disk.Snapshot } : message)));
+        Messages.AddRange(Reachable(ready.Messages.Concat(ready.MessagesAfterSync).Select(member.Disk.WithSnapshot)));
         foreach (var entry in ready.Committed)
         {
             Apply(member, node, entry);

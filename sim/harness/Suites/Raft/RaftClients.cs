@@ -138,8 +138,7 @@ internal sealed class RaftClients(RaftCluster cluster)
         var snapshot = new Snapshot(member.State.Index, term, node.Conf, member.State.Write());
         var keepFrom = snapshot.Index + 1 - cluster.Draw(ChoiceKind.Workload, "raft.keep", [4, 2, 1]);
         cluster.Log($"n{node.Id} takes a {snapshot} and keeps entries from {keepFrom}");
-        member.Disk.Save(snapshot, keepFrom);
-        node.Compact(snapshot, keepFrom);
+        member.Disk.Compact(node, snapshot, keepFrom);
         cluster.Oracle.Reach(RaftMark.Compacted);
     }
 }

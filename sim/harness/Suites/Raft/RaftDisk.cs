@@ -19,18 +19,39 @@ internal sealed class RaftDisk
 
     public int Unsynced => _unsynced.Count;
 
-    public void Found(HardState hardState, Snapshot snapshot) => (HardState, Snapshot) = (hardState, snapshot);
+    /// <summary>Stores the initial state of a founding member.</summary>
+    public void Found(ConfState founders) =>
+        (HardState, Snapshot) = RaftNode.Founding(founders, new RaftState(1, 0).Write());
 
     public void Write(HardState hardState) => _unsynced.Add(hardState);
 
-    public void Write(Snapshot snapshot) => _unsynced.Add(snapshot);
+    public void Write(Entry entry) => _unsynced.Add(entry);
 
-    /// <returns>Whether it replaced existing entries.</returns>
-    public bool Write(Entry entry)
+    /// <summary>Writes what a node has handed out, without a sync.</summary>
+    /// <param name="ready">The work of the node.</param>
+    /// <param name="writesCommits">Whether to write a hard state in which only the commit index has changed.</param>
+    /// <returns>Whether existing entries are replaced.</returns>
+    public bool Write(Ready ready, bool writesCommits)
     {
-        _unsynced.Add(entry);
-        return _entries.Count > 0 && entry.Index <= _entries[^1].Index;
+        if (ready.HardState is { } hardState && (ready.MustSync || writesCommits))
+        {
+            Write(hardState);
+        }
+
+        if (ready.Snapshot is { } snapshot)
+        {
+            _unsynced.Add(snapshot);
+        }
+
+        _unsynced.AddRange(ready.Entries.Cast<object>());
+        return _entries.Count > 0 && ready.Entries.Any(entry => entry.Index <= _entries[^1].Index);
     }
+
+    /// <summary>Adds the data to a message that installs a snapshot, which may be a newer one by now.</summary>
+    public Message WithSnapshot(Message message) =>
+        message.Kind == MessageKind.InstallSnapshot && Snapshot is { } snapshot
+            ? message with { Snapshot = snapshot }
+            : message;
 
     public void Sync() => Crash(_unsynced.Count);
 
@@ -47,11 +68,12 @@ internal sealed class RaftDisk
         _unsynced.Clear();
     }
 
-    /// <summary>Saves a snapshot of the node's own application atomically and durably.</summary>
-    public void Save(Snapshot snapshot, long keepFrom)
+    /// <summary>Saves a snapshot of the node's own application atomically and durably, and compacts its log.</summary>
+    public void Compact(RaftNode node, Snapshot snapshot, long keepFrom)
     {
         Snapshot = snapshot;
         _entries.RemoveAll(entry => entry.Index < keepFrom && entry.Index <= snapshot.Index);
+        node.Compact(snapshot, keepFrom);
     }
 
     private void Carry(object write)

@@ -222,22 +222,7 @@ internal sealed class RaftMachines(RaftCluster cluster)
     /// <returns>Whether existing entries were replaced.</returns>
     private bool TryWrite(RaftMember member, Ready ready)
     {
-        if (ready.HardState is { } hardState && (ready.MustSync || cluster.Settings.WritesCommits))
-        {
-            member.Disk.Write(hardState);
-        }
-
-        if (ready.Snapshot is { } snapshot)
-        {
-            member.Disk.Write(snapshot);
-        }
-
-        var replaced = false;
-        foreach (var entry in ready.Entries)
-        {
-            replaced |= member.Disk.Write(entry);
-        }
-
+        var replaced = member.Disk.Write(ready, cluster.Settings.WritesCommits);
         if (replaced)
         {
             cluster.Oracle.Reach(RaftMark.ConflictTruncated);
@@ -256,13 +241,8 @@ internal sealed class RaftMachines(RaftCluster cluster)
     {
         foreach (var message in messages)
         {
-            var sent = message;
-            if (message.Kind == MessageKind.InstallSnapshot && member.Disk.Snapshot is { } snapshot)
-            {
-                // Only the storage has the data, and it may have a newer snapshot by now.
-                sent = message with { Snapshot = snapshot };
-            }
-            else if (message is { Kind: MessageKind.Vote, Transfer: true })
+            var sent = member.Disk.WithSnapshot(message);
+            if (message is { Kind: MessageKind.Vote, Transfer: true })
             {
                 member.TransferTerm = message.Term;
             }

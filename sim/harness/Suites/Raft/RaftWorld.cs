@@ -56,7 +56,6 @@ internal sealed class RaftWorld
         _act = _ => _clients.Act();
         _fail = _ => _faults.Fail();
         var founders = new ConfState([.. Enumerable.Range(1, scope.Members).Select(id => (ulong)id)], []);
-        var (hardState, snapshot) = RaftNode.Founding(founders, new RaftState(1, 0).Write());
         for (var id = 1UL; id <= (ulong)(scope.Members + RaftScope.Spares); id++)
         {
             var process = _lanes.NewProcess($"n{id}");
@@ -66,7 +65,7 @@ internal sealed class RaftWorld
             var member = new RaftMember(id);
             if (founders.IsVoter(id))
             {
-                member.Disk.Found(hardState, snapshot);
+                member.Disk.Found(founders);
             }
 
             _cluster.Members.Add(member);

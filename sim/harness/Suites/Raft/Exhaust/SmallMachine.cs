@@ -36,8 +36,7 @@ internal sealed class SmallMachine : IEntropy
         History = default(Fingerprint).Then(options.Id);
         if (founders.IsVoter(options.Id))
         {
-            var (hardState, snapshot) = RaftNode.Founding(founders, new RaftState(1, 0).Write());
-            _disk.Found(hardState, snapshot);
+            _disk.Found(founders);
         }
 
         Start();
@@ -183,7 +182,7 @@ internal sealed class SmallMachine : IEntropy
         _oracle?.Writes(Node, ready.Entries);
         PastActions.Writes(Node, ready.Entries);
         Send(ready.Messages);
-        Write(ready);
+        _disk.Write(ready, writesCommits: false);
         foreach (var entry in ready.Committed)
         {
             Apply(entry);
@@ -236,37 +235,11 @@ internal sealed class SmallMachine : IEntropy
         return answer;
     }
 
-    private void Write(Ready ready)
-    {
-        if (!ready.MustSync)
-        {
-            return;
-        }
-
-        if (ready.HardState is { } hardState)
-        {
-            _disk.Write(hardState);
-        }
-
-        if (ready.Snapshot is { } snapshot)
-        {
-            _disk.Write(snapshot);
-        }
-
-        foreach (var entry in ready.Entries)
-        {
-            _disk.Write(entry);
-        }
-    }
-
     private void Send(IReadOnlyList<Message> messages)
     {
         foreach (var message in messages)
         {
-            // Only the storage has a snapshot's data.
-            var sent = message.Kind == MessageKind.InstallSnapshot
-                ? message with { Snapshot = _disk.Snapshot }
-                : message;
+            var sent = _disk.WithSnapshot(message);
             _oracle?.Sends(sent);
             PastActions.Sends(sent);
             _sent.Add(sent);
@@ -297,8 +270,7 @@ internal sealed class SmallMachine : IEntropy
             && Node.Log.TermAt(_state.Index) is { } term)
         {
             var snapshot = new Snapshot(_state.Index, term, Node.Conf, _state.Write());
-            _disk.Save(snapshot, snapshot.Index + 1);
-            Node.Compact(snapshot, snapshot.Index + 1);
+            _disk.Compact(Node, snapshot, snapshot.Index + 1);
         }
     }
 
