@@ -125,7 +125,7 @@ internal static class SoakCommand
         var path = Path.Combine(result.Options.DataDir, "history.json");
         await HistoryFile.WriteAsync(path, result.History, result.Violations, result.Complaints);
         var last = result.Violations.FirstOrDefault(violation => violation.Seq is not null)?.Seq ?? long.MaxValue;
-        var lines = Story.Lines(result.History, result.Violations).Where(line => line.Seq <= last);
+        var lines = HistoryTrace.Lines(result.History, result.Violations).Where(line => line.Seq <= last);
         foreach (var line in lines.TakeLast(LinesShown))
         {
             await Console.Error.WriteLineAsync(line.Text);

@@ -56,5 +56,5 @@ public sealed class ClusterLaws(ITestOutputHelper output)
         Judge.Holds(workload, Strategy.Random, Schedules, Law.MembersAgree, Law.Convergence);
 
     private void Sweep_holds(SweepOptions options, bool mustReachAll) => Judge.Sweep_holds(
-        options, Marks.OfClusters, mustReachAll ? 500 : null, shrinksMax: 2_000, output);
+        options, CoverageCounts.OfClusters, mustReachAll ? 500 : null, shrinksMax: 2_000, output);
 }

@@ -36,12 +36,12 @@ public sealed class RaftSweepTests(ITestOutputHelper output)
             Assert.Fail(RaftFailure.Write(failure, options, result.FailureSeed, ""));
         }
 
-        foreach (var mark in Enum.GetValues<RaftMark>())
+        foreach (var point in Enum.GetValues<RaftCoveragePoint>())
         {
-            output.WriteLine($"{mark}: {result.Marks[(int)mark]}");
+            output.WriteLine($"{point}: {result.Coverage[(int)point]}");
             if (members == 3 && strategy == Strategy.Random && result.Executions >= 4_000)
             {
-                Assert.True(result.Marks[(int)mark] > 0, $"The sweep never reached {mark}.");
+                Assert.True(result.Coverage[(int)point] > 0, $"The sweep never reached {point}.");
             }
         }
     }
@@ -76,9 +76,9 @@ public sealed class RaftSweepTests(ITestOutputHelper output)
     public void Recording_the_story_does_not_change_the_execution()
     {
         var quiet = Run(7);
-        var kept = RaftExecution.Run(new ChoiceStream(new RandomWalk(7)), new RaftScope { KeepsStory = true });
-        Assert.Empty(quiet.Story);
-        Assert.NotEmpty(kept.Story);
+        var kept = RaftExecution.Run(new ChoiceStream(new RandomWalk(7)), new RaftScope { KeepsTrace = true });
+        Assert.Empty(quiet.Trace);
+        Assert.NotEmpty(kept.Trace);
         Assert.Equal(quiet.Hash, kept.Hash);
     }
 

@@ -24,6 +24,7 @@ public sealed class SweepLaws(ITestOutputHelper output)
         Sweep_holds(new SweepOptions { Executions = 1_500, Strategy = Strategy.CoyoteQLearning }, mustReachAll: false);
 
     private void Sweep_holds(SweepOptions options, bool mustReachAll) => Judge.Sweep_holds(
-        options, Enum.GetValues<Mark>().Except(Marks.OfClusters), mustReachAll ? 5_000 : null, shrinksMax: 10_000,
+        options, Enum.GetValues<CoveragePoint>().Except(CoverageCounts.OfClusters),
+        mustReachAll ? 5_000 : null, shrinksMax: 10_000,
         output);
 }

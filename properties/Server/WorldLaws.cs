@@ -41,7 +41,7 @@ public sealed class WorldLaws
         var uncalled = new SortedSet<string>(Routes.All.Values, StringComparer.Ordinal);
         for (var seed = 0; seed < 300 && uncalled.Count > 0; seed++)
         {
-            var story = new StoryRecorder();
+            var story = new TraceRecorder();
             var test = tests[seed % tests.Length];
             TestExecution.Run(test, new RandomWalk((ulong)seed), TestBounds.Of(VigilCluster.Options), story);
             uncalled.ExceptWith(story.Messages.Messages.Select(static message => message.Method));

@@ -39,14 +39,15 @@ internal static class Judge
 
     /// <summary>Fails if a law breaks in a sweep; reports how often each situation occurred.</summary>
     /// <param name="options">The options before scaling by the environment.</param>
-    /// <param name="marks">The situations.</param>
+    /// <param name="coverage">The situations.</param>
     /// <param name="reachesAllFrom">
     /// The number of executions from which on each situation must have occurred; null for never.
     /// </param>
     /// <param name="shrinksMax">The maximum number of executions for shrinking a failure.</param>
     /// <param name="output">Receives the report.</param>
     public static void Sweep_holds(
-        SweepOptions options, IEnumerable<Mark> marks, int? reachesAllFrom, int shrinksMax, ITestOutputHelper output)
+        SweepOptions options, IEnumerable<CoveragePoint> coverage, int? reachesAllFrom, int shrinksMax,
+        ITestOutputHelper output)
     {
         var scaled = Budget.Scale(options);
         var result = Sweep.Run(scaled, TimeProvider.System);
@@ -57,12 +58,12 @@ internal static class Judge
             Assert.Fail(Explain(smallest, "", result.FailureSeed, scaled.Strategy));
         }
 
-        foreach (var mark in marks)
+        foreach (var point in coverage)
         {
-            output.WriteLine($"{mark}: {result.Marks[mark]}");
+            output.WriteLine($"{point}: {result.Coverage[point]}");
             if (result.Executions >= reachesAllFrom)
             {
-                Assert.True(result.Marks[mark] > 0, $"The sweep never reached {mark}.");
+                Assert.True(result.Coverage[point] > 0, $"The sweep never reached {point}.");
             }
         }
     }

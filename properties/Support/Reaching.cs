@@ -6,15 +6,15 @@ namespace Vigil.Properties.Support;
 /// <summary>Makes sure that the laws of a search did not hold merely because nothing happened.</summary>
 internal static class Reaching
 {
-    /// <summary>Fails unless the executions reached a mark often enough.</summary>
+    /// <summary>Fails unless the executions reached a coverage point often enough.</summary>
     /// <param name="result">The result of the search; null when a schedule was replayed instead.</param>
-    /// <param name="mark">The mark.</param>
+    /// <param name="point">The coverage point.</param>
     /// <param name="perExecution">The minimum, on average.</param>
-    public static void MustReach(this SimulationResult? result, string mark, double perExecution)
+    public static void MustReach(this SimulationResult? result, string point, double perExecution)
     {
         if (result is not null)
         {
-            Assert.InRange(result.Reached(mark), perExecution * result.Executions, double.MaxValue);
+            Assert.InRange(result.Reached(point), perExecution * result.Executions, double.MaxValue);
         }
     }
 }

@@ -27,7 +27,7 @@ public sealed class ClusterShrinkTests
         var smallest = SweepFailures.Shrink(failure, found.Value, executionsMax: 300);
         Assert.Equal(failure.Violations[0].Law, smallest.Violations[0].Law);
         Assert.InRange(smallest.Workload.Size, 1, 8);
-        Assert.InRange(Story.Write(smallest).Count, 1, 12);
+        Assert.InRange(HistoryTrace.Write(smallest).Count, 1, 12);
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class PageTests
     {
         var recorded = Duplicate.Value.Run(isStrict: true, new MessageLog());
         Assert.Equal(Duplicate.Value.Hash, recorded.Hash);
-        Assert.Equal(Story.Write(Duplicate.Value.Run(isStrict: true)), Story.Write(recorded));
+        Assert.Equal(HistoryTrace.Write(Duplicate.Value.Run(isStrict: true)), HistoryTrace.Write(recorded));
     }
 
     [Fact]

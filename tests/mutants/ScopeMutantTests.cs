@@ -43,7 +43,7 @@ public sealed class ScopeMutantTests
     {
         var found = SmallSearch.Executions(Find("raft-elections"), Mutant("VoteTwice"), 100_000);
         Assert.NotNull(found.Violation);
-        Assert.Contains(found.Story, static line => line.Contains("Vote", StringComparison.Ordinal));
+        Assert.Contains(found.Trace, static line => line.Contains("Vote", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -41,7 +41,7 @@ internal sealed class AuditFiles
         [
             .. result.Violations.Select(violation => violation.ToString()), .. result.Complaints,
             .. result.Notes.Select(note => $"Note: {note}"), "",
-            .. Story.Lines(result.History, result.Violations).Select(line => line.Text),
+            .. HistoryTrace.Lines(result.History, result.Violations).Select(line => line.Text),
         ];
         await File.WriteAllLinesAsync(Path.Combine(_directory, name + ".txt"), lines);
         foreach (var (log, text) in result.Logs)

@@ -43,7 +43,7 @@ internal static class HistoryFile
                 watch.Invoked,
                 Request = watch.Request.ToString(),
                 Items = watch.Items.Select(
-                    item => new { item.Seq, At = item.At.TotalSeconds, What = Story.Describe(item) }),
+                    item => new { item.Seq, At = item.At.TotalSeconds, What = HistoryTrace.Describe(item) }),
             }),
             Faults = history.Faults.Select(fault => new { fault.Seq, At = fault.At.TotalSeconds, fault.Text }),
         };

@@ -83,7 +83,7 @@ internal static class AuditReplayCommand
                     isShown = true;
                     result.Violations.ToList().ForEach(violation => Console.WriteLine(violation));
                     result.Complaints.ToList().ForEach(Console.WriteLine);
-                    foreach (var line in Story.Lines(result.History, result.Violations).Take(LinesShown))
+                    foreach (var line in HistoryTrace.Lines(result.History, result.Violations).Take(LinesShown))
                     {
                         Console.WriteLine(line.Text);
                     }

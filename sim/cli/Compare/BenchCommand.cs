@@ -8,7 +8,7 @@ using Vigil.Sim.Strategies;
 namespace Vigil.Sim.Cli.Compare;
 
 /// <summary>
-/// <c>sim bench</c>: measures the speed of tiers A and B, of a cluster in both, and of the oracle on this machine.
+/// <c>sim bench</c>: measures the speed of both engines, of a cluster in both, and of the oracle on this machine.
 /// </summary>
 internal static class BenchCommand
 {
@@ -46,16 +46,16 @@ internal static class BenchCommand
         var workload = ReconnectWorkload.Create();
         var options = new SweepOptions { Workload = workload, Executions = 300 };
         _ = Sweep.Run(options with { Executions = 200 }, TimeProvider.System);
-        var tierA = Measure("tier A, random walk", options with { Executions = 2000 }, rounds, OneWorker.Instance);
-        var many = Measure($"tier A, {count} workers", options with { Executions = 2000 }, rounds, workers);
+        var own = Measure("random walk", options with { Executions = 2000 }, rounds, OneWorker.Instance);
+        var many = Measure($"random walk, {count} workers", options with { Executions = 2000 }, rounds, workers);
         options = options with { Strategy = Strategy.Pct3 };
-        Measure("tier A, Pct3", options with { Executions = 2000 }, rounds, OneWorker.Instance);
-        Measure($"tier A, Pct3, {count} workers", options with { Executions = 2000 }, rounds, workers);
-        var tierB = Measure("tier B, Coyote random", options with { Strategy = Strategy.CoyoteRandom }, rounds);
-        Measure("tier B, Coyote Q-learning", options with { Strategy = Strategy.CoyoteQLearning }, rounds);
+        Measure("Pct3", options with { Executions = 2000 }, rounds, OneWorker.Instance);
+        Measure($"Pct3, {count} workers", options with { Executions = 2000 }, rounds, workers);
+        var coyote = Measure("Coyote random", options with { Strategy = Strategy.CoyoteRandom }, rounds);
+        Measure("Coyote Q-learning", options with { Strategy = Strategy.CoyoteQLearning }, rounds);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"tier B costs {tierA / tierB:0.0} x tier A; {count} workers do {many / tierA:0.00} x what one does"));
+            $"Coyote costs {own / coyote:0.0} x a random walk; {count} workers do {many / own:0.00} x what one does"));
         var cluster = new SweepOptions { Workload = ClusterWorkload.Create(), Executions = 100 };
         _ = Sweep.Run(cluster, TimeProvider.System);
         Measure("3 members, random walk", cluster, rounds, OneWorker.Instance);

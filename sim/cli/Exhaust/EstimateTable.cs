@@ -20,7 +20,7 @@ internal static class EstimateTable
     /// <param name="scope">The scope to run.</param>
     /// <param name="mutants">The mutants that were active when the classes were counted.</param>
     /// <param name="truth">All classes of the scope.</param>
-    /// <param name="strategy">The strategy that makes the choices; one of tier A.</param>
+    /// <param name="strategy">The strategy that makes the choices; any but Coyote's.</param>
     /// <param name="executions">
     /// The number of executions to run. Those after an estimate show how often something new occurred.
     /// </param>

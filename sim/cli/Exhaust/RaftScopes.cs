@@ -101,7 +101,7 @@ internal sealed class RaftScopes(SmallScope scope, int executionsMax, int states
             : result.IsComplete ? "all laws held" : "given up";
         Print(what, string.Create(
             CultureInfo.InvariantCulture, $"{numbers}; {result.Ends:n0} ends ({result.EndsHash:x16}); {verdict}"));
-        foreach (var line in result.Story)
+        foreach (var line in result.Trace)
         {
             Console.WriteLine($"    {line}");
         }

@@ -82,7 +82,7 @@ internal sealed class MuseumRun(int seeds, int budget, MuseumFolder? folder)
             find = find with
             {
                 Steps = Math.Max(1, smallest.Workload.Size),
-                StoryLines = Story.Write(smallest).Count,
+                StoryLines = HistoryTrace.Write(smallest).Count,
                 Choices = smallest.Choices.Count,
             };
             folder?.Write(exhibit.Key, schedule, Explain(schedule, folder.ScheduleOf(exhibit.Key)));

@@ -125,7 +125,8 @@ internal sealed class MutantTable(IReadOnlyList<Strategy> strategies, int search
                     Schedule.Of(smallest, mutant.Name, find.Seed, $"{strategy}"));
             }
 
-            cell.Sizes.Add(new Size(smallest.Workload.Size, Story.Write(smallest).Count, smallest.Choices.Count, runs));
+            cell.Sizes.Add(
+                new Size(smallest.Workload.Size, HistoryTrace.Write(smallest).Count, smallest.Choices.Count, runs));
         }
 
         cell.Counts.Sort();

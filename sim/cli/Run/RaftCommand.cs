@@ -134,10 +134,10 @@ internal static class RaftCommand
         AnsiConsole.Write(work);
 
         var reached = new Table().Border(TableBorder.Rounded).AddColumns("reached", "times");
-        foreach (var mark in Enum.GetValues<RaftMark>())
+        foreach (var point in Enum.GetValues<RaftCoveragePoint>())
         {
-            var times = result.Marks[(int)mark];
-            reached.AddRow(SweepTables.Words(mark.ToString()), times == 0 ? "[yellow]never[/]" : $"{times:n0}");
+            var times = result.Coverage[(int)point];
+            reached.AddRow(SweepTables.Words(point.ToString()), times == 0 ? "[yellow]never[/]" : $"{times:n0}");
         }
 
         AnsiConsole.Write(reached);

@@ -140,7 +140,7 @@ internal static class RunCommand
                 CheckEvery = checkEvery,
                 Scope = isSlow ? scope.Slowly() : scope,
             };
-            var mutants = Mutants.Find(mutant) ?? throw Invariant.Unreachable("The name was validated.");
+            var mutants = Mutants.Find(mutant) ?? throw Invariant.Unreachable("The mutant is unknown.");
             var exitCode = ExitCodes.Held;
             try
             {
@@ -199,7 +199,7 @@ internal static class RunCommand
             if (isVerbose)
             {
                 SweepTables.Print(
-                    result.Counts, result.Marks, result.Elapsed, Environment.CpuUsage.TotalTime - cpu,
+                    result.Counts, result.Coverage, result.Elapsed, Environment.CpuUsage.TotalTime - cpu,
                     SweepTables.NothingBroken);
                 StopTable.Print(stop, result.Elapsed, options.Strategy);
             }

@@ -10,18 +10,20 @@ internal static class VolumeTable
 {
     private const double DaysOfYear = 365.25;
 
-    /// <summary>The marks that stand for faults.</summary>
-    private static readonly Mark[] Faults =
+    /// <summary>The coverage points that stand for faults.</summary>
+    private static readonly CoveragePoint[] Faults =
     [
-        Mark.Reset, Mark.Partition, Mark.HalfOpen, Mark.Flapping, Mark.SlowLink, Mark.Restart, Mark.SilentRestart,
-        Mark.Pause, Mark.SlowProcess, Mark.ClockJump, .. Marks.OfClusters.Where(static mark => !IsOutcome(mark)),
+        CoveragePoint.Reset, CoveragePoint.Partition, CoveragePoint.HalfOpen, CoveragePoint.Flapping,
+        CoveragePoint.SlowLink, CoveragePoint.Restart, CoveragePoint.SilentRestart, CoveragePoint.Pause,
+        CoveragePoint.SlowProcess, CoveragePoint.ClockJump,
+        .. CoverageCounts.OfClusters.Where(static point => !IsOutcome(point)),
     ];
 
     /// <summary>Prints the table; nothing when no virtual time passed.</summary>
     /// <param name="counts">The totals.</param>
-    /// <param name="marks">The marks that were reached.</param>
+    /// <param name="coverage">The coverage points that were reached.</param>
     /// <param name="cpu">The CPU time that was used; zero when not measured.</param>
-    public static void Print(SweepCounts counts, Marks marks, TimeSpan cpu)
+    public static void Print(SweepCounts counts, CoverageCounts coverage, TimeSpan cpu)
     {
         var days = counts.Simulated.TotalDays;
         if (days <= 0)
@@ -46,14 +48,15 @@ internal static class VolumeTable
             table.AddRow("synced per day", $"{counts.Volume.BytesSynced / days / 1024 / 1024:n1} MiB");
         }
 
-        table.AddRow("faults per day", $"{Faults.Sum(fault => marks[fault]) / days:n0}");
-        foreach (var fault in Faults.Where(fault => marks[fault] > 0))
+        table.AddRow("faults per day", $"{Faults.Sum(fault => coverage[fault]) / days:n0}");
+        foreach (var fault in Faults.Where(fault => coverage[fault] > 0))
         {
-            table.AddRow($"  {SweepTables.Words(fault.ToString()).ToLowerInvariant()}", $"{marks[fault] / days:n1}");
+            table.AddRow($"  {SweepTables.Words(fault.ToString()).ToLowerInvariant()}", $"{coverage[fault] / days:n1}");
         }
 
         AnsiConsole.Write(table);
     }
 
-    private static bool IsOutcome(Mark mark) => mark is Mark.LeaderChanged or Mark.SnapshotInstalled;
+    private static bool IsOutcome(CoveragePoint point) =>
+        point is CoveragePoint.LeaderChanged or CoveragePoint.SnapshotInstalled;
 }

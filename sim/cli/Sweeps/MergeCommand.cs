@@ -78,7 +78,7 @@ internal static class MergeCommand
             merge.Add(folder.Load(shard) ?? throw new IOException($"{shard.FileName} has gone"));
         }
 
-        var plan = merge.Plan ?? throw new InvalidOperationException("A sweep of no shards has been joined.");
+        var plan = merge.Plan ?? throw new InvalidOperationException("No shard was merged.");
         var answer = merge.Answer;
         if (target is not null)
         {

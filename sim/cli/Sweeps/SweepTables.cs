@@ -9,19 +9,20 @@ using Vigil.Sim.Harness.Search.Sweeps;
 
 namespace Vigil.Sim.Cli.Sweeps;
 
-/// <summary>Prints the results of a sweep: what was run, which marks were reached, and which laws held.</summary>
+/// <summary>Prints the results of a sweep: what was run, what was reached, and which laws held.</summary>
 internal static class SweepTables
 {
     public static SortedDictionary<string, long> NothingBroken { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Prints the tables.</summary>
     /// <param name="counts">The totals.</param>
-    /// <param name="marks">The marks that were reached.</param>
+    /// <param name="coverage">The coverage points that were reached.</param>
     /// <param name="elapsed">The real time that it took.</param>
     /// <param name="cpu">The CPU time that it used; zero when not measured.</param>
     /// <param name="broken">The number of executions that broke each law, by name.</param>
     public static void Print(
-        SweepCounts counts, Marks marks, TimeSpan elapsed, TimeSpan cpu, SortedDictionary<string, long> broken)
+        SweepCounts counts, CoverageCounts coverage, TimeSpan elapsed, TimeSpan cpu,
+        SortedDictionary<string, long> broken)
     {
         var seconds = Math.Max(elapsed.TotalSeconds, 1e-9);
         var work = new Table().Border(TableBorder.Rounded).AddColumns("swept", "count", "per second");
@@ -33,14 +34,14 @@ internal static class SweepTables
         work.AddRow(
             "virtual time", $"{counts.Simulated.TotalHours:n1} h", $"{counts.Simulated.TotalSeconds / seconds:n0} x");
         AnsiConsole.Write(work);
-        VolumeTable.Print(counts, marks, cpu);
+        VolumeTable.Print(counts, coverage, cpu);
 
         var reached = new Table().Border(TableBorder.Rounded).AddColumns("reached", "times");
-        var hasClusters = Marks.OfClusters.Any(mark => marks[mark] > 0);
-        foreach (var mark in Enum.GetValues<Mark>().Where(mark => hasClusters || !Marks.OfClusters.Contains(mark)))
+        var hasClusters = CoverageCounts.OfClusters.Any(point => coverage[point] > 0);
+        foreach (var point in Enum.GetValues<CoveragePoint>().Except(hasClusters ? [] : CoverageCounts.OfClusters))
         {
-            var times = marks[mark];
-            reached.AddRow(Words(mark.ToString()), times == 0 ? "[yellow]never[/]" : $"{times:n0}");
+            var times = coverage[point];
+            reached.AddRow(Words(point.ToString()), times == 0 ? "[yellow]never[/]" : $"{times:n0}");
         }
 
         AnsiConsole.Write(reached);
@@ -62,7 +63,7 @@ internal static class SweepTables
     /// <param name="folder">The directory with the schedule files.</param>
     public static void Print(SweepTotals answer, SweepPlan plan, string folder)
     {
-        Print(answer.Counts, answer.Marks, answer.Elapsed, answer.Cpu, answer.Broken);
+        Print(answer.Counts, answer.Coverage, answer.Elapsed, answer.Cpu, answer.Broken);
         StopTable.Print(answer.ToStop(plan.Strategy), answer.Elapsed, plan.Strategy);
         var swept = string.Create(
             CultureInfo.InvariantCulture,

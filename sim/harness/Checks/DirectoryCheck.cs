@@ -12,7 +12,7 @@ namespace Vigil.Sim.Harness.Checks;
 /// <summary>Checks what members keep on their disks: their files of values, and the manifest that names them.</summary>
 internal static class DirectoryCheck
 {
-    private const int Looks = 8;
+    private const int Polls = 8;
 
     /// <summary>The bytes of a version in a segment besides its key and value: its entry, and a checksum.</summary>
     private const int VersionBytes = 48;
@@ -25,7 +25,7 @@ internal static class DirectoryCheck
     {
         // A snapshot may be under way. What it holds is gone at a later look.
         var wasteful = cluster.Members.Where(member => FindWaste(member) is not null).ToList();
-        for (var looks = 1; looks < Looks && wasteful.Count > 0; looks++)
+        for (var polls = 1; polls < Polls && wasteful.Count > 0; polls++)
         {
             await Task.Delay(Between, clock);
             wasteful.RemoveAll(static member => FindWaste(member) is null);

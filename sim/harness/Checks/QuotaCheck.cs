@@ -24,7 +24,7 @@ internal sealed class QuotaCheck(
     /// <summary>See <see cref="Engine.Network.SimServer.OnCalled"/>.</summary>
     public Action<object>? OnCalled(string method, object request)
     {
-        Look();
+        Observe();
         if (request is Api.AlarmRequest alarm)
         {
             return OnAlarm(alarm);
@@ -52,7 +52,7 @@ internal sealed class QuotaCheck(
     /// <summary>The member is about to disarm its own alarm, which it may when a tenth of its quota is free.</summary>
     public void OnRoom()
     {
-        Look();
+        Observe();
         if (store.SizeBytes <= quota - (quota / 10))
         {
             truth.MayBeDisarmed((Api.AlarmType.Nospace, member));
@@ -60,7 +60,7 @@ internal sealed class QuotaCheck(
     }
 
     /// <summary>Reports the member's current alarms.</summary>
-    public void Look() => truth.Look(name, index(), alarms.List(Api.AlarmType.None));
+    public void Observe() => truth.Observe(name, index(), alarms.List(Api.AlarmType.None));
 
     /// <summary>The reason why a request must be refused; null when it must be admitted.</summary>
     private Api.EtcdError? Expect(long bytes)
@@ -115,7 +115,7 @@ internal sealed class QuotaCheck(
         var requests = truth.Requests;
         return answer =>
         {
-            Look();
+            Observe();
             if (answer is not Api.AlarmResponse)
             {
                 // It may still take effect.

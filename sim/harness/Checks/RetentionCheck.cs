@@ -14,7 +14,7 @@ namespace Vigil.Sim.Harness.Checks;
 /// </summary>
 internal sealed class RetentionCheck
 {
-    private const int Looks = 4;
+    private const int Polls = 4;
 
     /// <summary>The classes and fields that are not looked into.</summary>
     private static readonly HashSet<string> Exempt =
@@ -52,16 +52,16 @@ internal sealed class RetentionCheck
     public static async Task CheckAsync(IServers servers, TimeProvider clock, Action<Law, string> fail)
     {
         // Background work, such as a compaction, may be under way. What it holds is gone at the next look.
-        var kept = Look().Distinct().ToList();
-        for (var looks = 1; looks < Looks && kept.Count > 0; looks++)
+        var kept = Observe().Distinct().ToList();
+        for (var polls = 1; polls < Polls && kept.Count > 0; polls++)
         {
             await Task.Delay(Between, clock);
-            kept = [.. kept.Intersect(Look())];
+            kept = [.. kept.Intersect(Observe())];
         }
 
         kept.ForEach(name => fail(Law.NoLeak, $"An idle server without clients has not emptied {name}."));
 
-        IEnumerable<string> Look() => servers.Assemblies.SelectMany(static one => new RetentionCheck(one)._excess);
+        IEnumerable<string> Observe() => servers.Assemblies.SelectMany(static one => new RetentionCheck(one)._excess);
     }
 
     /// <summary>The number of items that a field may have.</summary>

@@ -123,7 +123,7 @@ internal sealed class Execution
         using var bug = mutants.SwitchOn();
 
         // The history is judged as a whole, so nothing ends the execution early. Saved schedules name the driver.
-        var story = log is null ? null : new StoryRecorder { Messages = log };
+        var story = log is null ? null : new TraceRecorder { Messages = log };
         var world = new SimWorld(new Scheduler(choices), "driver", new LinkOptions(), story, static _ => { });
         var execution = new Execution(world, workload, mutants, log, trace);
         Watchdog.Watch(world.Scheduler, seed);
@@ -156,13 +156,13 @@ internal sealed class Execution
         var history = _history.Finish(_finalRevision, _hasConverged);
         var verdict = (_workload.World.Members == 0 ? Oracle : ClusterOracle).Judge(history);
         HashCheck.Check(history.Hashes, verdict.AppliedUnknownWrites == 0 ? verdict.Order : null, Fail);
-        var marks =
-            MarkFinder.History(history, verdict.Order, _servers.Totals, [.. _clients.Select(client => client.Shared)]);
-        marks.Add(_faults.Reached);
-        marks.Reach(Mark.AlarmDisarmed, _servers.Alarms.Disarmed);
+        var coverage = CoverageFinder.History(
+            history, verdict.Order, _servers.Totals, [.. _clients.Select(client => client.Shared)]);
+        coverage.Add(_faults.Reached);
+        coverage.Reach(CoveragePoint.AlarmDisarmed, _servers.Alarms.Disarmed);
         BatchSizeCheck.Check(history, _workload.World, Fail);
-        MarkFinder.Reach(marks, _servers as ClusterHost);
-        marks.Reach(Mark.ClockDrift, _workload.World.ServerDrift != _workload.World.ClientDrift ? 1 : 0);
+        CoverageFinder.Reach(coverage, _servers as ClusterHost);
+        coverage.Reach(CoveragePoint.ClockDrift, _workload.World.ServerDrift != _workload.World.ClientDrift ? 1 : 0);
         foreach (var stats in _servers.Stores.Select(store => store.ReadStats()))
         {
             _choices.Note((ulong)stats.Revision);
@@ -179,7 +179,7 @@ internal sealed class Execution
             _scheduler.Now,
             history,
             [.. verdict.Violations, .. _failures],
-            marks)
+            coverage)
         {
             Lanes = _scheduler.Lanes,
             Volume = SweepVolume.Of(history, _servers, _busy),

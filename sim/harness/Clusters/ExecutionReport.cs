@@ -22,7 +22,7 @@ namespace Vigil.Sim.Harness.Clusters;
 /// <param name="Elapsed">The virtual time that passed.</param>
 /// <param name="History">The history that the clients recorded.</param>
 /// <param name="Violations">The laws that were broken; empty when all held.</param>
-/// <param name="Marks">How often each <see cref="Mark"/> was reached.</param>
+/// <param name="Coverage">How often each <see cref="CoveragePoint"/> was reached.</param>
 internal sealed record ExecutionReport(
     Workload Workload,
     IReadOnlyList<Choice> Choices,
@@ -32,7 +32,7 @@ internal sealed record ExecutionReport(
     TimeSpan Elapsed,
     ExecutionHistory History,
     IReadOnlyList<Violation> Violations,
-    Marks Marks) : IExecution
+    CoverageCounts Coverage) : IExecution
 {
     /// <summary>True when no law was broken.</summary>
     public bool Holds => Violations.Count == 0;
@@ -53,8 +53,8 @@ internal sealed record ExecutionReport(
     /// <summary>The amount of work done in virtual time.</summary>
     public Search.SweepVolume Volume { get; init; }
 
-    /// <summary>The set of marks reached, as one bit for each mark in declaration order.</summary>
-    public ulong Situation => Marks.Reached;
+    /// <summary>The set of coverage points reached, as one bit for each coverage point in declaration order.</summary>
+    public ulong Situation => Coverage.Reached;
 
     /// <summary>The order of writes that explains every response; null when none was found.</summary>
     internal CertifiedOrder? Order { get; init; }

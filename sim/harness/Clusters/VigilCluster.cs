@@ -36,14 +36,14 @@ internal sealed class VigilCluster
     private static readonly FaultOptions AllFaults = FaultOptions.Cluster with { Kinds = Enum.GetValues<FaultKind>() };
 
     private readonly SimWorld _world;
-    private readonly WorkloadDrawer _draw;
+    private readonly WorkloadRandom _draw;
     private readonly FaultOptions _faults;
     private readonly ClusterHost _host;
 
     private VigilCluster(SimWorld world, bool drifts, Func<ClusterPlan, ClusterPlan>? adapt)
     {
         _world = world;
-        _draw = new WorkloadDrawer(world.Scheduler.Choices);
+        _draw = new WorkloadRandom(world.Scheduler.Choices);
         IsCalm = !_draw.Chance("has faults", 75);
         HasDrift = drifts && !IsCalm && _draw.Chance("has drift", 33);
         _faults = IsCalm ? FaultOptions.None : HasDrift ? AllFaults : AllFaults with { DriftMax = 0 };
@@ -51,7 +51,7 @@ internal sealed class VigilCluster
         var options = WorkloadGenerator.DrawWorld(_draw, scope) with { UsesGateway = _draw.Chance("gateway", 15) };
         var plan = DrawPlan(options);
         world.Network.Options = world.Network.Options with { WindowBytes = options.WindowBytes };
-        world.OmitFromStory(PeerMethods);
+        world.OmitFromTrace(PeerMethods);
         _host = new ClusterHost(world.Scheduler, world.Network, options, adapt?.Invoke(plan) ?? plan);
     }
 

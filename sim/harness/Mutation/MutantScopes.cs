@@ -20,7 +20,7 @@ internal static class MutantScopes
     {
         "ForgetAtRebuild" or "RenewWhatWasFound" =>
             new WorkloadScope { LivesPercent = 60 },
-        "CheckRevisionLate" => Long with { Added = new AdditionShares { Keeps = 100 } },
+        "CheckRevisionLate" => Long with { Added = new AdditionShares { AutoCompaction = 100 } },
         "HashUnscrubbed" =>
             Long with { Faults = FaultOptions.None, Added = new AdditionShares { Hashes = 100 } },
         "LimitBeforeSort" => Long with { Faults = FaultOptions.None },
@@ -84,7 +84,7 @@ internal static class MutantScopes
             WorkloadScope.OfCluster(3) with { Added = new AdditionShares { Losses = 100, Mistakes = 100 } },
         "ListBeforeApplied" =>
             WorkloadScope.Clusters with { Added = new AdditionShares { Members = 100 } },
-        "MistakeCancel" => new WorkloadScope { Added = new AdditionShares { GivenUp = 100 } },
+        "MistakeCancel" => new WorkloadScope { Added = new AdditionShares { Cancellations = 100 } },
         "ShareNever" => new WorkloadScope { Added = new AdditionShares { Probes = 100 } },
         _ => isOfCluster ? WorkloadScope.Clusters : new WorkloadScope(),
     };

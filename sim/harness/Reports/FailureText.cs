@@ -50,7 +50,7 @@ internal static class FailureText
         }
 
         text.AppendLine("story");
-        var story = Story.Write(report);
+        var story = HistoryTrace.Write(report);
         foreach (var line in story.Take(LinesMax))
         {
             text.Append("  ").AppendLine(line);

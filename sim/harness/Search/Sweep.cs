@@ -28,12 +28,12 @@ internal static class Sweep
     {
         var mutants = Mutants.Find(options.Mutant)
             ?? throw new ArgumentException($"There is no mutant {options.Mutant}.", nameof(options));
-        var (counts, marks) = (default(SweepCounts), new Marks());
+        var (counts, coverage) = (default(SweepCounts), new CoverageCounts());
         var (behaviours, situations) = (new SpeciesCounts(), new SpeciesCounts());
         (ExecutionReport? Report, ulong Seed) failure = default;
         var loop = LoopOf(options, time) with { Workers = workers, OnProgress = onProgress };
         var elapsed = loop.Run((chooser, seed, place) => Execute(chooser, options, mutants, seed, place), Add);
-        return new SweepResult(counts, elapsed, marks, failure.Report, failure.Seed)
+        return new SweepResult(counts, elapsed, coverage, failure.Report, failure.Seed)
         {
             Behaviours = behaviours,
             Situations = situations,
@@ -42,7 +42,7 @@ internal static class Sweep
         bool Add(ExecutionReport report, ulong seed)
         {
             counts = counts.Plus(SweepCounts.Of(report));
-            marks.Add(report.Marks);
+            coverage.Add(report.Coverage);
             behaviours.Add(report.Class);
             situations.Add(report.Situation);
             if (report.Violations.Any(one => options.Laws.Count == 0 || options.Laws.Contains(one.Law.Name)))

@@ -8,15 +8,15 @@ public sealed record AdditionShares
     {
         Quota = 20,
         Hashes = 20,
-        Keeps = 15,
+        AutoCompaction = 15,
         Leases = 20,
         Watches = 20,
         Txns = 40,
-        Looks = 40,
+        Status = 40,
         Losses = 40,
         Mistakes = 50,
         Members = 20,
-        GivenUp = 20,
+        Cancellations = 20,
         Probes = 60,
     };
 
@@ -27,7 +27,7 @@ public sealed record AdditionShares
     public int Hashes { get; init; } = 8;
 
     /// <summary>Frequent automatic compaction while clients are running.</summary>
-    public int Keeps { get; init; } = 6;
+    public int AutoCompaction { get; init; } = 6;
 
     /// <summary>Leases that are granted again with the ID of an earlier one.</summary>
     public int Leases { get; init; } = 8;
@@ -39,7 +39,7 @@ public sealed record AdditionShares
     public int Txns { get; init; } = 15;
 
     /// <summary>Checks of what servers report: status, members, leases, snapshots.</summary>
-    public int Looks { get; init; } = 12;
+    public int Status { get; init; } = 12;
 
     /// <summary>
     /// Loss of one member after all faults were healed, during which the others must stay available. Clusters only.
@@ -57,7 +57,7 @@ public sealed record AdditionShares
     public int Members { get; init; } = 10;
 
     /// <summary>Users that cancel their calls.</summary>
-    public int GivenUp { get; init; } = 6;
+    public int Cancellations { get; init; } = 6;
 
     /// <summary>Checks of the client library without faults.</summary>
     public int Probes { get; init; } = 6;

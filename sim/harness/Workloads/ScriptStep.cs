@@ -24,7 +24,7 @@ namespace Vigil.Sim.Harness.Workloads;
 [JsonDerivedType(typeof(MoveLeaderStep), "lead")]
 [JsonDerivedType(typeof(AlarmStep), "alarm")]
 [JsonDerivedType(typeof(HashStep), "hash")]
-[JsonDerivedType(typeof(LookStep), "look")]
+[JsonDerivedType(typeof(StatusStep), "look")]
 public abstract record ScriptStep;
 
 /// <summary>Puts a value that no other put of the execution uses.</summary>
@@ -367,14 +367,14 @@ public sealed record HashStep(int Member, int Back) : ScriptStep;
 /// <summary>Checks what a server reports.</summary>
 /// <param name="What">The report to check.</param>
 /// <param name="Member">The index of the server.</param>
-public sealed record LookStep(LookAt What, int Member) : ScriptStep
+public sealed record StatusStep(StatusKind What, int Member) : ScriptStep
 {
     /// <summary>The lease to look up, as in <see cref="PutStep.Lease"/>.</summary>
     public int Lease { get; init; }
 }
 
-/// <summary>The report that a <see cref="LookStep"/> checks.</summary>
-public enum LookAt
+/// <summary>The report that a <see cref="StatusStep"/> checks.</summary>
+public enum StatusKind
 {
     /// <summary>The server's status.</summary>
     Status,

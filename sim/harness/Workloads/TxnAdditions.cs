@@ -15,10 +15,10 @@ internal static class TxnAdditions
     /// <param name="draw">Makes the choices.</param>
     /// <param name="world">Determines the keys.</param>
     /// <param name="depth">The maximum depth of nested transactions.</param>
-    public static TxnStep Draw(WorkloadDrawer draw, WorldOptions world, int depth = 2) =>
+    public static TxnStep Draw(WorkloadRandom draw, WorldOptions world, int depth = 2) =>
         Draw(draw, world, depth, onlyReads: draw.Chance("only reads", 20));
 
-    private static TxnStep Draw(WorkloadDrawer draw, WorldOptions world, int depth, bool onlyReads) => new(
+    private static TxnStep Draw(WorkloadRandom draw, WorldOptions world, int depth, bool onlyReads) => new(
         draw.Below("key", world.Keys), TxnCondition.None, [], [], draw.Chance("reads", 20))
     {
         Compares = Some(draw, "compares", 3, () => DrawCompare(draw, world)),
@@ -27,7 +27,7 @@ internal static class TxnAdditions
         Fill = draw.Chance("fill", 5) ? draw.OneOf("operations", Fills) : 0,
     };
 
-    private static List<T> Some<T>(WorkloadDrawer draw, string site, int bound, Func<T> one)
+    private static List<T> Some<T>(WorkloadRandom draw, string site, int bound, Func<T> one)
     {
         var some = new List<T>();
         for (var left = draw.Below(site, bound); left > 0; left--)
@@ -38,7 +38,7 @@ internal static class TxnAdditions
         return some;
     }
 
-    private static ComparedRange DrawCompare(WorkloadDrawer draw, WorldOptions world)
+    private static ComparedRange DrawCompare(WorkloadRandom draw, WorldOptions world)
     {
         var (key, count) = DrawRange(draw, world);
         return new ComparedRange(
@@ -46,7 +46,7 @@ internal static class TxnAdditions
             draw.Below("number", 4));
     }
 
-    private static ScriptStep DrawOperation(WorkloadDrawer draw, WorldOptions world, int depth, bool onlyReads)
+    private static ScriptStep DrawOperation(WorkloadRandom draw, WorldOptions world, int depth, bool onlyReads)
     {
         var (key, count) = DrawRange(draw, world);
         var first = onlyReads ? Writes : 0;
@@ -72,7 +72,7 @@ internal static class TxnAdditions
         };
     }
 
-    private static (int Key, int Count) DrawRange(WorkloadDrawer draw, WorldOptions world) =>
+    private static (int Key, int Count) DrawRange(WorkloadRandom draw, WorldOptions world) =>
         draw.Chance("odd", 10)
             ? (-1 - draw.Below("key", EdgeCaseKeys.Count), 1 + draw.Below("count", 2))
             : (draw.Below("key", world.Keys), 1 + draw.Below("count", world.Keys + 1));

@@ -20,7 +20,7 @@ internal static class WorkloadAdditions
     /// <summary>Returns the workload with the additions drawn for it.</summary>
     public static Workload Add(ChoiceStream choices, WorkloadScope scope, Workload drawn)
     {
-        var draw = new WorkloadDrawer(choices, ChoiceKind.Addition);
+        var draw = new WorkloadRandom(choices, ChoiceKind.Addition);
         var (added, world) = (scope.Added, drawn.World);
         List<List<ScriptStep>> scripts = [.. drawn.Clients.Select(client => client.Steps.ToList())];
         List<FaultStep> faults = [.. drawn.Faults];
@@ -36,7 +36,7 @@ internal static class WorkloadAdditions
                 draw, scripts, [new HashStep(draw.Below("member", 1 + world.Members), draw.Below("back", 6))]));
         }
 
-        if (draw.Chance("keeps", added.Keeps))
+        if (draw.Chance("keeps", added.AutoCompaction))
         {
             world = Keep(draw, world);
         }
@@ -61,12 +61,12 @@ internal static class WorkloadAdditions
             Times(1 + draw.Below("transactions", 8), () => Insert(draw, scripts, [TxnAdditions.Draw(draw, world)]));
         }
 
-        if (draw.Chance("looks", added.Looks))
+        if (draw.Chance("looks", added.Status))
         {
             Times(1 + draw.Below("look steps", 5), () => Insert(
                 draw,
                 scripts,
-                [new LookStep((LookAt)draw.Below("look", 6), draw.Below("member", 1 + world.Members))
+                [new StatusStep((StatusKind)draw.Below("look", 6), draw.Below("member", 1 + world.Members))
                 {
                     Lease = draw.Below("lease", 3),
                 }]));
@@ -88,7 +88,7 @@ internal static class WorkloadAdditions
                 draw.Below("place", faults.Count + 1), DrawChange(draw, world)));
         }
 
-        if (draw.Chance("given up", added.GivenUp))
+        if (draw.Chance("given up", added.Cancellations))
         {
             world = world with { GivesUpAfter = 1 + draw.Below("gives up after", 12) };
         }
@@ -118,13 +118,13 @@ internal static class WorkloadAdditions
     }
 
     /// <summary>Inserts steps in order at random positions of a script.</summary>
-    private static void Insert(WorkloadDrawer draw, List<List<ScriptStep>> scripts, IEnumerable<ScriptStep> steps)
+    private static void Insert(WorkloadRandom draw, List<List<ScriptStep>> scripts, IEnumerable<ScriptStep> steps)
     {
         var script = scripts[draw.Below("client", scripts.Count)];
         script.InsertRange(draw.Below("place", script.Count + 1), steps);
     }
 
-    private static WorldOptions Keep(WorkloadDrawer draw, WorldOptions world)
+    private static WorldOptions Keep(WorkloadRandom draw, WorldOptions world)
     {
         // Add think time between the steps; otherwise the script is over before the compaction policy runs.
         var slow = world with { ThinksMs = Math.Max(world.ThinksMs, draw.OneOf("thinks", Thinks)) };
@@ -133,7 +133,7 @@ internal static class WorkloadAdditions
             : slow with { KeepsMs = draw.OneOf("period", Periods) };
     }
 
-    private static ScriptStep[] DrawQuota(WorkloadDrawer draw, WorldOptions world)
+    private static ScriptStep[] DrawQuota(WorkloadRandom draw, WorldOptions world)
     {
         var key = draw.Below("key", world.Keys);
         var member = draw.Below("member", world.Members + 2);
@@ -163,7 +163,7 @@ internal static class WorkloadAdditions
     }
 
     /// <summary>A lease that is renewed between changes of the leader, and read just before it may end.</summary>
-    private static List<ScriptStep> DrawLeaseAcrossLeaders(WorkloadDrawer draw, WorldOptions world)
+    private static List<ScriptStep> DrawLeaseAcrossLeaders(WorkloadRandom draw, WorldOptions world)
     {
         var key = draw.Below("key", world.Keys);
         List<ScriptStep> life = [new GrantStep(10), new PutStep(key, false) { Lease = 1 }];
@@ -177,7 +177,7 @@ internal static class WorkloadAdditions
     }
 
     /// <summary>A lease that ends, followed by a new one with the same ID.</summary>
-    private static List<ScriptStep> DrawReusedLease(WorkloadDrawer draw, WorldOptions world)
+    private static List<ScriptStep> DrawReusedLease(WorkloadRandom draw, WorldOptions world)
     {
         var key = draw.Below("key", world.Keys);
         var lives = new List<ScriptStep>
@@ -204,7 +204,7 @@ internal static class WorkloadAdditions
         return lives;
     }
 
-    private static FaultStep DrawChange(WorkloadDrawer draw, WorldOptions world) => new(
+    private static FaultStep DrawChange(WorkloadRandom draw, WorldOptions world) => new(
         draw.Chance("returns", 50) ? FaultKind.MemberReturn : FaultKind.ChangeBesideMove,
         draw.Below("which", 2),
         draw.Below("after", 100),

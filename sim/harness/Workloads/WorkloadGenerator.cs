@@ -37,7 +37,7 @@ internal static class WorkloadGenerator
     /// <summary>Draws a workload.</summary>
     public static Workload Draw(ChoiceStream choices, WorkloadScope scope)
     {
-        var draw = new WorkloadDrawer(choices);
+        var draw = new WorkloadRandom(choices);
         var world = DrawWorld(draw, scope);
         var allowed = new bool[StepKinds];
         for (var kind = 0; kind < StepKinds; kind++)
@@ -57,7 +57,7 @@ internal static class WorkloadGenerator
     }
 
     /// <summary>Draws the settings of the servers, the clients and the network.</summary>
-    public static WorldOptions DrawWorld(WorkloadDrawer draw, WorkloadScope scope)
+    public static WorldOptions DrawWorld(WorkloadRandom draw, WorkloadScope scope)
     {
         var world = new WorldOptions
         {
@@ -77,7 +77,7 @@ internal static class WorkloadGenerator
     }
 
     /// <summary>Makes some servers fragment their responses.</summary>
-    private static Workload Fragmented(WorkloadDrawer draw, Workload drawn)
+    private static Workload Fragmented(WorkloadRandom draw, Workload drawn)
     {
         var hasStreams = drawn.Clients.SelectMany(client => client.Steps).OfType<StreamStep>().Any();
         if (!hasStreams || !draw.Chance("fragments", 50))
@@ -104,7 +104,7 @@ internal static class WorkloadGenerator
         _ => step,
     };
 
-    private static WorldOptions DrawCluster(WorkloadDrawer draw, WorldOptions world, WorkloadScope scope)
+    private static WorldOptions DrawCluster(WorkloadRandom draw, WorldOptions world, WorkloadScope scope)
     {
         var members = draw.OneOf("members", scope.Members);
         return world with
@@ -128,7 +128,7 @@ internal static class WorkloadGenerator
         };
     }
 
-    private static ClientScript DrawScript(WorkloadDrawer draw, WorldOptions world, WorkloadScope scope, bool[] allowed)
+    private static ClientScript DrawScript(WorkloadRandom draw, WorldOptions world, WorkloadScope scope, bool[] allowed)
     {
         var steps = new List<ScriptStep>();
         var length = 1 + draw.Below("steps", scope.StepsMax);
@@ -168,7 +168,7 @@ internal static class WorkloadGenerator
         return new ClientScript(steps);
     }
 
-    private static ScriptStep DrawStep(WorkloadDrawer draw, WorldOptions world, bool[] allowed)
+    private static ScriptStep DrawStep(WorkloadRandom draw, WorldOptions world, bool[] allowed)
     {
         var kind = draw.Below("step", 23) switch
         {
@@ -223,7 +223,7 @@ internal static class WorkloadGenerator
     }
 
     /// <summary>Draws a read; a percentage of them with an order, filters and other options.</summary>
-    public static GetStep DrawGet(WorkloadDrawer draw, WorldOptions world, int key, int count, int shapedPercent = 30)
+    public static GetStep DrawGet(WorkloadRandom draw, WorldOptions world, int key, int count, int shapedPercent = 30)
     {
         var get = new GetStep(key, count, draw.Below("back", 5), draw.Below("limit", 3))
         {
@@ -250,7 +250,7 @@ internal static class WorkloadGenerator
     }
 
     /// <summary>Lease operations around the time of expiry, which random steps would hit too rarely.</summary>
-    private static List<ScriptStep> DrawLeaseLifecycle(WorkloadDrawer draw, WorldOptions world)
+    private static List<ScriptStep> DrawLeaseLifecycle(WorkloadRandom draw, WorldOptions world)
     {
         var key = draw.Below("key", world.Keys);
         var life = new List<ScriptStep>();
@@ -288,7 +288,7 @@ internal static class WorkloadGenerator
         return life;
     }
 
-    private static ScriptStep DrawLease(WorkloadDrawer draw) => draw.Below("lease step", 7) switch
+    private static ScriptStep DrawLease(WorkloadRandom draw) => draw.Below("lease step", 7) switch
     {
         < 3 => new GrantStep(
             draw.Chance("odd life time", 5)
@@ -299,7 +299,7 @@ internal static class WorkloadGenerator
         _ => new SleepStep(draw.OneOf("sleep", Sleeps)),
     };
 
-    private static WatchStep DrawWatch(WorkloadDrawer draw, int key, int count)
+    private static WatchStep DrawWatch(WorkloadRandom draw, int key, int count)
     {
         var wantsProgress = draw.Chance("progress", 30);
         return new WatchStep(key, count, draw.Below("start", 9) - 2)
@@ -321,7 +321,7 @@ internal static class WorkloadGenerator
         };
     }
 
-    internal static StreamStep DrawStream(WorkloadDrawer draw, WorldOptions world)
+    internal static StreamStep DrawStream(WorkloadRandom draw, WorldOptions world)
     {
         var watches = new List<WatchStep>();
         for (var left = 2 + draw.Below("watches", 2); left > 0; left--)
@@ -340,13 +340,13 @@ internal static class WorkloadGenerator
     }
 
     /// <summary>Draws how fast a clock runs.</summary>
-    public static int DrawDrift(WorkloadDrawer draw, FaultOptions options) =>
+    public static int DrawDrift(WorkloadRandom draw, FaultOptions options) =>
         options.DriftMax > 0 && draw.Chance("drift", 20)
             ? draw.Below("drift by", (2 * options.DriftMax) + 1) - options.DriftMax
             : 0;
 
     /// <summary>Draws which kinds of faults are possible, and then the faults.</summary>
-    public static List<FaultStep> DrawFaults(WorkloadDrawer draw, FaultOptions options, int clients, int members)
+    public static List<FaultStep> DrawFaults(WorkloadRandom draw, FaultOptions options, int clients, int members)
     {
         var kinds = new List<FaultKind>();
         foreach (var kind in options.StepsMax == 0 ? [] : options.Kinds)
@@ -367,7 +367,7 @@ internal static class WorkloadGenerator
     }
 
     private static FaultStep DrawFault(
-        WorkloadDrawer draw, FaultOptions options, FaultKind kind, int clients, int members)
+        WorkloadRandom draw, FaultOptions options, FaultKind kind, int clients, int members)
     {
         var waits = members == 0 ? 0 : draw.OneOf("waits", options.WaitsMs);
         var member = members == 0 ? 0

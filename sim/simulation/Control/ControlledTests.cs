@@ -140,7 +140,7 @@ internal sealed class ControlledTests
             ExhaustiveMode = reduces ? ExhaustiveMode.ClassesToTheEnd : ExhaustiveMode.AllToTheEnd,
         };
         return (await _worker.RunAsync(request)).All
-            ?? throw new InvalidOperationException("The schedules are counted.");
+            ?? throw new InvalidOperationException("The worker returned no schedule counts.");
     }
 
     /// <summary>Runs the same seeds in several processes, and counts the executions that were identical.</summary>
@@ -195,7 +195,7 @@ internal sealed class ControlledTests
     private WorkerRequest RequestFor(string name, ScheduleOptions options)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Executions, 1, nameof(options));
-        var escalates = options.Escalates && !options.IsSteered;
+        var escalates = options.Escalates && !options.OverridesDefaults;
         return new WorkerRequest(_path)
         {
             Test = name,

@@ -6,7 +6,7 @@ internal sealed class ControlledThread(string name)
     /// <summary>
     /// The number of checks before the thread blocks: the turn often comes back within a microsecond.
     /// </summary>
-    private const int Looks = 30;
+    private const int Polls = 30;
 
     [ThreadStatic]
     private static ControlledThread? s_current;
@@ -93,7 +93,7 @@ internal sealed class ControlledThread(string name)
     /// <summary>Blocks until it has the turn.</summary>
     public void Park()
     {
-        for (var i = 0; i < Looks && !Volatile.Read(ref _hasTurn); i++)
+        for (var i = 0; i < Polls && !Volatile.Read(ref _hasTurn); i++)
         {
             Thread.SpinWait(20);
         }

@@ -63,7 +63,7 @@ internal sealed class ControlledThreads : IThreads
     {
         if (!IsPossible)
         {
-            throw new InvalidOperationException("Threads can be controlled in the controlled framework alone.");
+            throw new InvalidOperationException("This process does not run on the controlled framework.");
         }
 
         if (Scheduler.Threads is null)
@@ -79,7 +79,7 @@ internal sealed class ControlledThreads : IThreads
     public IReadOnlyList<string> Waiting { get; private set; } = [];
 
     /// <inheritdoc/>
-    public Action<string, string>? OnStory { get; set; }
+    public Action<string, string>? OnTrace { get; set; }
 
     /// <inheritdoc/>
     public bool Run(Scheduler scheduler, Task end, int stepsMax)
@@ -87,14 +87,14 @@ internal sealed class ControlledThreads : IThreads
         OnExecution?.Invoke();
         Test = null;
         ThreadPoolInternals.Reset();
-        TestOutput.Begin(isKept: OnStory is not null);
+        TestOutput.Begin(isKept: OnTrace is not null);
         var plan = Plan;
-        var story = OnStory;
+        var trace = OnTrace;
         var faults = new FaultInjector(
-            scheduler, plan, story is null ? null : (who, what) => story(who, StoryLine.Fault + what));
+            scheduler, plan, trace is null ? null : (who, what) => trace(who, TraceLine.Fault + what));
         var stop = plan.BreaksAfter is { } choices ? new DebuggerStop(scheduler, choices) : null;
-        var sharing = story is null && plan.Sites is { } sites ? new SharingDetector(scheduler, sites) : null;
-        var observer = stop ?? sharing ?? (IStepObserver?)(story is null ? null : new Narrator(story));
+        var sharing = trace is null && plan.Sites is { } sites ? new SharingDetector(scheduler, sites) : null;
+        var observer = stop ?? sharing ?? (IStepObserver?)(trace is null ? null : new Narrator(trace));
         var threads = new ThreadScheduler(
             scheduler, new Footprints(scheduler, plan.FootprintDetail), faults, observer, end, stepsMax);
         var chance = new Chance(scheduler.Choices, plan.HasUniqueGuids);

@@ -84,7 +84,7 @@ internal sealed class FaultInjector
     }
 
     /// <summary>Called before code reads the wall clock.</summary>
-    public void BeforeLook(SimClock clock)
+    public void BeforeClockRead(SimClock clock)
     {
         if (_jump.IsNow())
         {

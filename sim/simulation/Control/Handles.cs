@@ -52,7 +52,7 @@ internal sealed class Handles(ThreadScheduler scheduler)
             _waiting.ForEach(waiter => waiter.Offer(handle));
         }
 
-        LookAgain();
+        PollAgain();
         return 1;
     }
 
@@ -62,12 +62,12 @@ internal sealed class Handles(ThreadScheduler scheduler)
         _ending.Add(SystemThreads.CurrentId());
         if (_waiting.Count > 0)
         {
-            LookAgain();
+            PollAgain();
         }
     }
 
     /// <summary>Wakes all waiting threads to check whether the signal was for them.</summary>
-    public void LookAgain()
+    public void PollAgain()
     {
         scheduler.Footprints.Touch(owner: null, All);
         _waiting.ForEach(static waiter => waiter.Wakeup?.Fire());
@@ -77,7 +77,7 @@ internal sealed class Handles(ThreadScheduler scheduler)
     {
         var begin = scheduler.Scheduler.Now;
         scheduler.Footprints.Touch(owner: null, All);
-        var answer = Look(waiter);
+        var answer = Poll(waiter);
         if (answer != TimedOut)
         {
             return answer;
@@ -90,7 +90,7 @@ internal sealed class Handles(ThreadScheduler scheduler)
             {
                 scheduler.Wait(me, what, left, null, wakeup => waiter.Wakeup = wakeup);
                 scheduler.Footprints.Touch(owner: null, All);
-                answer = waiter.Taken ?? Look(waiter);
+                answer = waiter.Taken ?? Poll(waiter);
             }
 
             return answer;
@@ -101,17 +101,17 @@ internal sealed class Handles(ThreadScheduler scheduler)
         }
     }
 
-    private int Look(Waiter waiter)
+    private int Poll(Waiter waiter)
     {
         _ending.ForEach(SystemThreads.AwaitExit);
         _ending.Clear();
-        return waiter.Look();
+        return waiter.Poll();
     }
 
     /// <summary>A waiting thread.</summary>
     /// <param name="handles">The handles of which one is enough; empty when all are needed.</param>
-    /// <param name="look">Tries to acquire the handles, on the waiting thread; returns the result code of .NET.</param>
-    private sealed class Waiter(nint[] handles, Func<int> look)
+    /// <param name="poll">Tries to acquire the handles, on the waiting thread; returns the result code of .NET.</param>
+    private sealed class Waiter(nint[] handles, Func<int> poll)
     {
         /// <summary>Ends the wait; set before other threads run.</summary>
         public Wakeup? Wakeup { get; set; }
@@ -119,7 +119,7 @@ internal sealed class Handles(ThreadScheduler scheduler)
         /// <summary>The result code if a signal was already taken for this thread; null before.</summary>
         public int? Taken { get; private set; }
 
-        public int Look() => look();
+        public int Poll() => poll();
 
         /// <summary>
         /// Called when a handle other than a mutex has been signaled: takes the signal for this thread, if it waits

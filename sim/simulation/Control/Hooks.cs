@@ -44,7 +44,7 @@ internal sealed class Hooks(
             return real;
         }
 
-        faults.BeforeLook(_clocks.Mine);
+        faults.BeforeClockRead(_clocks.Mine);
         return _clocks.Wall();
     }
 
@@ -153,7 +153,7 @@ internal sealed class Hooks(
     {
         if (ControlledThread.Current is null)
         {
-            scheduler.FromOutside(_handles.LookAgain);
+            scheduler.FromOutside(_handles.PollAgain);
             return Passes;
         }
 

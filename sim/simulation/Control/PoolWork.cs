@@ -91,7 +91,7 @@ internal sealed class PoolWork
     {
         if (item is null || ControlledThread.Current is not { } me)
         {
-            throw new InvalidOperationException("Who has the turn runs an item.");
+            throw new InvalidOperationException("The current thread runs no work item.");
         }
 
         // Pool threads have no synchronization context: awaits on them resume on the pool.
@@ -105,7 +105,7 @@ internal sealed class PoolWork
     }
 
     private SimProcess Process =>
-        _scheduler.Scheduler.Current?.Process ?? throw new InvalidOperationException("Only a step queues work.");
+        _scheduler.Scheduler.Current?.Process ?? throw new InvalidOperationException("Work was queued outside a step.");
 
     /// <summary>An async method is queued as the same object each time, and so has one lane.</summary>
     private Lane LaneOf(object item)

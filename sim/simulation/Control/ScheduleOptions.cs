@@ -64,5 +64,6 @@ public sealed record ScheduleOptions
     internal int? GivenExecutions { get; init; }
 
     /// <summary>Whether any option says where threads switch, or what fails.</summary>
-    internal bool IsSteered => Strategy != Strategy.Random || SwitchesAtLocks || FindsRaces || Faults != Faults.None;
+    internal bool OverridesDefaults =>
+        Strategy != Strategy.Random || SwitchesAtLocks || FindsRaces || Faults != Faults.None;
 }

@@ -113,7 +113,7 @@ internal sealed class ThreadScheduler(
         ThrowIfOver();
         _yields = 0;
         ThrowIf(me.IsInterrupted, me);
-        var lane = scheduler.Current ?? throw new InvalidOperationException("Only a step can wait.");
+        var lane = scheduler.Current ?? throw new InvalidOperationException("A thread waited outside a step.");
         var wakeup = new Wakeup(me, lane, what, footprints.Before(lane, next));
         using var timer = milliseconds < 0
             ? null
@@ -190,7 +190,8 @@ internal sealed class ThreadScheduler(
     {
         var controlled = new ControlledThread(name) { Thread = thread };
         _threads.Add(controlled);
-        var process = scheduler.Current?.Process ?? throw new InvalidOperationException("Only a step starts threads.");
+        var process = scheduler.Current?.Process
+            ?? throw new InvalidOperationException("A thread was started outside a step.");
         footprints.Made(controlled);
         var lane = scheduler.NewLane(process, name, footprints.NewLane(process));
         new Wakeup(controlled, lane, "its start", footprints.Before(lane)).Fire();

@@ -3,7 +3,7 @@ using Vigil.Sim.Engine.Choices;
 
 namespace Vigil.Sim.Strategies;
 
-/// <summary>Creates the searches of tier A.</summary>
+/// <summary>Creates the searches of all strategies but Coyote's.</summary>
 internal static class Searches
 {
     /// <summary>The number of delays for delay bounding.</summary>
@@ -26,7 +26,7 @@ internal static class Searches
     ];
 
     /// <summary>Creates a search that has learned nothing yet.</summary>
-    /// <exception cref="ArgumentException">The strategy is one of tier B, where Coyote chooses.</exception>
+    /// <exception cref="ArgumentException">The strategy is one of Coyote's.</exception>
     public static ISearch Create(Strategy strategy) => strategy switch
     {
         Strategy.Random => new Independent(static seed => new RandomWalk(seed)),
@@ -45,8 +45,8 @@ internal static class Searches
                 .Select(static member => (member.ToString(), Create(member))),
         ]),
         Strategy.CoyoteRandom or Strategy.CoyoteQLearning =>
-            throw new ArgumentException("Coyote chooses in tier B.", nameof(strategy)),
-        _ => throw Invariant.Unreachable("Every strategy is covered."),
+            throw new ArgumentException($"{strategy} needs CoyoteSimulation.Search.", nameof(strategy)),
+        _ => throw Invariant.Unreachable("Unknown strategy."),
     };
 
     /// <summary>Whether the seed alone determines each execution, because nothing is learned for the next.</summary>

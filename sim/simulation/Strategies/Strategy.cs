@@ -3,46 +3,46 @@ namespace Vigil.Sim.Strategies;
 /// <summary>The strategy that makes the choices of a search.</summary>
 public enum Strategy
 {
-    /// <summary>Tier A: a random walk, in which all values are equally likely.</summary>
+    /// <summary>A random walk, in which all values are equally likely.</summary>
     Random,
 
-    /// <summary>Tier B: Coyote's random strategy.</summary>
+    /// <summary>Coyote's random strategy.</summary>
     CoyoteRandom,
 
-    /// <summary>Tier B: Coyote's Q-learning, which prefers choices that led to something new.</summary>
+    /// <summary>Coyote's Q-learning, which prefers choices that led to something new.</summary>
     CoyoteQLearning,
 
-    /// <summary>Tier A: PCT for bugs of depth 2: lanes run by priority, with one change of priority.</summary>
+    /// <summary>PCT for bugs of depth 2: lanes run by priority, with one change of priority.</summary>
     Pct2,
 
-    /// <summary>Tier A: PCT for bugs of depth 3.</summary>
+    /// <summary>PCT for bugs of depth 3.</summary>
     Pct3,
 
-    /// <summary>Tier A: PCT for bugs of depth 3 that turns into a random walk, so that no lane starves.</summary>
+    /// <summary>PCT for bugs of depth 3 that turns into a random walk, so that no lane starves.</summary>
     FairPct3,
 
     /// <summary>
-    /// Tier A: partial-order sampling: each step has a random priority, and a new one after a conflict.
+    /// Partial-order sampling: each step has a random priority, and a new one after a conflict.
     /// </summary>
     Pos,
 
-    /// <summary>Tier A: all interleavings are about equally likely.</summary>
+    /// <summary>All interleavings are about equally likely.</summary>
     Urw,
 
-    /// <summary>Tier A: the same for the steps that touch one shared object, another one in each execution.</summary>
+    /// <summary>The same for the steps that touch one shared object, another one in each execution.</summary>
     Surw,
 
     /// <summary>
-    /// Tier A: lanes run one after another, except at two points where the one whose turn it is waits.
+    /// Lanes run one after another, except at two points where the one whose turn it is waits.
     /// </summary>
     Delay2,
 
-    /// <summary>Tier A: choices that were often made in a state become less likely there.</summary>
+    /// <summary>Choices that were often made in a state become less likely there.</summary>
     QLearning,
 
-    /// <summary>Tier A: the choices of executions that showed something new, changed in a few places.</summary>
+    /// <summary>The choices of executions that showed something new, changed in a few places.</summary>
     Mutation,
 
-    /// <summary>Tier A: all of these; those that show more new behavior run more often.</summary>
+    /// <summary>All of these; those that show more new behavior run more often.</summary>
     Portfolio,
 }

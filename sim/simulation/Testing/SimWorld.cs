@@ -19,17 +19,17 @@ public sealed class SimWorld
     private readonly int _observed;
     private readonly List<SimMachine> _machines = [];
     private readonly List<(string Law, Func<bool> Holds)> _laws = [];
-    private readonly StoryRecorder? _story;
+    private readonly TraceRecorder? _trace;
     private readonly Action<Broken> _onBroken;
 
     internal SimWorld(
-        Scheduler scheduler, string test, LinkOptions link, StoryRecorder? story, Action<Broken> onBroken)
+        Scheduler scheduler, string test, LinkOptions link, TraceRecorder? trace, Action<Broken> onBroken)
     {
         _scheduler = scheduler;
-        _story = story;
+        _trace = trace;
         _onBroken = onBroken;
-        story?.Messages.Begin(scheduler);
-        Network = new SimNetwork(scheduler, link) { Log = story?.Messages };
+        trace?.Messages.Begin(scheduler);
+        Network = new SimNetwork(scheduler, link) { Log = trace?.Messages };
         _observed = scheduler.Causality.NewObject();
         _test = scheduler.NewProcess(test);
         _test.OnFailure = (task, failure) => Threw(TestExecution.Name, task, failure);
@@ -200,10 +200,10 @@ public sealed class SimWorld
         Log(who, text);
     }
 
-    internal void Log(string who, string text) => _story?.Add(who, text);
+    internal void Log(string who, string text) => _trace?.Add(who, text);
 
-    /// <summary>Leaves messages out of the story, such as heartbeats, by how their method's name begins.</summary>
-    internal void OmitFromStory(string methods) => _story?.OmittedMethods = methods;
+    /// <summary>Leaves messages out of the trace, such as heartbeats, by how their method's name begins.</summary>
+    internal void OmitFromTrace(string methods) => _trace?.OmittedMethods = methods;
 
     internal void Threw(string machine, string task, Exception failure)
     {

@@ -43,7 +43,7 @@ public static class Simulation
             result = tally.ToResult();
         });
         return hung is null
-            ? result ?? throw Invariant.Unreachable("A finished search has a result.")
+            ? result ?? throw Invariant.Unreachable("The search ended without a result.")
             : tally.ToResult(hung);
     }
 
@@ -131,7 +131,7 @@ public static class Simulation
         SimulationReplay? replay = null;
         var hung = Watchdog.Run(new SimulationOptions().StepTimeMax, () => replay = ReplayHere(schedule, test));
         return hung is null
-            ? replay ?? throw Invariant.Unreachable("A finished search has a result.")
+            ? replay ?? throw Invariant.Unreachable("The search ended without a result.")
             : new SimulationReplay(
                 IsExact: true,
                 Divergence: null,

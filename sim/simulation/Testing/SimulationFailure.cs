@@ -64,7 +64,7 @@ public sealed record SimulationFailure
         var live = Schedule.Choices.Count(static choice => choice.Value > 0);
         text.AppendLine(
             CultureInfo.InvariantCulture,
-            $"shrunk    from {ChoicesFound} choices to {Schedule.Choices.Count}, of which {live} are not the simplest");
+            $"shrunk    from {ChoicesFound} choices to {Schedule.Choices.Count}; {live} differ from the default");
         text.AppendLine("story");
         for (var i = 0; i < Lines.Count; i++)
         {
@@ -92,7 +92,7 @@ public sealed record SimulationFailure
     internal TestReport? Report { get; init; }
 
     /// <summary>The story, before it is formatted as text.</summary>
-    internal IReadOnlyList<StoryLine> Lines { get; init; } = [];
+    internal IReadOnlyList<TraceLine> Lines { get; init; } = [];
 
     /// <summary>
     /// The failure as a self-contained HTML page: a lane for each machine or thread, and time from top to bottom.

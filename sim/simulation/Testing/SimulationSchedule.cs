@@ -81,8 +81,8 @@ public sealed record SimulationSchedule
 
     /// <summary>Runs a test with the network and limits of this schedule, and any chooser.</summary>
     internal TestReport Run(
-        Func<SimWorld, Task> test, IChooser chooser, StoryRecorder? story = null, bool settles = true) =>
-        TestExecution.Run(test, chooser, new TestBounds(Link, StepsMax, StepsAtOneTimeMax), story, settles);
+        Func<SimWorld, Task> test, IChooser chooser, TraceRecorder? trace = null, bool settles = true) =>
+        TestExecution.Run(test, chooser, new TestBounds(Link, StepsMax, StepsAtOneTimeMax), trace, settles);
 
     private sealed record TestSetup(
         LinkOptions Link,

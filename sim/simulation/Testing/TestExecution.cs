@@ -20,20 +20,20 @@ internal sealed class TestExecution
     private readonly Findings _findings = new();
     private Broken? _broken;
 
-    private TestExecution(IChooser chooser, TestBounds bounds, StoryRecorder? story)
+    private TestExecution(IChooser chooser, TestBounds bounds, TraceRecorder? trace)
     {
         _chooser = new WatchingChooser(chooser, AfterStep);
         _choices = new ChoiceStream(_chooser);
         _scheduler = new Scheduler(_choices) { StepsAtOneTimeMax = bounds.StepsAtOneTimeMax };
-        _world = new SimWorld(_scheduler, Name, bounds.Link, story, Break);
-        Scheduler.Threads?.OnStory = story is null ? null : story.Add;
+        _world = new SimWorld(_scheduler, Name, bounds.Link, trace, Break);
+        Scheduler.Threads?.OnTrace = trace is null ? null : trace.Add;
     }
 
     /// <summary>Runs a test once.</summary>
     /// <param name="test">The test.</param>
     /// <param name="chooser">Makes the choices.</param>
     /// <param name="bounds">The behavior of the network, and the limits on steps.</param>
-    /// <param name="story">Records the story; null for no recording.</param>
+    /// <param name="trace">Records the trace; null for no recording.</param>
     /// <param name="settles">
     /// True to run a garbage collection at the end if anything was thrown. It finds tasks whose exceptions can no
     /// longer be observed, while everything that the execution can still reach is kept alive.
@@ -43,11 +43,11 @@ internal sealed class TestExecution
         Func<SimWorld, Task> test,
         IChooser chooser,
         TestBounds bounds,
-        StoryRecorder? story = null,
+        TraceRecorder? trace = null,
         bool settles = false,
         ulong? seed = null)
     {
-        var execution = new TestExecution(chooser, bounds, story);
+        var execution = new TestExecution(chooser, bounds, trace);
         Watchdog.Watch(execution._scheduler, seed);
         execution._findings.Run(execution._scheduler, () => execution.Run(test, bounds.StepsMax));
         if (settles)
@@ -56,10 +56,10 @@ internal sealed class TestExecution
         }
 
         var broken = execution._broken;
-        var lines = story?.Lines(execution._world.Network) ?? [];
-        if (story is not null && broken is not null)
+        var lines = trace?.Lines(execution._world.Network) ?? [];
+        if (trace is not null && broken is not null)
         {
-            lines = [.. lines, StoryLine.OfBreak(execution._scheduler.Now, broken.Message)];
+            lines = [.. lines, TraceLine.OfBreak(execution._scheduler.Now, broken.Message)];
         }
 
         return new TestReport(

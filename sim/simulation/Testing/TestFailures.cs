@@ -53,7 +53,7 @@ internal static class TestFailures
 
         TestReport? Fails(TestReport _, IChooser chooser)
         {
-            var report = origin.Run(test, chooser, story: null, settles);
+            var report = origin.Run(test, chooser, trace: null, settles);
             return report.Broken?.Key == found.Broken?.Key ? report : null;
         }
     }
@@ -80,14 +80,14 @@ internal static class TestFailures
         return isOver?.Invoke() == true ? null : cause;
     }
 
-    /// <summary>Describes a failing execution without running it again, and so without a story.</summary>
+    /// <summary>Describes a failing execution without running it again, and so without a trace.</summary>
     public static SimulationFailure Unshrunk(TestReport found, ulong seed, SimulationOptions options, int execution) =>
         Unfinished(Origin(found.Choices, found.Hash, seed, options, found.Broken?.Message ?? ""), execution) with
         {
             Report = found,
         };
 
-    /// <summary>Describes an execution with a step that does not end. It can't be shrunk, and has no story.</summary>
+    /// <summary>Describes an execution with a step that does not end. It can't be shrunk, and has no trace.</summary>
     public static SimulationFailure Unfinished(
         IReadOnlyList<Choice> choices, ulong seed, SimulationOptions options, string message, int execution) =>
         Unfinished(Origin(choices, 0, seed, options, message), execution);
@@ -101,7 +101,7 @@ internal static class TestFailures
         Execution = execution,
         ChoicesFound = schedule.Choices.Count,
         Schedule = schedule,
-        Lines = [StoryLine.OfBreak(null, schedule.Message)],
+        Lines = [TraceLine.OfBreak(null, schedule.Message)],
         IsDeterministic = true,
     };
 
@@ -125,7 +125,7 @@ internal static class TestFailures
         };
     }
 
-    /// <summary>Describes what happened in an execution, by replaying it and recording its story.</summary>
+    /// <summary>Describes what happened in an execution, by replaying it and recording its trace.</summary>
     /// <param name="report">The execution.</param>
     /// <param name="found">The execution that it was shrunk from.</param>
     /// <param name="origin">The conditions under which it ran.</param>
@@ -135,7 +135,7 @@ internal static class TestFailures
         TestReport report, TestReport found, SimulationSchedule origin, Func<SimWorld, Task> test, int execution)
     {
         var recorder = new EventRecorder(new ReplayChooser(report.Choices, isStrict: true));
-        var again = origin.Run(test, recorder, new StoryRecorder());
+        var again = origin.Run(test, recorder, new TraceRecorder());
         var message = report.Broken?.Message ?? "";
         return new SimulationFailure
         {
@@ -146,7 +146,7 @@ internal static class TestFailures
             ChoicesFound = found.Choices.Count,
             Schedule =
                 origin with { Choices = report.Choices, Order = recorder.Order, Hash = report.Hash, Message = message },
-            Lines = again.Story,
+            Lines = again.Trace,
             Report = report,
             IsDeterministic = again.Divergence is null && again.Hash == report.Hash,
         };

@@ -13,7 +13,7 @@ namespace Vigil.Sim.Testing;
 /// <param name="Divergence">
 /// Where the execution diverged from a recording, which ended it; null when it did not.
 /// </param>
-/// <param name="Story">The story; empty when it was not recorded.</param>
+/// <param name="Trace">The trace; empty when it was not recorded.</param>
 internal sealed record TestReport(
     Broken? Broken,
     IReadOnlyList<Choice> Choices,
@@ -21,7 +21,7 @@ internal sealed record TestReport(
     int Steps,
     TimeSpan Elapsed,
     ReplayDivergedException? Divergence,
-    IReadOnlyList<StoryLine> Story) : IExecution
+    IReadOnlyList<TraceLine> Trace) : IExecution
 {
     /// <summary>Problems found outside the steps. More may be added after the execution has ended.</summary>
     public required Findings Findings { get; init; }

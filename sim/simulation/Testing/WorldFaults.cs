@@ -81,7 +81,7 @@ internal sealed class WorldFaults(SimWorld world, DisturbanceOptions options)
                 world.Slow(other, one.Name, TimeSpan.Zero);
                 break;
             default:
-                throw Invariant.Unreachable("Every kind is covered.");
+                throw Invariant.Unreachable("Unknown kind.");
         }
     }
 }

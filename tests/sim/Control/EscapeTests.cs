@@ -63,25 +63,26 @@ public sealed class EscapeTests
 
     [Fact]
     public Task Static_fields_can_be_reset_for_each_execution() =>
-        Steered.CheckAsync(FailTheThirdTime, Few with { ResetsStatics = true });
+        StrictSearch.CheckAsync(FailTheThirdTime, Few with { ResetsStatics = true });
 
     /// <summary>The fresh process that confirms a failure resets them as well.</summary>
     [Fact]
     public async Task A_failure_that_needs_fresh_static_fields_is_reproduced()
     {
-        var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(() => Steered.CheckAsync(
+        var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(() => StrictSearch.CheckAsync(
             FailTheFirstTime, Few with { ResetsStatics = true, SwitchesAtLocks = true }));
         Assert.DoesNotContain("static field", failure.Message, StringComparison.Ordinal);
     }
 
     /// <summary>The thread waits where it can be ended, as a background loop does.</summary>
     [Fact]
-    public Task A_waiting_background_thread_is_ended_with_its_test() => Steered.CheckAsync(LeaveWaitingThread, Few);
+    public Task A_waiting_background_thread_is_ended_with_its_test() =>
+        StrictSearch.CheckAsync(LeaveWaitingThread, Few);
 
     /// <summary>As when a finalizer uses an object's table that a test is about to use.</summary>
     [Fact]
     public Task A_lock_held_by_the_finalizer_thread_is_waited_for() =>
-        Steered.CheckAsync(EnterLockOfCollector, Few);
+        StrictSearch.CheckAsync(EnterLockOfCollector, Few);
 
     [Fact]
     public async Task A_test_lambda_that_captures_variables_is_refused()

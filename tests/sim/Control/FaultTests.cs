@@ -16,20 +16,20 @@ public sealed class FaultTests
     [Fact]
     public async Task A_process_pause_can_cause_a_false_failure_detection()
     {
-        await Steered.CheckAsync(GiveSignsAsync, Some);
+        await StrictSearch.CheckAsync(GiveSignsAsync, Some);
         await FailsAsync(GiveSignsAsync, Pause, "the process: FAULT is paused for 10 s");
     }
 
     [Fact]
     public async Task The_wall_clock_can_jump()
     {
-        await Steered.CheckAsync(LookAtWallClockAsync, Some);
+        await StrictSearch.CheckAsync(LookAtWallClockAsync, Some);
         await FailsAsync(LookAtWallClockAsync, Clock, "the process: FAULT wall clock jumps by 0.1 s");
     }
 
     [Fact]
     public Task Timers_and_timestamps_are_unaffected_by_clock_jumps() =>
-        Steered.CheckAsync(LookAtTimestampsAsync, Some with { Faults = Clock });
+        StrictSearch.CheckAsync(LookAtTimestampsAsync, Some with { Faults = Clock });
 
     [Fact]
     public Task An_HTTP_request_can_be_lost() =>
@@ -46,7 +46,7 @@ public sealed class FaultTests
     /// <summary>The client's own message handlers see the injected faults.</summary>
     [Fact]
     public Task A_retrying_message_handler_overcomes_HTTP_faults() =>
-        Steered.CheckAsync(TryAgainAsync, Some with { Faults = Http });
+        StrictSearch.CheckAsync(TryAgainAsync, Some with { Faults = Http });
 
     private static async Task GiveSignsAsync()
     {
@@ -107,7 +107,7 @@ public sealed class FaultTests
     private static async Task FailsAsync(Func<Task> test, Vigil.Sim.Control.Faults faults, string line)
     {
         var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(
-            () => Steered.CheckAsync(test, Some with { Faults = faults }));
+            () => StrictSearch.CheckAsync(test, Some with { Faults = faults }));
         Assert.Contains($"{line}\n", failure.Message, StringComparison.Ordinal);
         Assert.Contains("the failure is the same in a new process", failure.Message, StringComparison.Ordinal);
     }

@@ -10,18 +10,18 @@ public sealed class HandleTests
 
     [Fact]
     public Task An_event_that_is_set_and_immediately_reset_releases_its_waiters() =>
-        Steered.CheckAsync(SetAndReset, Options);
+        StrictSearch.CheckAsync(SetAndReset, Options);
 
     [Fact]
     public Task An_auto_reset_event_releases_the_thread_that_waited_first() =>
-        Steered.CheckAsync(SetAndWait, Options);
+        StrictSearch.CheckAsync(SetAndWait, Options);
 
     [Fact]
-    public Task A_semaphore_admits_the_thread_that_waited_first() => Steered.CheckAsync(ReleaseAndWait, Options);
+    public Task A_semaphore_admits_the_thread_that_waited_first() => StrictSearch.CheckAsync(ReleaseAndWait, Options);
 
     [Fact]
     public Task SignalAndWait_lets_other_threads_run() =>
-        Steered.CheckAsync(SignalAndWait, Options);
+        StrictSearch.CheckAsync(SignalAndWait, Options);
 
     private static Task SetAndReset()
     {

@@ -9,10 +9,10 @@ public sealed class ParallelTests
     private static readonly ScheduleOptions Options = new() { Executions = 100 };
 
     [Fact]
-    public Task Iterations_of_a_parallel_loop_run_concurrently() => Steered.CheckAsync(MeetInLoopAsync, Options);
+    public Task Iterations_of_a_parallel_loop_run_concurrently() => StrictSearch.CheckAsync(MeetInLoopAsync, Options);
 
     [Fact]
-    public Task Partitions_of_a_parallel_query_run_concurrently() => Steered.CheckAsync(MeetInQuery, Options);
+    public Task Partitions_of_a_parallel_query_run_concurrently() => StrictSearch.CheckAsync(MeetInQuery, Options);
 
     private static async Task MeetInLoopAsync()
     {

@@ -19,10 +19,10 @@ public sealed class PoolTests
 
     [Fact]
     public Task A_thread_outside_the_pool_never_runs_tasks_inline() =>
-        Steered.CheckAsync(WaitOnThread, Options);
+        StrictSearch.CheckAsync(WaitOnThread, Options);
 
     [Fact]
-    public Task Work_that_a_finalizer_queues_is_run() => Steered.CheckAsync(FinalizeAsync, Options);
+    public Task Work_that_a_finalizer_queues_is_run() => StrictSearch.CheckAsync(FinalizeAsync, Options);
 
     private static Task WaitForTwo()
     {
@@ -79,7 +79,7 @@ public sealed class PoolTests
     private static async Task FailsAsync(Func<Task> test, string expected)
     {
         var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(
-            () => Steered.CheckAsync(test, Options));
+            () => StrictSearch.CheckAsync(test, Options));
         Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
         Assert.Contains("the failure is the same in a new process", failure.Message, StringComparison.Ordinal);
     }

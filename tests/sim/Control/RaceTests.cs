@@ -10,25 +10,25 @@ public sealed class RaceTests
     private static readonly ScheduleOptions Options = new() { Executions = 200, FindsRaces = true };
 
     [Fact]
-    public Task Concurrent_reads_of_a_collection_are_not_a_race() => Steered.CheckAsync(Read, Options);
+    public Task Concurrent_reads_of_a_collection_are_not_a_race() => StrictSearch.CheckAsync(Read, Options);
 
     [Fact]
     public async Task Reversing_a_list_counts_as_a_write()
     {
         var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(
-            () => Steered.CheckAsync(Reverse, Options));
+            () => StrictSearch.CheckAsync(Reverse, Options));
         Assert.Contains("data race: a List is written in", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public Task Static_fields_of_different_generic_instantiations_do_not_race() =>
-        Steered.CheckAsync(WriteTwoCaches, Options);
+        StrictSearch.CheckAsync(WriteTwoCaches, Options);
 
     [Fact]
     public async Task Concurrent_writes_to_a_static_field_of_one_generic_instantiation_are_a_race()
     {
         var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(
-            () => Steered.CheckAsync(WriteOneCache, Options));
+            () => StrictSearch.CheckAsync(WriteOneCache, Options));
         Assert.Contains("Cache.Value is written in", failure.Message, StringComparison.Ordinal);
     }
 

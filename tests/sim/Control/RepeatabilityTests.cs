@@ -91,7 +91,7 @@ public sealed class RepeatabilityTests
     /// <summary>Packages take a timestamp of 0 to mean that none was taken.</summary>
     [Fact]
     public Task Timestamps_do_not_start_at_zero() =>
-        Steered.CheckAsync(LookAtTimestampAsync, new ScheduleOptions { Executions = 1 });
+        StrictSearch.CheckAsync(LookAtTimestampAsync, new ScheduleOptions { Executions = 1 });
 
     private static Task LookAtTimestampAsync()
     {

@@ -9,21 +9,21 @@ public sealed class ThreadTests
     private static readonly ScheduleOptions Options = new() { Executions = 100 };
 
     [Fact]
-    public Task A_sleeping_thread_can_be_interrupted() => Steered.CheckAsync(Interrupt, Options);
+    public Task A_sleeping_thread_can_be_interrupted() => StrictSearch.CheckAsync(Interrupt, Options);
 
     [Fact]
     public Task An_interrupt_before_a_wait_ends_the_wait_immediately() =>
-        Steered.CheckAsync(InterruptEarly, Options);
+        StrictSearch.CheckAsync(InterruptEarly, Options);
 
     [Fact]
-    public Task A_joined_thread_is_not_alive() => Steered.CheckAsync(JoinThread, Options);
+    public Task A_joined_thread_is_not_alive() => StrictSearch.CheckAsync(JoinThread, Options);
 
     [Fact]
     public Task A_thread_interrupted_while_it_holds_a_lock_keeps_the_lock() =>
-        Steered.CheckAsync(InterruptInLock, Options);
+        StrictSearch.CheckAsync(InterruptInLock, Options);
 
     [Fact]
-    public Task Only_waiting_threads_have_the_state_WaitSleepJoin() => Steered.CheckAsync(LookAtState, Options);
+    public Task Only_waiting_threads_have_the_state_WaitSleepJoin() => StrictSearch.CheckAsync(LookAtState, Options);
 
     private static Task Interrupt()
     {

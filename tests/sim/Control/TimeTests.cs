@@ -12,21 +12,21 @@ public sealed class TimeTests
     private static volatile bool s_isDone;
 
     [Fact]
-    public Task A_timed_TryEnter_keeps_its_time_out() => Steered.CheckAsync(TryLock, Options);
+    public Task A_timed_TryEnter_keeps_its_time_out() => StrictSearch.CheckAsync(TryLock, Options);
 
     [Fact]
-    public Task A_negative_time_out_is_refused() => Steered.CheckAsync(WaitForLessThanNothing, Options);
+    public Task A_negative_time_out_is_refused() => StrictSearch.CheckAsync(WaitForLessThanNothing, Options);
 
     [Fact]
-    public Task Clocks_never_go_backwards() => Steered.CheckAsync(LookAtClockAsync, Options);
+    public Task Clocks_never_go_backwards() => StrictSearch.CheckAsync(LookAtClockAsync, Options);
 
     [Fact]
     public Task Time_advances_for_a_thread_that_yields_in_a_loop() =>
-        Steered.CheckAsync(YieldUntilDone, new ScheduleOptions { Executions = 3 });
+        StrictSearch.CheckAsync(YieldUntilDone, new ScheduleOptions { Executions = 3 });
 
     [Fact]
     public Task A_loop_that_awaits_yields_until_a_timer_fires_ends() =>
-        Steered.CheckAsync(AwaitYieldsAsync, new ScheduleOptions { Executions = 3 });
+        StrictSearch.CheckAsync(AwaitYieldsAsync, new ScheduleOptions { Executions = 3 });
 
     private static async Task AwaitYieldsAsync()
     {

@@ -44,7 +44,7 @@ public sealed class SweepRefusals : IDisposable
         { "\"pct\": {\n      \"executions\": 0", "\"pct\": {\n      \"executions\": -1",
             "numbers for PCT are invalid" },
         { "\"strategy\": \"Random\"", "\"strategy\": \"0\"", "knows no strategy '0'" },
-        { "\"Reset\"", "\"Upset\"", "knows no mark 'Upset'" },
+        { "\"Reset\"", "\"Upset\"", "knows no coverage point 'Upset'" },
         { "}", "", "not valid JSON" },
     };
 

@@ -16,7 +16,7 @@ public sealed class SearchLaws
     private static readonly LockTest Broken = new(checksAgain: false);
     private static readonly LockTest Fixed = new(checksAgain: true);
 
-    /// <summary>All strategies of both tiers.</summary>
+    /// <summary>All strategies of both engines.</summary>
     public static TheoryData<Strategy> Strategies => [.. Enum.GetValues<Strategy>()];
 
     /// <summary>Coyote's Q-learning settles on one execution after a few hundred, so it gets several seeds.</summary>
@@ -73,7 +73,7 @@ public sealed class SearchLaws
         () => Simulation.Run(1, new SimulationOptions { Strategy = Strategy.QLearning }, Broken.RunAsync));
 
     [Fact]
-    public void A_search_refuses_strategies_of_the_other_tier()
+    public void A_search_refuses_strategies_of_the_other_engine()
     {
         Assert.Throws<ArgumentException>(
             () => Simulation.Search(new SimulationOptions { Strategy = Strategy.CoyoteRandom }, Broken.RunAsync));

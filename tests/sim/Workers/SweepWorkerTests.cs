@@ -52,11 +52,11 @@ public sealed class SweepWorkerTests
         var (many, progressOfMany) = Run(ThreadWorkers.Of(2));
         Assert.Equal(found is null, alone.Failure is null);
         Assert.Equal(alone.Failure?.Hash, many.Failure?.Hash);
-        Assert.Equal(alone.Marks, many.Marks);
+        Assert.Equal(alone.Coverage, many.Coverage);
         Assert.Equal(progressAlone, progressOfMany);
         Assert.Equal(
-            alone with { Failure = null, Marks = [], Elapsed = default },
-            many with { Failure = null, Marks = [], Elapsed = default });
+            alone with { Failure = null, Coverage = [], Elapsed = default },
+            many with { Failure = null, Coverage = [], Elapsed = default });
 
         (RaftSweepResult Result, List<int> Progress) Run(IWorkers workers)
         {
@@ -106,8 +106,8 @@ public sealed class SweepWorkerTests
         var progress = new List<int>();
         var result = Sweep.Run(options, TimeProvider.System, progress.Add, ThreadWorkers.Of(count));
         Assert.Equal(Enumerable.Range(1, result.Executions), progress);
-        var marks = Enum.GetValues<Mark>().Select(mark => $"{mark} {result.Marks[mark]}");
-        return $"{result.Counts} {string.Join(", ", marks)} {result.ToStop(options.Strategy)} "
+        var coverage = Enum.GetValues<CoveragePoint>().Select(point => $"{point} {result.Coverage[point]}");
+        return $"{result.Counts} {string.Join(", ", coverage)} {result.ToStop(options.Strategy)} "
             + $"{result.Behaviours.Seen}/{result.Behaviours.Singletons}/{result.Behaviours.Doubletons} "
             + $"{result.Situations.Seen}/{result.Situations.Singletons}/{result.Situations.Doubletons} "
             + (result.Failure is { } failure

@@ -40,7 +40,7 @@ internal readonly struct Access<T> : INotifyCompletion
     {
         if (SynchronizationContext.Current is not Lane lane)
         {
-            throw new InvalidOperationException("What threads share is for threads of a program only.");
+            throw new InvalidOperationException("A shared object was used outside the threads of a program.");
         }
 
         lane.Post(RunStep, continuation, _footprint);

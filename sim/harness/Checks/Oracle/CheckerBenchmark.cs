@@ -29,7 +29,7 @@ public static class CheckerBenchmark
         if (!verdict.Holds || verdict.IsUndecided)
         {
             throw new InvalidOperationException(
-                $"A right history was not found right: {string.Join("; ", verdict.Violations)}");
+                $"A correct history was rejected: {string.Join("; ", verdict.Violations)}");
         }
 
         GC.KeepAlive(history);

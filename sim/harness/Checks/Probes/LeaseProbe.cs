@@ -25,7 +25,7 @@ internal sealed class LeaseProbe(CallInvoker server, ExpectedCalls calls, TimePr
 
     private const long SecondsMax = 9_000_000_000;
 
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(300);
 
     private readonly Lease.LeaseClient _lease = new(server);
 
@@ -78,7 +78,7 @@ internal sealed class LeaseProbe(CallInvoker server, ExpectedCalls calls, TimePr
 
         while (await calls.AnswerAsync(to => _lease.LeaseTimeToLiveAsync(new() { ID = Id }, to)) is { TTL: >= 0 })
         {
-            await Task.Delay(LookEvery, clock);
+            await Task.Delay(PollInterval, clock);
         }
 
         if (clock.GetElapsedTime(begin).TotalSeconds is var lasted && lasted < SlowestClock * lease.TTL)

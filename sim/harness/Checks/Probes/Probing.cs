@@ -29,7 +29,7 @@ internal sealed class Probing(
     {
         var process = client.Process;
         var serving = Serving();
-        var draw = new WorkloadDrawer(choices, ChoiceKind.Entropy);
+        var draw = new WorkloadRandom(choices, ChoiceKind.Entropy);
         var name = draw.OneOf("probed", serving);
         var server = network.Connect(process, name);
         var calls = new ExpectedCalls(name, process.Clock, headers: null, fail);

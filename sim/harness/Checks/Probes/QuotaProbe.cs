@@ -13,7 +13,7 @@ internal sealed class QuotaProbe(long quotaBytes, TimeProvider clock, Action<Law
     /// <summary>Longer than it takes to raise an alarm and inform all members when there are no faults.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Attempts a write that is too large and must change nothing.</summary>
     /// <param name="server">The server to send it to.</param>
@@ -48,14 +48,14 @@ internal sealed class QuotaProbe(long quotaBytes, TimeProvider clock, Action<Law
 
         async Task HearAsync(CallInvoker other, AlarmMember expected)
         {
-            for (var waited = TimeSpan.Zero; waited < Longest; waited += LookEvery)
+            for (var waited = TimeSpan.Zero; waited < Longest; waited += PollInterval)
             {
                 if ((await ListAsync(other, AlarmType.Nospace))?.Contains(expected) == true)
                 {
                     return;
                 }
 
-                await Task.Delay(LookEvery, clock);
+                await Task.Delay(PollInterval, clock);
             }
 
             fail(Law.QuotaKept, $"A write was refused for its size, but the alarm {expected} was not raised.");

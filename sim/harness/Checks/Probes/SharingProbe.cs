@@ -35,7 +35,7 @@ internal sealed class SharingProbe(
     /// <summary>Runs the probe with a client.</summary>
     public async Task RunAsync(SimClient client)
     {
-        var draw = new WorkloadDrawer(choices, ChoiceKind.Entropy);
+        var draw = new WorkloadRandom(choices, ChoiceKind.Entropy);
         var (first, second) = (Draw(draw), Draw(draw) with { RestMs = RestMs });
         foreach (var watch in new[] { first, second })
         {
@@ -104,7 +104,7 @@ internal sealed class SharingProbe(
         return true;
     }
 
-    private static WatchStep Draw(WorkloadDrawer draw) =>
+    private static WatchStep Draw(WorkloadRandom draw) =>
         new(draw.Below("key", EdgeCaseKeys.Count + KeysMax) - EdgeCaseKeys.Count, 1 + draw.Below("width", 3), Back: 0)
         {
             PrevKv = draw.Chance("prev", 30),

@@ -44,7 +44,7 @@ internal sealed class LibraryCalls(VigilClient client)
         LeaseRevokeRequest revoke => new LeaseRevokeResponse(
             (await client.RevokeLeaseAsync(revoke.Id, stop)).Header.Revision),
         LeaseKeepAliveRequest keep => ModelMapping.FromApi(await client.KeepLeaseAliveOnceAsync(keep.Id, stop)),
-        _ => throw Invariant.Unreachable("Every request is covered."),
+        _ => throw Invariant.Unreachable("Unknown request."),
     };
 
     private static async Task<Response> AnswerAsync<T>(Task<T> call, Func<T, Response> translate) =>

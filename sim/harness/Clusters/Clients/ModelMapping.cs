@@ -146,7 +146,7 @@ internal static class ModelMapping
                 request.Value = ToApi(compare.Value);
                 break;
             default:
-                throw Invariant.Unreachable("Every target is covered.");
+                throw Invariant.Unreachable("Unknown target.");
         }
 
         return request;
@@ -158,7 +158,7 @@ internal static class ModelMapping
         DeleteRangeRequest delete => new Api.RequestOp { RequestDeleteRange = ToApi(delete) },
         RangeRequest range => new Api.RequestOp { RequestRange = ToApi(range) },
         TxnRequest txn => new Api.RequestOp { RequestTxn = ToApi(txn) },
-        _ => throw Invariant.Unreachable("Every request is covered."),
+        _ => throw Invariant.Unreachable("Unknown request."),
     };
 
     private static Response FromApi(Api.ResponseOp response) => response.ResponseCase switch

@@ -207,15 +207,15 @@ internal sealed class SimClient
                 break;
             case RevokeStep or StopWatchStep or KeepStep:
                 break;
-            case MoveLeaderStep or AlarmStep or HashStep or LookStep:
+            case MoveLeaderStep or AlarmStep or HashStep or StatusStep:
                 await (_operator
-                    ?? throw Invariant.Unreachable("Only operators have such steps.")).TakeAsync(step, _newest);
+                    ?? throw Invariant.Unreachable("The client is not an operator.")).TakeAsync(step, _newest);
                 break;
             case PauseStep pause:
                 await ReaderPauses.YieldAsync(pause.Steps);
                 break;
             default:
-                throw Invariant.Unreachable("Every step is covered.");
+                throw Invariant.Unreachable("Unknown step.");
         }
     }
 

@@ -28,7 +28,7 @@ internal sealed class SimInspector(
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     /// <summary>Performs one check. A server that does not respond in time is not judged.</summary>
-    public async Task LookAsync(LookStep step)
+    public async Task CheckAsync(StatusStep step)
     {
         var member = step.Member % servers.Names.Count;
         var server = network.Connect(process, servers.Names[member]);
@@ -38,14 +38,14 @@ internal sealed class SimInspector(
         {
             await (step.What switch
             {
-                LookAt.Status => LookAtStatusAsync(new Api.Maintenance.MaintenanceClient(server), member, options),
-                LookAt.Members => LookAtMembersAsync(new Api.Cluster.ClusterClient(server), member, options),
-                LookAt.Leases => LookAtLeasesAsync(new Api.Lease.LeaseClient(server), member, options),
-                LookAt.Lease => LookAtLeaseAsync(
+                StatusKind.Status => CheckStatusAsync(new Api.Maintenance.MaintenanceClient(server), member, options),
+                StatusKind.Members => CheckMembersAsync(new Api.Cluster.ClusterClient(server), member, options),
+                StatusKind.Leases => CheckLeasesAsync(new Api.Lease.LeaseClient(server), member, options),
+                StatusKind.Lease => CheckLeaseAsync(
                     new Api.Lease.LeaseClient(server), member, leases.Find(step.Lease), options),
-                LookAt.Snapshot => LookAtSnapshotAsync(patience.Token),
-                LookAt.Room => DefragmentAsync(new Api.Maintenance.MaintenanceClient(server), options),
-                _ => throw Invariant.Unreachable("Every look is covered."),
+                StatusKind.Snapshot => CheckSnapshotAsync(patience.Token),
+                StatusKind.Room => DefragmentAsync(new Api.Maintenance.MaintenanceClient(server), options),
+                _ => throw Invariant.Unreachable("Unknown kind of status."),
             });
         }
         catch (RpcException failure) when (!Api.BrokenConnection.Ended(failure))
@@ -58,7 +58,7 @@ internal sealed class SimInspector(
         }
     }
 
-    private async Task LookAtStatusAsync(Api.Maintenance.MaintenanceClient server, int member, CallOptions options)
+    private async Task CheckStatusAsync(Api.Maintenance.MaintenanceClient server, int member, CallOptions options)
     {
         using var call = server.StatusAsync(new Api.StatusRequest(), options);
         var status = await call.ResponseAsync;
@@ -71,7 +71,7 @@ internal sealed class SimInspector(
         Check(status.Leader == 0 || !status.Errors.Contains(Api.EtcdErrors.NoLeader.Message), status);
     }
 
-    private async Task LookAtMembersAsync(Api.Cluster.ClusterClient server, int member, CallOptions options)
+    private async Task CheckMembersAsync(Api.Cluster.ClusterClient server, int member, CallOptions options)
     {
         using var call = server.MemberListAsync(new Api.MemberListRequest(), options);
         var list = await call.ResponseAsync;
@@ -96,7 +96,7 @@ internal sealed class SimInspector(
         }
     }
 
-    private async Task LookAtLeasesAsync(Api.Lease.LeaseClient server, int member, CallOptions options)
+    private async Task CheckLeasesAsync(Api.Lease.LeaseClient server, int member, CallOptions options)
     {
         using var call = server.LeaseLeasesAsync(new Api.LeaseLeasesRequest(), options);
         var list = await call.ResponseAsync;
@@ -105,7 +105,7 @@ internal sealed class SimInspector(
         Check(list.Leases.Select(lease => lease.ID).Distinct().Count() == list.Leases.Count, list);
     }
 
-    private async Task LookAtLeaseAsync(Api.Lease.LeaseClient server, int member, long id, CallOptions options)
+    private async Task CheckLeaseAsync(Api.Lease.LeaseClient server, int member, long id, CallOptions options)
     {
         using var call = server.LeaseTimeToLiveAsync(new Api.LeaseTimeToLiveRequest { ID = id, Keys = true }, options);
         var lease = await call.ResponseAsync;
@@ -128,7 +128,7 @@ internal sealed class SimInspector(
     private static bool IsGrantOf(long granted, IReadOnlySet<long> requested) => requested.Contains(granted)
         || (granted <= GraceMax && requested.Any(seconds => seconds < granted));
 
-    private async Task LookAtSnapshotAsync(CancellationToken stop)
+    private async Task CheckSnapshotAsync(CancellationToken stop)
     {
         var content = new List<byte>();
         var left = new List<(int Length, ulong Remaining)>();

@@ -29,7 +29,7 @@ internal sealed class SimOperator(
     /// <param name="newest">The newest revision that the client knows.</param>
     public Task TakeAsync(ScriptStep step, long newest) => step switch
     {
-        LookStep look => inspector.LookAsync(look),
+        StatusStep look => inspector.CheckAsync(look),
         MoveLeaderStep move => moveLeader(move.Member),
         AlarmStep { Act: AlarmAct.DisarmAll } => DisarmAllAsync(),
         AlarmStep alarm => ChangeAsync(
@@ -42,7 +42,7 @@ internal sealed class SimOperator(
             servers.IdOf(alarm.Member),
             alarm.IsCorrupt ? Api.AlarmType.Corrupt : Api.AlarmType.Nospace),
         HashStep hash => HashAsync(hash.Member % servers.Names.Count, hash.Back == 0 ? 0 : newest - hash.Back),
-        _ => throw Invariant.Unreachable("Every step of an operator is covered."),
+        _ => throw Invariant.Unreachable("Unknown step of an operator."),
     };
 
     private async Task DisarmAllAsync()

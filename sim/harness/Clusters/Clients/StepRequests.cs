@@ -101,7 +101,7 @@ internal sealed class StepRequests(
         DeleteStep delete => Of(delete),
         GetStep get => Of(get),
         TxnStep inner => Of(inner),
-        _ => throw Seams.Invariant.Unreachable("Transactions are drawn of these."),
+        _ => throw Seams.Invariant.Unreachable("A transaction has a step of another kind."),
     };
 
     private Compare Of(ComparedRange compared)

@@ -10,7 +10,7 @@ namespace Vigil.Sim.Harness.Clusters.Servers;
 /// </remarks>
 internal sealed class IdleWait(ClusterHost cluster, SimNetwork network, TimeProvider clock, int lastingLeases = 0)
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The tasks that an idle member runs.</summary>
     private static readonly HashSet<string> Lasting =
@@ -27,10 +27,10 @@ internal sealed class IdleWait(ClusterHost cluster, SimNetwork network, TimeProv
     public async Task WaitAsync(TimeSpan lasts, TimeSpan longest)
     {
         var calm = TimeSpan.Zero;
-        for (var waited = TimeSpan.Zero; calm < lasts && waited < longest; waited += LookEvery)
+        for (var waited = TimeSpan.Zero; calm < lasts && waited < longest; waited += PollInterval)
         {
-            await Task.Delay(LookEvery, clock);
-            calm = HasSettled() ? calm + LookEvery : TimeSpan.Zero;
+            await Task.Delay(PollInterval, clock);
+            calm = HasSettled() ? calm + PollInterval : TimeSpan.Zero;
         }
     }
 

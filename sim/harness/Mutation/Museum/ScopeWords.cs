@@ -40,7 +40,7 @@ internal static class ScopeWords
         words.AddRange(added.Hashes > by.Hashes ? ["more hashes"] : []);
         words.AddRange(added.Members > by.Members ? ["more membership changes"] : []);
         words.AddRange(added.Watches > by.Watches ? ["more raw streams"] : []);
-        words.AddRange(added.Keeps > by.Keeps ? ["more automatic compaction"] : []);
+        words.AddRange(added.AutoCompaction > by.AutoCompaction ? ["more automatic compaction"] : []);
         words.AddRange(added.Checkpoints > by.Checkpoints ? ["more checkpoints of leases"] : []);
         return string.Join("; ", words);
     }

@@ -19,7 +19,7 @@ internal static class ShrunkStory
         var lines = run switch
         {
             { System: { } system } => OfSystem(system, isOver),
-            { Raft: { } raft } => RaftFailure.Shrink(raft, ScoredRun.RaftAlone, raft.Violations[0].Law, isOver).Story,
+            { Raft: { } raft } => RaftFailure.Shrink(raft, ScoredRun.RaftAlone, raft.Violations[0].Law, isOver).Trace,
             _ => [],
         };
         return lines.Count <= LinesMax ? lines : [.. lines.Take(LinesMax), $"… {lines.Count - LinesMax:n0} more lines"];
@@ -37,6 +37,6 @@ internal static class ShrunkStory
             // With a mutant, smaller executions may end with any exception. Keep the last one that broke the law.
         }
 
-        return [.. Story.Write(smallest), $"{smallest.Violations[0]}"];
+        return [.. HistoryTrace.Write(smallest), $"{smallest.Violations[0]}"];
     }
 }

@@ -49,7 +49,7 @@ internal static class Explanation
             Target = CausalPast.Target(kept, report),
             Story =
             [
-                .. Story.Lines(report).Select(
+                .. HistoryTrace.Lines(report).Select(
                     line => new PageLine(line.Number, line.Who, line.What, line.IsMarked, momentOf[line.Seq])),
             ],
             Faults = FaultsOf(report.History, momentOf, kept.Count),

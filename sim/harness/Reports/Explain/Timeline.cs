@@ -97,12 +97,12 @@ internal sealed class Timeline
             foreach (var item in watch.Items)
             {
                 var place = _log.History[item.Seq];
-                var text = $"watch {watch.Id} {Story.Describe(item)}";
+                var text = $"watch {watch.Id} {HistoryTrace.Describe(item)}";
                 Add(place, Moment.At(place, MomentKind.Delivered, lane, text) with
                 {
                     Keys = keys,
                     WatchId = watch.Id,
-                    IsBroken = Story.IsAbout(_report.Violations, watch, item),
+                    IsBroken = HistoryTrace.IsAbout(_report.Violations, watch, item),
                 });
             }
         }

@@ -84,7 +84,7 @@ internal sealed class WatchComparison
     private void Take(WatchItem item)
     {
         var moment = _momentOf[item.Seq];
-        var isBroken = Story.IsAbout(_report.Violations, _watch, item);
+        var isBroken = HistoryTrace.IsAbout(_report.Violations, _watch, item);
         switch (item)
         {
             case WatchEvents events:
@@ -116,7 +116,7 @@ internal sealed class WatchComparison
                 break;
             default:
                 var law = isBroken ? BrokenLaw(item).Name : "";
-                Add("ended", LastDelivered, Story.Describe(item), moment, law, isBroken);
+                Add("ended", LastDelivered, HistoryTrace.Describe(item), moment, law, isBroken);
                 break;
         }
     }

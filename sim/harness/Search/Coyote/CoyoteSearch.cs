@@ -8,7 +8,7 @@ using Vigil.Sim.Strategies;
 namespace Vigil.Sim.Harness.Search.Coyote;
 
 /// <summary>
-/// Tier B: every execution is an iteration of Coyote's testing engine, and Coyote makes every choice.
+/// Every execution is an iteration of Coyote's testing engine, and Coyote makes every choice.
 /// </summary>
 /// <remarks>
 /// The scheduler is still Vigil's, so Coyote sees a single operation that requests integers. Only strategies that

@@ -22,7 +22,7 @@ internal sealed record SweepDocument(
     List<SweepDocument.FailurePart> Failures,
     SortedDictionary<string, long> Behaviours,
     SortedDictionary<string, long> Situations,
-    CoverageCounts? Stop = null)
+    CoverageEstimates? Stop = null)
 {
     /// <summary>The CPU time; 0 in files of builds that did not measure it.</summary>
     public TimeSpan Cpu { get; init; }
@@ -52,7 +52,8 @@ internal sealed record SweepDocument(
                 Volume = counts.Volume,
             },
             answer.Elapsed,
-            Sorted(Enum.GetValues<Mark>().Select(mark => KeyValuePair.Create(mark.ToString(), answer.Marks[mark]))),
+            Sorted(Enum.GetValues<CoveragePoint>().Select(
+                point => KeyValuePair.Create(point.ToString(), answer.Coverage[point]))),
             answer.Broken,
             [.. answer.Failures.Select(failure => new FailurePart(
                 $"0x{failure.Seed:x}", failure.Law, failure.Message, failure.Schedule))],
@@ -72,7 +73,7 @@ internal sealed record SweepDocument(
         var shard = Shard is null ? null : Sweeps.Shard.Parse($"{Shard.Index}/{Shard.Of}");
         Demand(shard is not null, "its shard number is invalid");
         Demand(Sweep.Executions >= 1, "its sweep has no executions");
-        var strategy = ToName<Strategy>(Sweep.Strategy);
+        var strategy = ToName<Strategy>("strategy", Sweep.Strategy);
         var plan = new SweepPlan(
             ToNumber(Sweep.FirstSeed), Sweep.Executions, strategy, Sweep.Mutant, Sorted(Sweep.Build))
         {
@@ -117,8 +118,8 @@ internal sealed record SweepDocument(
         };
         foreach (var (name, times) in Marks)
         {
-            Demand(times >= 0, $"mark {name} has the count {times}");
-            answer.Marks.Reach(ToName<Mark>(name), times);
+            Demand(times >= 0, $"coverage point {name} has the count {times}");
+            answer.Coverage.Reach(ToName<CoveragePoint>("coverage point", name), times);
         }
 
         foreach (var (law, times) in Broken)
@@ -169,11 +170,11 @@ internal sealed record SweepDocument(
         return sorted;
     }
 
-    private static T ToName<T>(string text)
+    private static T ToName<T>(string what, string text)
         where T : struct, Enum
     {
         // Compare names, because Enum.Parse would accept numbers too.
-        Demand(Enum.GetNames<T>().Contains(text), $"this build knows no {typeof(T).Name.ToLowerInvariant()} '{text}'");
+        Demand(Enum.GetNames<T>().Contains(text), $"this build knows no {what} '{text}'");
         return Enum.Parse<T>(text);
     }
 

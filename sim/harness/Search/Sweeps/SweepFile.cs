@@ -37,7 +37,7 @@ internal static class SweepFile
     public static byte[] WriteMerged(SweepPlan plan, SweepTotals answer) =>
         Write(SweepDocument.Of(MergedKind, Format, plan, null, answer) with
         {
-            Stop = CoverageCounts.Of(answer.ToStop(plan.Strategy)),
+            Stop = CoverageEstimates.Of(answer.ToStop(plan.Strategy)),
         });
 
     /// <summary>Parses a shard's results.</summary>

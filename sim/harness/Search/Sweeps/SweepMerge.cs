@@ -61,7 +61,7 @@ internal sealed class SweepMerge(bool isPartialAllowed)
     {
         if (part.Shard.Index <= _last)
         {
-            throw new InvalidOperationException("Shards are joined in order.");
+            throw new InvalidOperationException("A shard was merged out of order.");
         }
 
         _first ??= part;

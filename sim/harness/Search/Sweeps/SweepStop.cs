@@ -5,7 +5,7 @@ namespace Vigil.Sim.Harness.Search.Sweeps;
 
 /// <summary>Estimates of whether a sweep can stop.</summary>
 /// <param name="Behaviours">The estimate for executions classified by their happens-before order.</param>
-/// <param name="Situations">The estimate for executions classified by the marks they reached.</param>
+/// <param name="Situations">The estimate for executions classified by the coverage points they reached.</param>
 /// <param name="Learns">
 /// True when executions were chosen based on previous ones. The estimates assume independence and are then only
 /// hints.

@@ -14,8 +14,8 @@ internal sealed class SweepTotals
     /// <summary>The totals.</summary>
     public SweepCounts Counts { get; set; }
 
-    /// <summary>The marks that were reached.</summary>
-    public Marks Marks { get; } = new();
+    /// <summary>The coverage points that were reached.</summary>
+    public CoverageCounts Coverage { get; } = new();
 
     /// <summary>The number of executions that broke each law, by name; laws that always held are omitted.</summary>
     public SortedDictionary<string, long> Broken { get; } = new(StringComparer.Ordinal);
@@ -27,7 +27,7 @@ internal sealed class SweepTotals
     public Dictionary<ulong, long> Behaviours { get; } = [];
 
     /// <summary>
-    /// The number of executions that reached each combination of marks; see <see cref="ExecutionReport.Situation"/>.
+    /// The number of executions by the coverage points they reached; see <see cref="ExecutionReport.Situation"/>.
     /// </summary>
     public Dictionary<ulong, long> Situations { get; } = [];
 
@@ -56,7 +56,7 @@ internal sealed class SweepTotals
     public void Add(ExecutionReport report, FoundFailure? failure)
     {
         Counts = Counts.Plus(SweepCounts.Of(report));
-        Marks.Add(report.Marks);
+        Coverage.Add(report.Coverage);
         if (failure is not null)
         {
             Failures.Add(failure);
@@ -77,7 +77,7 @@ internal sealed class SweepTotals
         Counts = Counts.Plus(next.Counts);
         Elapsed += next.Elapsed;
         Cpu += next.Cpu;
-        Marks.Add(next.Marks);
+        Coverage.Add(next.Coverage);
         var kept = Failures.CountBy(failure => failure.Law).ToDictionary(StringComparer.Ordinal);
         foreach (var failure in next.Failures)
         {

@@ -26,7 +26,7 @@ internal sealed class ResponseFaults(SimProcess process, Func<string, int, int> 
         StatusCode.ResourceExhausted, StatusCode.OutOfRange, StatusCode.Unimplemented,
     ];
 
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly SortedDictionary<string, StatusCode> _said = new(StringComparer.Ordinal);
 
@@ -95,7 +95,7 @@ internal sealed class ResponseFaults(SimProcess process, Func<string, int, int> 
     {
         while (Odds > 0)
         {
-            await Task.Delay(LookEvery, process.Clock, left);
+            await Task.Delay(PollInterval, process.Clock, left);
         }
     }
 

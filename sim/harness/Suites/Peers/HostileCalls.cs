@@ -22,7 +22,7 @@ internal static class HostileCalls
             0 => (nameof(Peer.PeerClient.RenewLease), new LeaseCall { Cluster = elsewhere, Id = 1 }.ToByteArray()),
             1 => (nameof(Peer.PeerClient.FindLease), new LeaseCall { Cluster = elsewhere, Id = 1 }.ToByteArray()),
             2 => (nameof(Peer.PeerClient.Promote), new PromoteCall { Cluster = elsewhere, Id = 1 }.ToByteArray()),
-            _ => throw Invariant.Unreachable("Every case is covered."),
+            _ => throw Invariant.Unreachable("Unknown case."),
         };
     }
 }

@@ -61,7 +61,7 @@ internal static class HostileNumbers
             known,
             message => message.Entries.Add(Entry(known.Term, known.Committed + 1)),
             Entry(known.Term - 1, known.Committed + 2)),
-        _ => throw Invariant.Unreachable("Every case is covered."),
+        _ => throw Invariant.Unreachable("Unknown case."),
     };
 
     private static RaftMessage Append(ObservedTraffic known, Action<RaftMessage> wrong, RaftEntry? entry = null) =>

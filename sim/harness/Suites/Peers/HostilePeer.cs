@@ -88,7 +88,7 @@ internal sealed class HostilePeer(
 
     private Task SendAsync(MemberHost victim, ObservedTraffic known, CancellationToken stop)
     {
-        var tap = network.Tap ?? throw Invariant.Unreachable("A listener exists when this fault is drawn.");
+        var tap = network.Tap ?? throw Invariant.Unreachable("The network has no wiretap.");
         var hasSecret = cluster.HasSecret;
         return process.Next("hostile.way", hasSecret ? 4 : 3) switch
         {
@@ -156,7 +156,7 @@ internal sealed class HostilePeer(
             MessageKind.Append, known.Leader, known.Term, message => message.Index = long.MinValue),
         Forgery.ReadOfTomorrow => known.Of(
             MessageKind.HeartbeatReply, known.Other, known.Term, message => message.Context = long.MaxValue),
-        _ => throw Invariant.Unreachable("Every case is covered."),
+        _ => throw Invariant.Unreachable("Unknown case."),
     };
 
     private static RaftEntry EntryOf(long term, long index, EntryKind kind, byte[] data) => new()

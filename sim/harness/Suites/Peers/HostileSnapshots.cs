@@ -49,7 +49,7 @@ internal static class HostileSnapshots
         14 => Send(known, static head => head.Size = -1),
         15 => Send(known, static head => head.Size = long.MaxValue),
         16 => Send(known, static head => head.Size--),
-        _ => throw Invariant.Unreachable("Every case is covered."),
+        _ => throw Invariant.Unreachable("Unknown case."),
     };
 
     private static byte[][] Send(ObservedTraffic known, Action<SnapshotChunk> wrong, byte[]? data = null)

@@ -221,7 +221,7 @@ internal sealed class RaftBench : IEntropy
     public void Compact(ulong id, long keepFrom)
     {
         var (member, node) = (_members[id], this[id]);
-        var term = node.Log.TermAt(member.State.Index) ?? throw Invariant.Unreachable("An applied entry has a term.");
+        var term = node.Log.TermAt(member.State.Index) ?? throw Invariant.Unreachable("An applied entry has no term.");
         var snapshot = new Snapshot(member.State.Index, term, node.Conf, member.State.Write());
         member.Disk.Compact(node, snapshot, keepFrom);
     }

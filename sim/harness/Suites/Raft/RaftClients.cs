@@ -67,7 +67,7 @@ internal sealed class RaftClients(RaftCluster cluster)
                 node.Campaign();
                 break;
             default:
-                throw Invariant.Unreachable("Every act is covered.");
+                throw Invariant.Unreachable("Unknown act.");
         }
     }
 
@@ -85,13 +85,13 @@ internal sealed class RaftClients(RaftCluster cluster)
         cluster.Log($"n{node.Id} gets {count} proposal{(count == 1 ? "" : "s")}");
         if (!node.Propose(commands))
         {
-            cluster.Oracle.Reach(RaftMark.ProposalDropped);
+            cluster.Oracle.Reach(RaftCoveragePoint.ProposalDropped);
         }
 
         if (node.Role == RaftRole.Leader
             && cluster.Members.Any(other => node.ProgressOf(other.Id)?.Inflights.IsFull == true))
         {
-            cluster.Oracle.Reach(RaftMark.WindowFull);
+            cluster.Oracle.Reach(RaftCoveragePoint.WindowFull);
         }
     }
 
@@ -100,7 +100,7 @@ internal sealed class RaftClients(RaftCluster cluster)
         cluster.Log($"n{node.Id} gets a read request");
         if (RaftMachines.IsPostponing(node))
         {
-            cluster.Oracle.Reach(RaftMark.ReadPostponed);
+            cluster.Oracle.Reach(RaftCoveragePoint.ReadPostponed);
         }
 
         var number = member.ReadNumbers.Next();
@@ -139,6 +139,6 @@ internal sealed class RaftClients(RaftCluster cluster)
         var keepFrom = snapshot.Index + 1 - cluster.Draw(ChoiceKind.Workload, "raft.keep", [4, 2, 1]);
         cluster.Log($"n{node.Id} takes a {snapshot} and keeps entries from {keepFrom}");
         member.Disk.Compact(node, snapshot, keepFrom);
-        cluster.Oracle.Reach(RaftMark.Compacted);
+        cluster.Oracle.Reach(RaftCoveragePoint.Compacted);
     }
 }

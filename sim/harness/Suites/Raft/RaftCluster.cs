@@ -9,7 +9,7 @@ namespace Vigil.Sim.Harness.Suites.Raft;
 /// <summary>The state that the parts of a <see cref="RaftWorld"/> share, and the source of their choices.</summary>
 internal sealed class RaftCluster : IEntropy
 {
-    private readonly List<string> _story = [];
+    private readonly List<string> _trace = [];
     private RandomWalk? _chance;
 
     /// <param name="choices">Makes all decisions.</param>
@@ -49,7 +49,7 @@ internal sealed class RaftCluster : IEntropy
     public bool IsOver { get; private set; }
 
     /// <summary>The events, line by line, if the scope records them.</summary>
-    public IReadOnlyList<string> Story => _story;
+    public IReadOnlyList<string> Trace => _trace;
 
     public IEnumerable<RaftMember> Up => Members.Where(member => member.Node is not null);
 
@@ -70,12 +70,12 @@ internal sealed class RaftCluster : IEntropy
         try
         {
             action();
-            if (member.Node is { } node && Oracle.Look(node))
+            if (member.Node is { } node && Oracle.Observe(node))
             {
                 Log($"  n{node.Id} leads term {node.Term}");
                 if (member.TransferTerm == node.Term)
                 {
-                    Oracle.Reach(RaftMark.TransferDone);
+                    Oracle.Reach(RaftCoveragePoint.TransferDone);
                 }
             }
         }
@@ -89,9 +89,9 @@ internal sealed class RaftCluster : IEntropy
 
     public void Log([InterpolatedStringHandlerArgument("")] ref RaftLine line)
     {
-        if (Scope.KeepsStory)
+        if (Scope.KeepsTrace)
         {
-            _story.Add(line.ToStringAndClear());
+            _trace.Add(line.ToStringAndClear());
         }
     }
 

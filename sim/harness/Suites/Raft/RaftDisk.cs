@@ -95,7 +95,7 @@ internal sealed class RaftDisk
                 _entries.Add(entry);
                 break;
             default:
-                throw Invariant.Unreachable("Nothing else is written.");
+                throw Invariant.Unreachable("A write is of an unknown kind.");
         }
     }
 }

@@ -8,24 +8,24 @@ namespace Vigil.Sim.Harness.Suites.Raft;
 /// <param name="Choices">The choices, in order.</param>
 /// <param name="Hash">A hash of the choices, the messages and the final state.</param>
 /// <param name="Violations">The violations, at most one per law, in order of occurrence.</param>
-/// <param name="Marks">How often each <see cref="RaftMark"/> was reached.</param>
+/// <param name="Coverage">How often each <see cref="RaftCoveragePoint"/> was reached.</param>
 /// <param name="Steps">The number of steps.</param>
 /// <param name="Elections">The number of terms in which there was a leader.</param>
 /// <param name="HealingTicks">
 /// The number of ticks that the cluster needed to converge after all faults were healed.
 /// </param>
-/// <param name="Story">The events; empty unless the scope records them.</param>
+/// <param name="Trace">The events; empty unless the scope records them.</param>
 internal sealed record RaftReport(
     IReadOnlyList<Choice> Choices,
     ulong Hash,
     IReadOnlyList<RaftViolation> Violations,
-    IReadOnlyList<int> Marks,
+    IReadOnlyList<int> Coverage,
     int Steps,
     int Elections,
     int HealingTicks,
-    IReadOnlyList<string> Story) : IExecution
+    IReadOnlyList<string> Trace) : IExecution
 {
-    /// <summary>The steps, each of which is a line of the story; then the choices other than 0.</summary>
+    /// <summary>The steps, each of which is a line of the trace; then the choices other than 0.</summary>
     public (int, int) Size => (Steps, Choices.Count(static choice => choice.Value > 0));
 
     /// <summary>Whether the given law, or any law, was broken.</summary>

@@ -6,20 +6,20 @@ using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Harness.Suites.Raft;
 
-/// <summary>Formats a failure: the law, the shortest story found, and the command to replay it.</summary>
+/// <summary>Formats a failure: the law, the shortest trace found, and the command to replay it.</summary>
 internal static class RaftFailure
 {
     private const int ShrinkMax = 3_000;
 
-    /// <summary>Limits the story, because a cluster that never settles repeats itself indefinitely.</summary>
+    /// <summary>Limits the trace, because a cluster that never settles repeats itself indefinitely.</summary>
     private const int LinesMax = 2_000;
 
-    /// <summary>Shrinks an execution while the same law stays broken, and records the story of the result.</summary>
+    /// <summary>Shrinks an execution while the same law stays broken, and records the trace of the result.</summary>
     public static RaftReport Shrink(RaftReport failure, RaftScope scope, RaftLaw law, Func<bool>? isOver = null)
     {
         var limits = new ShrinkLimits { ExecutionsMax = ShrinkMax, IsOver = isOver };
         var smallest = new Shrinker<RaftReport>(failure, Fails, limits).Shrink();
-        return RaftSweep.Replay(smallest.Choices, scope with { KeepsStory = true });
+        return RaftSweep.Replay(smallest.Choices, scope with { KeepsTrace = true });
 
         RaftReport? Fails(RaftReport _, IChooser chooser)
         {
@@ -45,7 +45,7 @@ internal static class RaftFailure
         text.Append(CultureInfo.InvariantCulture, $"        seed 0x{seed:x}, {failure.Choices.Count} choices, ");
         text.Append(CultureInfo.InvariantCulture, $"shrunk to {report.Choices.Count}\n\n");
         var number = 0;
-        foreach (var line in report.Story)
+        foreach (var line in report.Trace)
         {
             number++;
             if (number <= LinesMax || line.StartsWith("BROKEN", StringComparison.Ordinal))

@@ -81,7 +81,7 @@ internal sealed class RaftFaults(RaftCluster cluster, RaftMachines machines)
                 {
                     cluster.Log($"messages from n{member.Id} to n{other.Id} are lost from now on");
                     cluster.Network.Block(member.Id, other.Id);
-                    cluster.Oracle.Reach(RaftMark.OneWay);
+                    cluster.Oracle.Reach(RaftCoveragePoint.OneWay);
                 }
 
                 break;
@@ -110,7 +110,7 @@ internal sealed class RaftFaults(RaftCluster cluster, RaftMachines machines)
 
                 break;
             default:
-                throw Invariant.Unreachable("Every failure is covered.");
+                throw Invariant.Unreachable("Unknown fault.");
         }
     }
 
@@ -135,7 +135,7 @@ internal sealed class RaftFaults(RaftCluster cluster, RaftMachines machines)
 
         var isMuted = cluster.Choose(ChoiceKind.Fault, "raft.hears", 3) == 2;
         cluster.Log($"n{member.Id} is {(isMuted ? "unable to send" : "partitioned")}");
-        cluster.Oracle.Reach(isMuted ? RaftMark.OneWay : RaftMark.Isolated);
+        cluster.Oracle.Reach(isMuted ? RaftCoveragePoint.OneWay : RaftCoveragePoint.Isolated);
         foreach (var other in cluster.Members.Where(other => other != member))
         {
             cluster.Network.Block(member.Id, other.Id);
@@ -153,7 +153,7 @@ internal sealed class RaftFaults(RaftCluster cluster, RaftMachines machines)
         bool IsLeft(RaftMember member) => ((sides >> (int)(member.Id - 1)) & 1) == 1;
         cluster.Log($"the network is partitioned: {Names(cluster.Members.Where(IsLeft))} and "
             + $"{Names(cluster.Members.Where(one => !IsLeft(one)))}");
-        cluster.Oracle.Reach(RaftMark.Split);
+        cluster.Oracle.Reach(RaftCoveragePoint.Split);
         foreach (var one in cluster.Members)
         {
             foreach (var other in cluster.Members.Where(other => IsLeft(other) != IsLeft(one)))

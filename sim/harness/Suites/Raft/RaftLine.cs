@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Vigil.Sim.Harness.Suites.Raft;
 
-/// <summary>A line of a story that is only formatted if the story is recorded.</summary>
+/// <summary>A line of a trace that is only formatted if the trace is recorded.</summary>
 [InterpolatedStringHandler]
 internal ref struct RaftLine
 {
@@ -10,7 +10,7 @@ internal ref struct RaftLine
 
     public RaftLine(int literalLength, int formattedCount, RaftCluster cluster, out bool isWanted)
     {
-        isWanted = cluster.Scope.KeepsStory;
+        isWanted = cluster.Scope.KeepsTrace;
         _text = isWanted ? new DefaultInterpolatedStringHandler(literalLength, formattedCount) : default;
     }
 

@@ -56,7 +56,7 @@ internal sealed class RaftMachines(RaftCluster cluster)
             node.Tick();
             if (led && node.Role != RaftRole.Leader)
             {
-                cluster.Oracle.Reach(RaftMark.QuorumLost);
+                cluster.Oracle.Reach(RaftCoveragePoint.QuorumLost);
             }
         });
     }
@@ -111,17 +111,17 @@ internal sealed class RaftMachines(RaftCluster cluster)
 
             if (flight.IsCopy)
             {
-                cluster.Oracle.Reach(RaftMark.Duplicate);
+                cluster.Oracle.Reach(RaftCoveragePoint.Duplicate);
             }
 
             if (flight.WasHeld && message.Term > 0 && message.Term < node.Term)
             {
-                cluster.Oracle.Reach(RaftMark.LateMessage);
+                cluster.Oracle.Reach(RaftCoveragePoint.LateMessage);
             }
 
             if (message.Kind == MessageKind.ReadIndex && IsPostponing(node))
             {
-                cluster.Oracle.Reach(RaftMark.ReadPostponed);
+                cluster.Oracle.Reach(RaftCoveragePoint.ReadPostponed);
             }
 
             cluster.MessageBudget.Arrives(message, node.Log);
@@ -141,12 +141,12 @@ internal sealed class RaftMachines(RaftCluster cluster)
         var from = cluster.Find(message.From);
         if (message.Kind == MessageKind.InstallSnapshot)
         {
-            cluster.Oracle.Reach(RaftMark.SnapshotLost);
+            cluster.Oracle.Reach(RaftCoveragePoint.SnapshotLost);
             cluster.Guard(from, () => from.Node?.ReportSnapshot(message.To, arrived: false));
         }
         else if (message.Kind == MessageKind.Append && cluster.Choose(ChoiceKind.Fault, "raft.unreachable", 2) == 1)
         {
-            cluster.Oracle.Reach(RaftMark.Unreachable);
+            cluster.Oracle.Reach(RaftCoveragePoint.Unreachable);
             cluster.Guard(from, () => from.Node?.ReportUnreachable(message.To));
         }
     }
@@ -170,7 +170,7 @@ internal sealed class RaftMachines(RaftCluster cluster)
         Send(member, ready.Messages);
         if (crash == RaftCrash.BeforeWrite)
         {
-            cluster.Oracle.Reach(RaftMark.CrashBeforeWrite);
+            cluster.Oracle.Reach(RaftCoveragePoint.CrashBeforeWrite);
             Crash(member, "before it writes");
             return;
         }
@@ -183,7 +183,7 @@ internal sealed class RaftMachines(RaftCluster cluster)
 
         if (crash == RaftCrash.BeforeSync || (replaces && crash == RaftCrash.WhileReplacing))
         {
-            cluster.Oracle.Reach(replaces ? RaftMark.CrashWhileReplacing : RaftMark.CrashBeforeSync);
+            cluster.Oracle.Reach(replaces ? RaftCoveragePoint.CrashWhileReplacing : RaftCoveragePoint.CrashBeforeSync);
             Crash(member, "before it syncs");
             return;
         }
@@ -197,14 +197,14 @@ internal sealed class RaftMachines(RaftCluster cluster)
         if (ready.Snapshot is { } snapshot)
         {
             var state = RaftState.Read(snapshot.Data);
-            cluster.Oracle.Reach(RaftMark.SnapshotInstalled);
+            cluster.Oracle.Reach(RaftCoveragePoint.SnapshotInstalled);
             cluster.Oracle.Installed(member.Id, member.State, state);
             member.State = state;
         }
 
         if (crash == RaftCrash.BeforeSend)
         {
-            cluster.Oracle.Reach(RaftMark.CrashBeforeSend);
+            cluster.Oracle.Reach(RaftCoveragePoint.CrashBeforeSend);
             Crash(member, "before it sends");
             return;
         }
@@ -225,7 +225,7 @@ internal sealed class RaftMachines(RaftCluster cluster)
         var replaced = member.Disk.Write(ready, cluster.Settings.WritesCommits);
         if (replaced)
         {
-            cluster.Oracle.Reach(RaftMark.ConflictTruncated);
+            cluster.Oracle.Reach(RaftCoveragePoint.ConflictTruncated);
         }
 
         if (ready.MustSync)
@@ -264,7 +264,7 @@ internal sealed class RaftMachines(RaftCluster cluster)
         {
             if (left-- == 0)
             {
-                cluster.Oracle.Reach(RaftMark.CrashWhileApplying);
+                cluster.Oracle.Reach(RaftCoveragePoint.CrashWhileApplying);
                 Crash(member, "while it applies");
                 return false;
             }
@@ -290,7 +290,7 @@ internal sealed class RaftMachines(RaftCluster cluster)
             cluster.Oracle.Acknowledged(node, entry);
             if (node.Role != RaftRole.Leader)
             {
-                cluster.Oracle.Reach(RaftMark.ForwardedAcknowledged);
+                cluster.Oracle.Reach(RaftCoveragePoint.ForwardedAcknowledged);
             }
         }
     }
@@ -305,17 +305,17 @@ internal sealed class RaftMachines(RaftCluster cluster)
 
         if (cluster.Up.Any(other => other.Node?.Term > node.Term))
         {
-            cluster.Oracle.Reach(RaftMark.ChangeDuringElection);
+            cluster.Oracle.Reach(RaftCoveragePoint.ChangeDuringElection);
         }
 
         if (change.Kind == ConfChangeKind.AddVoter && node.Conf.Learners.Contains(change.Node))
         {
-            cluster.Oracle.Reach(RaftMark.LearnerPromoted);
+            cluster.Oracle.Reach(RaftCoveragePoint.LearnerPromoted);
         }
 
         if (change.Kind == ConfChangeKind.Remove && change.Node == node.Id && node.Role == RaftRole.Leader)
         {
-            cluster.Oracle.Reach(RaftMark.LeaderRemoved);
+            cluster.Oracle.Reach(RaftCoveragePoint.LeaderRemoved);
         }
 
         node.ApplyConfChange(change);
@@ -330,7 +330,8 @@ internal sealed class RaftMachines(RaftCluster cluster)
             {
                 cluster.Log($"  n{member.Id} may serve read {read.Context} at {read.Index}");
                 cluster.Oracle.ReadAnswered(member.Id, read);
-                cluster.Oracle.Reach(node.Role == RaftRole.Leader ? RaftMark.ReadConfirmed : RaftMark.FollowerRead);
+                cluster.Oracle.Reach(
+                    node.Role == RaftRole.Leader ? RaftCoveragePoint.ReadConfirmed : RaftCoveragePoint.FollowerRead);
             }
         }
     }
@@ -341,13 +342,13 @@ internal sealed class RaftMachines(RaftCluster cluster)
         var kept = cluster.Choose(ChoiceKind.Fault, "raft.kept", unsynced + 1);
         if (kept > 0 && kept < unsynced)
         {
-            cluster.Oracle.Reach(RaftMark.TornWrite);
+            cluster.Oracle.Reach(RaftCoveragePoint.TornWrite);
         }
 
         cluster.Log($"  n{member.Id} crashes {when}; {kept} of {unsynced} unsynced writes survive");
         if (member.Reading.Count > 0)
         {
-            cluster.Oracle.Reach(RaftMark.ReadLost);
+            cluster.Oracle.Reach(RaftCoveragePoint.ReadLost);
         }
 
         member.Crash(kept);
@@ -356,7 +357,7 @@ internal sealed class RaftMachines(RaftCluster cluster)
     public void Restart(RaftMember member)
     {
         cluster.Log($"n{member.Id} restarts with {member.Disk.HardState}");
-        cluster.Oracle.Reach(RaftMark.Restarted);
+        cluster.Oracle.Reach(RaftCoveragePoint.Restarted);
         cluster.Guard(member, () => Start(member));
     }
 

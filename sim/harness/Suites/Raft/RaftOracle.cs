@@ -22,8 +22,8 @@ internal sealed class RaftOracle(Func<int> step, Action<RaftLaw> onBroken)
     /// <summary>The violations, at most one per law.</summary>
     public IReadOnlyList<RaftViolation> Violations => _violations;
 
-    /// <summary>How often each mark was reached.</summary>
-    public int[] Marks { get; } = new int[Enum.GetValues<RaftMark>().Length];
+    /// <summary>How often each coverage point was reached.</summary>
+    public int[] Coverage { get; } = new int[Enum.GetValues<RaftCoveragePoint>().Length];
 
     /// <summary>The highest index that any node knows to be committed.</summary>
     public long Committed { get; private set; }
@@ -31,7 +31,7 @@ internal sealed class RaftOracle(Func<int> step, Action<RaftLaw> onBroken)
     /// <summary>The number of terms that had a leader.</summary>
     public int Elections => _leaders.Count;
 
-    public void Reach(RaftMark mark) => Marks[(int)mark]++;
+    public void Reach(RaftCoveragePoint point) => Coverage[(int)point]++;
 
     public void Broken(RaftLaw law, string message)
     {
@@ -70,7 +70,7 @@ internal sealed class RaftOracle(Func<int> step, Action<RaftLaw> onBroken)
 
     /// <summary>Checks a node after any change to it.</summary>
     /// <returns>Whether it has just been elected.</returns>
-    public bool Look(RaftNode node)
+    public bool Observe(RaftNode node)
     {
         var seen = _seen[node.Id];
         var log = node.Log;
@@ -143,7 +143,7 @@ internal sealed class RaftOracle(Func<int> step, Action<RaftLaw> onBroken)
             if (_votes.Any(
                 vote => vote.Key.Term == message.Term && vote.Value == vote.Key.Voter && vote.Value != message.From))
             {
-                Reach(RaftMark.RivalCandidates);
+                Reach(RaftCoveragePoint.RivalCandidates);
             }
 
             Vote(message.From, message.Term, message.From);
@@ -154,11 +154,11 @@ internal sealed class RaftOracle(Func<int> step, Action<RaftLaw> onBroken)
         }
         else if (message is { Kind: MessageKind.PreVoteReply, Reject: true })
         {
-            Reach(RaftMark.PreVoteRefused);
+            Reach(RaftCoveragePoint.PreVoteRefused);
         }
         else if (message is { Kind: MessageKind.AppendReply, Reject: true })
         {
-            Reach(RaftMark.AppendRefused);
+            Reach(RaftCoveragePoint.AppendRefused);
         }
     }
 
@@ -247,7 +247,7 @@ internal sealed class RaftOracle(Func<int> step, Action<RaftLaw> onBroken)
 
         if (_leaders.Count > 0 && !_leaders.ContainsValue(node.Id))
         {
-            Reach(RaftMark.LeaderChanged);
+            Reach(RaftCoveragePoint.LeaderChanged);
         }
 
         _leaders[node.Term] = node.Id;

@@ -25,8 +25,8 @@ internal sealed record RaftScope
     /// <summary>Whether each node numbers its reads from 1 after a restart, which is a fault of the caller.</summary>
     public bool NumbersReadsFromOne { get; init; }
 
-    /// <summary>Whether to record the story.</summary>
-    public bool KeepsStory { get; init; }
+    /// <summary>Whether to record the trace.</summary>
+    public bool KeepsTrace { get; init; }
 }
 
 /// <summary>The main subject of the clients and faults in an execution.</summary>
@@ -167,7 +167,7 @@ internal sealed record RaftSettings
         RaftFocus.Rivals => [3, 0, 0, 0, 0, 6],
         RaftFocus.LateReads => [4, 6, 0, 0, 0, 0],
         RaftFocus.Handovers => [4, 0, 6, 5, 0, 0],
-        _ => throw Invariant.Unreachable("Every focus is covered."),
+        _ => throw Invariant.Unreachable("Unknown focus."),
     };
 }
 

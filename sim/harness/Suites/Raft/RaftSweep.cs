@@ -32,7 +32,7 @@ internal sealed record RaftSweepOptions
 /// <param name="Steps">The number of steps.</param>
 /// <param name="Elections">The number of terms in which there was a leader.</param>
 /// <param name="HealingTicksMax">The maximum number of ticks that a cluster needed to converge.</param>
-/// <param name="Marks">How often each mark was reached.</param>
+/// <param name="Coverage">How often each coverage point was reached.</param>
 /// <param name="Elapsed">The real time that it took.</param>
 /// <param name="Failure">The first execution that broke a law; null when all held.</param>
 /// <param name="FailureSeed">The seed of that execution.</param>
@@ -41,7 +41,7 @@ internal sealed record RaftSweepResult(
     long Steps,
     long Elections,
     int HealingTicksMax,
-    IReadOnlyList<long> Marks,
+    IReadOnlyList<long> Coverage,
     TimeSpan Elapsed,
     RaftReport? Failure,
     ulong FailureSeed);
@@ -59,7 +59,7 @@ internal static class RaftSweep
     public static RaftSweepResult Run(
         RaftSweepOptions options, TimeProvider time, Action<int>? onProgress = null, IWorkers? workers = null)
     {
-        var marks = new long[Enum.GetValues<RaftMark>().Length];
+        var coverage = new long[Enum.GetValues<RaftCoveragePoint>().Length];
         var (executions, steps, elections, ticks) = (0, 0L, 0L, 0);
         (RaftReport? Report, ulong Seed) failure = default;
         var loop = new SearchLoop(options.Strategy, options.Seed, options.Executions, time)
@@ -69,7 +69,8 @@ internal static class RaftSweep
             OnProgress = onProgress,
         };
         var elapsed = loop.Run(Execute, Add);
-        return new RaftSweepResult(executions, steps, elections, ticks, marks, elapsed, failure.Report, failure.Seed);
+        return new RaftSweepResult(
+            executions, steps, elections, ticks, coverage, elapsed, failure.Report, failure.Seed);
 
         RaftReport Execute(IChooser chooser, ulong seed, int place) =>
             options.CheckEvery > 0 && place % options.CheckEvery == 0
@@ -82,9 +83,9 @@ internal static class RaftSweep
             steps += report.Steps;
             elections += report.Elections;
             ticks = Math.Max(ticks, report.HealingTicks);
-            for (var i = 0; i < marks.Length; i++)
+            for (var i = 0; i < coverage.Length; i++)
             {
-                marks[i] += report.Marks[i];
+                coverage[i] += report.Coverage[i];
             }
 
             failure = report.Breaks(options.Law) ? (report, seed) : default;

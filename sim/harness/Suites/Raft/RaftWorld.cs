@@ -52,7 +52,7 @@ internal sealed class RaftWorld
         _work = state => _machines.Work(MemberOf(state));
         _tick = state => _machines.Tick(MemberOf(state));
         _arrive = state =>
-            _machines.Arrive((RaftFlight)(state ?? throw Invariant.Unreachable("The timer has no message.")));
+            _machines.Arrive((RaftFlight)(state ?? throw Invariant.Unreachable("The step has no message.")));
         _act = _ => _clients.Act();
         _fail = _ => _faults.Fail();
         var founders = new ConfState([.. Enumerable.Range(1, scope.Members).Select(id => (ulong)id)], []);
@@ -105,11 +105,11 @@ internal sealed class RaftWorld
             choices.Made,
             choices.Hash,
             oracle.Violations,
-            oracle.Marks,
+            oracle.Coverage,
             _cluster.Steps,
             oracle.Elections,
             _convergence.HealingTicks,
-            _cluster.Story);
+            _cluster.Trace);
     }
 
     private void BeginRound()
@@ -186,7 +186,7 @@ internal sealed class RaftWorld
         lane, callback, state, _cluster.Steps, default, default, 0, new Footprint(lane.Resource, Writes: true)));
 
     private static RaftMember MemberOf(object? state) =>
-        (RaftMember)(state ?? throw Invariant.Unreachable("A step of a node has its node."));
+        (RaftMember)(state ?? throw Invariant.Unreachable("The step has no node."));
 
     /// <summary>The lane of a message, which belongs to its recipient.</summary>
     private Lane LaneOf(ulong from, ulong to)

@@ -79,7 +79,7 @@ internal sealed class DiskDamage(DiskImage image, Func<string, int, int> below)
     }
 
     /// <summary>Remembers the contents of the disk at the start of a process.</summary>
-    public void Look() => _before = IsDamaged ? Read() : [];
+    public void Observe() => _before = IsDamaged ? Read() : [];
 
     /// <summary>Whether the disk is unchanged since then.</summary>
     public bool IsUnchanged() => Read() is var now

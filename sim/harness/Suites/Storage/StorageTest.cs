@@ -64,7 +64,7 @@ internal sealed class StorageTest
             };
         }
 
-        _damage.Look();
+        _damage.Observe();
         _world.Note($"the store starts with the files [{string.Join(", ", _image.Names)}]");
         await RunProcessAsync(steps);
         _image.Faults = DiskFaults.None;

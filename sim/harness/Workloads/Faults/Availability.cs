@@ -27,7 +27,7 @@ internal sealed class Availability(
 
     private const long LeaseSeconds = 5;
 
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly Blocks _blocks = new(network);
 
@@ -165,21 +165,21 @@ internal sealed class Availability(
                 return;
             }
 
-            await Task.Delay(LookEvery, driver.Clock);
+            await Task.Delay(PollInterval, driver.Clock);
         }
 
         var put = await client.PutAsync();
         while (put.IsUnknown && !IsOver())
         {
             // Calls that fail immediately take no virtual time; without a delay this loop would not end.
-            await Task.Delay(LookEvery, driver.Clock);
+            await Task.Delay(PollInterval, driver.Clock);
             put = await client.PutAsync();
         }
 
         var read = put.IsUnknown ? null : await client.ReadNewestAsync();
         while (read is null && !IsOver())
         {
-            await Task.Delay(LookEvery, driver.Clock);
+            await Task.Delay(PollInterval, driver.Clock);
             read = await client.ReadNewestAsync();
         }
 
@@ -202,9 +202,9 @@ internal sealed class Availability(
 
     private async Task WaitAsync(Func<bool> isDone)
     {
-        for (var waited = TimeSpan.Zero; !isDone() && waited < Longest; waited += LookEvery)
+        for (var waited = TimeSpan.Zero; !isDone() && waited < Longest; waited += PollInterval)
         {
-            await Task.Delay(LookEvery, driver.Clock);
+            await Task.Delay(PollInterval, driver.Clock);
         }
     }
 }

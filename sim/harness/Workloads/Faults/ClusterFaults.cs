@@ -51,7 +51,7 @@ internal sealed class ClusterFaults(
             FaultKind.MemberChange => _members.ReplaceAsync(victim, stop),
             FaultKind.ChangeBesideMove => _members.ChangeBesideMoveAsync(fault, victim, stop),
             FaultKind.MemberReturn => _members.ReturnAsync(victim, stop),
-            _ => throw Invariant.Unreachable("Every fault of members is covered."),
+            _ => throw Invariant.Unreachable("Unknown fault of members."),
         };
     }
 

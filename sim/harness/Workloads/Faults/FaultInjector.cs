@@ -25,8 +25,8 @@ internal sealed class FaultInjector(
         ? new ClusterFaults(cluster, network, new Blocks(network), history, process)
         : null;
 
-    /// <summary>The marks of the faults that were injected.</summary>
-    public Marks Reached { get; } = new();
+    /// <summary>The coverage points of the faults that were injected.</summary>
+    public CoverageCounts Reached { get; } = new();
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -73,7 +73,7 @@ internal sealed class FaultInjector(
             return Task.CompletedTask;
         }
 
-        Reached.Reach(MarkOf(fault.Kind));
+        Reached.Reach(CoveragePointOf(fault.Kind));
         var member = servers.Resolve(fault.Member);
         var server = servers.ProcessOf(member).Name;
         var name = fault.Client == FaultStep.Server ? server : client(fault.Client).Name;
@@ -104,34 +104,34 @@ internal sealed class FaultInjector(
         return Task.CompletedTask;
     }
 
-    private static Mark MarkOf(FaultKind kind) => kind switch
+    private static CoveragePoint CoveragePointOf(FaultKind kind) => kind switch
     {
-        FaultKind.Reset => Mark.Reset,
-        FaultKind.Restart => Mark.Restart,
-        FaultKind.SilentRestart => Mark.SilentRestart,
-        FaultKind.Partition => Mark.Partition,
-        FaultKind.BlockRequests or FaultKind.BlockResponses => Mark.HalfOpen,
-        FaultKind.Flapping => Mark.Flapping,
-        FaultKind.SlowLink => Mark.SlowLink,
-        FaultKind.Pause => Mark.Pause,
-        FaultKind.SlowProcess => Mark.SlowProcess,
-        FaultKind.ClockJump => Mark.ClockJump,
-        FaultKind.PeerPartition => Mark.PeerPartition,
-        FaultKind.PeerMute or FaultKind.PeerDeaf => Mark.PeerHalfOpen,
-        FaultKind.PeerReset => Mark.PeerReset,
-        FaultKind.PowerCut => Mark.PowerCut,
-        FaultKind.SlowDisk => Mark.SlowDisk,
-        FaultKind.FailingDisk => Mark.FailingDisk,
-        FaultKind.FullDisk => Mark.FullDisk,
-        FaultKind.HangingDisk => Mark.HangingDisk,
-        FaultKind.FrozenDisk => Mark.FrozenDisk,
-        FaultKind.SlowPeer => Mark.SlowPeer,
-        FaultKind.HostilePeer => Mark.HostilePeer,
-        FaultKind.LeaderMove => Mark.LeaderMove,
-        FaultKind.MemberChange => Mark.MemberChange,
-        FaultKind.ChangeBesideMove => Mark.ChangeBesideMove,
-        FaultKind.MemberReturn => Mark.MemberReturned,
-        _ => throw Invariant.Unreachable("Every fault has a mark."),
+        FaultKind.Reset => CoveragePoint.Reset,
+        FaultKind.Restart => CoveragePoint.Restart,
+        FaultKind.SilentRestart => CoveragePoint.SilentRestart,
+        FaultKind.Partition => CoveragePoint.Partition,
+        FaultKind.BlockRequests or FaultKind.BlockResponses => CoveragePoint.HalfOpen,
+        FaultKind.Flapping => CoveragePoint.Flapping,
+        FaultKind.SlowLink => CoveragePoint.SlowLink,
+        FaultKind.Pause => CoveragePoint.Pause,
+        FaultKind.SlowProcess => CoveragePoint.SlowProcess,
+        FaultKind.ClockJump => CoveragePoint.ClockJump,
+        FaultKind.PeerPartition => CoveragePoint.PeerPartition,
+        FaultKind.PeerMute or FaultKind.PeerDeaf => CoveragePoint.PeerHalfOpen,
+        FaultKind.PeerReset => CoveragePoint.PeerReset,
+        FaultKind.PowerCut => CoveragePoint.PowerCut,
+        FaultKind.SlowDisk => CoveragePoint.SlowDisk,
+        FaultKind.FailingDisk => CoveragePoint.FailingDisk,
+        FaultKind.FullDisk => CoveragePoint.FullDisk,
+        FaultKind.HangingDisk => CoveragePoint.HangingDisk,
+        FaultKind.FrozenDisk => CoveragePoint.FrozenDisk,
+        FaultKind.SlowPeer => CoveragePoint.SlowPeer,
+        FaultKind.HostilePeer => CoveragePoint.HostilePeer,
+        FaultKind.LeaderMove => CoveragePoint.LeaderMove,
+        FaultKind.MemberChange => CoveragePoint.MemberChange,
+        FaultKind.ChangeBesideMove => CoveragePoint.ChangeBesideMove,
+        FaultKind.MemberReturn => CoveragePoint.MemberReturned,
+        _ => throw Invariant.Unreachable("The fault has no coverage point."),
     };
 
     private SimProcess Victim(FaultStep fault) =>

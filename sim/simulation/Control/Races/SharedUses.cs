@@ -20,7 +20,7 @@ internal static class SharedUses
 
     /// <summary>The use with a number.</summary>
     public static SharedUse Find(int number) => BySlot[number >> IndexBits]?[number & (CountMax - 1)]
-        ?? throw new InvalidOperationException("Instrumented code is loaded with its uses.");
+        ?? throw new InvalidOperationException("Instrumented code was loaded without its table of uses.");
 
     /// <summary>The number for the first use of an assembly that has not been added yet.</summary>
     public static int FirstOf(string assembly)

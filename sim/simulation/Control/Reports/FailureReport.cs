@@ -76,7 +76,7 @@ internal static class FailureReport
     /// <summary>
     /// Leaves out the name of the test's method where its file and line follow: it is long, and known.
     /// </summary>
-    private static StoryLine WithoutName(StoryLine line, string test)
+    private static TraceLine WithoutName(TraceLine line, string test)
     {
         var name = string.Join('.', test.Split('(')[0].Split('.', '+').TakeLast(2));
         return line with { What = Regex.Replace(line.What, $@"{Regex.Escape(name)} \(([^()]+:\d+)\)", "$1") };

@@ -104,7 +104,7 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
 
             if (_step.Pause.Length > 0)
             {
-                tell(subject.Name, $"{StoryLine.Paused}before {_step.Pause}");
+                tell(subject.Name, $"{TraceLine.Paused}before {_step.Pause}");
             }
 
             NameAwaited();

@@ -40,7 +40,7 @@ internal sealed class MessageLog
 
     internal LogPlace Here()
     {
-        var scheduler = _scheduler ?? throw new InvalidOperationException("Nothing runs that could be recorded.");
+        var scheduler = _scheduler ?? throw new InvalidOperationException("The message log has no scheduler.");
         return new LogPlace(_seq, ++_order, scheduler.Choices.Made.Count, scheduler.Now);
     }
 }

@@ -273,7 +273,7 @@ internal sealed class Pipe
 
     private void Depart()
     {
-        _network.Look(_link.Resource);
+        _network.NoteRead(_link.Resource);
         if (_isArriving || _flying.Count == 0 || _link.IsBlocked)
         {
             return;

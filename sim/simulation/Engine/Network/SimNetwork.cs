@@ -161,7 +161,7 @@ internal sealed class SimNetwork
 
     internal int NewObject() => _scheduler.Causality.NewObject();
 
-    internal void Look(int shared) => _scheduler.Touch(shared, writes: false);
+    internal void NoteRead(int shared) => _scheduler.Touch(shared, writes: false);
 
     internal void Touch(int shared) => _scheduler.Touch(shared, writes: true);
 

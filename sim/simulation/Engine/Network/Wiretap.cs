@@ -18,7 +18,7 @@ internal sealed class Wiretap(SimNetwork network, string prefix)
     {
         get
         {
-            network.Look(_resource);
+            network.NoteRead(_resource);
             return _requests;
         }
     }

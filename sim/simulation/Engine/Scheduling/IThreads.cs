@@ -9,6 +9,6 @@ internal interface IThreads
     /// <summary>Describes the test and the threads that were still waiting when the last run ended.</summary>
     IReadOnlyList<string> Waiting { get; }
 
-    /// <summary>Called with the subject and the text of each line of the story; null for no story.</summary>
-    Action<string, string>? OnStory { get; set; }
+    /// <summary>Called with the subject and the text of each line of the trace; null for no trace.</summary>
+    Action<string, string>? OnTrace { get; set; }
 }

@@ -64,7 +64,7 @@ internal sealed class ExhaustiveChooser(List<Node> path, bool reduces, bool bran
             }
         }
 
-        throw Invariant.Unreachable("The same choices lead to the same place.");
+        throw Invariant.Unreachable("The same choices led to other steps.");
     }
 
     public void Taken(Step step, IReadOnlyList<Footprint> touched)

@@ -52,16 +52,16 @@ internal static class TestPage
         };
     }
 
-    private static PageLine ToPage(StoryLine line, int number, Moment moment) =>
+    private static PageLine ToPage(TraceLine line, int number, Moment moment) =>
         new(number, line.Who, moment.IsBroken ? moment.Text : PageData.Cut(line.What), moment.IsBroken, moment.Id);
 
     /// <summary>A line is one moment; a message is two, unless it is still in flight.</summary>
-    private static IEnumerable<(int Order, Moment Moment)> MomentsOf(StoryLine line, int number)
+    private static IEnumerable<(int Order, Moment Moment)> MomentsOf(TraceLine line, int number)
     {
         if (line.Message is not var (message, words))
         {
             yield return line.IsOfSearch
-                ? At(line.Place, MomentKind.Fault, line.Who, line.What.Split(StoryLine.Fault, 2)[^1])
+                ? At(line.Place, MomentKind.Fault, line.Who, line.What.Split(TraceLine.Fault, 2)[^1])
                 : At(line.Place, MomentKind.Note, line.Who, line.What);
             yield break;
         }

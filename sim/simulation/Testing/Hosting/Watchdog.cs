@@ -12,7 +12,7 @@ internal sealed class Watchdog
     /// The number of checks within the time limit. A step hangs when this many checks in a row see no progress, so a
     /// suspended machine or process is not mistaken for a hang.
     /// </summary>
-    private const int Looks = 20;
+    private const int Polls = 20;
 
     /// <summary>Flows to the threads of all workers.</summary>
     private static readonly AsyncLocal<Watchdog?> Current = new();
@@ -76,9 +76,9 @@ internal sealed class Watchdog
             Name = "simulation",
         };
         thread.Start();
-        while (!thread.Join(limit / Looks))
+        while (!thread.Join(limit / Polls))
         {
-            if (watchdog._watched.Values.FirstOrDefault(static one => one.Look() >= Looks) is { } hung)
+            if (watchdog._watched.Values.FirstOrDefault(static one => one.Observe() >= Polls) is { } hung)
             {
                 return hung.ToStep(limit);
             }
@@ -96,7 +96,7 @@ internal sealed class Watchdog
         public HungStep ToStep(TimeSpan limit) => new(scheduler, seed, limit);
 
         /// <summary>Returns the number of successive checks that found the same step running.</summary>
-        public int Look()
+        public int Observe()
         {
             var steps = scheduler.Steps;
             var isSame = steps == _steps && scheduler.Current is not null && Volatile.Read(ref s_excused) == 0;

@@ -38,7 +38,7 @@ internal static class ClassSearch
             Visits = result.Executions,
             Others = result.Redundant,
             Violation = first,
-            Story = first is null ? [] : Recount(),
+            Trace = first is null ? [] : Recount(),
             IsComplete = result.IsComplete,
         };
 
@@ -58,10 +58,10 @@ internal static class ClassSearch
 
         List<string> Recount()
         {
-            var story = new List<string>();
+            var trace = new List<string>();
             var choices = new ChoiceStream(new ReplayChooser(result.FailingChoices ?? [], isStrict: true));
-            new SmallCluster(scope, script, choices) { Story = story }.Run();
-            return story;
+            new SmallCluster(scope, script, choices) { Trace = trace }.Run();
+            return trace;
         }
     }
 }

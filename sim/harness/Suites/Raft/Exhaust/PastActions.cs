@@ -38,7 +38,7 @@ internal sealed class PastActions
     public void Break(RaftLaw law, string message) => Broken ??= new RaftViolation(law, message, 0);
 
     /// <summary>Records the state of a node after a change.</summary>
-    public void Look(RaftNode node)
+    public void Observe(RaftNode node)
     {
         var log = node.Log;
         for (var index = log.First; index <= log.Committed; index++)

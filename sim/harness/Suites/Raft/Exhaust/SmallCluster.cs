@@ -46,7 +46,7 @@ internal sealed class SmallCluster
         _firstLed = new StepId[scope.Nodes];
         _laneCauses = new StepId[script.Lanes.Count];
         _laneNext = new int[script.Lanes.Count];
-        _happen = state => Happen((Flight)(state ?? throw Invariant.Unreachable("A step has its event.")));
+        _happen = state => Happen((Flight)(state ?? throw Invariant.Unreachable("The step has no event.")));
         _choose = Choose;
         var scheduler = new Scheduler(choices);
         var process = scheduler.NewProcess("cluster");
@@ -85,8 +85,8 @@ internal sealed class SmallCluster
         return SmallEnd.Of(machines, _laneNext.Select(static next => (byte)next));
     }
 
-    /// <summary>The events in order; null unless the story is recorded.</summary>
-    public List<string>? Story { get; init; }
+    /// <summary>The events in order; null unless the trace is recorded.</summary>
+    public List<string>? Trace { get; init; }
 
     /// <summary>Runs the execution to its end.</summary>
     public void Run()
@@ -167,7 +167,7 @@ internal sealed class SmallCluster
 
         _causality.Begin(flight.Id, _footprints[0], _footprints[0].Resource);
         _footprints.ForEach(_causality.Touch);
-        Story?.Add($"{(object?)message ?? what}{(isLost ? "  lost" : "")}");
+        Trace?.Add($"{(object?)message ?? what}{(isLost ? "  lost" : "")}");
         if (what.IsOfNetwork)
         {
             _isCut = what.Kind == SmallKind.Cut;
@@ -222,7 +222,7 @@ internal sealed class SmallCluster
         _outcomes = unchecked(_outcomes + StepId.Mix(_current.Value, (ulong)((answer << 8) | bound)));
         if (answer > 0)
         {
-            Story?.Add($"  n{_script.Crashes} crashes: {answer} of {bound - 1} ways");
+            Trace?.Add($"  n{_script.Crashes} crashes: {answer} of {bound - 1} ways");
         }
 
         return answer;

@@ -54,7 +54,7 @@ internal sealed class SmallMachine : IEntropy
     public bool HasLed => PastActions.Led.Count > 0;
 
     /// <summary>The node since the last restart.</summary>
-    public RaftNode Node => _node ?? throw Invariant.Unreachable("A machine that crashes begins again at once.");
+    public RaftNode Node => _node ?? throw Invariant.Unreachable("The machine has no node.");
 
     /// <summary>
     /// The store; null when the scope has none. A crash would lose it, so machines with a store never crash.
@@ -96,7 +96,7 @@ internal sealed class SmallMachine : IEntropy
         switch (what.Kind)
         {
             case SmallKind.Arrive:
-                Node.Step(message ?? throw Invariant.Unreachable("Only messages arrive."));
+                Node.Step(message ?? throw Invariant.Unreachable("The event has no message."));
                 break;
             case SmallKind.TimeOut:
                 Node.Campaign();
@@ -136,7 +136,7 @@ internal sealed class SmallMachine : IEntropy
             case SmallKind.Cut:
             case SmallKind.Heal:
             default:
-                throw Invariant.Unreachable("No machine notices a cut.");
+                throw Invariant.Unreachable("A partition was sent to a machine.");
         }
 
         Work(choose);
@@ -148,7 +148,7 @@ internal sealed class SmallMachine : IEntropy
     /// <summary>Does everything that the node has requested.</summary>
     public void Work(Func<int, int> choose)
     {
-        Look();
+        Observe();
         while (Node.HasReady)
         {
             if (!TryDo(Node.Ready(), choose))
@@ -173,7 +173,7 @@ internal sealed class SmallMachine : IEntropy
         _state = _disk.Snapshot is { } snapshot ? RaftState.Read(snapshot.Data) : default;
         _oracle?.Started(_node, _state);
         PastActions.Holds(Id, _state);
-        Look();
+        Observe();
     }
 
     /// <returns>False when the machine crashed in between and was restarted.</returns>
@@ -224,7 +224,7 @@ internal sealed class SmallMachine : IEntropy
         }
 
         Node.Advance();
-        Look();
+        Observe();
         return true;
     }
 
@@ -283,9 +283,9 @@ internal sealed class SmallMachine : IEntropy
         Work(static _ => 0);
     }
 
-    private void Look()
+    private void Observe()
     {
-        _oracle?.Look(Node);
-        PastActions.Look(Node);
+        _oracle?.Observe(Node);
+        PastActions.Observe(Node);
     }
 }

@@ -27,7 +27,7 @@ internal sealed record SmallResult
     public RaftViolation? Violation { get; init; }
 
     /// <summary>The events that led to the violation.</summary>
-    public IReadOnlyList<string> Story { get; init; } = [];
+    public IReadOnlyList<string> Trace { get; init; } = [];
 
     /// <summary>False when the search was abandoned or stopped at a violation.</summary>
     public bool IsComplete { get; init; } = true;
@@ -42,7 +42,7 @@ internal sealed record SmallResult
         Visits = Visits + next.Visits,
         Others = Others + next.Others,
         Violation = Violation ?? next.Violation,
-        Story = Violation is null ? next.Story : Story,
+        Trace = Violation is null ? next.Trace : Trace,
         IsComplete = IsComplete && next.IsComplete,
     };
 

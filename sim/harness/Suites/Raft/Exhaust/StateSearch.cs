@@ -16,7 +16,7 @@ internal sealed class StateSearch
     private readonly Dictionary<ClusterState, ClusterState> _states = [];
     private readonly Dictionary<(int State, ulong Asleep), UInt128> _paths = [];
     private readonly HashSet<Fingerprint> _ends = [];
-    private readonly List<string> _story = [];
+    private readonly List<string> _trace = [];
     private readonly Func<long, bool> _onState;
     private readonly bool _reduces;
     private RaftViolation? _violation;
@@ -51,7 +51,7 @@ internal sealed class StateSearch
             Visits = search._states.Count,
             Others = search._locals.Count,
             Violation = search._violation,
-            Story = search._story,
+            Trace = search._trace,
             IsComplete = !search._isStopped,
         };
     }
@@ -102,7 +102,7 @@ internal sealed class StateSearch
 
                 if (_violation is not null)
                 {
-                    _story.Insert(0, Describe(events[i]));
+                    _trace.Insert(0, Describe(events[i]));
                     _isStopped = true;
                     return paths;
                 }

@@ -26,7 +26,7 @@ internal static class Codec
 
         public override IBufferWriter<byte> GetBufferWriter() =>
             _writer
-                ?? throw new NotSupportedException("Generated code says how long a message is before it writes it.");
+                ?? throw new NotSupportedException("A message was written before its length was set.");
 
         public override void Complete(byte[] payload) => Payload = payload;
 

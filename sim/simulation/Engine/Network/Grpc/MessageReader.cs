@@ -71,7 +71,7 @@ internal class MessageReader<T>(Marshaller<T> marshaller, Pipe pipe) : IAsyncStr
 
     private TaskCompletionSource<bool> Take()
     {
-        var pending = _pending ?? throw new InvalidOperationException("Nobody reads.");
+        var pending = _pending ?? throw new InvalidOperationException("No read is pending.");
         _pending = null;
         _registration.Dispose();
         return pending;

@@ -24,7 +24,7 @@ internal sealed class MessageWriter<T>(Marshaller<T> marshaller, Pipe pipe, Acti
         Invariant.Holds(!_isWriting, "A stream takes one message at a time: gRPC loses a second one.");
         if (_isCompleted)
         {
-            throw new InvalidOperationException("Nothing is written after the last.");
+            throw new InvalidOperationException("A message was written after the stream was completed.");
         }
 
         _isWriting = true;

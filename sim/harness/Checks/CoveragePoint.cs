@@ -3,7 +3,7 @@ namespace Vigil.Sim.Harness.Checks;
 /// <summary>
 /// A situation that a sweep must have reached at least once; otherwise it did not test what it claims to test.
 /// </summary>
-public enum Mark
+public enum CoveragePoint
 {
     /// <summary>A call whose outcome the client never learned.</summary>
     UnknownOutcome,
@@ -175,44 +175,4 @@ public enum Mark
 
     /// <summary>A member that was removed, and a new one that was added with the same name and address.</summary>
     MemberReturned,
-}
-
-/// <summary>How often each <see cref="Mark"/> was reached.</summary>
-public sealed class Marks
-{
-    /// <summary>The marks that only a cluster can reach.</summary>
-    public static IReadOnlyList<Mark> OfClusters { get; } =
-        [.. Enum.GetValues<Mark>().Where(mark => mark >= Mark.PeerPartition)];
-
-    private readonly long[] _counts = new long[Enum.GetValues<Mark>().Length];
-
-    /// <summary>How often <paramref name="mark"/> was reached.</summary>
-    public long this[Mark mark] => _counts[(int)mark];
-
-    /// <summary>Counts <paramref name="mark"/> as reached <paramref name="times"/> times.</summary>
-    public void Reach(Mark mark, long times = 1) => _counts[(int)mark] += times;
-
-    /// <summary>The set of marks reached, as one bit for each mark in declaration order.</summary>
-    public ulong Reached
-    {
-        get
-        {
-            var reached = 0UL;
-            for (var i = 0; i < _counts.Length; i++)
-            {
-                reached |= _counts[i] > 0 ? 1UL << i : 0;
-            }
-
-            return reached;
-        }
-    }
-
-    /// <summary>Adds the counts of another execution.</summary>
-    public void Add(Marks other)
-    {
-        for (var i = 0; i < _counts.Length; i++)
-        {
-            _counts[i] += other._counts[i];
-        }
-    }
 }

@@ -3,7 +3,7 @@ using Vigil.Sim.Engine.Choices;
 namespace Vigil.Sim.Harness.Workloads;
 
 /// <summary>Draws the choices of a workload, each from a choice site of its own.</summary>
-internal sealed class WorkloadDrawer(ChoiceStream choices, ChoiceKind kind = ChoiceKind.Workload)
+internal sealed class WorkloadRandom(ChoiceStream choices, ChoiceKind kind = ChoiceKind.Workload)
 {
     public int Below(string site, int bound) => choices.Next(kind, site, bound);
 

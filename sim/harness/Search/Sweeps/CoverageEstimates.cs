@@ -3,14 +3,14 @@ using Vigil.Sim.Strategies.Estimates;
 namespace Vigil.Sim.Harness.Search.Sweeps;
 
 /// <summary>The estimates of whether a search can stop, as stored in a merged sweep's file.</summary>
-internal sealed record CoverageCounts(
-    CoverageCounts.KindsPart Behaviours,
-    CoverageCounts.KindsPart Situations,
+internal sealed record CoverageEstimates(
+    CoverageEstimates.KindsPart Behaviours,
+    CoverageEstimates.KindsPart Situations,
     bool Learns,
     double? FailureChanceMax,
     PctPromise? Pct)
 {
-    public static CoverageCounts Of(SweepStop stop) => new(
+    public static CoverageEstimates Of(SweepStop stop) => new(
         KindsPart.Of(stop.Behaviours), KindsPart.Of(stop.Situations), stop.Learns, stop.FailureChanceMax, stop.Pct);
 
     /// <summary>

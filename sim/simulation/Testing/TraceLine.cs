@@ -3,11 +3,11 @@ using Vigil.Sim.Engine.Network;
 
 namespace Vigil.Sim.Testing;
 
-/// <summary>One event in the story of an execution.</summary>
+/// <summary>One event in the trace of an execution.</summary>
 /// <param name="At">The virtual time; null when it is unknown.</param>
 /// <param name="Who">A machine, a thread of the code under test, or the sender and receiver of a message.</param>
 /// <param name="What">What happened.</param>
-internal sealed record StoryLine(TimeSpan? At, string Who, string What)
+internal sealed record TraceLine(TimeSpan? At, string Who, string What)
 {
     /// <summary>The beginning of the text of a fault.</summary>
     public const string Fault = "FAULT ";
@@ -25,8 +25,8 @@ internal sealed record StoryLine(TimeSpan? At, string Who, string What)
     /// <summary>The message that it is about, with its content in words; null for other lines.</summary>
     public (MessageRecord Record, string Words)? Message { get; init; }
 
-    /// <summary>The last line of a story: the failure.</summary>
-    public static StoryLine OfBreak(TimeSpan? at, string message) => new(at, "", $"BROKEN: {message}");
+    /// <summary>The last line of a trace: the failure.</summary>
+    public static TraceLine OfBreak(TimeSpan? at, string message) => new(at, "", $"BROKEN: {message}");
 
     /// <inheritdoc/>
     public override string ToString() =>

@@ -6,7 +6,7 @@ using Vigil.Sim.Harness.Clusters;
 
 namespace Vigil.Sim.Harness.Reports;
 
-/// <summary>A line of the story of a history.</summary>
+/// <summary>A line of the trace of a history.</summary>
 /// <param name="Seq">The sequence number at which it begins.</param>
 /// <param name="Number">Its number, from 1.</param>
 /// <param name="IsMarked">True when a violation refers to it.</param>
@@ -20,16 +20,16 @@ internal sealed record HistoryLine(long Seq, int Number, bool IsMarked, string W
 }
 
 /// <summary>Formats an execution as numbered lines, as its clients observed it.</summary>
-internal static class Story
+internal static class HistoryTrace
 {
-    /// <summary>Formats the story. Lines that violations refer to are marked with <c>&gt;</c>.</summary>
+    /// <summary>Formats the trace. Lines that violations refer to are marked with <c>&gt;</c>.</summary>
     public static IReadOnlyList<string> Write(ExecutionReport report) => [.. Lines(report).Select(line => line.Text)];
 
-    /// <summary>The lines of the story.</summary>
+    /// <summary>The lines of the trace.</summary>
     internal static IReadOnlyList<HistoryLine> Lines(ExecutionReport report) =>
         Lines(report.History, report.Violations);
 
-    /// <summary>The lines of the story of a history, which may come from real servers.</summary>
+    /// <summary>The lines of the trace of a history, which may come from real servers.</summary>
     internal static IReadOnlyList<HistoryLine> Lines(
         ExecutionHistory history, IReadOnlyList<Violation> violations)
     {

@@ -4,9 +4,9 @@ using Vigil.Sim.Engine.Network;
 namespace Vigil.Sim.Testing;
 
 /// <summary>Records what happens in one execution for its report. It does not influence the execution.</summary>
-internal sealed class StoryRecorder
+internal sealed class TraceRecorder
 {
-    private readonly List<StoryLine> _added = [];
+    private readonly List<TraceLine> _added = [];
 
     public MessageLog Messages { get; init; } = new();
 
@@ -16,16 +16,16 @@ internal sealed class StoryRecorder
     public void Add(string who, string text) => _added.Add(Line(Messages.Here(), who, text));
 
     /// <summary>The recorded events, in order.</summary>
-    public IReadOnlyList<StoryLine> Lines(SimNetwork network) =>
+    public IReadOnlyList<TraceLine> Lines(SimNetwork network) =>
     [
         .. _added.Concat(Messages.Messages.Where(IsShown).Select(message => Line(message, Words(message, network))))
             .OrderBy(static line => line.Place.Order),
     ];
 
-    private static StoryLine Line(LogPlace place, string who, string text) =>
+    private static TraceLine Line(LogPlace place, string who, string text) =>
         new(place.At, who, text) { Place = place };
 
-    private static StoryLine Line(MessageRecord message, string words)
+    private static TraceLine Line(MessageRecord message, string words)
     {
         var (place, outcome) = message switch
         {
@@ -34,7 +34,7 @@ internal sealed class StoryRecorder
 
             // The time of sending matters only if something else happened in between.
             { Ended: { } ended } when ended.Order == message.Sent.Order + 1 => (ended, ""),
-            { Ended: { } ended } => (ended, $" (sent at {StoryLine.Seconds(message.Sent.At)})"),
+            { Ended: { } ended } => (ended, $" (sent at {TraceLine.Seconds(message.Sent.At)})"),
         };
         return Line(place, $"{message.From} → {message.To}", words + outcome) with { Message = (message, words) };
     }

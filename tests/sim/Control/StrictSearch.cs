@@ -7,7 +7,7 @@ namespace Vigil.Tests.Sim.Control;
 /// Searches that do only what their options say. For a user, a test that fails only because of the simulation is not
 /// searched, or is searched again; here that is a failure.
 /// </summary>
-internal static class Steered
+internal static class StrictSearch
 {
     /// <summary>Like <see cref="Schedules.CheckAsync"/>.</summary>
     public static async Task CheckAsync(Func<Task> test, ScheduleOptions options)

@@ -6,62 +6,62 @@ using Vigil.Sim.Harness.Clusters.Servers;
 
 namespace Vigil.Sim.Harness.Checks;
 
-/// <summary>Finds the marks that a history reached.</summary>
-internal static class MarkFinder
+/// <summary>Finds the coverage points that a history reached.</summary>
+internal static class CoverageFinder
 {
-    public static Marks History(
+    public static CoverageCounts History(
         ExecutionHistory history,
         CertifiedOrder? order,
         StoreStats stats,
         IReadOnlyList<(long Joined, long Full)> shared)
     {
-        var marks = new Marks();
-        marks.Reach(Mark.WatchShared, shared.Sum(client => client.Joined));
-        marks.Reach(Mark.SharerTooSlow, shared.Sum(client => client.Full));
-        marks.Reach(Mark.UserRevived, history.Revivals);
-        marks.Reach(Mark.NewestDelivered, history.Snapshots.Count(snapshot => snapshot.IsNewest));
-        marks.Reach(Mark.SnapshotDelivered, history.Snapshots.Count(snapshot => !snapshot.IsNewest));
-        marks.Reach(Mark.WatcherCaughtUp, stats.CaughtUpTotal);
-        marks.Reach(Mark.WatcherBlocked, stats.BlockedTotal);
-        marks.Reach(Mark.WatcherPassed, stats.PassedTotal);
-        marks.Reach(Mark.BufferGivenUp, stats.GivenUpTotal);
-        marks.Reach(Mark.WatchAgain, history.Recreations);
-        marks.Reach(Mark.OlderHash, history.Hashes.Count(hash => hash.IsOfClient && hash.Requested > 0));
+        var coverage = new CoverageCounts();
+        coverage.Reach(CoveragePoint.WatchShared, shared.Sum(client => client.Joined));
+        coverage.Reach(CoveragePoint.SharerTooSlow, shared.Sum(client => client.Full));
+        coverage.Reach(CoveragePoint.UserRevived, history.Revivals);
+        coverage.Reach(CoveragePoint.NewestDelivered, history.Snapshots.Count(snapshot => snapshot.IsNewest));
+        coverage.Reach(CoveragePoint.SnapshotDelivered, history.Snapshots.Count(snapshot => !snapshot.IsNewest));
+        coverage.Reach(CoveragePoint.WatcherCaughtUp, stats.CaughtUpTotal);
+        coverage.Reach(CoveragePoint.WatcherBlocked, stats.BlockedTotal);
+        coverage.Reach(CoveragePoint.WatcherPassed, stats.PassedTotal);
+        coverage.Reach(CoveragePoint.BufferGivenUp, stats.GivenUpTotal);
+        coverage.Reach(CoveragePoint.WatchAgain, history.Recreations);
+        coverage.Reach(CoveragePoint.OlderHash, history.Hashes.Count(hash => hash.IsOfClient && hash.Requested > 0));
         var granted = new HashSet<long>();
         foreach (var operation in history.Operations)
         {
-            Reach(marks, operation);
+            Reach(coverage, operation);
             if (operation is { Request: LeaseGrantRequest grant, Outcome.IsOk: true } && !granted.Add(grant.Id))
             {
-                marks.Reach(Mark.LeaseAgain);
+                coverage.Reach(CoveragePoint.LeaseAgain);
             }
         }
 
         foreach (var watch in history.Watches)
         {
-            Reach(marks, watch);
+            Reach(coverage, watch);
         }
 
         if (order is not null)
         {
-            Reach(marks, history, order);
+            Reach(coverage, history, order);
         }
 
-        return marks;
+        return coverage;
     }
 
-    /// <summary>Adds the marks that the cluster's members counted; nothing for a single server.</summary>
-    public static void Reach(Marks marks, ClusterHost? cluster)
+    /// <summary>Adds the coverage points that the cluster's members counted; nothing for a single server.</summary>
+    public static void Reach(CoverageCounts coverage, ClusterHost? cluster)
     {
         foreach (var (leaderChanges, snapshots) in cluster?.Members.Select(member => member.Counts) ?? [])
         {
             // The first election is not a change of leader.
-            marks.Reach(Mark.LeaderChanged, Math.Max(0, leaderChanges - 1));
-            marks.Reach(Mark.SnapshotInstalled, snapshots);
+            coverage.Reach(CoveragePoint.LeaderChanged, Math.Max(0, leaderChanges - 1));
+            coverage.Reach(CoveragePoint.SnapshotInstalled, snapshots);
         }
     }
 
-    private static void Reach(Marks marks, ExecutionHistory history, CertifiedOrder order)
+    private static void Reach(CoverageCounts coverage, ExecutionHistory history, CertifiedOrder order)
     {
         var expiries = new HashSet<long>();
         for (var revision = 2L; revision <= order.LastRevision; revision++)
@@ -69,7 +69,8 @@ internal static class MarkFinder
             if (order.Writer(revision) is >= 0 and var writer
                 && history.Operations[writer] is { Request: LeaseRevokeRequest } end)
             {
-                marks.Reach(end.Client == Operation.TheStore ? Mark.LeaseExpired : Mark.LeaseRevoked);
+                coverage.Reach(
+                    end.Client == Operation.TheStore ? CoveragePoint.LeaseExpired : CoveragePoint.LeaseRevoked);
                 if (end.Client == Operation.TheStore)
                 {
                     expiries.Add(revision);
@@ -83,51 +84,51 @@ internal static class MarkFinder
             {
                 if (item is WatchEvents events && events.Events.Any(change => expiries.Contains(change.Revision)))
                 {
-                    marks.Reach(Mark.ExpiryDelivered);
+                    coverage.Reach(CoveragePoint.ExpiryDelivered);
                 }
             }
         }
     }
 
-    private static void Reach(Marks marks, Operation operation)
+    private static void Reach(CoverageCounts coverage, Operation operation)
     {
         if (!operation.IsOfClient)
         {
             // Upkeep operations are not calls: they record that a compaction may have happened.
-            marks.Reach(Mark.KeptLess, operation.Client == Operation.Upkeep ? 1 : 0);
+            coverage.Reach(CoveragePoint.KeptLess, operation.Client == Operation.Upkeep ? 1 : 0);
         }
         else if (operation.Outcome.IsUnknown)
         {
-            marks.Reach(Mark.UnknownOutcome);
+            coverage.Reach(CoveragePoint.UnknownOutcome);
         }
         else if (operation.Outcome.Error == ModelError.NoSpace)
         {
-            marks.Reach(Mark.NoSpaceRefused);
+            coverage.Reach(CoveragePoint.NoSpaceRefused);
         }
         else if (operation.Outcome.Error == ModelError.LeaseNotFound
             || operation.Outcome.Response is LeaseKeepAliveResponse { Seconds: 0 })
         {
-            marks.Reach(Mark.LeaseMissing);
+            coverage.Reach(CoveragePoint.LeaseMissing);
         }
         else if (operation.Outcome.Response is LeaseKeepAliveResponse)
         {
-            marks.Reach(Mark.LeaseRenewed);
+            coverage.Reach(CoveragePoint.LeaseRenewed);
         }
         else if (operation.Request is RangeRequest && operation.Outcome.Error == ModelError.Compacted)
         {
-            marks.Reach(Mark.CompactedRead);
+            coverage.Reach(CoveragePoint.CompactedRead);
         }
         else if (operation.Outcome.Response is TxnResponse { Succeeded: false })
         {
-            marks.Reach(Mark.ComparisonFailed);
+            coverage.Reach(CoveragePoint.ComparisonFailed);
         }
         else if (operation.Outcome.Response is TxnResponse { Succeeded: true, Responses.Count: > 1 })
         {
-            marks.Reach(Mark.ManyChangesAtOnce);
+            coverage.Reach(CoveragePoint.ManyChangesAtOnce);
         }
     }
 
-    private static void Reach(Marks marks, WatchRecord watch)
+    private static void Reach(CoverageCounts coverage, WatchRecord watch)
     {
         var isResumed = false;
         foreach (var item in watch.Items)
@@ -135,21 +136,21 @@ internal static class MarkFinder
             switch (item)
             {
                 case WatchReconnected:
-                    marks.Reach(Mark.WatchResumed);
+                    coverage.Reach(CoveragePoint.WatchResumed);
                     isResumed = true;
                     break;
                 case WatchEvents when isResumed:
-                    marks.Reach(Mark.EventsAfterResume);
+                    coverage.Reach(CoveragePoint.EventsAfterResume);
                     isResumed = false;
                     break;
                 case WatchProgress { IsAnswer: true }:
-                    marks.Reach(Mark.ProgressAnswered);
+                    coverage.Reach(CoveragePoint.ProgressAnswered);
                     break;
                 case WatchProgress:
-                    marks.Reach(Mark.ProgressDelivered);
+                    coverage.Reach(CoveragePoint.ProgressDelivered);
                     break;
                 case WatchCompacted:
-                    marks.Reach(Mark.WatchCompacted);
+                    coverage.Reach(CoveragePoint.WatchCompacted);
                     break;
                 default:
                     break;
