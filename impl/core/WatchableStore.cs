@@ -15,7 +15,7 @@ public sealed class WatchableStore
 {
     /// <summary>The store's only lock. It guards all fields below, the store's parts and its streams.</summary>
     private readonly object _gate = new();
-    private MvccStore _mvcc;
+    private readonly MvccStore _mvcc;
     private readonly StoreOptions _options;
     private readonly WatcherGroup _synced;
     private readonly SortedSet<WatchStream> _streams;
@@ -85,32 +85,32 @@ public sealed class WatchableStore
         {
             lock (_gate)
             {
-                return _mvcc.SizeBytes;
+                return _mvcc.Keyspace.SizeBytes;
             }
         }
     }
 
-    /// <inheritdoc cref="MvccStore.IndexBytes"/>
+    /// <inheritdoc cref="Keyspace.IndexBytes"/>
     internal long IndexBytes
     {
         get
         {
             lock (_gate)
             {
-                return _mvcc.IndexBytes;
+                return _mvcc.Keyspace.IndexBytes;
             }
         }
     }
 
     /// <summary>Puts a key.</summary>
-    public Result<PutResult> Put(PutOp op) => Write(op, static (mvcc, op) => mvcc.Put(op));
+    public Result<PutResult> Put(PutOp op) => Write(op, static (mvcc, op) => mvcc.Writes.Put(op));
 
     /// <summary>Deletes the keys of a range.</summary>
     public Result<DeleteRangeResult> DeleteRange(DeleteRangeOp op) =>
-        Write(op, static (mvcc, op) => mvcc.DeleteRange(op));
+        Write(op, static (mvcc, op) => mvcc.Writes.DeleteRange(op));
 
     /// <summary>Evaluates comparisons, then atomically runs one of two lists of operations.</summary>
-    public Result<TxnResult> Txn(TxnOp op) => Write(op, static (mvcc, op) => mvcc.Txn(op));
+    public Result<TxnResult> Txn(TxnOp op) => Write(op, static (mvcc, op) => mvcc.Writes.Txn(op));
 
     /// <summary>Reads the keys of a range, at the current or an earlier revision.</summary>
     /// <remarks>The store serves other requests while it reads a large range.</remarks>
@@ -127,7 +127,7 @@ public sealed class WatchableStore
                 // History is immutable, so the steps are consistent with each other unless it was compacted meanwhile.
                 if (found is null || found.Revision < _mvcc.CompactRevision)
                 {
-                    var begun = _mvcc.Find(op);
+                    var begun = _mvcc.Ranges.Find(op);
                     if (!begun.IsOk)
                     {
                         return begun.Error;
@@ -136,7 +136,7 @@ public sealed class WatchableStore
                     found = begun.Value;
                 }
 
-                _mvcc.Collect(found, _options.Scale.CollectedAtOnce);
+                _mvcc.Ranges.Collect(found, _options.Scale.CollectedAtOnce);
             }
         }
 
@@ -157,7 +157,7 @@ public sealed class WatchableStore
         WakeList wakes;
         lock (_gate)
         {
-            result = _mvcc.Compact(revision);
+            result = _mvcc.Compactor.Compact(revision);
             if (result.IsOk)
             {
                 CancelLagging();
@@ -176,8 +176,8 @@ public sealed class WatchableStore
     {
         lock (_gate)
         {
-            _mvcc.Scrub(revisionsMax);
-            return _mvcc.NeedsScrub;
+            _mvcc.Compactor.Scrub(revisionsMax);
+            return _mvcc.Compactor.NeedsScrub;
         }
     }
 
@@ -189,7 +189,7 @@ public sealed class WatchableStore
             return new StoreStats(
                 _mvcc.CurrentRevision,
                 _mvcc.CompactRevision,
-                _mvcc.KeyCount,
+                _mvcc.Keyspace.Keys.Count,
                 _streams.Count,
                 _watchers,
                 _synced.Count,
@@ -197,7 +197,7 @@ public sealed class WatchableStore
                 _ceiling.UsedBytes)
             {
                 Leases = _mvcc.Leases.Count,
-                SizeBytes = _mvcc.SizeBytes,
+                SizeBytes = _mvcc.Keyspace.SizeBytes,
                 BufferedBytesPeak = _ceiling.PeakBytes,
                 GivenUpTotal = _ceiling.GivenUpTotal,
                 StarvedTotal = _starvedTotal,
@@ -240,9 +240,9 @@ public sealed class WatchableStore
             if (_mvcc.CurrentRevision > before)
             {
                 Notify();
-                if (_mvcc.NeedsScrub)
+                if (_mvcc.Compactor.NeedsScrub)
                 {
-                    _mvcc.Scrub(_options.ScrubRevisionsMax);
+                    _mvcc.Compactor.Scrub(_options.ScrubRevisionsMax);
                 }
             }
 
@@ -349,21 +349,21 @@ public sealed class WatchableStore
     /// <param name="options">The store's limits; null for the defaults.</param>
     /// <exception cref="InvalidDataException">A revision is missing in the snapshot.</exception>
     public WatchableStore(StoreSnapshot snapshot, StoreOptions? options = null)
-        : this(options) => _mvcc.Restore(SnapshotImport.Of(snapshot, Scale));
+        : this(options) => _mvcc.Replace(Build(SnapshotImport.Of(snapshot, Scale)));
 
     /// <summary>
     /// Replaces the store's content with a snapshot. Existing watchers stay: they receive what they missed from the
     /// snapshot's history, or are canceled if it was compacted.
     /// </summary>
-    /// <param name="mvcc">From <see cref="Build"/>; of the same history, and not older than this store.</param>
-    internal void Install(MvccStore mvcc)
+    /// <param name="keyspace">From <see cref="Build"/>; of the same history, and not older than this store.</param>
+    internal void Install(Keyspace keyspace)
     {
         WakeList wakes;
         lock (_gate)
         {
             var before = _mvcc.CurrentRevision;
-            Invariant.Holds(mvcc.CurrentRevision >= before, "A store is not replaced by an older one.");
-            _mvcc = mvcc;
+            Invariant.Holds(keyspace.CurrentRevision >= before, "A store is not replaced by an older one.");
+            _mvcc.Replace(keyspace);
             FallBehind(before + 1);
             wakes = TakeWakes();
         }
@@ -376,12 +376,7 @@ public sealed class WatchableStore
     /// is done in advance where others would wait. Thread-safe.
     /// </summary>
     /// <exception cref="InvalidDataException">A revision is missing in the snapshot.</exception>
-    internal MvccStore Build(Manifest manifest)
-    {
-        var mvcc = new MvccStore(_options, _mvcc.Counts);
-        mvcc.Restore(manifest);
-        return mvcc;
-    }
+    internal Keyspace Build(Manifest manifest) => StoreLoader.Load(manifest, Scale);
 
     private void FallBehind(long next)
     {
@@ -428,7 +423,7 @@ public sealed class WatchableStore
             SnapshotMark mark;
             lock (_gate)
             {
-                var error = _mvcc.CheckRevision(revision);
+                var error = _mvcc.Keyspace.CheckRevision(revision);
                 if (error != StoreError.None)
                 {
                     return error;
@@ -475,7 +470,7 @@ public sealed class WatchableStore
                 }
 
                 // History up to the revision is immutable, so the parts are consistent with each other.
-                from = _mvcc.Collect(from.Value, revision, _options.Scale.CollectedAtOnce, entries);
+                from = _mvcc.Keyspace.Collect(from.Value, revision, _options.Scale.CollectedAtOnce, entries);
             }
         }
 
@@ -494,7 +489,8 @@ public sealed class WatchableStore
         {
             lock (_gate)
             {
-                return (_mvcc.Segments.AppendedBytes, _mvcc.Segments.HasGarbage && !_mvcc.NeedsScrub);
+                var segments = _mvcc.Keyspace.Segments;
+                return (segments.AppendedBytes, segments.HasGarbage && !_mvcc.Compactor.NeedsScrub);
             }
         }
     }
@@ -505,7 +501,7 @@ public sealed class WatchableStore
         lock (_gate)
         {
             _mvcc.ThrowIfFailed();
-            return new Manifest(Mark(), _mvcc.Segments.Mark());
+            return new Manifest(Mark(), _mvcc.Keyspace.Segments.Mark());
         }
     }
 
@@ -514,7 +510,7 @@ public sealed class WatchableStore
     {
         lock (_gate)
         {
-            return _mvcc.Segments.CountBytes();
+            return _mvcc.Keyspace.Segments.CountBytes();
         }
     }
 
@@ -523,7 +519,7 @@ public sealed class WatchableStore
     {
         lock (_gate)
         {
-            return _mvcc.Segments.FindCompactable();
+            return _mvcc.Keyspace.Segments.FindCompactable();
         }
     }
 
@@ -534,7 +530,7 @@ public sealed class WatchableStore
         {
             foreach (var (kv, from) in versions)
             {
-                _mvcc.Move(kv, from);
+                _mvcc.Compactor.Move(kv, from);
             }
         }
     }
@@ -901,7 +897,7 @@ public sealed class WatchableStore
             return;
         }
 
-        foreach (var change in _mvcc.LastChanges)
+        foreach (var change in _mvcc.Keyspace.LastChanges)
         {
             Event? withPrevious = null;
             foreach (var watchers in _synced.Matching(change.Kv.Key))
@@ -910,7 +906,9 @@ public sealed class WatchableStore
                 {
                     if (watchers[place] is { } watcher)
                     {
-                        Notify(watcher, watcher.WantsPrevious ? withPrevious ??= _mvcc.WithPrevious(change) : change);
+                        Notify(
+                            watcher,
+                            watcher.WantsPrevious ? withPrevious ??= _mvcc.Keyspace.WithPrevious(change) : change);
                     }
                 }
             }
@@ -1024,7 +1022,7 @@ public sealed class WatchableStore
     {
         Invariant.Holds(
             watcher.NextRevision >= _mvcc.CompactRevision, "Watchers that need compacted history were canceled.");
-        var next = _mvcc.ReadHistory(watcher, _options.SyncRevisionsMax);
+        var next = _mvcc.History.Read(watcher, _options.SyncRevisionsMax);
         if (next > _mvcc.CurrentRevision)
         {
             watcher.BecomeSynced(next);

@@ -131,7 +131,7 @@ internal sealed class Backup
     {
         var store = (await ReadAsync(path, SumCheck.IfPresent, cancellationToken)).Snapshot;
         var last = revision > 0 ? revision : store.Revision;
-        MvccStore.CheckRevision(revision, store.Revision, store.CompactRevision).ThrowIfAny();
+        Keyspace.CheckRevision(revision, store.Revision, store.CompactRevision).ThrowIfAny();
         var hash = new HashResult(store.Revision, StoreHash.Of(store, last), store.CompactRevision, last);
         using var file = File.OpenHandle(path);
         return BoltFile.Open(file) is { } bolt

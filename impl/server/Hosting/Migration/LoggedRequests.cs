@@ -29,13 +29,13 @@ internal sealed class LoggedRequests(EtcdDatabase database)
                     return null;
                 case 4:
                     var put = Api.PutRequest.Parser.ParseFrom(input.ReadBytes()).ToOp();
-                    return Changes(store => store.Put(put)) ? "put" : null;
+                    return Changes(store => store.Writes.Put(put)) ? "put" : null;
                 case 5:
                     var delete = Api.DeleteRangeRequest.Parser.ParseFrom(input.ReadBytes()).ToOp();
-                    return Changes(store => store.DeleteRange(delete)) ? "delete" : null;
+                    return Changes(store => store.Writes.DeleteRange(delete)) ? "delete" : null;
                 case 6:
                     var txn = Api.TxnRequest.Parser.ParseFrom(input.ReadBytes()).ToOp();
-                    return Changes(store => store.Txn(txn)) ? "transaction" : null;
+                    return Changes(store => store.Writes.Txn(txn)) ? "transaction" : null;
                 case 8:
                     var granted = Api.LeaseGrantRequest.Parser.ParseFrom(input.ReadBytes()).ID;
                     return database.HasLease(granted) ? null : "lease that was granted";
@@ -59,8 +59,8 @@ internal sealed class LoggedRequests(EtcdDatabase database)
     {
         if (_store is null)
         {
-            _store = new MvccStore(new StoreOptions { TxnOpsMax = int.MaxValue });
-            _store.Restore(SnapshotImport.Of(database.Store, StoreScale.Default));
+            var keyspace = StoreLoader.Load(SnapshotImport.Of(database.Store, StoreScale.Default), StoreScale.Default);
+            _store = new MvccStore(new StoreOptions { TxnOpsMax = int.MaxValue }, keyspace);
         }
 
         var before = _store.CurrentRevision;

@@ -25,7 +25,7 @@ internal sealed class MemberSnapshot(MemberState head, Manifest store) : ISnapsh
     /// <summary>
     /// The content of <see cref="Store"/>, if it was already built for the store that it replaces; otherwise null.
     /// </summary>
-    public MvccStore? Built { get; set; }
+    public Keyspace? Built { get; set; }
 
     /// <inheritdoc/>
     public long Length => 4 + WithManifest().CalculateSize();

@@ -1,0 +1,138 @@
+namespace Vigil.Core;
+
+/// <summary>Compacts history: revisions become unreadable at once, and their memory is freed in small steps.</summary>
+/// <remarks>Guarded by the store's lock.</remarks>
+/// <param name="keyspace">New or just loaded, so that it has no compacted versions.</param>
+/// <param name="scale">The sizes of the steps.</param>
+internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
+{
+    /// <summary>The next revision whose keys must be scrubbed.</summary>
+    private long _scrubNext = keyspace.Log.First;
+
+    /// <summary>The number of its changes that were scrubbed for the current compacted revision.</summary>
+    private int _scrubPlace;
+
+    /// <summary>The compacted revision up to which scrubbing is complete.</summary>
+    private long _scrubbed = keyspace.CompactRevision;
+
+    /// <summary>The rest of the segment in memory that is being compacted; null if none is.</summary>
+    private Queue<IndexEntry>? _moving;
+
+    /// <summary>True while compacted history still takes memory.</summary>
+    public bool NeedsScrub => keyspace.CompactRevision > _scrubbed || _moving is not null;
+
+    /// <summary>
+    /// Makes every revision below <paramref name="revision"/> unreadable. <see cref="Scrub"/> frees the memory.
+    /// </summary>
+    public Result<CompactResult> Compact(long revision)
+    {
+        if (revision == 0 && keyspace.CompactRevision == 0)
+        {
+            // Like etcd: before the first compaction, compacting at 0 succeeds and changes nothing.
+            return new CompactResult(keyspace.CurrentRevision);
+        }
+
+        if (revision <= keyspace.CompactRevision)
+        {
+            return StoreError.Compacted;
+        }
+
+        if (revision > keyspace.CurrentRevision)
+        {
+            return StoreError.FutureRevision;
+        }
+
+        (keyspace.CompactRevision, _scrubPlace) = (revision, 0);
+        return new CompactResult(keyspace.CurrentRevision);
+    }
+
+    /// <summary>
+    /// Frees the memory of up to <paramref name="revisionsMax"/> compacted revisions. The cost depends on the changes
+    /// in them, not on the number of keys: only keys that changed since the last compaction can have versions to
+    /// remove. After that, each call moves as many versions out of a segment in memory that is mostly garbage.
+    /// </summary>
+    public void Scrub(int revisionsMax)
+    {
+        if (keyspace.CompactRevision > _scrubbed)
+        {
+            ScrubRevisions(revisionsMax);
+        }
+
+        if (keyspace.CompactRevision == _scrubbed)
+        {
+            CompactSegment(revisionsMax);
+        }
+    }
+
+    /// <summary>Appends a version again, if it is still needed where it was read.</summary>
+    public void Move(KeyValue kv, in KeyVersion from)
+    {
+        if (Locate(kv.Key, from) is var (index, place))
+        {
+            index.Replace(place, keyspace.Segments.Append(kv, from.Sub));
+            keyspace.Segments.Free(new IndexEntry(kv.Key, from));
+        }
+    }
+
+    private (KeyIndex Index, int Place)? Locate(Bytes key, in KeyVersion version) =>
+        keyspace.Keys.Find(key) is { } index && index.Find(version.Revision) is >= 0 and var place
+        && index.Versions[place].Segment == version.Segment
+            ? (index, place)
+            : null;
+
+    private void CompactSegment(int versionsMax)
+    {
+        var bytes = 0L;
+        while (versionsMax-- > 0 && bytes < scale.MovedAtOnce && _moving?.TryDequeue(out var entry) == true)
+        {
+            if (!entry.Version.Segment.IsInMemory)
+            {
+                // It was flushed since, and is compacted outside the lock.
+                _moving = null;
+            }
+            else if (Locate(entry.Key, entry.Version) is not null)
+            {
+                Move(keyspace.Values.Read(entry), entry.Version);
+                bytes += entry.KeptBytes;
+            }
+        }
+
+        if (_moving is null or { Count: 0 })
+        {
+            _moving = keyspace.Segments.FindWastefulInMemory() is { } next
+                ? new Queue<IndexEntry>(next.ReadIndex())
+                : null;
+        }
+    }
+
+    private void ScrubRevisions(int revisionsMax)
+    {
+        var stop = Math.Min(keyspace.CompactRevision, _scrubNext + revisionsMax - 1);
+
+        // Revisions may be large, so the changes are limited too. A write frees more than it adds.
+        var left = Math.Max(Math.Min(scale.ScrubbedAtOnce, revisionsMax + 8L), 2 * keyspace.LastChanges.Length);
+        while (_scrubNext <= stop && left > 0)
+        {
+            var changes = keyspace.Log[_scrubNext];
+            for (; _scrubPlace < changes.Length && left > 0; _scrubPlace++, left--)
+            {
+                keyspace.ScrubKey(changes[_scrubPlace].Index);
+            }
+
+            (_scrubNext, _scrubPlace) = _scrubPlace < changes.Length ? (_scrubNext, _scrubPlace) : (_scrubNext + 1, 0);
+        }
+
+        if (_scrubNext > keyspace.CompactRevision)
+        {
+            // The last write's changes may reference keys that were removed.
+            keyspace.ForgetChanges();
+
+            // A tombstone at the compacted revision is kept for watchers from there; the next compaction visits it
+            // again.
+            _scrubbed = keyspace.CompactRevision;
+            _scrubNext = Math.Max(MvccStore.FirstWriteRevision, keyspace.CompactRevision);
+        }
+
+        keyspace.Log.TrimBefore(_scrubNext);
+    }
+}

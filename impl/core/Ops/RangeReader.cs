@@ -1,0 +1,111 @@
+using Vigil.Seams;
+using Change = Vigil.Core.RevisionIndex.Change;
+
+namespace Vigil.Core;
+
+/// <summary>Reads a range of keys, at the current or an earlier revision.</summary>
+/// <remarks>Guarded by the store's lock.</remarks>
+internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
+{
+    /// <summary>
+    /// Begins to find the versions of a range; <see cref="Collect"/> finds them. Filtering, sorting
+    /// and reading them doesn't need the store, and so happens later.
+    /// </summary>
+    public Result<FoundRange> Find(RangeOp op)
+    {
+        var error = TxnCheck.Range(op);
+        if (error == StoreError.None)
+        {
+            error = keyspace.CheckRevision(op.Revision);
+        }
+
+        return error == StoreError.None ? Read(op) : error;
+    }
+
+    /// <summary>Like <see cref="Find"/>, for an operation that was checked.</summary>
+    public FoundRange Read(RangeOp op)
+    {
+        counts.Ranges++;
+
+        // In a transaction that has already written, the current revision is the one being written.
+        var now = keyspace.LatestRevision;
+        var revision = op.Revision > 0 ? op.Revision : now;
+
+        var beyond = op.SkipsCount || op.Range.IsSingle ? 0 : ChangesAfter(revision);
+        return new FoundRange(op, now, revision) { Beyond = beyond };
+    }
+
+    /// <summary>Visits up to <paramref name="keysMax"/> more keys of a range at a readable revision.</summary>
+    public FoundRange Collect(FoundRange found, int keysMax)
+    {
+        var (range, keep) = (found.Op.Range, found.Keep);
+        var cursor = keyspace.Keys.Seek(
+            found.Next ?? throw Invariant.Unreachable("A range is searched until it is complete."));
+        found.Next = null;
+        while (cursor.TryNext(out var index) && range.Contains(index.Key))
+        {
+            if (keysMax-- == 0)
+            {
+                found.Next = index.Key;
+                break;
+            }
+
+            if (index.At(found.Revision) is { } entry && ++found.Count <= keep)
+            {
+                found.Entries.Add(entry);
+            }
+
+            if (range.IsSingle)
+            {
+                break;
+            }
+
+            counts.Visited++;
+            if (found.Count > keep && found.Beyond-- <= 0)
+            {
+                found.Count = found.Op.SkipsCount ? found.Count : CountByIndex(range, found.Revision);
+                break;
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>The number of changes that a read at <paramref name="revision"/> does not see.</summary>
+    private long ChangesAfter(long revision) => revision > keyspace.CurrentRevision ? 0
+        : keyspace.Log.CountAfter(revision) + keyspace.Uncommitted.Length;
+
+    /// <summary>
+    /// Counts the keys of a range: the index knows how many there are now, and the changes since the revision are
+    /// undone.
+    /// </summary>
+    private long CountByIndex(KeyRange range, long revision)
+    {
+        var count = keyspace.Keys.CountLive(range);
+        for (var later = revision + 1; later <= keyspace.CurrentRevision; later++)
+        {
+            count -= CountCreated(later, keyspace.Log[later], range);
+        }
+
+        return revision <= keyspace.CurrentRevision
+            ? count - CountCreated(keyspace.WriteRevision, keyspace.Uncommitted, range)
+            : count;
+    }
+
+    /// <summary>The number of keys of a range that changes have created, less those that they have deleted.</summary>
+    private int CountCreated(long revision, ReadOnlySpan<Change> changes, KeyRange range)
+    {
+        var created = 0;
+        foreach (var (index, sub) in changes)
+        {
+            counts.Visited++;
+            if (range.Contains(index.Key))
+            {
+                var version = index.Versions[index.Find(new Revision(revision, sub))];
+                created += version.Number == 1 ? 1 : version.IsTombstone ? -1 : 0;
+            }
+        }
+
+        return created;
+    }
+}

@@ -1,0 +1,221 @@
+namespace Vigil.Core;
+
+/// <summary>Executes puts, deletes and transactions. Each is validated, and creates at most one revision.</summary>
+/// <remarks>Guarded by the store's lock. Source: etcd <c>server/etcdserver/txn</c>.</remarks>
+internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCounts counts, int opsMax)
+{
+    public Result<PutResult> Put(PutOp op)
+    {
+        // Like in etcd, a single put checks the lease first, and one in a transaction checks the key first.
+        var error = TxnCheck.Put(op);
+        if (error == StoreError.None)
+        {
+            error = CheckLease(op);
+        }
+
+        if (error == StoreError.None)
+        {
+            error = CheckPut(op);
+        }
+
+        if (error != StoreError.None)
+        {
+            return error;
+        }
+
+        keyspace.Begin();
+        var result = Apply(op);
+        keyspace.Commit();
+        return result;
+    }
+
+    public Result<DeleteRangeResult> DeleteRange(DeleteRangeOp op)
+    {
+        if (op.Range.Key.IsEmpty)
+        {
+            return StoreError.EmptyKey;
+        }
+
+        keyspace.Begin();
+        var result = Apply(op);
+        keyspace.Commit();
+        return result;
+    }
+
+    private StoreError CheckPut(PutOp op) =>
+        (op.IgnoreValue || op.IgnoreLease) && keyspace.Keys.Find(op.Key)?.Live is null
+            ? StoreError.KeyNotFound
+            : StoreError.None;
+
+    private StoreError CheckLease(PutOp op) =>
+        op.Lease == 0 || keyspace.Leases.Find(op.Lease) is not null ? StoreError.None : StoreError.LeaseNotFound;
+
+    private PutResult Apply(PutOp op)
+    {
+        counts.Puts++;
+        var index = keyspace.Keys.Find(op.Key) ?? new KeyIndex(op.Key);
+        var before = index.Live;
+        var previous = (op.PrevKv || op.IgnoreValue) && before is { } live ? keyspace.Values.Read(live) : null;
+        var value = op.IgnoreValue && previous is not null ? previous.Value : op.Value;
+        var lease = op.IgnoreLease && before is not null ? before.Value.Version.Lease : op.Lease;
+        var created = before?.Version.CreateRevision ?? keyspace.WriteRevision;
+        var version = (before?.Version.Number ?? 0) + 1;
+
+        var kv = new KeyValue(index.Key, value, created, keyspace.WriteRevision, version, lease);
+        keyspace.Record(index, kv);
+        return new PutResult(keyspace.WriteRevision, op.PrevKv ? previous : null);
+    }
+
+    private DeleteRangeResult Apply(DeleteRangeOp op)
+    {
+        counts.Deletes++;
+        var deleted = new List<KeyIndex>();
+        if (op.Range.IsSingle)
+        {
+            if (keyspace.Keys.Find(op.Range.Key) is { IsLive: true } index)
+            {
+                deleted.Add(index);
+            }
+        }
+        else
+        {
+            var cursor = keyspace.Keys.Seek(op.Range.Key);
+            while (cursor.TryNext(out var index) && op.Range.Contains(index.Key))
+            {
+                if (index.IsLive)
+                {
+                    deleted.Add(index);
+                }
+            }
+        }
+
+        var before = new List<KeyValue>(op.PrevKv ? deleted.Count : 0);
+        foreach (var index in deleted)
+        {
+            if (op.PrevKv && index.Live is { } live)
+            {
+                before.Add(keyspace.Values.Read(live));
+            }
+
+            keyspace.Record(index, KeyValue.Tombstone(index.Key, keyspace.WriteRevision));
+        }
+
+        return new DeleteRangeResult(keyspace.LatestRevision, deleted.Count, before);
+    }
+
+    // --- Transactions: evaluate the comparisons, validate the operations, then write.
+
+    public Result<TxnResult> Txn(TxnOp txn)
+    {
+        var error = TxnCheck.Txn(txn, opsMax);
+        if (error != StoreError.None)
+        {
+            return error;
+        }
+
+        // Nested transactions are decided together with the outer one, before anything is written. So all validation
+        // happens before the first change, and nothing ever has to be rolled back.
+        var plan = Decide(txn);
+        error = Check(plan);
+        if (error != StoreError.None)
+        {
+            return error;
+        }
+
+        counts.Txns++;
+        keyspace.Begin();
+        var result = Apply(plan);
+        keyspace.Commit();
+        return result;
+    }
+
+    private Plan Decide(TxnOp txn)
+    {
+        var succeeded = true;
+        foreach (var compare in txn.Compares)
+        {
+            succeeded = succeeded && Holds(compare);
+        }
+
+        var ops = succeeded ? txn.Success : txn.Failure;
+        var nested = new List<Plan>();
+        foreach (var op in ops)
+        {
+            if (op is TxnOp inner)
+            {
+                nested.Add(Decide(inner));
+            }
+        }
+
+        return new Plan(succeeded, ops, nested);
+    }
+
+    private bool Holds(Compare compare)
+    {
+        if (compare.Range.IsSingle)
+        {
+            return compare.HoldsFor(keyspace.Keys.Find(compare.Range.Key)?.Live is { } only ? Operand(only) : null);
+        }
+
+        var isAny = false;
+        var cursor = keyspace.Keys.Seek(compare.Range.Key);
+        while (cursor.TryNext(out var index) && compare.Range.Contains(index.Key))
+        {
+            if (index.Live is { } live)
+            {
+                isAny = true;
+                if (!compare.HoldsFor(Operand(live)))
+                {
+                    return false;
+                }
+            }
+        }
+
+        return isAny || compare.HoldsFor(null);
+
+        KeyValue Operand(IndexEntry entry) =>
+            compare.Target == CompareTarget.Value ? keyspace.Values.Read(entry) : entry.With(default);
+    }
+
+    private StoreError Check(Plan plan)
+    {
+        var next = 0;
+        foreach (var op in plan.Ops)
+        {
+            var error = op switch
+            {
+                PutOp put => CheckPut(put) is var missing and not StoreError.None ? missing : CheckLease(put),
+                RangeOp range => keyspace.CheckRevision(range.Revision),
+                TxnOp => Check(plan.Nested[next++]),
+                _ => StoreError.None,
+            };
+            if (error != StoreError.None)
+            {
+                return error;
+            }
+        }
+
+        return StoreError.None;
+    }
+
+    private TxnResult Apply(Plan plan)
+    {
+        var responses = new List<OpResult>(plan.Ops.Count);
+        var next = 0;
+        foreach (var op in plan.Ops)
+        {
+            responses.Add(op switch
+            {
+                PutOp put => Apply(put),
+                DeleteRangeOp delete => Apply(delete),
+                RangeOp range => ranges.Collect(ranges.Read(range), int.MaxValue).Arrange(keyspace.Values),
+                _ => Apply(plan.Nested[next++]),
+            });
+        }
+
+        return new TxnResult(keyspace.LatestRevision, plan.Succeeded, responses);
+    }
+
+    /// <summary>The operations that a transaction will run, after its comparisons were evaluated.</summary>
+    private sealed record Plan(bool Succeeded, IReadOnlyList<Op> Ops, List<Plan> Nested);
+}
