@@ -72,6 +72,9 @@ internal sealed class MvccStore
         Compactor = new HistoryCompactor(keyspace, _options.Scale);
     }
 
+    /// <summary>Lists all leases by ID, without their keys.</summary>
+    public IReadOnlyList<LeaseInfo> ListLeases() => [.. Leases.All.Select(lease => lease.Info)];
+
     public Result<LeaseGrantResult> GrantLease(long id, long seconds)
     {
         if (seconds > LeaseSecondsMax)

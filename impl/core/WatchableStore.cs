@@ -13,22 +13,13 @@ namespace Vigil.Core;
 /// </remarks>
 public sealed class WatchableStore
 {
-    /// <summary>The store's only lock. It guards all fields below, the store's parts and its streams.</summary>
-    private readonly object _gate = new();
-    private readonly MvccStore _mvcc;
+    private readonly StoreLock _lock = new();
     private readonly StoreOptions _options;
-    private readonly WatcherGroup _synced;
-    private readonly SortedSet<WatchStream> _streams;
-    private readonly List<Watcher> _blocked = [];
-    private readonly BufferCeiling _ceiling;
-    private int _watchers;
-    private WakeList _wakes;
-
+    private readonly MvccStore _mvcc;
+    private readonly WatchRegistry _registry;
+    private readonly WatchDelivery _delivery;
+    private readonly SnapshotCollector _snapshots;
     private long _streamsOpened;
-    private long _caughtUpTotal;
-    private long _blockedTotal;
-    private long _passedTotal;
-    private long _starvedTotal;
 
     /// <summary>Creates an empty store, at revision 1.</summary>
     /// <param name="options">The store's limits; null for the defaults.</param>
@@ -40,10 +31,11 @@ public sealed class WatchableStore
     private WatchableStore(StoreOptions options, MvccStore? survivor)
     {
         _options = options;
-        _ceiling = new BufferCeiling(options.BuffersBytesMax);
-        _synced = new WatcherGroup(options.Scale.WatcherTable);
         _mvcc = survivor ?? new MvccStore(options);
-        _streams = new SortedSet<WatchStream>(Comparer<WatchStream>.Create((a, b) => a.Number.CompareTo(b.Number)));
+        _registry = new WatchRegistry(_lock, _mvcc, options);
+        _delivery = new WatchDelivery(_lock, _mvcc, _registry, options);
+        _snapshots = new SnapshotCollector(_lock, _mvcc, Scale);
+        Segments = new SegmentMaintenance(_lock, _mvcc, Pins, Scale);
     }
 
     /// <summary>The thresholds at which the store changes its algorithms.</summary>
@@ -52,12 +44,15 @@ public sealed class WatchableStore
     /// <summary>Who reads values outside the lock.</summary>
     internal ReadPins Pins { get; } = new();
 
+    /// <summary>The segments, which a durable member flushes to files, and compacts.</summary>
+    internal SegmentMaintenance Segments { get; }
+
     /// <summary>The revision of the last write; 1 before the first.</summary>
     public long CurrentRevision
     {
         get
         {
-            lock (_gate)
+            using (_lock.Enter())
             {
                 return _mvcc.CurrentRevision;
             }
@@ -69,7 +64,7 @@ public sealed class WatchableStore
     {
         get
         {
-            lock (_gate)
+            using (_lock.Enter())
             {
                 return _mvcc.CompactRevision;
             }
@@ -83,7 +78,7 @@ public sealed class WatchableStore
     {
         get
         {
-            lock (_gate)
+            using (_lock.Enter())
             {
                 return _mvcc.Keyspace.SizeBytes;
             }
@@ -95,7 +90,7 @@ public sealed class WatchableStore
     {
         get
         {
-            lock (_gate)
+            using (_lock.Enter())
             {
                 return _mvcc.Keyspace.IndexBytes;
             }
@@ -120,7 +115,7 @@ public sealed class WatchableStore
         FoundRange? found = null;
         while (found is null or { Next: not null })
         {
-            lock (_gate)
+            using (_lock.Enter())
             {
                 _mvcc.ThrowIfFailed();
 
@@ -153,28 +148,23 @@ public sealed class WatchableStore
     /// <remarks>The memory is freed by subsequent writes, or by <see cref="Scrub"/>.</remarks>
     public Result<CompactResult> Compact(long revision)
     {
-        Result<CompactResult> result;
-        WakeList wakes;
-        lock (_gate)
+        using (_lock.Enter())
         {
-            result = _mvcc.Compactor.Compact(revision);
+            var result = _mvcc.Compactor.Compact(revision);
             if (result.IsOk)
             {
-                CancelLagging();
+                _delivery.CancelLagging();
             }
 
-            wakes = TakeWakes();
+            return result;
         }
-
-        wakes.Wake();
-        return result;
     }
 
     /// <summary>Frees the memory of up to <paramref name="revisionsMax"/> compacted revisions.</summary>
     /// <returns>True if there is more to free.</returns>
     public bool Scrub(int revisionsMax)
     {
-        lock (_gate)
+        using (_lock.Enter())
         {
             _mvcc.Compactor.Scrub(revisionsMax);
             return _mvcc.Compactor.NeedsScrub;
@@ -184,26 +174,26 @@ public sealed class WatchableStore
     /// <summary>Gets the store's statistics, in constant time.</summary>
     public StoreStats ReadStats()
     {
-        lock (_gate)
+        using (_lock.Enter())
         {
             return new StoreStats(
                 _mvcc.CurrentRevision,
                 _mvcc.CompactRevision,
                 _mvcc.Keyspace.Keys.Count,
-                _streams.Count,
-                _watchers,
-                _synced.Count,
-                _ceiling.Events,
-                _ceiling.UsedBytes)
+                _registry.Streams.Count,
+                _registry.WatcherCount,
+                _registry.Synced.Count,
+                _registry.Ceiling.Events,
+                _registry.Ceiling.UsedBytes)
             {
                 Leases = _mvcc.Leases.Count,
                 SizeBytes = _mvcc.Keyspace.SizeBytes,
-                BufferedBytesPeak = _ceiling.PeakBytes,
-                GivenUpTotal = _ceiling.GivenUpTotal,
-                StarvedTotal = _starvedTotal,
-                CaughtUpTotal = _caughtUpTotal,
-                BlockedTotal = _blockedTotal,
-                PassedTotal = _passedTotal,
+                BufferedBytesPeak = _registry.Ceiling.PeakBytes,
+                GivenUpTotal = _registry.Ceiling.GivenUpTotal,
+                StarvedTotal = _delivery.StarvedTotal,
+                CaughtUpTotal = _delivery.CaughtUpTotal,
+                BlockedTotal = _delivery.BlockedTotal,
+                PassedTotal = _delivery.PassedTotal,
                 PutsTotal = _mvcc.Counts.Puts,
                 DeletesTotal = _mvcc.Counts.Deletes,
                 RangesTotal = _mvcc.Counts.Ranges,
@@ -221,7 +211,7 @@ public sealed class WatchableStore
     /// </summary>
     internal WatchableStore Restarted()
     {
-        lock (_gate)
+        using (_lock.Enter())
         {
             return new WatchableStore(_options, _mvcc);
         }
@@ -230,34 +220,22 @@ public sealed class WatchableStore
     private Result<T> Write<TOp, T>(TOp op, Func<MvccStore, TOp, Result<T>> write)
         where T : class
     {
-        Result<T> result;
-        WakeList wakes;
-        lock (_gate)
+        using (_lock.Enter())
         {
             _mvcc.ThrowIfFailed();
             var before = _mvcc.CurrentRevision;
-            result = write(_mvcc, op);
+            var result = write(_mvcc, op);
             if (_mvcc.CurrentRevision > before)
             {
-                Notify();
+                _delivery.Notify();
                 if (_mvcc.Compactor.NeedsScrub)
                 {
                     _mvcc.Compactor.Scrub(_options.ScrubRevisionsMax);
                 }
             }
 
-            wakes = TakeWakes();
+            return result;
         }
-
-        wakes.Wake();
-        return result;
-    }
-
-    private WakeList TakeWakes()
-    {
-        var wakes = _wakes;
-        _wakes = default;
-        return wakes;
     }
 
     // --- Applies commands from a replicated log.
@@ -287,7 +265,7 @@ public sealed class WatchableStore
     public Result<LeaseGrantResult> GrantLease(long id, long seconds)
     {
         ArgumentOutOfRangeException.ThrowIfZero(id);
-        lock (_gate)
+        using (_lock.Enter())
         {
             return _mvcc.GrantLease(id, seconds);
         }
@@ -305,7 +283,7 @@ public sealed class WatchableStore
     /// <summary>Gets a lease with its keys; null if it does not exist.</summary>
     public LeaseInfo? FindLease(long id)
     {
-        lock (_gate)
+        using (_lock.Enter())
         {
             return _mvcc.Leases.Find(id) is { } lease
                 ? lease.Info with { Keys = [.. lease.Keys] }
@@ -316,7 +294,7 @@ public sealed class WatchableStore
     /// <summary>Gets a lease without its keys, which may be many; null if it does not exist.</summary>
     internal LeaseInfo? FindGrant(long id)
     {
-        lock (_gate)
+        using (_lock.Enter())
         {
             return _mvcc.Leases.Find(id)?.Info;
         }
@@ -327,7 +305,7 @@ public sealed class WatchableStore
     /// </summary>
     internal bool IsLeaseWithin(long id, IReadOnlyList<KeyRange> ranges)
     {
-        lock (_gate)
+        using (_lock.Enter())
         {
             return _mvcc.Leases.Find(id)?.IsWithin(ranges) ?? true;
         }
@@ -336,9 +314,9 @@ public sealed class WatchableStore
     /// <summary>Lists all leases by ID, without their keys.</summary>
     public IReadOnlyList<LeaseInfo> ListLeases()
     {
-        lock (_gate)
+        using (_lock.Enter())
         {
-            return [.. _mvcc.Leases.All.Select(lease => lease.Info)];
+            return _mvcc.ListLeases();
         }
     }
 
@@ -358,17 +336,13 @@ public sealed class WatchableStore
     /// <param name="keyspace">From <see cref="Build"/>; of the same history, and not older than this store.</param>
     internal void Install(Keyspace keyspace)
     {
-        WakeList wakes;
-        lock (_gate)
+        using (_lock.Enter())
         {
             var before = _mvcc.CurrentRevision;
             Invariant.Holds(keyspace.CurrentRevision >= before, "A store is not replaced by an older one.");
             _mvcc.Replace(keyspace);
-            FallBehind(before + 1);
-            wakes = TakeWakes();
+            _delivery.FallBehind(before + 1);
         }
-
-        wakes.Wake();
     }
 
     /// <summary>
@@ -377,27 +351,6 @@ public sealed class WatchableStore
     /// </summary>
     /// <exception cref="InvalidDataException">A revision is missing in the snapshot.</exception>
     internal Keyspace Build(Manifest manifest) => StoreLoader.Load(manifest, Scale);
-
-    private void FallBehind(long next)
-    {
-        foreach (var stream in _streams)
-        {
-            foreach (var watcher in stream.Watchers.Values)
-            {
-                var from = Math.Max(watcher.NextRevision, next);
-                if (watcher.State == WatcherState.Synced && from <= _mvcc.CurrentRevision)
-                {
-                    _synced.Remove(watcher);
-                    watcher.FallBehind(from);
-                    WithdrawProgress(watcher);
-                    stream.Enqueue(watcher);
-                    Signal(stream);
-                }
-
-                CancelIfPassed(watcher);
-            }
-        }
-    }
 
     /// <summary>Reads a snapshot: everything that the store retains, up to a revision.</summary>
     /// <param name="revision">Inclusive; 0 or below for the current one.</param>
@@ -416,28 +369,7 @@ public sealed class WatchableStore
     /// Like <see cref="ReadSnapshot"/>, but values are only read when the snapshot is enumerated. Until then, the
     /// caller must hold one of the <see cref="Pins"/>.
     /// </summary>
-    internal Result<StoreSnapshot> OpenSnapshot(long revision = 0)
-    {
-        while (true)
-        {
-            SnapshotMark mark;
-            lock (_gate)
-            {
-                var error = _mvcc.Keyspace.CheckRevision(revision);
-                if (error != StoreError.None)
-                {
-                    return error;
-                }
-
-                mark = revision > 0 ? Mark() with { Revision = revision } : Mark();
-            }
-
-            if (Collect(mark.Revision, mark.CompactRevision) is { } entries)
-            {
-                return StoreSnapshot.Of(mark, entries);
-            }
-        }
-    }
+    internal Result<StoreSnapshot> OpenSnapshot(long revision = 0) => _snapshots.Open(revision);
 
     /// <summary>Hashes the history up to a revision. Stores with the same history return the same hash.</summary>
     /// <param name="revision">Inclusive; 0 or below for the current one.</param>
@@ -454,88 +386,10 @@ public sealed class WatchableStore
             : snapshot.Error;
     }
 
-    private SnapshotMark Mark() => new(_mvcc.CurrentRevision, _mvcc.CompactRevision, ListLeases(), _mvcc.Leases.Grants);
+    /// <inheritdoc cref="SnapshotCollector.Checkpoint"/>
+    internal Manifest Checkpoint() => _snapshots.Checkpoint();
 
-    /// <summary>Returns null if history was compacted meanwhile.</summary>
-    private List<IndexEntry>? Collect(long revision, long compacted)
-    {
-        var entries = new List<IndexEntry>();
-        for (Bytes? from = Bytes.Empty; from is not null;)
-        {
-            lock (_gate)
-            {
-                if (_mvcc.CompactRevision != compacted)
-                {
-                    return null;
-                }
-
-                // History up to the revision is immutable, so the parts are consistent with each other.
-                from = _mvcc.Keyspace.Collect(from.Value, revision, _options.Scale.CollectedAtOnce, entries);
-            }
-        }
-
-        return entries;
-    }
-
-    // --- Segments: what a durable member flushes to files, and compacts.
-
-    /// <summary>
-    /// The bytes that were appended to segments since the last <see cref="Checkpoint"/>, and whether compacting
-    /// segments and another checkpoint would free much.
-    /// </summary>
-    internal (long AppendedBytes, bool HasGarbage) Backlog
-    {
-        get
-        {
-            lock (_gate)
-            {
-                var segments = _mvcc.Keyspace.Segments;
-                return (segments.AppendedBytes, segments.HasGarbage && !_mvcc.Compactor.NeedsScrub);
-            }
-        }
-    }
-
-    /// <summary>Seals the segments, and returns the current state. Takes no time for what has not changed.</summary>
-    internal Manifest Checkpoint()
-    {
-        lock (_gate)
-        {
-            _mvcc.ThrowIfFailed();
-            return new Manifest(Mark(), _mvcc.Keyspace.Segments.Mark());
-        }
-    }
-
-    /// <inheritdoc cref="ValueSegments.CountBytes"/>
-    internal (long InMemory, long InFiles) CountSegmentBytes()
-    {
-        lock (_gate)
-        {
-            return _mvcc.Keyspace.Segments.CountBytes();
-        }
-    }
-
-    /// <inheritdoc cref="ValueSegments.FindCompactable"/>
-    internal SegmentState? FindCompactable()
-    {
-        lock (_gate)
-        {
-            return _mvcc.Keyspace.Segments.FindCompactable();
-        }
-    }
-
-    /// <summary>Appends versions again, if they are still needed where they were read.</summary>
-    internal void Move(List<(KeyValue Kv, KeyVersion From)> versions)
-    {
-        lock (_gate)
-        {
-            foreach (var (kv, from) in versions)
-            {
-                _mvcc.Compactor.Move(kv, from);
-            }
-        }
-    }
-
-    // --- Watch streams and watchers: creation, cancellation, progress, and waiting for responses.
+    // --- Watches.
 
     /// <summary>Opens a stream for watchers. The caller must dispose it.</summary>
     public WatchStream OpenStream() => OpenStream(int.MaxValue, hasAllPrevious: true);
@@ -545,517 +399,14 @@ public sealed class WatchableStore
     /// </summary>
     internal WatchStream OpenStream(int watchersMax, bool hasAllPrevious = false)
     {
-        lock (_gate)
+        using (_lock.Enter())
         {
-            var stream = new WatchStream(this, ++_streamsOpened, watchersMax) { HasAllPrevious = hasAllPrevious };
-            _streams.Add(stream);
+            var stream = new WatchStream(_lock, _registry, _delivery, ++_streamsOpened, watchersMax)
+            {
+                HasAllPrevious = hasAllPrevious,
+            };
+            _registry.Add(stream);
             return stream;
-        }
-    }
-
-    internal long? CreateWatcher(WatchStream stream, WatchOptions options)
-    {
-        long? id;
-        WakeList wakes;
-
-        lock (_gate)
-        {
-            ObjectDisposedException.ThrowIf(stream.IsClosed, stream);
-            var refusal = GetRejectionReason(stream, options);
-            id = refusal is null ? Register(stream, options) : null;
-            if (refusal is not null)
-            {
-                Refuse(stream, refusal);
-            }
-
-            Signal(stream);
-            wakes = TakeWakes();
-        }
-
-        wakes.Wake();
-        return id;
-    }
-
-    internal void RefuseWatcher(WatchStream stream, string reason)
-    {
-        WakeList wakes;
-        lock (_gate)
-        {
-            ObjectDisposedException.ThrowIf(stream.IsClosed, stream);
-            Refuse(stream, reason);
-            Signal(stream);
-            wakes = TakeWakes();
-        }
-
-        wakes.Wake();
-    }
-
-    internal int CountUnread(WatchStream stream)
-    {
-        lock (_gate)
-        {
-            return stream.Answers.Unread;
-        }
-    }
-
-    internal bool CancelWatcher(WatchStream stream, long id)
-    {
-        WakeList wakes;
-        lock (_gate)
-        {
-            if (!stream.Watchers.TryGetValue(id, out var watcher))
-            {
-                return false;
-            }
-
-            _synced.Remove(watcher);
-
-            if (watcher.OwedFrom <= _mvcc.CurrentRevision)
-            {
-                stream.Answers.DeferProgress();
-            }
-
-            stream.Forget(watcher);
-            _watchers--;
-            stream.Answers.Add(new WatchResponse(WatchResponseKind.Canceled, id, _mvcc.CurrentRevision));
-            PromiseDeferredProgress(stream);
-            Signal(stream);
-            wakes = TakeWakes();
-        }
-
-        wakes.Wake();
-        return true;
-    }
-
-    internal void RequestProgress(WatchStream stream)
-    {
-        WakeList wakes;
-        lock (_gate)
-        {
-            var current = _mvcc.CurrentRevision;
-            if (stream.LatestStart > current + 1
-                && stream.Watchers.Values.Any(watcher => watcher.NextRevision > current + 1))
-            {
-                return;
-            }
-
-            if (stream.IsIdle && stream.Answers.IsProgressFree)
-            {
-                stream.Answers.Add(new WatchResponse(WatchResponseKind.Progress, WatchResponse.NoWatchId, current));
-            }
-            else
-            {
-                stream.Answers.AddProgress(current);
-            }
-
-            Signal(stream);
-            wakes = TakeWakes();
-        }
-
-        wakes.Wake();
-    }
-
-    internal void NotifyProgress(WatchStream stream)
-    {
-        WakeList wakes;
-        lock (_gate)
-        {
-            var current = _mvcc.CurrentRevision;
-
-            // While progress of the stream is pending, its revision may be lower, and no higher one may be sent
-            // before it.
-            foreach (var watcher in stream.Watchers.Values.Where(watcher => watcher.Options.ProgressNotify))
-            {
-                var isUpToDate = !watcher.HasWork && !watcher.IsBehind
-                    && (watcher.NextRevision <= current + 1);
-                if (watcher.IsQuiet && isUpToDate && !watcher.IsNotified && stream.Answers.IsProgressFree)
-                {
-                    watcher.IsNotified = true;
-                    stream.Answers.Add(new WatchResponse(WatchResponseKind.Progress, watcher.Id, current));
-                }
-
-                watcher.IsQuiet = true;
-            }
-
-            Signal(stream);
-            wakes = TakeWakes();
-        }
-
-        wakes.Wake();
-    }
-
-    internal void Close(WatchStream stream)
-    {
-        WaitingReader? reader;
-        lock (_gate)
-        {
-            if (stream.IsClosed)
-            {
-                return;
-            }
-
-            stream.IsClosed = true;
-            foreach (var watcher in stream.Watchers.Values)
-            {
-                _synced.Remove(watcher);
-            }
-
-            _watchers -= stream.Watchers.Count;
-            stream.DropAll();
-            _streams.Remove(stream);
-            reader = stream.Reader;
-            stream.Reader = null;
-        }
-
-        reader?.Wake(hasMore: false);
-    }
-
-    /// <summary>The completion that the reader must wait for; null if it need not wait.</summary>
-    internal WaitingReader? Await(WatchStream stream)
-    {
-        lock (_gate)
-        {
-            if (stream.IsClosed || stream.HasWork)
-            {
-                return null;
-            }
-
-            Invariant.Holds(stream.Reader is null or { Task.IsCompleted: true }, "A stream has one reader at a time.");
-            return stream.Reader = new WaitingReader();
-        }
-    }
-
-    private void Refuse(WatchStream stream, string reason)
-    {
-        var refusal = new WatchResponse(WatchResponseKind.Refused, WatchResponse.NoWatchId, _mvcc.CurrentRevision)
-        {
-            CancelReason = reason,
-        };
-        stream.Answers.Add(refusal);
-    }
-
-    private string? GetRejectionReason(WatchStream stream, WatchOptions options)
-    {
-        if (stream.Watchers.Count >= stream.WatchersMax)
-        {
-            return $"vigil: a stream has {stream.WatchersMax} watches at most; open another";
-        }
-
-        if (options.StartRevision < 0)
-        {
-            return "etcdserver: mvcc: required revision has been compacted";
-        }
-
-        if (options.Range.IsEmpty)
-        {
-            return "mvcc: watcher range is empty";
-        }
-
-        return options.WatchId != 0 && stream.Watchers.ContainsKey(options.WatchId)
-            ? "mvcc: duplicate watch ID provided on the WatchStream"
-            : null;
-    }
-
-    private long Register(WatchStream stream, WatchOptions options)
-    {
-        var id = options.WatchId;
-        while (id == 0 && stream.Watchers.ContainsKey(stream.NextWatchId))
-        {
-            stream.NextWatchId++;
-        }
-
-        id = id == 0 ? stream.NextWatchId++ : id;
-        var compacted = _mvcc.CompactRevision;
-        var start = options.StartRevision == 0 ? _mvcc.CurrentRevision + 1 : options.StartRevision;
-        if (start < 0)
-        {
-            start = Math.Max(start, compacted);
-        }
-
-        var buffer = new EventBuffer(_options.BufferEventsMax, _options.BufferBytesMax, _ceiling);
-        var watcher = new Watcher(stream, id, options, buffer, start);
-        stream.Watchers.Add(id, watcher);
-        stream.LatestStart = Math.Max(stream.LatestStart, start);
-        _watchers++;
-        stream.WatchersPeak = Math.Max(stream.WatchersPeak, stream.Watchers.Count);
-        if (start < compacted)
-        {
-            // Compacted already. For watchers that fall below a later compaction, see CancelIfPassed.
-            watcher.BecomeCanceled(compacted);
-        }
-        else if (start > _mvcc.CurrentRevision)
-        {
-            // Also if it starts in the future: Notify skips events below the watcher's next revision.
-            watcher.BecomeSynced(start);
-            _synced.Add(watcher);
-        }
-
-        if (watcher.HasWork)
-        {
-            stream.Answers.DeferProgress();
-            stream.Enqueue(watcher);
-        }
-
-        // The revision at creation, even if the response is read later: a watcher from the current revision starts
-        // after it, and a client that reconnects before the first event resumes from it.
-        stream.Answers.Add(new WatchResponse(WatchResponseKind.Created, id, _mvcc.CurrentRevision));
-        WithdrawProgress(watcher);
-        return id;
-    }
-
-    /// <summary>
-    /// Sets the revision of deferred progress responses once no watcher is behind. From then on, no event above it is
-    /// read before them.
-    /// </summary>
-    private void PromiseDeferredProgress(WatchStream stream)
-    {
-        if (stream.BehindCount == 0)
-        {
-            stream.Answers.PromiseDeferred(_mvcc.CurrentRevision);
-        }
-    }
-
-    /// <summary>
-    /// Withdraws the revision of a progress response if a watcher has just fallen behind it. It is set again when
-    /// that watcher has caught up.
-    /// </summary>
-    private static void WithdrawProgress(Watcher watcher)
-    {
-        if (watcher.IsBehind)
-        {
-            watcher.Stream.Answers.TakeBack(watcher.NextRevision);
-        }
-    }
-
-    private void Signal(WatchStream stream)
-    {
-        if (stream.Reader is { } reader && stream.HasWork)
-        {
-            stream.Reader = null;
-            _wakes.Add(reader);
-        }
-    }
-
-    // --- Delivers events to watchers: from new writes and from history. Cancels watchers that need compacted history.
-
-    internal bool Read(WatchStream stream, out WatchResponse response)
-    {
-        bool isRead;
-        WakeList wakes;
-        lock (_gate)
-        {
-            _mvcc.ThrowIfFailed();
-            isRead = ReadNext(stream, out response);
-
-            // To make room for events, watchers of other streams may have released theirs.
-            wakes = TakeWakes();
-        }
-
-        wakes.Wake();
-        return isRead;
-    }
-
-    private bool ReadNext(WatchStream stream, out WatchResponse response)
-    {
-        if (stream.Answers.TryTake(stream.BehindCount, out response))
-        {
-            AllowNextNotification(stream, response);
-            return true;
-        }
-
-        if (stream.Dequeue() is { } watcher)
-        {
-            CountStarvation(stream, watcher);
-            var isRead = ReadFrom(watcher, out response);
-            UnsyncReleasedWatchers();
-            if (watcher.HasWork && !watcher.IsReady && stream.Watchers.ContainsKey(watcher.Id))
-            {
-                stream.Enqueue(watcher);
-            }
-
-            PromiseDeferredProgress(stream);
-            return isRead;
-        }
-
-        return stream.Answers.TryTakeProgress(out response);
-    }
-
-    /// <summary>Once its own progress response was read, a watcher may get the next one.</summary>
-    private static void AllowNextNotification(WatchStream stream, WatchResponse answer)
-    {
-        if (answer.Kind == WatchResponseKind.Progress && stream.Watchers.TryGetValue(answer.WatchId, out var watcher))
-        {
-            watcher.IsNotified = false;
-        }
-    }
-
-    /// <summary>Passes the events of the last write to the matching watchers, which share the event objects.</summary>
-    private void Notify()
-    {
-        if (_synced.Count == 0)
-        {
-            return;
-        }
-
-        foreach (var change in _mvcc.Keyspace.LastChanges)
-        {
-            Event? withPrevious = null;
-            foreach (var watchers in _synced.Matching(change.Kv.Key))
-            {
-                for (var place = 0; place < watchers.Length; place++)
-                {
-                    if (watchers[place] is { } watcher)
-                    {
-                        Notify(
-                            watcher,
-                            watcher.WantsPrevious ? withPrevious ??= _mvcc.Keyspace.WithPrevious(change) : change);
-                    }
-                }
-            }
-        }
-
-        foreach (var watcher in _blocked)
-        {
-            _synced.Remove(watcher);
-        }
-
-        _blocked.Clear();
-        UnsyncReleasedWatchers();
-    }
-
-    /// <summary>Removes the watchers that had to release their buffers from the synced group.</summary>
-    private void UnsyncReleasedWatchers()
-    {
-        foreach (var watcher in _ceiling.GivenUp)
-        {
-            _synced.Remove(watcher);
-            if (watcher.State == WatcherState.Unsynced)
-            {
-                WithdrawProgress(watcher);
-                CancelIfPassed(watcher);
-            }
-        }
-
-        _ceiling.GivenUp.Clear();
-    }
-
-    /// <summary>
-    /// Checks that synced watchers don't starve: between two turns of such a watcher, every other watcher gets at
-    /// most one turn to read history.
-    /// </summary>
-    private void CountStarvation(WatchStream stream, Watcher watcher)
-    {
-        if (watcher.State == WatcherState.Unsynced)
-        {
-            stream.HistoryTurns++;
-        }
-        else if (watcher.State == WatcherState.Synced
-            && stream.HistoryTurns - watcher.ReadySince > stream.WatchersPeak)
-        {
-            _starvedTotal++;
-        }
-    }
-
-    private void Notify(Watcher watcher, Event change)
-    {
-        var revision = change.Revision.Main;
-        if (watcher.State != WatcherState.Synced || revision < watcher.NextRevision || !watcher.Wants(change.Type))
-        {
-            return;
-        }
-
-        if (watcher.Buffer.TryAdd(change))
-        {
-            watcher.Stream.Enqueue(watcher);
-            Signal(watcher.Stream);
-        }
-        else
-        {
-            watcher.BecomeBlocked(revision);
-            _blockedTotal++;
-            _blocked.Add(watcher);
-        }
-    }
-
-    private bool ReadFrom(Watcher watcher, out WatchResponse response)
-    {
-        if (watcher.State == WatcherState.Unsynced && watcher.Buffer.IsEmpty)
-        {
-            Sync(watcher);
-        }
-
-        if (!watcher.Buffer.IsEmpty)
-        {
-            response = new WatchResponse(WatchResponseKind.Events, watcher.Id, _mvcc.CurrentRevision)
-            {
-                Events = watcher.Stream.Drain(watcher, _options.BatchEventsMax),
-                Watch = watcher.Options,
-            };
-            watcher.IsQuiet = false;
-            if (watcher.State == WatcherState.Blocked && watcher.Buffer.IsEmpty)
-            {
-                watcher.BecomeUnsynced();
-            }
-
-            return true;
-        }
-
-        if (watcher.State == WatcherState.Canceled)
-        {
-            watcher.Stream.Forget(watcher);
-            _watchers--;
-            response = new WatchResponse(WatchResponseKind.Canceled, watcher.Id, revision: 0)
-            {
-                CompactRevision = watcher.CanceledByCompact,
-            };
-            return true;
-        }
-
-        response = default;
-        return false;
-    }
-
-    /// <summary>
-    /// Serves a watcher that is behind from history, in one bounded step. Once it has caught up, it is synced.
-    /// </summary>
-    private void Sync(Watcher watcher)
-    {
-        Invariant.Holds(
-            watcher.NextRevision >= _mvcc.CompactRevision, "Watchers that need compacted history were canceled.");
-        var next = _mvcc.History.Read(watcher, _options.SyncRevisionsMax);
-        if (next > _mvcc.CurrentRevision)
-        {
-            watcher.BecomeSynced(next);
-            _caughtUpTotal++;
-            _synced.Add(watcher);
-        }
-        else
-        {
-            watcher.Advance(next);
-        }
-    }
-
-    private void CancelLagging()
-    {
-        foreach (var stream in _streams)
-        {
-            foreach (var watcher in stream.Watchers.Values)
-            {
-                CancelIfPassed(watcher);
-            }
-        }
-    }
-
-    private void CancelIfPassed(Watcher watcher)
-    {
-        var compacted = _mvcc.CompactRevision;
-        if (watcher.IsBehind && watcher.NextRevision < compacted)
-        {
-            watcher.BecomeCanceled(compacted);
-            _passedTotal++;
-            watcher.Stream.Enqueue(watcher);
-            PromiseDeferredProgress(watcher.Stream);
-            Signal(watcher.Stream);
         }
     }
 }

@@ -107,7 +107,7 @@ public sealed class CompactionLaws
 
         GC.Collect();
         Assert.DoesNotContain(old, value => value.IsAlive);
-        Assert.InRange(store.CountSegmentBytes().InMemory, ValueBytes, ValueBytes + 100);
+        Assert.InRange(store.Segments.CountBytes().InMemory, ValueBytes, ValueBytes + 100);
     }
 
     /// <returns>A value that is overwritten, one that is deleted by the last write, and one that remains.</returns>

@@ -18,7 +18,9 @@ namespace Vigil.Core;
 /// </remarks>
 public sealed class WatchStream : IDisposable
 {
-    private readonly WatchableStore _store;
+    private readonly StoreLock _lock;
+    private readonly WatchRegistry _registry;
+    private readonly WatchDelivery _delivery;
 
     /// <summary>The watchers with work, in the order in which they get their turns.</summary>
     private readonly LinkedList<Watcher> _ready = new();
@@ -33,9 +35,12 @@ public sealed class WatchStream : IDisposable
     /// <summary>The number of events in the last response.</summary>
     private int _batched;
 
-    internal WatchStream(WatchableStore store, long number, int watchersMax)
+    internal WatchStream(
+        StoreLock storeLock, WatchRegistry registry, WatchDelivery delivery, long number, int watchersMax)
     {
-        _store = store;
+        _lock = storeLock;
+        _registry = registry;
+        _delivery = delivery;
         Number = number;
         WatchersMax = watchersMax;
     }
@@ -43,18 +48,36 @@ public sealed class WatchStream : IDisposable
     /// <summary>Creates a watcher.</summary>
     /// <returns>The watcher's ID; null if it was rejected, in which case the reader gets the reason.</returns>
     /// <exception cref="ObjectDisposedException">The stream was closed.</exception>
-    public long? Create(WatchOptions options) => _store.CreateWatcher(this, options);
+    public long? Create(WatchOptions options)
+    {
+        using (_lock.Enter())
+        {
+            return _registry.CreateWatcher(this, options);
+        }
+    }
 
     /// <summary>
     /// Responds to a request that the caller itself rejects: the reader gets the reason, in the order of the
     /// requests.
     /// </summary>
     /// <exception cref="ObjectDisposedException">The stream was closed.</exception>
-    public void Refuse(string reason) => _store.RefuseWatcher(this, reason);
+    public void Refuse(string reason)
+    {
+        using (_lock.Enter())
+        {
+            _registry.RefuseWatcher(this, reason);
+        }
+    }
 
     /// <summary>Cancels a watcher. Undelivered events are dropped, and the reader gets a cancellation.</summary>
     /// <returns>False if the stream has no such watcher.</returns>
-    public bool Cancel(long watchId) => _store.CancelWatcher(this, watchId);
+    public bool Cancel(long watchId)
+    {
+        using (_lock.Enter())
+        {
+            return _registry.CancelWatcher(this, watchId);
+        }
+    }
 
     /// <summary>
     /// Requests a progress response. It is delivered once all watchers have delivered every event up to its revision.
@@ -62,18 +85,39 @@ public sealed class WatchStream : IDisposable
     /// behind is it deferred, so that others overtake it. There is no response if a watcher waits for a start
     /// revision in the future.
     /// </summary>
-    public void RequestProgress() => _store.RequestProgress(this);
+    public void RequestProgress()
+    {
+        using (_lock.Enter())
+        {
+            _registry.RequestProgress(this);
+        }
+    }
 
     /// <summary>
     /// Sends a progress response to each watcher that requested such notifications and had no events since the last
     /// call. Watchers that are behind get none, since their events will follow.
     /// </summary>
-    public void NotifyProgress() => _store.NotifyProgress(this);
+    public void NotifyProgress()
+    {
+        using (_lock.Enter())
+        {
+            _registry.NotifyProgress(this);
+        }
+    }
 
     /// <summary>
     /// The number of pending responses, not counting one creation and one progress response for each watcher.
     /// </summary>
-    internal int UnreadCount => _store.CountUnread(this);
+    internal int UnreadCount
+    {
+        get
+        {
+            using (_lock.Enter())
+            {
+                return Answers.Unread;
+            }
+        }
+    }
 
     /// <summary>The former name of a number that only the server needs.</summary>
     [Obsolete("Count the responses that were read instead.")]
@@ -84,7 +128,13 @@ public sealed class WatchStream : IDisposable
     /// False if there is no response now. The call may still have made progress in reading history; use
     /// <see cref="WaitToReadAsync"/> to find out whether there is more to read.
     /// </returns>
-    public bool TryRead(out WatchResponse response) => _store.Read(this, out response);
+    public bool TryRead(out WatchResponse response)
+    {
+        using (_lock.Enter())
+        {
+            return _delivery.Read(this, out response);
+        }
+    }
 
     /// <summary>Waits until there may be a response to read.</summary>
     /// <returns>False if the stream was closed, so that there will be no more responses.</returns>
@@ -98,7 +148,7 @@ public sealed class WatchStream : IDisposable
             return ValueTask.FromCanceled<bool>(cancellationToken);
         }
 
-        var reader = _store.Await(this);
+        var reader = Await();
         if (reader is null)
         {
             return ValueTask.FromResult(!IsClosed);
@@ -123,7 +173,31 @@ public sealed class WatchStream : IDisposable
     }
 
     /// <summary>Ends all watchers and the reader's wait. May be called at any time, and more than once.</summary>
-    public void Dispose() => _store.Close(this);
+    public void Dispose()
+    {
+        WaitingReader? reader;
+        using (_lock.Enter())
+        {
+            reader = _registry.Close(this);
+        }
+
+        reader?.Wake(hasMore: false);
+    }
+
+    /// <summary>The completion that the reader must wait for; null if it need not wait.</summary>
+    private WaitingReader? Await()
+    {
+        using (_lock.Enter())
+        {
+            if (IsClosed || HasWork)
+            {
+                return null;
+            }
+
+            Invariant.Holds(Reader is null or { Task.IsCompleted: true }, "A stream has one reader at a time.");
+            return Reader = new WaitingReader();
+        }
+    }
 
     /// <summary>The sequence number of the stream in its store, which orders the streams.</summary>
     internal long Number { get; }

@@ -64,7 +64,7 @@ internal static class DirectoryCheck
         var files = member.ValueFiles;
         var bytes = files.Sum(name => (long)member.Disk.Read(name).Length - ValueFile.SumBytes);
         var needed = store.ReadSnapshot().Value.Events.Sum(change => (long)VersionBytes + change.Kv.SizeBytes);
-        var (inMemory, inFiles) = store.CountSegmentBytes();
+        var (inMemory, inFiles) = store.Segments.CountBytes();
         var slack = (long)store.Scale.GarbageBytes;
         return bytes - inFiles >= slack ? $"has {bytes} bytes in files of values, of which its store uses {inFiles}"
             : inMemory + inFiles > (1.5 * needed) + ((files.Count + 1) * slack)

@@ -33,7 +33,7 @@ internal static class MemoryCheck
             fail(Law.MemoryFreed, $"A store with {least} bytes of keys and values reports {store.SizeBytes}.");
         }
 
-        var (inMemory, inFiles) = store.CountSegmentBytes();
+        var (inMemory, inFiles) = store.Segments.CountBytes();
         if (inFiles == 0 && inMemory > (1.5 * (least + (48 * content.Events.Count))) + store.Scale.GarbageBytes)
         {
             fail(Law.MemoryFreed, $"A store with {least} bytes of keys and values has {inMemory} in segments.");

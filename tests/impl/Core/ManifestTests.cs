@@ -43,7 +43,7 @@ public sealed class ManifestTests
             Assert.True(i % 50 != 49 || store.Compact(store.CurrentRevision).IsOk);
         }
 
-        Assert.InRange(store.CountSegmentBytes().InMemory, 2_000_000, 6_000_000);
+        Assert.InRange(store.Segments.CountBytes().InMemory, 2_000_000, 6_000_000);
         Assert.All(store.Range(new RangeOp(KeyRange.All)).Value.Kvs, kv => Assert.Equal(value, kv.Value));
     }
 }

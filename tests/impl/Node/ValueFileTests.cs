@@ -22,7 +22,7 @@ public sealed class ValueFileTests
             var (member, synced) = (stage.Leader, stage.Leader.Disk.BytesSynced);
             await FillAsync(stage, "new", 1, 100_000);
             Assert.InRange(member.Disk.BytesSynced - synced, 200_000, 1_000_000);
-            Assert.Equal(0, member.Store?.CountSegmentBytes().InMemory);
+            Assert.Equal(0, member.Store?.Segments.CountBytes().InMemory);
             Assert.InRange(member.ValueFiles.Count, 2, 10);
         });
     }

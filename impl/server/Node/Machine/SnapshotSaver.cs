@@ -47,7 +47,7 @@ internal sealed class SnapshotSaver(
     {
         get
         {
-            var (appended, hasGarbage) = machine.Store.Backlog;
+            var (appended, hasGarbage) = machine.Store.Segments.Backlog;
             var bytes = Math.Max(storage.BytesSinceSnapshot, appended);
             var entries = machine.Applied - (Latest?.Index ?? 0);
             return hasGarbage || (entries > 0 && bytes >= _bytes
@@ -77,7 +77,7 @@ internal sealed class SnapshotSaver(
             return;
         }
 
-        if (!_isPrepared && machine.Store.FindCompactable() is not null)
+        if (!_isPrepared && machine.Store.Segments.FindCompactable() is not null)
         {
             Begin("node.segments", CompactSegmentsAsync);
             return;
@@ -155,7 +155,7 @@ internal sealed class SnapshotSaver(
     private async Task<INodeMail> CompactSegmentsAsync()
     {
         var pacer = new Pacer(time);
-        foreach (var _ in SegmentCompaction.Run(machine.Store, options.SnapshotAfterBytes))
+        foreach (var _ in machine.Store.Segments.Compact(options.SnapshotAfterBytes))
         {
             await pacer.NextAsync();
         }

@@ -1,0 +1,64 @@
+namespace Vigil.Core;
+
+/// <summary>Collects what a store retains, for hashes, backups and new members.</summary>
+/// <remarks>Thread-safe: it takes the store's lock, for a bounded number of keys at a time.</remarks>
+internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc, StoreScale scale)
+{
+    /// <inheritdoc cref="WatchableStore.OpenSnapshot"/>
+    public Result<StoreSnapshot> Open(long revision)
+    {
+        while (true)
+        {
+            SnapshotMark mark;
+            using (storeLock.Enter())
+            {
+                var error = mvcc.Keyspace.CheckRevision(revision);
+                if (error != StoreError.None)
+                {
+                    return error;
+                }
+
+                mark = revision > 0 ? Mark() with { Revision = revision } : Mark();
+            }
+
+            if (Collect(mark.Revision, mark.CompactRevision) is { } entries)
+            {
+                return StoreSnapshot.Of(mark, entries);
+            }
+        }
+    }
+
+    /// <summary>Seals the segments, and returns the current state. Takes no time for what has not changed.</summary>
+    public Manifest Checkpoint()
+    {
+        using (storeLock.Enter())
+        {
+            mvcc.ThrowIfFailed();
+            return new Manifest(Mark(), mvcc.Keyspace.Segments.Mark());
+        }
+    }
+
+    private SnapshotMark Mark() =>
+        new(mvcc.CurrentRevision, mvcc.CompactRevision, mvcc.ListLeases(), mvcc.Leases.Grants);
+
+    /// <summary>Returns null if history was compacted meanwhile.</summary>
+    private List<IndexEntry>? Collect(long revision, long compacted)
+    {
+        var entries = new List<IndexEntry>();
+        for (Bytes? from = Bytes.Empty; from is not null;)
+        {
+            using (storeLock.Enter())
+            {
+                if (mvcc.CompactRevision != compacted)
+                {
+                    return null;
+                }
+
+                // History up to the revision is immutable, so the parts are consistent with each other.
+                from = mvcc.Keyspace.Collect(from.Value, revision, scale.CollectedAtOnce, entries);
+            }
+        }
+
+        return entries;
+    }
+}

@@ -1,0 +1,253 @@
+using Vigil.Seams;
+
+namespace Vigil.Core;
+
+/// <summary>
+/// Delivers events to watchers: from new writes and from history. Cancels watchers that need compacted history.
+/// </summary>
+/// <remarks>Guarded by the store's lock.</remarks>
+internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRegistry registry, StoreOptions options)
+{
+    /// <summary>The watchers that the current write has blocked; they leave the synced group after it.</summary>
+    private readonly List<Watcher> _blocked = [];
+
+    /// <inheritdoc cref="StoreStats.CaughtUpTotal"/>
+    public long CaughtUpTotal { get; private set; }
+
+    /// <inheritdoc cref="StoreStats.BlockedTotal"/>
+    public long BlockedTotal { get; private set; }
+
+    /// <inheritdoc cref="StoreStats.PassedTotal"/>
+    public long PassedTotal { get; private set; }
+
+    /// <inheritdoc cref="StoreStats.StarvedTotal"/>
+    public long StarvedTotal { get; private set; }
+
+    /// <summary>Passes the events of the last write to the matching watchers, which share the event objects.</summary>
+    public void Notify()
+    {
+        if (registry.Synced.Count == 0)
+        {
+            return;
+        }
+
+        foreach (var change in mvcc.Keyspace.LastChanges)
+        {
+            Event? withPrevious = null;
+            foreach (var watchers in registry.Synced.Matching(change.Kv.Key))
+            {
+                for (var place = 0; place < watchers.Length; place++)
+                {
+                    if (watchers[place] is { } watcher)
+                    {
+                        Notify(
+                            watcher,
+                            watcher.WantsPrevious ? withPrevious ??= mvcc.Keyspace.WithPrevious(change) : change);
+                    }
+                }
+            }
+        }
+
+        foreach (var watcher in _blocked)
+        {
+            registry.Synced.Remove(watcher);
+        }
+
+        _blocked.Clear();
+        UnsyncReleasedWatchers();
+    }
+
+    /// <inheritdoc cref="WatchStream.TryRead"/>
+    public bool Read(WatchStream stream, out WatchResponse response)
+    {
+        mvcc.ThrowIfFailed();
+        if (stream.Answers.TryTake(stream.BehindCount, out response))
+        {
+            AllowNextNotification(stream, response);
+            return true;
+        }
+
+        if (stream.Dequeue() is { } watcher)
+        {
+            CountStarvation(stream, watcher);
+            var isRead = ReadFrom(watcher, out response);
+            UnsyncReleasedWatchers();
+            if (watcher.HasWork && !watcher.IsReady && stream.Watchers.ContainsKey(watcher.Id))
+            {
+                stream.Enqueue(watcher);
+            }
+
+            registry.PromiseDeferredProgress(stream);
+            return isRead;
+        }
+
+        return stream.Answers.TryTakeProgress(out response);
+    }
+
+    /// <summary>Cancels the watchers that need history which was just compacted.</summary>
+    public void CancelLagging()
+    {
+        foreach (var stream in registry.Streams)
+        {
+            foreach (var watcher in stream.Watchers.Values)
+            {
+                CancelIfPassed(watcher);
+            }
+        }
+    }
+
+    /// <summary>Has synced watchers read history from <paramref name="next"/>, after a snapshot.</summary>
+    public void FallBehind(long next)
+    {
+        foreach (var stream in registry.Streams)
+        {
+            foreach (var watcher in stream.Watchers.Values)
+            {
+                var from = Math.Max(watcher.NextRevision, next);
+                if (watcher.State == WatcherState.Synced && from <= mvcc.CurrentRevision)
+                {
+                    registry.Synced.Remove(watcher);
+                    watcher.FallBehind(from);
+                    WatchRegistry.WithdrawProgress(watcher);
+                    stream.Enqueue(watcher);
+                    storeLock.Signal(stream);
+                }
+
+                CancelIfPassed(watcher);
+            }
+        }
+    }
+
+    private void Notify(Watcher watcher, Event change)
+    {
+        var revision = change.Revision.Main;
+        if (watcher.State != WatcherState.Synced || revision < watcher.NextRevision || !watcher.Wants(change.Type))
+        {
+            return;
+        }
+
+        if (watcher.Buffer.TryAdd(change))
+        {
+            watcher.Stream.Enqueue(watcher);
+            storeLock.Signal(watcher.Stream);
+        }
+        else
+        {
+            watcher.BecomeBlocked(revision);
+            BlockedTotal++;
+            _blocked.Add(watcher);
+        }
+    }
+
+    /// <summary>Once its own progress response was read, a watcher may get the next one.</summary>
+    private static void AllowNextNotification(WatchStream stream, WatchResponse answer)
+    {
+        if (answer.Kind == WatchResponseKind.Progress && stream.Watchers.TryGetValue(answer.WatchId, out var watcher))
+        {
+            watcher.IsNotified = false;
+        }
+    }
+
+    /// <summary>Removes the watchers that had to release their buffers from the synced group.</summary>
+    private void UnsyncReleasedWatchers()
+    {
+        foreach (var watcher in registry.Ceiling.GivenUp)
+        {
+            registry.Synced.Remove(watcher);
+            if (watcher.State == WatcherState.Unsynced)
+            {
+                WatchRegistry.WithdrawProgress(watcher);
+                CancelIfPassed(watcher);
+            }
+        }
+
+        registry.Ceiling.GivenUp.Clear();
+    }
+
+    /// <summary>
+    /// Checks that synced watchers don't starve: between two turns of such a watcher, every other watcher gets at
+    /// most one turn to read history.
+    /// </summary>
+    private void CountStarvation(WatchStream stream, Watcher watcher)
+    {
+        if (watcher.State == WatcherState.Unsynced)
+        {
+            stream.HistoryTurns++;
+        }
+        else if (watcher.State == WatcherState.Synced
+            && stream.HistoryTurns - watcher.ReadySince > stream.WatchersPeak)
+        {
+            StarvedTotal++;
+        }
+    }
+
+    private bool ReadFrom(Watcher watcher, out WatchResponse response)
+    {
+        if (watcher.State == WatcherState.Unsynced && watcher.Buffer.IsEmpty)
+        {
+            Sync(watcher);
+        }
+
+        if (!watcher.Buffer.IsEmpty)
+        {
+            response = new WatchResponse(WatchResponseKind.Events, watcher.Id, mvcc.CurrentRevision)
+            {
+                Events = watcher.Stream.Drain(watcher, options.BatchEventsMax),
+                Watch = watcher.Options,
+            };
+            watcher.IsQuiet = false;
+            if (watcher.State == WatcherState.Blocked && watcher.Buffer.IsEmpty)
+            {
+                watcher.BecomeUnsynced();
+            }
+
+            return true;
+        }
+
+        if (watcher.State == WatcherState.Canceled)
+        {
+            registry.Forget(watcher);
+            response = new WatchResponse(WatchResponseKind.Canceled, watcher.Id, revision: 0)
+            {
+                CompactRevision = watcher.CanceledByCompact,
+            };
+            return true;
+        }
+
+        response = default;
+        return false;
+    }
+
+    /// <summary>
+    /// Serves a watcher that is behind from history, in one bounded step. Once it has caught up, it is synced.
+    /// </summary>
+    private void Sync(Watcher watcher)
+    {
+        Invariant.Holds(
+            watcher.NextRevision >= mvcc.CompactRevision, "Watchers that need compacted history were canceled.");
+        var next = mvcc.History.Read(watcher, options.SyncRevisionsMax);
+        if (next > mvcc.CurrentRevision)
+        {
+            watcher.BecomeSynced(next);
+            CaughtUpTotal++;
+            registry.Synced.Add(watcher);
+        }
+        else
+        {
+            watcher.Advance(next);
+        }
+    }
+
+    private void CancelIfPassed(Watcher watcher)
+    {
+        var compacted = mvcc.CompactRevision;
+        if (watcher.IsBehind && watcher.NextRevision < compacted)
+        {
+            watcher.BecomeCanceled(compacted);
+            PassedTotal++;
+            watcher.Stream.Enqueue(watcher);
+            registry.PromiseDeferredProgress(watcher.Stream);
+            storeLock.Signal(watcher.Stream);
+        }
+    }
+}
