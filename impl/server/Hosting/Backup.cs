@@ -153,7 +153,7 @@ internal sealed class Backup
     {
         var store = bump > 0 ? Snapshot.Bump(bump) : Snapshot;
         var identity = new StorageIdentity(cluster.ClusterId, member.ID);
-        using var storage = await LogStore.CreateAsync(disk, identity, BeginAsync, new StorageOptions());
+        using var storage = await LogOpener.CreateAsync(disk, identity, BeginAsync, new StorageOptions());
 
         async ValueTask<(HardState, Snapshot?)> BeginAsync(ValueFiles files)
         {

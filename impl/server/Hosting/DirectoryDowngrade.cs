@@ -20,9 +20,9 @@ internal static class DirectoryDowngrade
     /// <exception cref="IOException">The disk failed.</exception>
     public static async Task<long> RunAsync(IDisk disk, long bytesMax = SnapshotBytesMax)
     {
-        var identity = await LogStore.IdentityAsync(disk)
+        var identity = await LogOpener.IdentityAsync(disk)
             ?? throw new StorageException($"{disk.Name} has no member's data: give a member's --data-dir");
-        var (storage, recovered) = await LogStore.OpenAsync(
+        var (storage, recovered) = await LogOpener.OpenAsync(
             disk, identity, new StorageOptions { StateReader = MemberSnapshotReader.Create });
         using (storage)
         {

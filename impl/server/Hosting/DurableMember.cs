@@ -89,7 +89,7 @@ internal sealed class DurableMember : IDisposable
             var firstStart = new FirstStart(options, query);
             if (found is { } identity)
             {
-                (storage, recovered) = await LogStore.OpenAsync(
+                (storage, recovered) = await LogOpener.OpenAsync(
                     disk, identity, new StorageOptions { StateReader = MemberSnapshotReader.Create });
                 MemberDirectory.CheckName(disk, identity, recovered, options.Name);
                 if (options.Cluster.ForceNewCluster)
@@ -112,7 +112,7 @@ internal sealed class DurableMember : IDisposable
             {
                 var first = await firstStart.DecideAsync(cancellationToken);
                 (identity, knownPeers) = (first.Identity, first.KnownPeers);
-                storage = await LogStore.CreateAsync(
+                storage = await LogOpener.CreateAsync(
                     disk, identity, first.HardState, first.Snapshot, new StorageOptions());
                 recovered = new Recovered(first.HardState, first.Snapshot, [], 0);
             }

@@ -65,7 +65,7 @@ internal static class MemberDirectory
     /// <exception cref="StorageException">The data is damaged.</exception>
     public static async Task<StorageIdentity?> IdentityAsync(IDisk disk)
     {
-        if (await LogStore.IdentityAsync(disk) is { } identity)
+        if (await LogOpener.IdentityAsync(disk) is { } identity)
         {
             return identity;
         }

@@ -49,7 +49,7 @@ internal sealed class ClusterNode : ICluster
 
     /// <summary>Creates a member from what was recovered from its disk.</summary>
     /// <param name="parts">The components that the member is made of.</param>
-    /// <param name="recovered">The result of <see cref="LogStore.OpenAsync"/>.</param>
+    /// <param name="recovered">The result of <see cref="LogOpener.OpenAsync"/>.</param>
     /// <param name="options">Its configuration.</param>
     /// <exception cref="InvalidDataException">The recovered snapshot is damaged.</exception>
     /// <exception cref="StorageException">One of its files is missing or damaged.</exception>

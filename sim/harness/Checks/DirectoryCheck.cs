@@ -39,7 +39,7 @@ internal static class DirectoryCheck
     /// </summary>
     public static async Task NoteSnapshotAsync(MemberHost member, SimProcess reader, HistoryRecorder history)
     {
-        var (storage, recovered) = await LogStore.OpenAsync(
+        var (storage, recovered) = await LogOpener.OpenAsync(
             new SimDisk(reader, member.Disk),
             new StorageIdentity(member.Identity.ClusterId, member.Identity.MemberId),
             new StorageOptions { StateReader = MemberSnapshotReader.Create });

@@ -20,7 +20,7 @@ internal sealed class RetentionCheck
     private static readonly HashSet<string> Exempt =
     [
         // The content and its log, which other laws check.
-        "MvccStore", "AuthState", "Alarms._raised", "Membership._removed", "RaftLog._entries", "LogStore._segments",
+        "MvccStore", "AuthState", "Alarms._raised", "Membership._removed", "RaftLog._entries", "LogAppender._segments",
         "SnapshotFiles._whole", "Alarms._recovered", "MemberSnapshot", "ValueFiles._files",
 
         // Heartbeats that have just arrived; a buffer that each write clears; tokens until the next login; a table with

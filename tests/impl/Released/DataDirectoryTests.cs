@@ -52,7 +52,8 @@ public sealed class DataDirectoryTests
         var plan = ClusterPlan.Of(
             new WorldOptions { Members = 1 }, default, (_, e) => failures.Add($"{e}"), (_, text) => failures.Add(text));
         StorageIdentity ids = default;
-        OnDisk.Run(Unpack(folder, new DiskImage("old")), async disk => ids = await LogStore.IdentityAsync(disk) ?? ids);
+        OnDisk.Run(
+            Unpack(folder, new DiskImage("old")), async disk => ids = await LogOpener.IdentityAsync(disk) ?? ids);
         var member = new MemberHost(
             scheduler,
             new SimNetwork(scheduler, new LinkOptions()),

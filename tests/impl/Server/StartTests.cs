@@ -27,7 +27,7 @@ public sealed class StartTests : IDisposable
         var data = Enumerable.Repeat((byte)0x0A, bytes).ToArray();
         var snapshot = new Snapshot(1, 1, new ConfState([0xA1], []), data);
         var disk = new FileDisk(Options().DataDir ?? "");
-        (await LogStore.CreateAsync(
+        (await LogOpener.CreateAsync(
             disk, new StorageIdentity(0xC1, 0xA1), new HardState(1, 0, 1), snapshot, new StorageOptions())).Dispose();
         var refusal = await Assert.ThrowsAsync<StartException>(
             () => VigilHost.StartAsync(Options(), CancellationToken.None));

@@ -28,7 +28,7 @@ public sealed class CompactionTests
                 image,
                 async disk =>
                 {
-                    var (store, _) = await LogStore.OpenAsync(disk, OnDisk.Identity, OnDisk.Small);
+                    var (store, _) = await LogOpener.OpenAsync(disk, OnDisk.Identity, OnDisk.Small);
                     await store.InstallSnapshotAsync(OnDisk.Snapshot(18, term: 4), new HardState(4, 1, 18));
                     isDone = true;
                 },
@@ -65,7 +65,7 @@ public sealed class CompactionTests
                 image,
                 async disk =>
                 {
-                    var (store, _) = await LogStore.OpenAsync(disk, OnDisk.Identity, OnDisk.Small);
+                    var (store, _) = await LogOpener.OpenAsync(disk, OnDisk.Identity, OnDisk.Small);
                     await store.SaveSnapshotAsync(OnDisk.Snapshot(19));
                     await store.CompactAsync(20);
                     isDone = true;

@@ -27,7 +27,8 @@ public sealed class DamageTests
                 var copy = image.Copy();
                 copy.Flip(name, (8L * i) + (i % 8));
                 if (OnDisk.Try(
-                    copy, async disk => (await LogStore.OpenAsync(disk, OnDisk.Identity, OnDisk.Small)).Store.Dispose())
+                    copy,
+                    async disk => (await LogOpener.OpenAsync(disk, OnDisk.Identity, OnDisk.Small)).Store.Dispose())
                     is { } failure)
                 {
                     Assert.IsType<StorageException>(failure);
@@ -82,7 +83,7 @@ public sealed class DamageTests
         Assert.InRange(refused, 20, int.MaxValue);
 
         static async Task OpenAsync(Seams.IDisk disk) =>
-            (await LogStore.OpenAsync(disk, OnDisk.Identity, OnDisk.Small)).Store.Dispose();
+            (await LogOpener.OpenAsync(disk, OnDisk.Identity, OnDisk.Small)).Store.Dispose();
     }
 
     [Fact]
@@ -174,7 +175,7 @@ public sealed class DamageTests
         OnDisk.Run(image, async disk =>
         {
             using var store =
-                await LogStore.CreateAsync(disk, OnDisk.Identity, new(3, 2, 0), OnDisk.Snapshot(3), OnDisk.Small);
+                await LogOpener.CreateAsync(disk, OnDisk.Identity, new(3, 2, 0), OnDisk.Snapshot(3), OnDisk.Small);
             for (var index = 4; index <= 9; index++)
             {
                 await store.AppendAsync(null, [OnDisk.Entry(index)], sync: true);

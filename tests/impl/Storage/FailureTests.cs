@@ -49,7 +49,7 @@ public sealed class FailureTests
         var image = OnDisk.Lived();
         OnDisk.Run(image, async disk =>
         {
-            var (store, _) = await LogStore.OpenAsync(disk, OnDisk.Identity, OnDisk.Small);
+            var (store, _) = await LogOpener.OpenAsync(disk, OnDisk.Identity, OnDisk.Small);
             image.Faults = new DiskFaults { FailSyncPercent = 100 };
             await Assert.ThrowsAsync<IOException>(
                 async () => await store.AppendAsync(null, [OnDisk.Entry(21)], sync: true));

@@ -23,14 +23,14 @@ public sealed class FileDiskTests : IDisposable
         var found = await OpenAsync(_path);
         OnDisk.CheckLived(found);
         Assert.Equal((12, 0), (found.Snapshot?.Index, found.CutBytes));
-        Assert.Equal(OnDisk.Identity, await LogStore.IdentityAsync(new FileDisk(_path)));
+        Assert.Equal(OnDisk.Identity, await LogOpener.IdentityAsync(new FileDisk(_path)));
     }
 
     [Fact]
     public async Task An_installed_snapshot_replaces_the_log()
     {
         await OnDisk.LiveAsync(new FileDisk(_path));
-        var (store, _) = await LogStore.OpenAsync(new FileDisk(_path), OnDisk.Identity, OnDisk.Small);
+        var (store, _) = await LogOpener.OpenAsync(new FileDisk(_path), OnDisk.Identity, OnDisk.Small);
         await store.InstallSnapshotAsync(OnDisk.Snapshot(30, term: 4), new HardState(4, 0, 30));
         Assert.Equal(0, store.BytesSinceSnapshot);
         await store.AppendAsync(null, [OnDisk.Entry(31, term: 4)], sync: false);
@@ -135,11 +135,11 @@ public sealed class FileDiskTests : IDisposable
             async () => await new FileDisk(_path).OpenAsync(name, create: true));
 
     private static async Task<LogStore> CreateAsync(IDisk disk) =>
-        await LogStore.CreateAsync(disk, OnDisk.Identity, new HardState(1, 1, 0), null, OnDisk.Small);
+        await LogOpener.CreateAsync(disk, OnDisk.Identity, new HardState(1, 1, 0), null, OnDisk.Small);
 
     private static async Task<Recovered> OpenAsync(string path)
     {
-        var (store, found) = await LogStore.OpenAsync(new FileDisk(path), OnDisk.Identity, OnDisk.Small);
+        var (store, found) = await LogOpener.OpenAsync(new FileDisk(path), OnDisk.Identity, OnDisk.Small);
         store.Dispose();
         return found;
     }

@@ -74,7 +74,7 @@ public sealed class FillTests
                 OnDisk.Refused(copy);
             }
             else if (OnDisk.Try(
-                copy, async disk => (await LogStore.OpenAsync(disk, OnDisk.Identity, new())).Store.Dispose())
+                copy, async disk => (await LogOpener.OpenAsync(disk, OnDisk.Identity, new())).Store.Dispose())
                 is { } refused)
             {
                 Assert.IsType<StorageException>(refused);
@@ -122,7 +122,7 @@ public sealed class FillTests
         OnDisk.Run(image, async disk =>
         {
             var options = new StorageOptions { FillBytes = 4096 };
-            using var store = await LogStore.CreateAsync(disk, OnDisk.Identity, new HardState(1, 0, 0), null, options);
+            using var store = await LogOpener.CreateAsync(disk, OnDisk.Identity, new HardState(1, 0, 0), null, options);
             for (var index = 1; index <= entries; index++)
             {
                 await store.AppendAsync(null, [OnDisk.Entry(index)], sync: true);

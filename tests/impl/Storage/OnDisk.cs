@@ -42,7 +42,7 @@ internal static class OnDisk
         Recovered? found = null;
         Run(image, async disk =>
         {
-            (var store, found) = await LogStore.OpenAsync(disk, identity ?? Identity, Small);
+            (var store, found) = await LogOpener.OpenAsync(disk, identity ?? Identity, Small);
             store.Dispose();
         });
         return found ?? throw new InvalidOperationException("It has not come to its end.");
@@ -80,7 +80,7 @@ internal static class OnDisk
     /// <summary>Writes the contents of <see cref="Lived"/>, and calls back for each entry that is durable.</summary>
     public static async Task LiveAsync(IDisk disk, Action<long> acknowledge)
     {
-        using var store = await LogStore.CreateAsync(disk, Identity, new HardState(1, 0, 0), null, Small);
+        using var store = await LogOpener.CreateAsync(disk, Identity, new HardState(1, 0, 0), null, Small);
         for (var index = 1; index <= 20; index++)
         {
             await store.AppendAsync(

@@ -61,12 +61,12 @@ public sealed class OwnershipTests
         var image = OnDisk.Lived();
         OnDisk.Run(image, async disk =>
         {
-            var (first, _) = await LogStore.OpenAsync(disk, OnDisk.Identity, OnDisk.Small);
+            var (first, _) = await LogOpener.OpenAsync(disk, OnDisk.Identity, OnDisk.Small);
             var refused = await Assert.ThrowsAsync<StorageException>(
-                async () => await LogStore.OpenAsync(disk, OnDisk.Identity, OnDisk.Small));
+                async () => await LogOpener.OpenAsync(disk, OnDisk.Identity, OnDisk.Small));
             Assert.Contains("is in use by another process", refused.Message, StringComparison.Ordinal);
             first.Dispose();
-            (await LogStore.OpenAsync(disk, OnDisk.Identity, OnDisk.Small)).Store.Dispose();
+            (await LogOpener.OpenAsync(disk, OnDisk.Identity, OnDisk.Small)).Store.Dispose();
         });
     }
 
@@ -106,13 +106,13 @@ public sealed class OwnershipTests
     }
 
     private static async Task CreateAsync(IDisk disk) =>
-        (await LogStore.CreateAsync(disk, OnDisk.Identity, new HardState(1, 1, 3), OnDisk.Snapshot(3), OnDisk.Small))
+        (await LogOpener.CreateAsync(disk, OnDisk.Identity, new HardState(1, 1, 3), OnDisk.Snapshot(3), OnDisk.Small))
             .Dispose();
 
     private static StorageIdentity? IdentityOf(DiskImage image)
     {
         StorageIdentity? identity = null;
-        OnDisk.Run(image, async disk => identity = await LogStore.IdentityAsync(disk));
+        OnDisk.Run(image, async disk => identity = await LogOpener.IdentityAsync(disk));
         return identity;
     }
 }

@@ -20,7 +20,7 @@ public sealed class SnapshotPartsTests
         OnDisk.Run(image, async disk =>
         {
             var options = Small with { StateReader = length => reader.Begin(length) };
-            var (store, recovered) = await LogStore.OpenAsync(disk, OnDisk.Identity, options);
+            var (store, recovered) = await LogOpener.OpenAsync(disk, OnDisk.Identity, options);
             store.Dispose();
             Assert.Same(reader, recovered.Snapshot?.State);
             Assert.True(recovered.Snapshot?.Data.IsEmpty);
@@ -44,7 +44,7 @@ public sealed class SnapshotPartsTests
 
             var reader = new Parts();
             var options = Small with { StateReader = length => reader = new Parts().Begin(length) };
-            var (store, recovered) = await LogStore.OpenAsync(disk, OnDisk.Identity, options);
+            var (store, recovered) = await LogOpener.OpenAsync(disk, OnDisk.Identity, options);
             Assert.Equal(12, recovered.Snapshot?.Index);
             Assert.Same(reader, recovered.Snapshot?.State);
             Assert.Contains("checksum", Assert.Single(recovered.DamagedSnapshots), StringComparison.Ordinal);
@@ -58,7 +58,7 @@ public sealed class SnapshotPartsTests
         var image = OnDisk.Lived();
         OnDisk.Run(image, async disk =>
         {
-            var (store, _) = await LogStore.OpenAsync(disk, OnDisk.Identity, Small);
+            var (store, _) = await LogOpener.OpenAsync(disk, OnDisk.Identity, Small);
             await store.SaveSnapshotAsync(OnDisk.Snapshot(20, Length));
             store.Dispose();
         });

@@ -327,14 +327,14 @@ internal sealed class MemberHost
     private async Task<(LogStore Storage, Recovered Recovered)> OpenAsync(SimDisk disk)
     {
         var identity = new StorageIdentity(Identity.ClusterId, Identity.MemberId);
-        if (await LogStore.IdentityAsync(disk) is not null)
+        if (await LogOpener.IdentityAsync(disk) is not null)
         {
-            return await LogStore.OpenAsync(
+            return await LogOpener.OpenAsync(
                 disk, identity, _plan.Storage with { StateReader = MemberSnapshotReader.Create });
         }
 
         var (hardState, snapshot) = _founding?.Begin() ?? default;
-        var storage = await LogStore.CreateAsync(disk, identity, hardState, snapshot, _plan.Storage);
+        var storage = await LogOpener.CreateAsync(disk, identity, hardState, snapshot, _plan.Storage);
         return (storage, new Recovered(hardState, snapshot, [], CutBytes: 0));
     }
 }

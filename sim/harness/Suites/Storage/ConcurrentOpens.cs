@@ -20,8 +20,8 @@ internal static class ConcurrentOpens
         try
         {
             using var second = rival == 14
-                ? (await LogStore.OpenAsync(disk, StorageModel.Identity, options)).Store
-                : await LogStore.CreateAsync(disk, StorageModel.Identity, new HardState(1, 1, 0), null, options);
+                ? (await LogOpener.OpenAsync(disk, StorageModel.Identity, options)).Store
+                : await LogOpener.CreateAsync(disk, StorageModel.Identity, new HardState(1, 1, 0), null, options);
         }
         catch (StorageException)
         {

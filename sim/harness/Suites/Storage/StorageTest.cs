@@ -149,10 +149,10 @@ internal sealed class StorageTest
         var dump = Below("dump", 3) == 2 ? await LogListing.ReadAsync(disk) : null;
         try
         {
-            if (await LogStore.IdentityAsync(disk) is { } identity)
+            if (await LogOpener.IdentityAsync(disk) is { } identity)
             {
                 Check(identity == StorageModel.Identity || _damage.IsDamaged, "it has another identity");
-                var (store, recovered) = await LogStore.OpenAsync(disk, StorageModel.Identity, options);
+                var (store, recovered) = await LogOpener.OpenAsync(disk, StorageModel.Identity, options);
                 _world.Reach(Opened);
                 Check(_damage.Forbidden is null, $"{_damage.Forbidden} is accepted");
                 _truth.Compare(recovered, _damage.WasDamaged, _damage.HasLost);
@@ -191,7 +191,7 @@ internal sealed class StorageTest
     {
         try
         {
-            (await LogStore.OpenAsync(disk, StorageModel.Identity, options)).Store.Dispose();
+            (await LogOpener.OpenAsync(disk, StorageModel.Identity, options)).Store.Dispose();
         }
         catch (StorageException again) when (again.Message == refused.Message)
         {
@@ -211,7 +211,7 @@ internal sealed class StorageTest
             ? null : _truth.NewSnapshot(1 + Below("index", 3), 1, Below("bytes", 900));
         var hard = new HardState(1, 1, founding?.Index ?? 0);
         _truth.Begin(new StorageState(hard, founding?.Index ?? 0, founding?.Term ?? 0, []));
-        var store = await LogStore.CreateAsync(disk, StorageModel.Identity, hard, founding, options);
+        var store = await LogOpener.CreateAsync(disk, StorageModel.Identity, hard, founding, options);
         _truth.Created();
         return store;
     }

@@ -1,0 +1,183 @@
+using Vigil.Raft;
+using Vigil.Seams;
+
+namespace Vigil.Storage;
+
+/// <summary>Appends to the last segment of the log, and keeps the list of its segments.</summary>
+/// <remarks>Not thread-safe: see <see cref="LogStore"/>.</remarks>
+internal sealed class LogAppender : IDisposable
+{
+    private readonly IDisk _disk;
+    private readonly StorageIdentity _identity;
+    private readonly StorageOptions _options;
+    private readonly AtomicFileWriter _atomicWriter;
+    private readonly WriteGuard _guard;
+    private readonly List<SegmentPlace> _segments;
+    private readonly BatchWriter _batch;
+    private SegmentWriter _writer;
+    private HardState _hardState;
+    private long _last;
+    private long _lastTerm;
+    private long _appended;
+
+    public LogAppender(
+        IDisk disk,
+        StorageIdentity identity,
+        StorageOptions options,
+        AtomicFileWriter atomicWriter,
+        WriteGuard guard,
+        LogRecovery found,
+        SegmentWriter writer)
+    {
+        _disk = disk;
+        _identity = identity;
+        _options = options;
+        _atomicWriter = atomicWriter;
+        _guard = guard;
+        _segments = [.. found.Segments];
+        _writer = writer;
+        _batch = new BatchWriter(options.Scale);
+        (_hardState, _last, _lastTerm) = (found.Tail.HardState, found.Tail.Last, found.Tail.LastTerm);
+        var covered = found.Snapshots.Latest?.Index ?? 0;
+        _appended = found.Tail.Entries.Where(entry => entry.Index > covered).Sum(entry => entry.Size);
+    }
+
+    /// <summary>
+    /// The total number of appended bytes; it starts at the size of the entries after the latest snapshot. Thread-safe.
+    /// </summary>
+    public long AppendedBytes => Interlocked.Read(ref _appended);
+
+    public void Dispose() => _writer.Dispose();
+
+    /// <summary>
+    /// Appends atomically: after a crash, either all of it exists or nothing. Only very large appends are split into
+    /// several batches.
+    /// </summary>
+    /// <param name="hardState">The new hard state; null if it is unchanged.</param>
+    /// <param name="entries">
+    /// Entries without gaps that continue the log. If they overlap with existing ones, those are replaced from the
+    /// first index on.
+    /// </param>
+    /// <param name="sync">Whether this append and all previous ones are durable when the call returns.</param>
+    /// <exception cref="IOException">The disk failed, now or earlier. The append must be treated as failed.</exception>
+    public async ValueTask AppendAsync(HardState? hardState, IReadOnlyList<Entry> entries, bool sync)
+    {
+        _guard.Begin();
+        try
+        {
+            Invariant.Holds(entries.Count == 0 || entries[0].Index <= _last + 1, "A log has no gaps.");
+            if (_writer.Offset >= _options.SegmentBytes)
+            {
+                await RollAsync();
+            }
+
+            var added = 0;
+            if (hardState is { } state)
+            {
+                _batch.Add(state);
+            }
+
+            foreach (var entry in entries)
+            {
+                Invariant.Holds(entry.Index == entries[0].Index + added++, "Appended entries have no gaps.");
+                if (_batch.IsFull)
+                {
+                    await WriteBatchAsync();
+                }
+
+                _batch.Add(entry);
+            }
+
+            if (_batch.Frames > 0)
+            {
+                await WriteBatchAsync();
+            }
+
+            _hardState = hardState ?? _hardState;
+            if (entries.Count > 0)
+            {
+                (_last, _lastTerm) = (entries[^1].Index, entries[^1].Term);
+            }
+
+            if (sync)
+            {
+                await _writer.SyncAsync();
+            }
+        }
+        catch (IOException e)
+        {
+            throw _guard.Fail($"appending to {_writer.Name}", e);
+        }
+        finally
+        {
+            _batch.Reset();
+            _guard.End();
+        }
+    }
+
+    /// <summary>Continues after a snapshot, in a segment that makes all older ones invalid.</summary>
+    /// <param name="snapshot">Durable already.</param>
+    /// <param name="hardState">The new hard state; <c>default</c> to keep the current one.</param>
+    public async ValueTask RestartAsync(Snapshot snapshot, HardState hardState)
+    {
+        var state = hardState == default ? _hardState : hardState;
+        await BeginSegmentAsync(new SegmentHeader
+        {
+            Identity = _identity,
+            Sequence = _writer.Sequence + 1,
+            Restarts = true,
+            FirstIndex = snapshot.Index + 1,
+            PreviousTerm = snapshot.Term,
+            FirstBatch = _writer.NextBatch,
+            PreviousSum = _writer.LastSum,
+            HardState = state,
+        });
+        (_hardState, _last, _lastTerm) = (state, snapshot.Index, snapshot.Term);
+    }
+
+    /// <summary>Removes all segments but the last from the log, and returns their names for deletion.</summary>
+    public string[] TakeOlderSegments() => TakeSegments(_segments.Count - 1);
+
+    /// <summary>
+    /// Removes the segments that only have entries before <paramref name="limit"/>, and returns their names for
+    /// deletion.
+    /// </summary>
+    public string[] TakeSegmentsBefore(long limit) =>
+        TakeSegments(_segments.Skip(1).TakeWhile(segment => segment.FirstIndex <= limit).Count());
+
+    private async ValueTask WriteBatchAsync() => Interlocked.Add(ref _appended, await _writer.WriteAsync(_batch));
+
+    /// <summary>
+    /// Continues in a new segment. The old one is synced first, so an invalid batch in any segment but the last is
+    /// always corruption, never an unfinished write.
+    /// </summary>
+    private async ValueTask RollAsync()
+    {
+        await _writer.SyncAsync();
+        await BeginSegmentAsync(new SegmentHeader
+        {
+            Identity = _identity,
+            Sequence = _writer.Sequence + 1,
+            FirstIndex = _last + 1,
+            PreviousTerm = _lastTerm,
+            FirstBatch = _writer.NextBatch,
+            PreviousSum = _writer.LastSum,
+            HardState = _hardState,
+        });
+    }
+
+    private async ValueTask BeginSegmentAsync(SegmentHeader header)
+    {
+        var next = await SegmentWriter.CreateAsync(_disk, _atomicWriter, header, _options);
+        _writer.Dispose();
+        _writer = next;
+        _segments.Add(new SegmentPlace(header.Sequence, header.FirstIndex));
+    }
+
+    private string[] TakeSegments(int count)
+    {
+        string[] names = [.. _segments.Take(count).Select(static segment => FileNames.Segment(segment.Sequence))];
+        _segments.RemoveRange(0, count);
+        return names;
+    }
+}

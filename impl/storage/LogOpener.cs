@@ -1,0 +1,191 @@
+using Vigil.Raft;
+using Vigil.Seams;
+
+namespace Vigil.Storage;
+
+/// <summary>Creates and opens a <see cref="LogStore"/>.</summary>
+internal static class LogOpener
+{
+    /// <summary>Gets the identity of the store on a disk. Read-only, and needs no lock.</summary>
+    /// <returns>
+    /// Null if there is no store: the disk is empty, or has the remains of an unfinished creation, in which nothing
+    /// was acknowledged yet. <c>CreateAsync</c> may be called then.
+    /// </returns>
+    /// <exception cref="StorageException">
+    /// The disk has other files, or the store is corrupt or has a newer format.
+    /// </exception>
+    /// <exception cref="IOException">The disk can't be read.</exception>
+    public static async ValueTask<StorageIdentity?> IdentityAsync(IDisk disk)
+    {
+        var names = await disk.ListAsync();
+        if (names.Contains(FileNames.Identity))
+        {
+            return await IdentityFile.ReadAsync(disk);
+        }
+
+        if (names.FirstOrDefault(name => !FileNames.IsOurs(name)) is { } foreign)
+        {
+            throw Refusals.Foreign(disk, foreign);
+        }
+
+        // An unfinished creation leaves at most one segment without batches; anything else was written by a running
+        // member.
+        foreach (var name in names.Where(name => FileNames.ReadSegment(name) is not null))
+        {
+            using var file = new FileWindow(await disk.OpenAsync(name, create: false), StorageScale.Default);
+            if (FileNames.ReadSegment(name) > 1 || !await file.IsBlankFromAsync(SegmentHeader.SectorBytes))
+            {
+                throw Refusals.WithoutIdentity(disk, name);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Creates a store on a disk without one. It exists, durably, only once this returns.</summary>
+    /// <param name="disk">Empty, or with the remains of an unfinished creation.</param>
+    /// <param name="identity">The identity of the store's owner.</param>
+    /// <param name="hardState">The initial hard state.</param>
+    /// <param name="founding">The snapshot that the log follows; null if the log starts at entry 1.</param>
+    /// <param name="options">The configuration.</param>
+    /// <exception cref="StorageException">The disk is not empty, or another process uses it.</exception>
+    /// <exception cref="IOException">The disk failed, and has no store.</exception>
+    public static ValueTask<LogStore> CreateAsync(
+        IDisk disk, StorageIdentity identity, HardState hardState, Snapshot? founding, StorageOptions options) =>
+        CreateAsync(disk, identity, _ => new((hardState, founding)), options);
+
+    /// <summary>Creates a store whose first snapshot has files of values.</summary>
+    /// <param name="disk">Empty, or with the remains of an unfinished creation.</param>
+    /// <param name="identity">The identity of the store's owner.</param>
+    /// <param name="begin">Writes the files, and returns the initial hard state and the snapshot.</param>
+    /// <param name="options">The configuration.</param>
+    /// <exception cref="StorageException">The disk is not empty, or another process uses it.</exception>
+    /// <exception cref="IOException">The disk failed, and has no store.</exception>
+    public static async ValueTask<LogStore> CreateAsync(
+        IDisk disk,
+        StorageIdentity identity,
+        Func<ValueFiles, ValueTask<(HardState, Snapshot?)>> begin,
+        StorageOptions options)
+    {
+        Invariant.Holds(identity is { ClusterId: not 0, MemberId: not 0 }, "A store has an owner.");
+        var held = await LockAsync(disk);
+        try
+        {
+            if (await IdentityAsync(disk) is not null)
+            {
+                throw Refusals.Used(disk);
+            }
+
+            await ClearAsync(disk);
+            var atomicWriter = new AtomicFileWriter(disk, options);
+            await atomicWriter.SyncNamesAsync();
+            var (hardState, founding) = await BeginAsync(disk, atomicWriter, begin);
+            if (founding is not null)
+            {
+                await SnapshotFile.WriteAsync(atomicWriter, identity.ClusterId, founding);
+            }
+
+            var header = new SegmentHeader
+            {
+                Identity = identity,
+                Sequence = 1,
+                Restarts = true,
+                FirstIndex = (founding?.Index ?? 0) + 1,
+                PreviousTerm = founding?.Term ?? 0,
+                HardState = hardState,
+            };
+            (await SegmentWriter.CreateAsync(disk, atomicWriter, header, options)).Dispose();
+
+            // Must be last: it marks the directory as a member's, whose content is never deleted.
+            await IdentityFile.WriteAsync(atomicWriter, identity);
+            return (await OpenLockedAsync(disk, identity, options, held)).Store;
+        }
+        catch
+        {
+            held.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Opens a store: recovers everything that was acknowledged, and removes unfinished writes. The recovered data
+    /// are durable when this returns.
+    /// </summary>
+    /// <param name="disk">The store's disk. The store uses it until it is disposed.</param>
+    /// <param name="identity">The expected identity.</param>
+    /// <param name="options">The configuration.</param>
+    /// <exception cref="StorageException">
+    /// There is no store; or it is corrupt, has a newer format, or belongs to another member; or another process uses
+    /// it.
+    /// </exception>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static async ValueTask<(LogStore Store, Recovered Recovered)> OpenAsync(
+        IDisk disk, StorageIdentity identity, StorageOptions options)
+    {
+        var held = await LockAsync(disk);
+        try
+        {
+            var found = await IdentityAsync(disk)
+                ?? throw new StorageException($"{disk.Name} holds no member's data. Create a member there first.");
+            if (found != identity)
+            {
+                throw Refusals.OtherIdentity(disk, FileNames.Identity, found, identity);
+            }
+
+            return await OpenLockedAsync(disk, identity, options, held);
+        }
+        catch
+        {
+            held.Dispose();
+            throw;
+        }
+    }
+
+    private static async ValueTask<(LogStore Store, Recovered Recovered)> OpenLockedAsync(
+        IDisk disk, StorageIdentity identity, StorageOptions options, IDisposable held)
+    {
+        var recovery = new LogRecovery(disk, identity, options);
+        var recovered = await recovery.ReadAsync();
+        var atomicWriter = new AtomicFileWriter(disk, options);
+        var writer = await recovery.RepairAsync(atomicWriter);
+        var store = new LogStore(disk, identity, options, held, atomicWriter, recovery, writer);
+        try
+        {
+            await store.Values.OpenAsync(recovery.Values);
+            return (store, recovered);
+        }
+        catch
+        {
+            store.Values.Dispose();
+            writer.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Leaves no file if the initial state turns out to be invalid.</summary>
+    private static async ValueTask<(HardState, Snapshot?)> BeginAsync(
+        IDisk disk, AtomicFileWriter atomicWriter, Func<ValueFiles, ValueTask<(HardState, Snapshot?)>> begin)
+    {
+        try
+        {
+            using var values = new ValueFiles(disk, atomicWriter);
+            return await begin(values);
+        }
+        catch (InvalidDataException)
+        {
+            await ClearAsync(disk);
+            throw;
+        }
+    }
+
+    private static async ValueTask ClearAsync(IDisk disk)
+    {
+        foreach (var name in await disk.ListAsync())
+        {
+            await disk.DeleteAsync(name);
+        }
+    }
+
+    private static async ValueTask<IDisposable> LockAsync(IDisk disk) =>
+        await disk.LockAsync() ?? throw Refusals.InUse(disk);
+}
