@@ -29,15 +29,14 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     private readonly Backoff _backoff;
     private readonly CallHeaders _headers;
     private readonly Requests _requests;
+    private readonly ServerStreams _streams;
     private readonly LeaseKeeper _leases;
 
     /// <summary>Null when watches are not merged.</summary>
     private readonly WatchHub? _hub;
 
-    /// <summary>
-    /// The endpoints and connections that can be replaced; null when the caller supplied the connections.
-    /// </summary>
-    private readonly (Endpoints Ring, Connections Connections)? _ownServers;
+    /// <summary>Null when the caller supplied the connections.</summary>
+    private readonly EndpointSync? _sync;
     private readonly ISpawner? _spawner;
     private readonly CancellationTokenSource _ending = new();
 
@@ -98,7 +97,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             spawner,
             [connections])
     {
-        _ownServers = ((Endpoints)_endpoints, connections);
+        _sync = new EndpointSync((Endpoints)_endpoints, connections, ListMembersAsync, time);
     }
 
     private VigilClient(
@@ -118,6 +117,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         _backoff = backoff;
         _headers = headers;
         _requests = new Requests(_endpoints, options, _headers, time, _backoff);
+        _streams = new ServerStreams(_endpoints, _headers, options.AttemptsMax);
         _leases = new LeaseKeeper(_endpoints, options, _headers, time, _backoff);
         RetryForever = new RetryForever(_requests, _leases);
         if (options.MergeWatches)
@@ -186,7 +186,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// </exception>
     public IAsyncEnumerable<RangeStreamResponse> GetStreamAsync(
         RangeRequest request, CancellationToken cancellationToken) =>
-        StreamAsync((endpoint, options) => endpoint.Kv.RangeStream(request, options), cancellationToken);
+        _streams.StreamAsync((endpoint, options) => endpoint.Kv.RangeStream(request, options), cancellationToken);
 
     /// <summary>Deletes keys. If no key matches, the call succeeds and the store's revision does not change.</summary>
     public Task<DeleteRangeResponse> DeleteAsync(KeySelector range, CancellationToken cancellationToken) =>
@@ -449,53 +449,21 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     {
         using (CallerContext.Leave())
         {
-            return SyncAsync(cancellationToken);
+            return _sync?.SyncAsync(cancellationToken) ?? Task.FromException<IReadOnlyList<string>>(
+                new InvalidOperationException(
+                    "This client was created with given connections and can't open others. Create it with"
+                    + " VigilChannel.Connect. A client that WithNamespace returned has the connections of the one that"
+                    + " it came from."));
         }
-    }
-
-    private async Task<IReadOnlyList<string>> SyncAsync(CancellationToken cancellationToken)
-    {
-        var (ring, connections) = _ownServers ?? throw new InvalidOperationException(
-            "This client was created with given connections and can't open others. Create it with VigilChannel.Connect."
-            + " A client that WithNamespace returned has the connections of the one that it came from.");
-        var members = await ListMembersAsync(cancellationToken);
-        string[] addresses =
-        [
-            .. members.Members.Where(member => member is { Name.Length: > 0, IsLearner: false })
-                .SelectMany(member => member.ClientURLs),
-        ];
-        if (addresses.Length > 0)
-        {
-            ring.Replace([.. addresses.Select(connections.To)]);
-        }
-
-        return addresses;
     }
 
     /// <summary>Synchronizes the endpoints periodically until the client is disposed.</summary>
     /// <param name="interval">The time between two updates; zero to never update.</param>
     internal void KeepSynced(TimeSpan interval)
     {
-        if (interval > TimeSpan.Zero)
+        if (interval > TimeSpan.Zero && _sync is { } sync)
         {
-            _spawner?.Spawn("client.sync", () => KeepSyncedAsync(interval));
-        }
-    }
-
-    private async Task KeepSyncedAsync(TimeSpan interval)
-    {
-        while (!_ending.IsCancellationRequested)
-        {
-            try
-            {
-                await LongTimers.DelayAsync(interval, _time, _ending.Token);
-                await SyncAsync(_ending.Token);
-            }
-            catch (Exception e) when (e is RpcException or OperationCanceledException)
-            {
-                // The member list is unavailable at the moment, so the known endpoints stay in use until the next
-                // attempt.
-            }
+            _spawner?.Spawn("client.sync", () => sync.KeepSyncedAsync(interval, _ending.Token));
         }
     }
 
@@ -613,71 +581,19 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// The server rejected the request; or, with <see cref="StatusCode.Unavailable"/>, the stream broke: start again.
     /// </exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was canceled.</exception>
-    public IAsyncEnumerable<SnapshotResponse> SnapshotAsync(CancellationToken cancellationToken) => StreamAsync(
-        static (endpoint, options) => endpoint.Maintenance.Snapshot(new SnapshotRequest(), options), cancellationToken);
+    public IAsyncEnumerable<SnapshotResponse> SnapshotAsync(CancellationToken cancellationToken) =>
+        _streams.StreamAsync(
+            static (endpoint, options) => endpoint.Maintenance.Snapshot(new SnapshotRequest(), options),
+            cancellationToken);
 
     /// <summary>Like <see cref="SnapshotAsync"/>, but asks for etcd's own format, which etcd can restore.</summary>
     /// <remarks>Earlier releases of Vigil ignore that, and send their own format.</remarks>
-    public IAsyncEnumerable<SnapshotResponse> SnapshotForEtcdAsync(CancellationToken cancellationToken) => StreamAsync(
-        static (endpoint, options) => endpoint.Maintenance.Snapshot(
-            new SnapshotRequest(),
-            options.WithHeaders([.. options.Headers ?? [], new("vigil-snapshot-format", "etcd")])),
-        cancellationToken);
-
-    private CallerStream<T> StreamAsync<T>(
-        Func<Endpoint, CallOptions, AsyncServerStreamingCall<T>> begin, CancellationToken cancellationToken)
-    {
-        var endpoint = _endpoints.Take();
-        return new CallerStream<T>(token => ReadStreamAsync(endpoint, begin, token), cancellationToken);
-    }
-
-    private async IAsyncEnumerable<T> ReadStreamAsync<T>(
-        Endpoint endpoint,
-        Func<Endpoint, CallOptions, AsyncServerStreamingCall<T>> begin,
-        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            var metadata = await SwitchOnFailureAsync(endpoint, _headers.GetAsync(endpoint, cancellationToken));
-            using var call = begin(endpoint, new CallOptions(metadata, cancellationToken: cancellationToken));
-            bool hasNext;
-            try
-            {
-                hasNext = await SwitchOnFailureAsync(endpoint, HasNextAsync(call, cancellationToken));
-            }
-            catch (RpcException e) when (attempt < _options.AttemptsMax && _headers.HasExpired(e))
-            {
-                continue;
-            }
-
-            for (; hasNext; hasNext = await SwitchOnFailureAsync(endpoint, HasNextAsync(call, cancellationToken)))
-            {
-                yield return call.ResponseStream.Current;
-            }
-
-            yield break;
-        }
-    }
-
-    private static async ValueTask<bool> HasNextAsync<T>(
-        AsyncServerStreamingCall<T> call, CancellationToken cancellationToken) =>
-        await call.ResponseStream.MoveNext(cancellationToken);
-
-    /// <summary>
-    /// Switches to the next server if the connection breaks, so that the caller's next attempt uses that one.
-    /// </summary>
-    private async ValueTask<T> SwitchOnFailureAsync<T>(Endpoint endpoint, ValueTask<T> work)
-    {
-        try
-        {
-            return await work;
-        }
-        catch (Exception e) when (BrokenConnection.Ended(e))
-        {
-            _endpoints.Leave(endpoint);
-            throw BrokenConnection.ToUnavailable(e);
-        }
-    }
+    public IAsyncEnumerable<SnapshotResponse> SnapshotForEtcdAsync(CancellationToken cancellationToken) =>
+        _streams.StreamAsync(
+            static (endpoint, options) => endpoint.Maintenance.Snapshot(
+                new SnapshotRequest(),
+                options.WithHeaders([.. options.Headers ?? [], new("vigil-snapshot-format", "etcd")])),
+            cancellationToken);
 
     // --- Users, roles and permissions.
 
