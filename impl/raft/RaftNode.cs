@@ -38,12 +38,8 @@ internal sealed class RaftNode
     /// <summary>The target of a leadership transfer; 0 if there is none.</summary>
     private ulong _transferee;
 
-    private readonly Queue<PendingRead> _pendingReads = new();
-    private readonly List<(ulong From, long Context)> _postponedReads = [];
+    private readonly ReadIndexQueue _readQueue = new();
     private readonly List<ReadState> _reads = [];
-
-    /// <summary>Never reset, so that a reply to a heartbeat of an earlier term can't confirm a new read.</summary>
-    private long _readSequence;
 
     private readonly List<Message> _messages = [];
     private readonly List<Message> _messagesAfterSync = [];
@@ -341,7 +337,7 @@ internal sealed class RaftNode
         _heartbeatElapsed = 0;
         _electionTimeout = _options.ElectionTicks + _entropy.Next("raft.election", _options.ElectionTicks);
         _transferee = 0;
-        ForgetReads();
+        _readQueue.Clear();
         foreach (var node in _progress.Keys.ToList())
         {
             _progress[node] = new Progress(_log.Last + 1, _options.InflightMax);
@@ -1067,15 +1063,10 @@ internal sealed class RaftNode
 
     // --- Linearizable reads without a log entry: section 6.4 of Ongaro's thesis.
 
-    /// <summary>
-    /// A read that waits until a majority has confirmed that this node was still the leader when it arrived.
-    /// </summary>
-    private readonly record struct PendingRead(long Sequence, ulong From, long Context, long Index);
-
     /// <summary>The number of the last read for which heartbeats were sent; 0 if there was none.</summary>
-    public long LastReadSequence => _readSequence;
+    public long LastReadSequence => _readQueue.LastSequence;
 
-    private long LastRead => _pendingReads.Count > 0 ? _readSequence : 0;
+    private long LastRead => _readQueue.HasPending ? _readQueue.LastSequence : 0;
 
     /// <summary>
     /// Requests the read index: the index that must be applied before a linearizable read that starts now.
@@ -1113,7 +1104,7 @@ internal sealed class RaftNode
         if (_log.TermAt(_log.Committed) != _term)
         {
             // Section 8: the commit index is not known before an entry of this term is committed.
-            _postponedReads.Add((message.From, message.Context));
+            _readQueue.Postpone(message.From, message.Context);
             return;
         }
 
@@ -1129,37 +1120,33 @@ internal sealed class RaftNode
             return;
         }
 
-        _readSequence++;
-        _pendingReads.Enqueue(new PendingRead(_readSequence, from, context, _log.Committed));
+        _readQueue.Add(from, context, _log.Committed);
         SendHeartbeats();
     }
 
     private void ReleasePostponedReads()
     {
-        if (_postponedReads.Count == 0 || _log.TermAt(_log.Committed) != _term)
+        if (!_readQueue.HasPostponed || _log.TermAt(_log.Committed) != _term)
         {
             return;
         }
 
-        foreach (var (from, context) in _postponedReads)
+        while (_readQueue.TryTakePostponed(out var read))
         {
-            BeginRead(from, context);
+            BeginRead(read.From, read.Context);
         }
-
-        _postponedReads.Clear();
     }
 
     private void ReleaseReads()
     {
-        if (_pendingReads.Count == 0)
+        if (!_readQueue.HasPending)
         {
             return;
         }
 
         var confirmed = Majority.Reached(Conf.Voters, node => node == Id ? long.MaxValue : _progress[node].ReadAck);
-        while (_pendingReads.TryPeek(out var read) && read.Sequence <= confirmed)
+        while (_readQueue.TryTakeConfirmed(confirmed, out var read))
         {
-            _pendingReads.Dequeue();
             Answer(read.From, read.Context, read.Index);
         }
     }
@@ -1174,12 +1161,6 @@ internal sealed class RaftNode
         {
             Send(new Message { Kind = MessageKind.ReadIndexReply, To = from, Context = context, Index = index });
         }
-    }
-
-    private void ForgetReads()
-    {
-        _pendingReads.Clear();
-        _postponedReads.Clear();
     }
 
     // --- The node's output: messages to send, state to persist, and entries to apply.
