@@ -153,7 +153,7 @@ public sealed class WatchableStore
             var result = _mvcc.Compactor.Compact(revision);
             if (result.IsOk)
             {
-                _delivery.CancelLagging();
+                _delivery.CancelCompacted();
             }
 
             return result;
@@ -183,17 +183,17 @@ public sealed class WatchableStore
                 _registry.Streams.Count,
                 _registry.WatcherCount,
                 _registry.Synced.Count,
-                _registry.Ceiling.Events,
-                _registry.Ceiling.UsedBytes)
+                _registry.MemoryLimit.Events,
+                _registry.MemoryLimit.UsedBytes)
             {
                 Leases = _mvcc.Leases.Count,
                 SizeBytes = _mvcc.Keyspace.SizeBytes,
-                BufferedBytesPeak = _registry.Ceiling.PeakBytes,
-                GivenUpTotal = _registry.Ceiling.GivenUpTotal,
+                BufferedBytesPeak = _registry.MemoryLimit.PeakBytes,
+                GivenUpTotal = _registry.MemoryLimit.EvictedTotal,
                 StarvedTotal = _delivery.StarvedTotal,
                 CaughtUpTotal = _delivery.CaughtUpTotal,
                 BlockedTotal = _delivery.BlockedTotal,
-                PassedTotal = _delivery.PassedTotal,
+                PassedTotal = _delivery.CanceledTotal,
                 PutsTotal = _mvcc.Counts.Puts,
                 DeletesTotal = _mvcc.Counts.Deletes,
                 RangesTotal = _mvcc.Counts.Ranges,
@@ -362,7 +362,7 @@ public sealed class WatchableStore
     {
         using var pin = Pins.Take();
         var snapshot = OpenSnapshot(revision);
-        return snapshot.IsOk ? new StoreSnapshot(snapshot.Value.Mark, snapshot.Value.Events) : snapshot;
+        return snapshot.IsOk ? new StoreSnapshot(snapshot.Value.Metadata, snapshot.Value.Events) : snapshot;
     }
 
     /// <summary>

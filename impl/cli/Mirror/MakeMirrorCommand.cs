@@ -30,8 +30,9 @@ internal static class MakeMirrorCommand
             using var destination = syntax.Connect(parsed, flags);
             using var client = flags.Connect(parsed);
             using var interrupts = new Interrupts();
-            await using var target = new MirrorTarget(destination, new Persistence(terminal, "destination"), opsMax);
-            var source = new MirrorSource(client, new Persistence(terminal, "source"), prefix, newPrefix);
+            await using var target = new MirrorTarget(
+                destination, new RetryUntilReachable(terminal, "destination"), opsMax);
+            var source = new MirrorSource(client, new RetryUntilReachable(terminal, "source"), prefix, newPrefix);
             using var isOver = CancellationTokenSource.CreateLinkedTokenSource(interrupts.Token);
             var reports = ReportAsync(target, terminal, isOver);
             try

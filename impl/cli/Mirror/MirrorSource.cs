@@ -7,10 +7,10 @@ namespace Vigil.Cli.Mirror;
 
 /// <summary>Copies all keys with a prefix to another cluster, and then all changes in order.</summary>
 /// <param name="client">The client of the source cluster.</param>
-/// <param name="persistence">Retries calls to the source cluster.</param>
+/// <param name="retry">Retries calls to the source cluster.</param>
 /// <param name="prefix">The prefix of the keys, as <see cref="ByteText"/>; empty for all keys.</param>
 /// <param name="newPrefix">The prefix that replaces it at the destination.</param>
-internal sealed class MirrorSource(VigilClient client, Persistence persistence, string prefix, string newPrefix)
+internal sealed class MirrorSource(VigilClient client, RetryUntilReachable retry, string prefix, string newPrefix)
 {
     private const int KeysAtOnce = 1000;
 
@@ -38,8 +38,8 @@ internal sealed class MirrorSource(VigilClient client, Persistence persistence, 
 
         // After a linearizable read, the member knows the mark if it belongs to the marked cluster.
         var read = new RangeRequest { Key = _range.Key, RangeEnd = _range.RangeEnd, KeysOnly = true, Limit = 1 };
-        await persistence.CallAsync(() => client.GetAsync(read, cancellationToken), cancellationToken);
-        var found = await persistence.CallAsync(
+        await retry.CallAsync(() => client.GetAsync(read, cancellationToken), cancellationToken);
+        var found = await retry.CallAsync(
             () => client.GetLeaseAsync(mark.ID, withKeys: false, cancellationToken), cancellationToken);
         return found.Header.ClusterId == mark.Header.ClusterId && found.TTL >= 0;
     }
@@ -53,7 +53,7 @@ internal sealed class MirrorSource(VigilClient client, Persistence persistence, 
         var request = new RangeRequest { Key = _range.Key, RangeEnd = _range.RangeEnd, Limit = KeysAtOnce };
         while (true)
         {
-            var page = await persistence.CallAsync(
+            var page = await retry.CallAsync(
                 () => client.GetAsync(request, cancellationToken), cancellationToken);
             request.Revision = request.Revision == 0 ? page.Header.Revision : request.Revision;
             foreach (var kv in page.Kvs.Where(IsMirrored))

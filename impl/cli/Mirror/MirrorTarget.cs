@@ -15,9 +15,9 @@ namespace Vigil.Cli.Mirror;
 /// later changes and undo them.
 /// </remarks>
 /// <param name="client">The client of the destination.</param>
-/// <param name="persistence">Retries calls to the destination.</param>
+/// <param name="retry">Retries calls to the destination.</param>
 /// <param name="opsMax">The maximum number of operations in a transaction at the destination.</param>
-internal sealed class MirrorTarget(VigilClient client, Persistence persistence, int opsMax) : IAsyncDisposable
+internal sealed class MirrorTarget(VigilClient client, RetryUntilReachable retry, int opsMax) : IAsyncDisposable
 {
     /// <summary>The operations that a session adds to a transaction: a compare and a record.</summary>
     public const int OpsOfSession = 2;
@@ -42,7 +42,7 @@ internal sealed class MirrorTarget(VigilClient client, Persistence persistence, 
 
     /// <summary>Marks the destination cluster with a lease without keys, which expires on its own.</summary>
     public Task<LeaseGrantResponse> MarkAsync(CancellationToken cancellationToken) =>
-        persistence.CallAsync(() => client.GrantLeaseAsync(MarkTime, cancellationToken), cancellationToken);
+        retry.CallAsync(() => client.GrantLeaseAsync(MarkTime, cancellationToken), cancellationToken);
 
     /// <summary>Adds a put to the transaction.</summary>
     public Task PutAsync(ByteString key, ByteString value, CancellationToken cancellationToken) => AddAsync(
@@ -84,7 +84,7 @@ internal sealed class MirrorTarget(VigilClient client, Persistence persistence, 
             var session = await OpenAsync(cancellationToken);
             try
             {
-                await persistence.AwaitAsync(
+                await retry.AwaitAsync(
                     session.CommitAsync(request, cancellationToken),
                     () => client.GetLeaseAsync(session.LeaseId, withKeys: false, cancellationToken),
                     cancellationToken);
@@ -113,7 +113,7 @@ internal sealed class MirrorTarget(VigilClient client, Persistence persistence, 
             await EndSessionAsync();
         }
 
-        return _session ??= await persistence.CallAsync(
+        return _session ??= await retry.CallAsync(
             () => Session.OpenAsync(client, SessionOptions, cancellationToken), cancellationToken);
     }
 

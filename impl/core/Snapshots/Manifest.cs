@@ -6,12 +6,12 @@ namespace Vigil.Core;
 /// The state of a store at one moment, as the segments that hold it and what is needed of each. The index is rebuilt
 /// from their own indexes, so a manifest costs one bit for each version, and nothing for what has not changed.
 /// </summary>
-/// <param name="Mark">The revisions and the leases.</param>
+/// <param name="Metadata">The revisions and the leases.</param>
 /// <param name="Segments">The segments, all sealed.</param>
-internal sealed record Manifest(SnapshotMark Mark, IReadOnlyList<SegmentState> Segments)
+internal sealed record Manifest(SnapshotMetadata Metadata, IReadOnlyList<SegmentState> Segments)
 {
     /// <summary>The state of a new store.</summary>
-    public static Manifest Empty { get; } = new(new SnapshotMark(1, 0, [], 0), []);
+    public static Manifest Empty { get; } = new(new SnapshotMetadata(1, 0, [], 0), []);
 
     /// <summary>The segments that must be flushed before the manifest can be saved.</summary>
     public IEnumerable<ValueSegment> Unflushed =>
@@ -49,9 +49,9 @@ internal sealed record Manifest(SnapshotMark Mark, IReadOnlyList<SegmentState> S
         var entries = new List<IndexEntry>();
         foreach (var index in ReadKeys())
         {
-            index.CopyTo(entries, Mark.CompactRevision);
+            index.CopyTo(entries, Metadata.CompactRevision);
         }
 
-        return StoreSnapshot.Of(Mark, entries);
+        return StoreSnapshot.Of(Metadata, entries);
     }
 }

@@ -9,7 +9,7 @@ internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc, Sto
     {
         while (true)
         {
-            SnapshotMark mark;
+            SnapshotMetadata metadata;
             using (storeLock.Enter())
             {
                 var error = mvcc.Keyspace.CheckRevision(revision);
@@ -18,12 +18,12 @@ internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc, Sto
                     return error;
                 }
 
-                mark = revision > 0 ? Mark() with { Revision = revision } : Mark();
+                metadata = revision > 0 ? CaptureState() with { Revision = revision } : CaptureState();
             }
 
-            if (Collect(mark.Revision, mark.CompactRevision) is { } entries)
+            if (Collect(metadata.Revision, metadata.CompactRevision) is { } entries)
             {
-                return StoreSnapshot.Of(mark, entries);
+                return StoreSnapshot.Of(metadata, entries);
             }
         }
     }
@@ -34,11 +34,11 @@ internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc, Sto
         using (storeLock.Enter())
         {
             mvcc.ThrowIfFailed();
-            return new Manifest(Mark(), mvcc.Keyspace.Segments.Mark());
+            return new Manifest(CaptureState(), mvcc.Keyspace.Segments.CaptureState());
         }
     }
 
-    private SnapshotMark Mark() =>
+    private SnapshotMetadata CaptureState() =>
         new(mvcc.CurrentRevision, mvcc.CompactRevision, mvcc.ListLeases(), mvcc.Leases.Grants);
 
     /// <summary>Returns null if history was compacted meanwhile.</summary>

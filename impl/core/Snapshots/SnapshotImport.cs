@@ -18,7 +18,7 @@ internal sealed class SnapshotImport(StoreScale scale)
             import.Add(change);
         }
 
-        return import.End(snapshot.Mark);
+        return import.End(snapshot.Metadata);
     }
 
     public void Add(Event change)
@@ -29,5 +29,5 @@ internal sealed class SnapshotImport(StoreScale scale)
         }
     }
 
-    public Manifest End(SnapshotMark mark) => new(mark, _segments.Mark());
+    public Manifest End(SnapshotMetadata metadata) => new(metadata, _segments.CaptureState());
 }

@@ -89,7 +89,7 @@ internal sealed class SnapshotReader(long length, Action<Event> onEvent)
     /// <exception cref="InvalidDataException">
     /// The bytes are not a snapshot, or are corrupt; the message has the details.
     /// </exception>
-    public SnapshotMark End()
+    public SnapshotMetadata End()
     {
         if (length < SnapshotFormat.HeaderBytes + SnapshotFormat.SumBytes || _trouble == SnapshotFormat.Foreign)
         {
@@ -102,7 +102,7 @@ internal sealed class SnapshotReader(long length, Action<Event> onEvent)
         }
 
         return _header is { } header && IsComplete
-            ? new SnapshotMark(header.Revision, header.Compacted, _leases, header.Grants)
+            ? new SnapshotMetadata(header.Revision, header.Compacted, _leases, header.Grants)
             : throw new InvalidDataException(_trouble ?? "The snapshot ends in the middle of an entry.");
     }
 

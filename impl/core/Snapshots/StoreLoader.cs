@@ -10,14 +10,14 @@ internal static class StoreLoader
     /// <exception cref="InvalidDataException">A revision is missing in the snapshot.</exception>
     public static Keyspace Load(Manifest manifest, StoreScale scale)
     {
-        var mark = manifest.Mark;
-        var keyspace = new Keyspace(scale, mark.Revision, mark.CompactRevision);
-        foreach (var lease in mark.Leases)
+        var metadata = manifest.Metadata;
+        var keyspace = new Keyspace(scale, metadata.Revision, metadata.CompactRevision);
+        foreach (var lease in metadata.Leases)
         {
             keyspace.Leases.Add(new Lease(lease.Id, lease.Seconds, lease.Grant));
         }
 
-        keyspace.Leases.Grants = mark.Grants;
+        keyspace.Leases.Grants = metadata.Grants;
         foreach (var state in manifest.Segments)
         {
             keyspace.Segments.Add(state.Segment);

@@ -3,26 +3,27 @@ namespace Vigil.Core;
 /// <summary>The complete state of a store at one revision. Immutable.</summary>
 public sealed class StoreSnapshot
 {
-    /// <param name="mark">The revisions and the leases.</param>
+    /// <param name="metadata">The revisions and the leases.</param>
     /// <param name="stream">The events; may be enumerated several times, and from several threads.</param>
-    internal StoreSnapshot(SnapshotMark mark, IEnumerable<Event> stream) => (Mark, Stream) = (mark, stream);
+    internal StoreSnapshot(SnapshotMetadata metadata, IEnumerable<Event> stream) =>
+        (Metadata, Stream) = (metadata, stream);
 
     /// <summary>The revision of the snapshot, inclusive.</summary>
-    public long Revision => Mark.Revision;
+    public long Revision => Metadata.Revision;
 
     /// <summary>Lower revisions are not in the snapshot; 0 if history was never compacted.</summary>
-    public long CompactRevision => Mark.CompactRevision;
+    public long CompactRevision => Metadata.CompactRevision;
 
     /// <summary>All retained changes, ordered by key and then by revision.</summary>
     public IReadOnlyList<Event> Events => field ??= Stream as IReadOnlyList<Event> ?? [.. Stream];
 
     /// <summary>All leases by ID, without their keys: each key-value pair has its lease.</summary>
-    public IReadOnlyList<LeaseInfo> Leases => Mark.Leases;
+    public IReadOnlyList<LeaseInfo> Leases => Metadata.Leases;
 
     /// <summary>The number of leases that were ever granted.</summary>
-    public long Grants => Mark.Grants;
+    public long Grants => Metadata.Grants;
 
-    internal SnapshotMark Mark { get; }
+    internal SnapshotMetadata Metadata { get; }
 
     /// <summary>The events, read as they are enumerated: they need not fit in memory.</summary>
     internal IEnumerable<Event> Stream { get; }
@@ -49,14 +50,14 @@ public sealed class StoreSnapshot
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(by, 1);
         var revision = Revision + by;
-        return new StoreSnapshot(Mark with { Revision = revision, CompactRevision = revision }, Live(revision));
+        return new StoreSnapshot(Metadata with { Revision = revision, CompactRevision = revision }, Live(revision));
     }
 
     /// <summary>Creates a snapshot that reads its values when it is enumerated.</summary>
-    /// <param name="mark">The revisions and the leases.</param>
+    /// <param name="metadata">The revisions and the leases.</param>
     /// <param name="entries">The retained versions, ordered by key and then by revision.</param>
-    internal static StoreSnapshot Of(SnapshotMark mark, List<IndexEntry> entries) =>
-        new(mark, Read(entries, mark.CompactRevision))
+    internal static StoreSnapshot Of(SnapshotMetadata metadata, List<IndexEntry> entries) =>
+        new(metadata, Read(entries, metadata.CompactRevision))
         {
             Entries = entries,
             Measured = (entries.Count, entries.Sum(static entry => (long)entry.Key.Length + entry.Version.Length)),

@@ -117,7 +117,7 @@ internal sealed class ValueSegment
     }
 
     /// <summary>Copies which versions are still needed.</summary>
-    public SegmentState Mark() => new(this, new BitArray(Dead), DeadBytes);
+    public SegmentState CaptureState() => new(this, new BitArray(Dead), DeadBytes);
 
     /// <summary>Reads from a file with the segment's content from now on, and releases the memory.</summary>
     public void Attach(IValueFile file)

@@ -11,10 +11,10 @@ internal sealed class ValueSegments(StoreScale scale)
     private readonly List<ValueSegment> _wasteful = [];
     private ValueSegment? _active;
 
-    /// <summary>The bytes of the segments that were dropped since the last <see cref="Mark"/>.</summary>
+    /// <summary>The bytes of the segments that were dropped since the last <see cref="CaptureState"/>.</summary>
     private long _droppedBytes;
 
-    /// <summary>The bytes that were appended since the last <see cref="Mark"/>.</summary>
+    /// <summary>The bytes that were appended since the last <see cref="CaptureState"/>.</summary>
     public long AppendedBytes { get; private set; }
 
     /// <summary>Whether compacting segments, or a manifest without the dropped ones, would free much.</summary>
@@ -61,8 +61,9 @@ internal sealed class ValueSegments(StoreScale scale)
     }
 
     /// <summary>Finds the segment in memory with the largest share of garbage; null if none is wasteful.</summary>
-    public SegmentState? FindWastefulInMemory() =>
-        _wasteful.Count == 0 ? null : MostWasteful(_wasteful.Where(static segment => segment.IsInMemory))?.Mark();
+    public SegmentState? FindWastefulInMemory() => _wasteful.Count == 0
+        ? null
+        : MostWasteful(_wasteful.Where(static segment => segment.IsInMemory))?.CaptureState();
 
     /// <summary>
     /// Finds the segment that is most worth compacting before a flush: a wasteful one, or a small file that is not much
@@ -72,15 +73,16 @@ internal sealed class ValueSegments(StoreScale scale)
     public SegmentState? FindCompactable()
     {
         var small = Math.Min(scale.SegmentBytes / 8, 2 * AppendedBytes);
-        return (MostWasteful(_wasteful) ?? _all.Find(segment => !segment.IsInMemory && segment.Bytes <= small))?.Mark();
+        return (MostWasteful(_wasteful) ?? _all.Find(segment => !segment.IsInMemory && segment.Bytes <= small))
+            ?.CaptureState();
     }
 
     /// <summary>Seals the segments, and copies what is needed of them.</summary>
-    public IReadOnlyList<SegmentState> Mark()
+    public IReadOnlyList<SegmentState> CaptureState()
     {
         _active?.Seal();
         (_active, AppendedBytes, _droppedBytes) = (null, 0, 0);
-        return [.. _all.Select(static segment => segment.Mark())];
+        return [.. _all.Select(static segment => segment.CaptureState())];
     }
 
     private static ValueSegment? MostWasteful(IEnumerable<ValueSegment> segments) =>

@@ -7,7 +7,7 @@ namespace Vigil.Core;
 /// Contains only whole revisions. A revision that doesn't fit is rejected, unless the buffer is empty, because it
 /// would never fit. Allocates no memory until the first event. Guarded by the store's lock.
 /// </remarks>
-internal sealed class EventBuffer(int eventsMax, int bytesMax, BufferCeiling? ceiling = null)
+internal sealed class EventBuffer(int eventsMax, int bytesMax, WatchMemoryLimit? limit = null)
 {
     private const int FirstLength = 4;
 
@@ -27,8 +27,8 @@ internal sealed class EventBuffer(int eventsMax, int bytesMax, BufferCeiling? ce
     /// <summary>The watcher that owns the buffer.</summary>
     public Watcher? Owner { get; set; }
 
-    /// <summary>True while the buffer is in the queue of non-empty buffers; see <see cref="BufferCeiling"/>.</summary>
-    public bool IsHolding { get; set; }
+    /// <summary>True while it is in the queue of non-empty buffers; see <see cref="WatchMemoryLimit"/>.</summary>
+    public bool IsQueued { get; set; }
 
     /// <summary>The neighboring buffer in that queue.</summary>
     public EventBuffer? Earlier { get; set; }
@@ -52,9 +52,9 @@ internal sealed class EventBuffer(int eventsMax, int bytesMax, BufferCeiling? ce
         var revision = added.Revision.Main;
         var isFirst = Count == 0 || FirstRevision == revision;
         var isFull = !isFirst && (Count >= eventsMax || SizeBytes + added.SizeBytes > bytesMax);
-        if (isFull || ceiling?.TryMakeRoom(this, added.SizeBytes, mayExceedLimit: isFirst) == false)
+        if (isFull || limit?.TryMakeRoom(this, added.SizeBytes, mayExceedLimit: isFirst) == false)
         {
-            TakeBack(revision);
+            RemoveRevision(revision);
             return false;
         }
 
@@ -66,7 +66,7 @@ internal sealed class EventBuffer(int eventsMax, int bytesMax, BufferCeiling? ce
         _ring[(_head + Count) & (_ring.Length - 1)] = added;
         Count++;
         SizeBytes += added.SizeBytes;
-        ceiling?.Account(this, 1, added.SizeBytes);
+        limit?.Account(this, 1, added.SizeBytes);
         return true;
     }
 
@@ -115,8 +115,8 @@ internal sealed class EventBuffer(int eventsMax, int bytesMax, BufferCeiling? ce
             _ring = _ring.Length > LengthKept ? [] : _ring;
         }
 
-        ceiling?.Account(this, -taken, SizeBytes - before);
-        ceiling?.WasRead(this);
+        limit?.Account(this, -taken, SizeBytes - before);
+        limit?.WasRead(this);
         return taken;
     }
 
@@ -128,7 +128,7 @@ internal sealed class EventBuffer(int eventsMax, int bytesMax, BufferCeiling? ce
         _head = 0;
         Count = 0;
         SizeBytes = 0;
-        ceiling?.Account(this, -events, -bytes);
+        limit?.Account(this, -events, -bytes);
     }
 
     private static Event Nothing { get; } = new(KeyValue.Tombstone(default, 0), null, 0);
@@ -147,7 +147,7 @@ internal sealed class EventBuffer(int eventsMax, int bytesMax, BufferCeiling? ce
         return length;
     }
 
-    private void TakeBack(long revision)
+    private void RemoveRevision(long revision)
     {
         var (events, bytes) = (Count, SizeBytes);
         while (Count > 0 && At(Count - 1).Revision.Main == revision)
@@ -158,7 +158,7 @@ internal sealed class EventBuffer(int eventsMax, int bytesMax, BufferCeiling? ce
             Count--;
         }
 
-        ceiling?.Account(this, Count - events, SizeBytes - bytes);
+        limit?.Account(this, Count - events, SizeBytes - bytes);
     }
 
     private void Grow()

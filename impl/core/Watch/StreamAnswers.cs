@@ -156,7 +156,7 @@ internal sealed class StreamAnswers
     }
 
     /// <summary>Withdraws the revision if a watcher must still read events from <paramref name="next"/> on.</summary>
-    public void TakeBack(long next)
+    public void Withdraw(long next)
     {
         if (Promised >= next)
         {

@@ -18,7 +18,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
     public long BlockedTotal { get; private set; }
 
     /// <inheritdoc cref="StoreStats.PassedTotal"/>
-    public long PassedTotal { get; private set; }
+    public long CanceledTotal { get; private set; }
 
     /// <inheritdoc cref="StoreStats.StarvedTotal"/>
     public long StarvedTotal { get; private set; }
@@ -54,7 +54,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
         }
 
         _blocked.Clear();
-        UnsyncReleasedWatchers();
+        UnsyncEvicted();
     }
 
     /// <inheritdoc cref="WatchStream.TryRead"/>
@@ -71,7 +71,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
         {
             CountStarvation(stream, watcher);
             var isRead = ReadFrom(watcher, out response);
-            UnsyncReleasedWatchers();
+            UnsyncEvicted();
             if (watcher.HasWork && !watcher.IsReady && stream.Watchers.ContainsKey(watcher.Id))
             {
                 stream.Enqueue(watcher);
@@ -85,13 +85,13 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
     }
 
     /// <summary>Cancels the watchers that need history which was just compacted.</summary>
-    public void CancelLagging()
+    public void CancelCompacted()
     {
         foreach (var stream in registry.Streams)
         {
             foreach (var watcher in stream.Watchers.Values)
             {
-                CancelIfPassed(watcher);
+                CancelIfCompacted(watcher);
             }
         }
     }
@@ -113,7 +113,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
                     storeLock.Signal(stream);
                 }
 
-                CancelIfPassed(watcher);
+                CancelIfCompacted(watcher);
             }
         }
     }
@@ -148,20 +148,20 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
         }
     }
 
-    /// <summary>Removes the watchers that had to release their buffers from the synced group.</summary>
-    private void UnsyncReleasedWatchers()
+    /// <summary>Removes the watchers whose buffers were evicted from the synced group.</summary>
+    private void UnsyncEvicted()
     {
-        foreach (var watcher in registry.Ceiling.GivenUp)
+        foreach (var watcher in registry.MemoryLimit.Evicted)
         {
             registry.Synced.Remove(watcher);
             if (watcher.State == WatcherState.Unsynced)
             {
                 WatchRegistry.WithdrawProgress(watcher);
-                CancelIfPassed(watcher);
+                CancelIfCompacted(watcher);
             }
         }
 
-        registry.Ceiling.GivenUp.Clear();
+        registry.MemoryLimit.Evicted.Clear();
     }
 
     /// <summary>
@@ -238,13 +238,13 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
         }
     }
 
-    private void CancelIfPassed(Watcher watcher)
+    private void CancelIfCompacted(Watcher watcher)
     {
         var compacted = mvcc.CompactRevision;
         if (watcher.IsBehind && watcher.NextRevision < compacted)
         {
             watcher.BecomeCanceled(compacted);
-            PassedTotal++;
+            CanceledTotal++;
             watcher.Stream.Enqueue(watcher);
             registry.PromiseDeferredProgress(watcher.Stream);
             storeLock.Signal(watcher.Stream);

@@ -17,7 +17,7 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
     public WatcherGroup Synced { get; } = new(limits.Scale.WatcherTable);
 
     /// <summary>The limit that the buffers of all watchers share.</summary>
-    public BufferCeiling Ceiling { get; } = new(limits.BuffersBytesMax);
+    public WatchMemoryLimit MemoryLimit { get; } = new(limits.BuffersBytesMax);
 
     public void Add(WatchStream stream) => _streams.Add(stream);
 
@@ -51,7 +51,7 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
 
         Synced.Remove(watcher);
 
-        if (watcher.OwedFrom <= mvcc.CurrentRevision)
+        if (watcher.UnreadFrom <= mvcc.CurrentRevision)
         {
             stream.Answers.DeferProgress();
         }
@@ -155,7 +155,7 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
     {
         if (watcher.IsBehind)
         {
-            watcher.Stream.Answers.TakeBack(watcher.NextRevision);
+            watcher.Stream.Answers.Withdraw(watcher.NextRevision);
         }
     }
 
@@ -206,7 +206,7 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
             start = Math.Max(start, compacted);
         }
 
-        var buffer = new EventBuffer(limits.BufferEventsMax, limits.BufferBytesMax, Ceiling);
+        var buffer = new EventBuffer(limits.BufferEventsMax, limits.BufferBytesMax, MemoryLimit);
         var watcher = new Watcher(stream, id, options, buffer, start);
         stream.Watchers.Add(id, watcher);
         stream.LatestStart = Math.Max(stream.LatestStart, start);

@@ -274,14 +274,14 @@ public sealed class WatchStream : IDisposable
         while (_ready.First is { } next)
         {
             _ready.RemoveFirst();
-            if (next.Value.OwedFrom <= last)
+            if (next.Value.UnreadFrom <= last)
             {
                 return next.Value;
             }
 
             PassedOver++;
             _waiting.AddLast(next);
-            _waitingFrom = Math.Min(_waitingFrom, next.Value.OwedFrom);
+            _waitingFrom = Math.Min(_waitingFrom, next.Value.UnreadFrom);
         }
 
         return null;

@@ -92,7 +92,7 @@ internal sealed class Watcher
     /// The first revision from which events may still have to be read, or a cancellation because they can't be; the
     /// highest number if everything was read.
     /// </summary>
-    public long OwedFrom => !Buffer.IsEmpty ? Buffer.FirstRevision
+    public long UnreadFrom => !Buffer.IsEmpty ? Buffer.FirstRevision
         : State != WatcherState.Synced ? NextRevision
         : long.MaxValue;
 
@@ -153,7 +153,7 @@ internal sealed class Watcher
     /// Releases the buffer. The watcher is then behind from the first unread event. A canceled watcher stays
     /// canceled, and no later progress may be reported before its cancellation.
     /// </summary>
-    public void GiveUp()
+    public void Evict()
     {
         Invariant.Holds(!Buffer.IsEmpty, "Only a non-empty buffer is released.");
         NextRevision = Buffer.FirstRevision;

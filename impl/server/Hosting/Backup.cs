@@ -167,7 +167,7 @@ internal sealed class Backup
                 }
             }
 
-            var manifest = import.End(store.Mark);
+            var manifest = import.End(store.Metadata);
             await files.FlushAsync(manifest.Unflushed);
 
             // No member is created that could not start.

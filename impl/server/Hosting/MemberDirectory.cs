@@ -20,7 +20,7 @@ internal static class MemberDirectory
         {
             return new FileDisk(path);
         }
-        catch (IOException e) when (!DiskTrouble.IsUnrelatedToPath(e))
+        catch (IOException e) when (!DiskErrors.IsUnrelatedToPath(e))
         {
             throw new StartException(
                 $"cannot access data directory {path}: {Explain(e, path)}", e);

@@ -74,9 +74,9 @@ internal sealed partial class VigilMember(
         }
         catch (Exception e) when (set.DataDir is not null && e is IOException or UnauthorizedAccessException)
         {
-            throw new StartException(DiskTrouble.Explain(set.DataDir, e), e)
+            throw new StartException(DiskErrors.Explain(set.DataDir, e), e)
             {
-                HasDiskFailed = !DiskTrouble.IsDenied(e),
+                HasDiskFailed = !DiskErrors.IsDenied(e),
             };
         }
     }
@@ -239,7 +239,7 @@ internal sealed partial class VigilMember(
             + " this member from its cluster and add it again with an empty directory",
             failure),
         IOException => new MemberStoppedException(
-            MemberStop.DiskFailed, DiskTrouble.Explain(directory, failure), failure),
+            MemberStop.DiskFailed, DiskErrors.Explain(directory, failure), failure),
         StorageException => new MemberStoppedException(MemberStop.DiskFailed, failure.Message, failure),
         OutOfMemoryException => new MemberStoppedException(MemberStop.Broken, MemoryTrouble.Explain(), failure),
         _ => new MemberStoppedException(

@@ -78,7 +78,7 @@ internal static class HashCheck
         }
 
         var events = byKey.Values.SelectMany(changes => Kept(changes, hash.Compacted)).ToArray();
-        return StoreHash.Of(new StoreSnapshot(new SnapshotMark(hash.Revision, hash.Compacted, [], 0), events));
+        return StoreHash.Of(new StoreSnapshot(new SnapshotMetadata(hash.Revision, hash.Compacted, [], 0), events));
     }
 
     /// <summary>

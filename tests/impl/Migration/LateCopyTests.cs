@@ -29,7 +29,7 @@ public sealed class LateCopyTests
         await using var client = new VigilClient(
             [channel.Intercept(network)], new VigilClientOptions(), TimeProvider.System, new OsEntropy());
         var key = ByteString.CopyFromUtf8("a");
-        await using (var target = new MirrorTarget(client, new Persistence(Silent, "destination"), opsMax: 128))
+        await using (var target = new MirrorTarget(client, new RetryUntilReachable(Silent, "destination"), opsMax: 128))
         {
             foreach (var value in (string[])["older", "newer"])
             {
@@ -66,9 +66,11 @@ public sealed class LateCopyTests
         await session.CommitAsync(
             new TxnRequest { Success = { new RequestOp { RequestPut = put } } }, patience.Token);
         Assert.Equal(2, (await source.GetAsync(KeySelector.Prefix(""), patience.Token)).Count);
-        await using (var target = new MirrorTarget(destination, new Persistence(Silent, "destination"), opsMax: 3))
+        await using (var target = new MirrorTarget(
+            destination, new RetryUntilReachable(Silent, "destination"), opsMax: 3))
         {
-            await new MirrorSource(source, new Persistence(Silent, "source"), "", "").CopyAsync(target, patience.Token);
+            await new MirrorSource(source, new RetryUntilReachable(Silent, "source"), "", "")
+                .CopyAsync(target, patience.Token);
         }
 
         var arrived = await destination.GetAsync(KeySelector.Prefix(""), patience.Token);

@@ -34,8 +34,8 @@ public sealed class MirrorTests
         }
 
         await source.PutAsync("b", "not this one", patience.Token);
-        var target = new MirrorTarget(destination, new Persistence(Silent, "destination"), opsMax: 40);
-        var mirror = new MirrorSource(source, new Persistence(Silent, "source"), "a/", "copy/");
+        var target = new MirrorTarget(destination, new RetryUntilReachable(Silent, "destination"), opsMax: 40);
+        var mirror = new MirrorSource(source, new RetryUntilReachable(Silent, "source"), "a/", "copy/");
         await mirror.CopyAsync(target, patience.Token);
         Assert.Equal(2500, target.Written);
         Assert.Equal(
@@ -77,8 +77,8 @@ public sealed class MirrorTests
             [url], new VigilClientOptions { RequestTimeout = TimeSpan.FromSeconds(1) }, new VigilChannelOptions());
         await to.DisposeAsync();
         var target = new MirrorTarget(
-            destination, new Persistence(Silent with { Error = errors }, "destination"), opsMax: 1);
-        var mirror = new MirrorSource(source, new Persistence(Silent, "source"), "", "");
+            destination, new RetryUntilReachable(Silent with { Error = errors }, "destination"), opsMax: 1);
+        var mirror = new MirrorSource(source, new RetryUntilReachable(Silent, "source"), "", "");
         var copying = mirror.CopyAsync(target, patience.Token);
         while (!errors.ToString().Contains("The destination does not answer", StringComparison.Ordinal))
         {
@@ -126,8 +126,8 @@ public sealed class MirrorTests
         Assert.False(await IsEndlessAsync(one, one, "ab", "a"));
 
         Task<bool> IsEndlessAsync(EtcdMember from, EtcdMember to, string prefix, string newPrefix) =>
-            new MirrorSource(from.Client, new Persistence(Silent, "source"), prefix, newPrefix).IsEndlessAsync(
-                new MirrorTarget(to.Client, new Persistence(Silent, "destination"), opsMax: 1), patience.Token);
+            new MirrorSource(from.Client, new RetryUntilReachable(Silent, "source"), prefix, newPrefix).IsEndlessAsync(
+                new MirrorTarget(to.Client, new RetryUntilReachable(Silent, "destination"), opsMax: 1), patience.Token);
     }
 
     [Fact]

@@ -61,9 +61,9 @@ public sealed class StartTests : IDisposable
     public void A_disk_error_is_explained_in_one_line(int number, string line)
     {
         var failure = new IOException("appending failed", new IOException("1.wal", number));
-        Assert.Equal($"{line} and start again", DiskTrouble.Explain("/d", failure));
-        Assert.False(DiskTrouble.IsDenied(failure));
-        Assert.True(DiskTrouble.IsDenied(new IOException("", new UnauthorizedAccessException())));
+        Assert.Equal($"{line} and start again", DiskErrors.Explain("/d", failure));
+        Assert.False(DiskErrors.IsDenied(failure));
+        Assert.True(DiskErrors.IsDenied(new IOException("", new UnauthorizedAccessException())));
     }
 
     /// <summary>The root directory of a fresh ext4 file system contains lost+found.</summary>

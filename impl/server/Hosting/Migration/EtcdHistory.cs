@@ -84,7 +84,7 @@ internal sealed class EtcdHistory
 
         // Revision 1 is the empty store.
         var revision = Math.Max(1, Math.Max(Last.Main, compacted));
-        return StoreSnapshot.Of(new SnapshotMark(revision, compacted, leases, leases.Count), entries);
+        return StoreSnapshot.Of(new SnapshotMetadata(revision, compacted, leases, leases.Count), entries);
     }
 
     private void Add(Revision revision, bool isTombstone, Api.KeyValue stored)

@@ -11,12 +11,12 @@ internal static class ManifestFormat
     /// <summary>Converts a manifest whose segments were flushed.</summary>
     public static KeptStore Write(Manifest manifest) => new()
     {
-        Revision = manifest.Mark.Revision,
-        CompactRevision = manifest.Mark.CompactRevision,
-        Grants = manifest.Mark.Grants,
+        Revision = manifest.Metadata.Revision,
+        CompactRevision = manifest.Metadata.CompactRevision,
+        Grants = manifest.Metadata.Grants,
         Leases =
         {
-            manifest.Mark.Leases.Select(
+            manifest.Metadata.Leases.Select(
                 static lease => new KeptLease { Id = lease.Id, Seconds = lease.Seconds, Grant = lease.Grant }),
         },
         Segments = { manifest.Segments.Select(Write) },
@@ -24,7 +24,7 @@ internal static class ManifestFormat
 
     /// <summary>Reads a manifest, whose segments still have to be attached to their files.</summary>
     public static Manifest Read(KeptStore store) => new(
-        new SnapshotMark(
+        new SnapshotMetadata(
             store.Revision,
             store.CompactRevision,
             [.. store.Leases.Select(static lease => new LeaseInfo(lease.Id, lease.Seconds) { Grant = lease.Grant })],
@@ -51,6 +51,6 @@ internal static class ManifestFormat
     {
         var dead = new BitArray(kept.Dead.ToByteArray()) { Length = kept.Versions };
         return new ValueSegment(kept.Number, kept.ValueBytes, kept.IndexBytes, kept.IndexSum, dead, kept.DeadBytes)
-            .Mark();
+            .CaptureState();
     }
 }

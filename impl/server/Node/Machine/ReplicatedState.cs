@@ -177,7 +177,7 @@ internal sealed class ReplicatedState(
     }
 
     /// <summary>Marks the current state for a snapshot; its segments are flushed later.</summary>
-    public MemberSnapshot Mark()
+    public MemberSnapshot CaptureState()
     {
         var head = new MemberState { Applied = Applied, Auth = auth.Keep(), Leases = LeaseCheckpoints.Keep() };
         membership.Keep(head);
@@ -195,7 +195,7 @@ internal sealed class ReplicatedState(
     {
         CheckVersion(snapshot.Head.Version, known);
         if (snapshot.Head.Members.Any(member => member.ID == 0)
-            || snapshot.Store.Mark.Leases.Any(
+            || snapshot.Store.Metadata.Leases.Any(
                 lease => lease.Id == 0 || lease.Seconds is < 1 or > MvccStore.LeaseSecondsMax))
         {
             throw new InvalidDataException("The member's snapshot has a member or a lease that can't exist.");
@@ -211,7 +211,7 @@ internal sealed class ReplicatedState(
             throw new InvalidDataException($"The member's snapshot contradicts itself: {e.Message}", e);
         }
 
-        return snapshot.Store.Mark.Revision;
+        return snapshot.Store.Metadata.Revision;
     }
 
     /// <summary>Replaces the whole state with a snapshot.</summary>

@@ -90,7 +90,7 @@ internal sealed class SnapshotSaver(
         }
 
         var pin = machine.Store.Pins.Take();
-        var state = machine.Mark();
+        var state = machine.CaptureState();
         var snapshot = new Snapshot(index, term, raft.Conf, default) { State = state };
         _isPrepared = false;
         Begin("node.snapshot", () => SaveAsync(snapshot, pin));

@@ -4,7 +4,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Storage.Disk;
 
 /// <summary>A limit on open files is not reported as a fault of the disk.</summary>
-public sealed class DiskTroubleTests
+public sealed class DiskErrorsTests
 {
     /// <summary>The numbers are EMFILE and ENFILE.</summary>
     [Theory]
@@ -12,7 +12,7 @@ public sealed class DiskTroubleTests
     [InlineData(23, "this machine has reached its limit on open files", "sysctl fs.file-max")]
     public void A_limit_on_open_files_is_named(int error, string cause, string remedy)
     {
-        var text = DiskTrouble.Explain("/d", new IOException("appending failed", new IOException("Too many", error)));
+        var text = DiskErrors.Explain("/d", new IOException("appending failed", new IOException("Too many", error)));
         Assert.StartsWith($"--data-dir /d can't be written: {cause}", text, StringComparison.Ordinal);
         Assert.Contains($": raise the limit ({remedy}", text, StringComparison.Ordinal);
         Assert.DoesNotContain("check the disk", text, StringComparison.Ordinal);

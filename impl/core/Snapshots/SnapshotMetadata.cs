@@ -5,5 +5,5 @@ namespace Vigil.Core;
 /// <param name="CompactRevision">The store's compacted revision.</param>
 /// <param name="Leases">The leases that existed.</param>
 /// <param name="Grants">The number of leases that were ever granted.</param>
-internal readonly record struct SnapshotMark(
+internal readonly record struct SnapshotMetadata(
     long Revision, long CompactRevision, IReadOnlyList<LeaseInfo> Leases, long Grants);

@@ -1,7 +1,7 @@
 namespace Vigil.Server.Hosting;
 
 /// <summary>Explains a disk failure in one line, with the directory, the cause and a remedy.</summary>
-internal static class DiskTrouble
+internal static class DiskErrors
 {
     private const string Kept = "Nothing that was acknowledged is lost";
 
@@ -29,7 +29,7 @@ internal static class DiskTrouble
     public static string Explain(string? directory, Exception failure)
     {
         var cause = CausesOf(failure).Last().Message.TrimEnd('.');
-        var (trouble, remedy) =
+        var (problem, remedy) =
             Has(failure, FullErrors) ? ($"the disk of --data-dir {directory} is full", "make room there")
             : Has(failure, TooManyFiles) ? (
                 $"--data-dir {directory} can't be written: this process has reached its limit on open files, which"
@@ -40,7 +40,7 @@ internal static class DiskTrouble
                 "raise the limit (sysctl fs.file-max), or end what opens so many")
             : IsDenied(failure) ? ($"--data-dir {directory} can't be written: {cause}", "let this user write to it")
             : ($"the disk of --data-dir {directory} failed: {cause}", "check the disk");
-        return $"{trouble}. {Kept}: {remedy}, and start again";
+        return $"{problem}. {Kept}: {remedy}, and start again";
     }
 
     /// <summary>Whether the failure is a missing permission and not a fault of the disk.</summary>

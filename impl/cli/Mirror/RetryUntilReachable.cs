@@ -6,7 +6,7 @@ namespace Vigil.Cli.Mirror;
 /// <summary>Retries calls to a cluster as long as it can't be reached.</summary>
 /// <param name="terminal">The output for messages when the cluster becomes unreachable and reachable again.</param>
 /// <param name="cluster">The cluster's name in these messages.</param>
-internal sealed class Persistence(Terminal terminal, string cluster)
+internal sealed class RetryUntilReachable(Terminal terminal, string cluster)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
@@ -19,12 +19,12 @@ internal sealed class Persistence(Terminal terminal, string cluster)
     /// <exception cref="RpcException">The cluster refused the call.</exception>
     public async Task<T> CallAsync<T>(Func<Task<T>> call, CancellationToken cancellationToken)
     {
-        for (var isTold = false; ; isTold = true)
+        for (var isReported = false; ; isReported = true)
         {
             try
             {
                 var answer = await call();
-                if (isTold)
+                if (isReported)
                 {
                     await terminal.Error.WriteLineAsync($"The {cluster} answers again");
                 }
@@ -33,7 +33,7 @@ internal sealed class Persistence(Terminal terminal, string cluster)
             }
             catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
             {
-                if (!isTold)
+                if (!isReported)
                 {
                     await terminal.Error.WriteLineAsync(
                         $"The {cluster} does not answer; retrying until it does: {Failures.Describe(e)}");

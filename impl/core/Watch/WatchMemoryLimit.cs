@@ -3,11 +3,11 @@ using Vigil.Seams;
 namespace Vigil.Core;
 
 /// <summary>
-/// Limits the total memory of all watchers' event buffers, and selects the buffers to release when it is exceeded.
+/// Limits the total memory of all watchers' event buffers, and selects the buffers to evict when it is exceeded.
 /// </summary>
 /// <remarks>
 /// <para>
-/// Non-empty buffers are in a queue, ordered by how long they have not been read. To make room, buffers are released
+/// Non-empty buffers are in a queue, ordered by how long they have not been read. To make room, buffers are evicted
 /// from the front: their watchers become unsynced from the first unread event, and read the events again from
 /// history, so nothing is lost.
 /// </para>
@@ -16,10 +16,10 @@ namespace Vigil.Core;
 /// can't be split. Guarded by the store's lock.
 /// </para>
 /// </remarks>
-internal sealed class BufferCeiling(long bytesMax)
+internal sealed class WatchMemoryLimit(long bytesMax)
 {
-    private EventBuffer? _longestAway;
-    private EventBuffer? _lastRead;
+    private EventBuffer? _leastRecentlyRead;
+    private EventBuffer? _mostRecentlyRead;
 
     /// <summary>The memory of all buffered events, in bytes.</summary>
     public long UsedBytes { get; private set; }
@@ -32,14 +32,14 @@ internal sealed class BufferCeiling(long bytesMax)
     /// </summary>
     public long PeakBytes { get; private set; }
 
-    /// <summary>How often a watcher had to release its buffer.</summary>
-    public long GivenUpTotal { get; private set; }
+    /// <summary>How often a buffer was evicted.</summary>
+    public long EvictedTotal { get; private set; }
 
-    /// <summary>Watchers that released their buffers, and must still be removed from the synced group.</summary>
-    public List<Watcher> GivenUp { get; } = [];
+    /// <summary>Watchers whose buffers were evicted, and that must still be removed from the synced group.</summary>
+    public List<Watcher> Evicted { get; } = [];
 
-    /// <summary>Makes room for an event by releasing buffers that have not been read for longer.</summary>
-    /// <param name="buffer">The buffer that needs room; it is not released itself.</param>
+    /// <summary>Makes room for an event by evicting buffers that have not been read for longer.</summary>
+    /// <param name="buffer">The buffer that needs room; it is not evicted itself.</param>
     /// <param name="bytes">The size of the event.</param>
     /// <param name="mayExceedLimit">
     /// True if the buffer would contain only the event's revision, which has no limit.
@@ -47,11 +47,11 @@ internal sealed class BufferCeiling(long bytesMax)
     /// <returns>False if there is no room.</returns>
     public bool TryMakeRoom(EventBuffer buffer, int bytes, bool mayExceedLimit)
     {
-        while (UsedBytes + bytes > bytesMax && _longestAway is { } oldest)
+        while (UsedBytes + bytes > bytesMax && _leastRecentlyRead is { } oldest)
         {
             if (oldest == buffer)
             {
-                // All other buffers were read more recently, and are only released for an event that must be
+                // All other buffers were read more recently, and are only evicted for an event that must be
                 // buffered.
                 if (!mayExceedLimit || buffer.Later is null)
                 {
@@ -61,7 +61,7 @@ internal sealed class BufferCeiling(long bytesMax)
                 oldest = buffer.Later;
             }
 
-            GiveUp(oldest);
+            Evict(oldest);
         }
 
         return UsedBytes + bytes <= bytesMax || mayExceedLimit;
@@ -76,12 +76,12 @@ internal sealed class BufferCeiling(long bytesMax)
         {
             Leave(buffer);
         }
-        else if (!buffer.IsHolding)
+        else if (!buffer.IsQueued)
         {
             Join(buffer);
         }
 
-        var isOneRevision = _longestAway is { Later: null, HoldsOneRevision: true };
+        var isOneRevision = _leastRecentlyRead is { Later: null, HoldsOneRevision: true };
         if (!isOneRevision)
         {
             PeakBytes = Math.Max(PeakBytes, UsedBytes);
@@ -91,47 +91,47 @@ internal sealed class BufferCeiling(long bytesMax)
     /// <summary>Moves a buffer to the end of the queue after it was read.</summary>
     public void WasRead(EventBuffer buffer)
     {
-        if (buffer.IsHolding && _lastRead != buffer)
+        if (buffer.IsQueued && _mostRecentlyRead != buffer)
         {
             Leave(buffer);
             Join(buffer);
         }
     }
 
-    private void GiveUp(EventBuffer buffer)
+    private void Evict(EventBuffer buffer)
     {
         Invariant.Holds(buffer.Owner is not null, "Only a watcher's buffer is in the queue.");
-        GivenUpTotal++;
-        GivenUp.Add(buffer.Owner);
-        buffer.Owner.GiveUp();
+        EvictedTotal++;
+        Evicted.Add(buffer.Owner);
+        buffer.Owner.Evict();
     }
 
     private void Join(EventBuffer buffer)
     {
-        buffer.IsHolding = true;
-        buffer.Earlier = _lastRead;
-        if (_lastRead is null)
+        buffer.IsQueued = true;
+        buffer.Earlier = _mostRecentlyRead;
+        if (_mostRecentlyRead is null)
         {
-            _longestAway = buffer;
+            _leastRecentlyRead = buffer;
         }
         else
         {
-            _lastRead.Later = buffer;
+            _mostRecentlyRead.Later = buffer;
         }
 
-        _lastRead = buffer;
+        _mostRecentlyRead = buffer;
     }
 
     private void Leave(EventBuffer buffer)
     {
-        if (!buffer.IsHolding)
+        if (!buffer.IsQueued)
         {
             return;
         }
 
         if (buffer.Earlier is null)
         {
-            _longestAway = buffer.Later;
+            _leastRecentlyRead = buffer.Later;
         }
         else
         {
@@ -140,14 +140,14 @@ internal sealed class BufferCeiling(long bytesMax)
 
         if (buffer.Later is null)
         {
-            _lastRead = buffer.Earlier;
+            _mostRecentlyRead = buffer.Earlier;
         }
         else
         {
             buffer.Later.Earlier = buffer.Earlier;
         }
 
-        buffer.IsHolding = false;
+        buffer.IsQueued = false;
         buffer.Earlier = buffer.Later = null;
     }
 }
