@@ -64,7 +64,7 @@ internal sealed class KeyIndex(Bytes key)
     public void Append(in KeyVersion version)
     {
         Invariant.Holds(
-            _count == 0 || Room[_count - 1].Revision < version.Revision, "A key's history grows at its end.");
+            _count == 0 || Room[_count - 1].Revision < version.Revision, "A version was appended out of order.");
         if (_count == Room.Length)
         {
             Resize(from: 0, _count * 2);

@@ -130,7 +130,7 @@ internal sealed class KeyTree
         }
 
         var at = node.FirstAtOrAbove(index.Key);
-        Invariant.Holds(at == node.Count || node.Keys[at] != index.Key, "A key is added once.");
+        Invariant.Holds(at == node.Count || node.Keys[at] != index.Key, "The key is in the index already.");
         if (node.Count < _order)
         {
             node.InsertValue(at, index);
@@ -184,7 +184,7 @@ internal sealed class KeyTree
         }
 
         var at = node.FirstAtOrAbove(key);
-        Invariant.Holds(at < node.Count && node.Keys[at] == key, "A key that is removed is there.");
+        Invariant.Holds(at < node.Count && node.Keys[at] == key, "The key to remove is not in the index.");
         node.RemoveAt(at);
         if (node.Count == 0)
         {
@@ -320,7 +320,7 @@ internal sealed class KeyTree
 
         public Node? InsertChild(int place, Node child)
         {
-            Invariant.Holds(Children is not null, "Only an inner node has children.");
+            Invariant.Holds(Children is not null, "A leaf was used as an inner node.");
             MakeRoom(place, child.Keys[0]);
             Array.Copy(Children, place, Children, place + 1, Count - 1 - place);
             Children[place] = child;
@@ -355,7 +355,7 @@ internal sealed class KeyTree
         public Node SplitInner()
         {
             var right = Inner(Keys.Length);
-            Invariant.Holds(Children is not null && right.Children is not null, "Only an inner node has children.");
+            Invariant.Holds(Children is not null && right.Children is not null, "A leaf was used as an inner node.");
             MoveUpperHalf(right, Children, right.Children);
             return right;
         }

@@ -85,7 +85,7 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
 
     public void Begin()
     {
-        Invariant.Holds(!_isWriting, "One write at a time.");
+        Invariant.Holds(!_isWriting, "A write began before the previous one was committed.");
         _isWriting = true;
         ForgetChanges();
     }

@@ -39,7 +39,7 @@ internal sealed class RevisionIndex
     {
         get
         {
-            Invariant.Holds(revision >= First && revision < Next, "A revision is read while it is in the index.");
+            Invariant.Holds(revision >= First && revision < Next, "The revision is not in the index.");
             ref var slot = ref SlotOf(revision);
             return slot.Many is { } many ? many : MemoryMarshal.CreateReadOnlySpan(ref slot.One, 1);
         }
@@ -51,7 +51,7 @@ internal sealed class RevisionIndex
     /// </param>
     public void Append(ReadOnlySpan<Change> changes)
     {
-        Invariant.Holds(!changes.IsEmpty || Next == First, "A revision has at least one change.");
+        Invariant.Holds(!changes.IsEmpty || Next == First, "A revision without changes was appended.");
         if (Next - _chunksFirst == (long)_chunks.Count * _chunkLength)
         {
             _chunks.Add(new Slot[_chunkLength]);
@@ -75,7 +75,7 @@ internal sealed class RevisionIndex
     /// <summary>Removes all revisions below <paramref name="revision"/>.</summary>
     public void TrimBefore(long revision)
     {
-        Invariant.Holds(revision >= First && revision <= Next, "The index is trimmed forward, within itself.");
+        Invariant.Holds(revision >= First && revision <= Next, "The revision to trim at is not in the index.");
         var whole = (int)((revision - _chunksFirst) / _chunkLength);
         if (whole > 0)
         {

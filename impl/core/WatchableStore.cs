@@ -251,7 +251,7 @@ public sealed class WatchableStore
         CompactCommand compact => CommandResult.Of(Compact(compact.Revision)),
         GrantLeaseCommand grant => CommandResult.Of(GrantLease(grant.Id, grant.Seconds)),
         RevokeLeaseCommand revoke => CommandResult.Of(RevokeLease(revoke.Id, revoke.Grant)),
-        _ => throw Invariant.Unreachable("Every command is covered."),
+        _ => throw Invariant.Unreachable("Unknown kind of command."),
     };
 
     // --- Leases. The store has no clock; a Lessor decides when they expire.
@@ -339,7 +339,7 @@ public sealed class WatchableStore
         using (_lock.Enter())
         {
             var before = _mvcc.CurrentRevision;
-            Invariant.Holds(keyspace.CurrentRevision >= before, "A store is not replaced by an older one.");
+            Invariant.Holds(keyspace.CurrentRevision >= before, "The snapshot is older than the store.");
             _mvcc.Replace(keyspace);
             _delivery.FallBehind(before + 1);
         }

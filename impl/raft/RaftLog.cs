@@ -25,8 +25,8 @@ internal sealed class RaftLog
         _baseTerm = snapshot?.Index == _baseIndex ? snapshot.Term : 0;
         _entries.AddRange(entries);
         var known = snapshot?.Index ?? 0;
-        Invariant.Holds(_baseIndex <= known, "The entries begin at the snapshot or before it.");
-        Invariant.Holds(Last >= known, "The entries reach the snapshot.");
+        Invariant.Holds(_baseIndex <= known, "The entries begin after the snapshot.");
+        Invariant.Holds(Last >= known, "The entries end before the snapshot.");
         Persisted = Last;
         Applied = known;
         Committed = Math.Clamp(Math.Max(commit, ChangeBeforeLast()), known, Last);
@@ -54,7 +54,7 @@ internal sealed class RaftLog
     public long Persisted { get; private set; }
 
     /// <summary>The term of the last entry.</summary>
-    public long LastTerm => TermAt(Last) ?? throw Invariant.Unreachable("The term of the last entry is always known.");
+    public long LastTerm => TermAt(Last) ?? throw Invariant.Unreachable("The term of the last entry is unknown.");
 
     /// <summary>Gets the term of an entry; null if the entry was compacted or does not exist yet.</summary>
     public long? TermAt(long index)
@@ -89,7 +89,7 @@ internal sealed class RaftLog
     /// </returns>
     public IReadOnlyList<Entry> Slice(long from, long to, long sizeMax = long.MaxValue)
     {
-        Invariant.Holds(from >= First && to <= Last, "Only entries in the log can be read.");
+        Invariant.Holds(from >= First && to <= Last, "The entries to read are not in the log.");
         var count = 0;
         for (var (index, size) = (from, 0L); index <= to; index++, count++)
         {
@@ -155,8 +155,8 @@ internal sealed class RaftLog
 
     internal void Append(Entry entry)
     {
-        Invariant.Holds(entry.Index == Last + 1, "A log has no gaps.");
-        Invariant.Holds(entry.Term >= LastTerm, "Terms never decrease in a log.");
+        Invariant.Holds(entry.Index == Last + 1, "The entry leaves a gap in the log.");
+        Invariant.Holds(entry.Term >= LastTerm, "The entry has a lower term than the last one.");
         _entries.Add(entry);
     }
 
@@ -174,7 +174,7 @@ internal sealed class RaftLog
 
             if (entry.Index <= Last)
             {
-                Invariant.Holds(entry.Index > Committed, "A committed entry is not replaced.");
+                Invariant.Holds(entry.Index > Committed, "A committed entry would be replaced.");
                 _entries.RemoveRange((int)(entry.Index - First), (int)(Last - entry.Index + 1));
                 Persisted = Math.Min(Persisted, entry.Index - 1);
             }
@@ -187,7 +187,7 @@ internal sealed class RaftLog
     {
         if (index > Committed)
         {
-            Invariant.Holds(index <= Last, "Only entries in the log can be committed.");
+            Invariant.Holds(index <= Last, "The entry to commit is not in the log.");
             Committed = index;
         }
     }
@@ -197,7 +197,7 @@ internal sealed class RaftLog
     internal void AppliedTo(long index)
     {
         Invariant.Holds(
-            index >= Applied && index <= Committed, "Application goes forward and stays behind commitment.");
+            index >= Applied && index <= Committed, "The applied index went back, or beyond the commit index.");
         Applied = index;
     }
 
@@ -213,7 +213,7 @@ internal sealed class RaftLog
 
     internal void RestoreDone(Snapshot snapshot)
     {
-        Invariant.Holds(Pending == snapshot, "A snapshot is installed once.");
+        Invariant.Holds(Pending == snapshot, "No snapshot is waiting to be installed.");
         Snapshot = snapshot.Bare;
         Pending = null;
         Applied = Math.Max(Applied, snapshot.Index);
@@ -225,12 +225,12 @@ internal sealed class RaftLog
     /// </summary>
     internal void Compact(Snapshot snapshot, long keepFrom)
     {
-        Invariant.Holds(snapshot.Index <= Applied, "A snapshot includes only applied entries.");
+        Invariant.Holds(snapshot.Index <= Applied, "The snapshot includes unapplied entries.");
         Snapshot = snapshot.Bare;
         var last = Math.Min(keepFrom - 1, snapshot.Index);
         if (last > _baseIndex)
         {
-            var term = TermAt(last) ?? throw Invariant.Unreachable("Only entries in the log are compacted.");
+            var term = TermAt(last) ?? throw Invariant.Unreachable("The entry to compact at is not in the log.");
             _entries.RemoveRange(0, (int)(last - _baseIndex));
             (_baseIndex, _baseTerm) = (last, term);
         }

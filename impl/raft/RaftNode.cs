@@ -71,8 +71,8 @@ internal sealed class RaftNode
         Snapshot? snapshot,
         IReadOnlyList<Entry> entries)
     {
-        Invariant.Holds(options.Id != 0, "A node's ID is not 0.");
-        Invariant.Holds(options.ElectionTicks > options.HeartbeatTicks, "Heartbeats are faster than elections.");
+        Invariant.Holds(options.Id != 0, "The node's ID is 0.");
+        Invariant.Holds(options.ElectionTicks > options.HeartbeatTicks, "Heartbeats are not faster than elections.");
         _options = options;
         _entropy = entropy;
         _log = new RaftLog(snapshot, entries, hardState.Commit);
@@ -200,7 +200,7 @@ internal sealed class RaftNode
     public void Step(Message message)
     {
         EnsureNoPendingReady();
-        Invariant.Holds(message.To == Id, "A node only receives messages that are addressed to it.");
+        Invariant.Holds(message.To == Id, "The message is addressed to another node.");
         if (!AcceptTerm(message))
         {
             return;
@@ -250,7 +250,7 @@ internal sealed class RaftNode
                 HandleTimeoutNow();
                 break;
             default:
-                throw Invariant.Unreachable("Every kind of message is covered.");
+                throw Invariant.Unreachable("Unknown kind of message.");
         }
     }
 
@@ -313,7 +313,7 @@ internal sealed class RaftNode
 
     private void AcceptLeader(Message message)
     {
-        Invariant.Holds(Role != RaftRole.Leader, "A term has at most one leader.");
+        Invariant.Holds(Role != RaftRole.Leader, "The term has a second leader.");
         if (Role != RaftRole.Follower)
         {
             BecomeFollower(_term, message.From);
@@ -390,7 +390,7 @@ internal sealed class RaftNode
 
     private void Campaign(MessageKind kind, bool transfer)
     {
-        Invariant.Holds(!HasUnappliedChange, "A node does not campaign with an unapplied membership change.");
+        Invariant.Holds(!HasUnappliedChange, "The node campaigned with an unapplied membership change.");
         if (kind == MessageKind.Vote)
         {
             Reset(_term + 1);
@@ -451,7 +451,7 @@ internal sealed class RaftNode
             RaftRole.PreCandidate => MessageKind.PreVoteReply,
             RaftRole.Candidate => MessageKind.VoteReply,
             RaftRole.Follower or RaftRole.Leader => default,
-            _ => throw Invariant.Unreachable("Every role is covered."),
+            _ => throw Invariant.Unreachable("Unknown role."),
         };
         if (message.Kind == waitsFor)
         {
@@ -496,13 +496,13 @@ internal sealed class RaftNode
             case VoteResult.Pending:
                 break;
             default:
-                throw Invariant.Unreachable("Every result is covered.");
+                throw Invariant.Unreachable("Unknown result of a vote.");
         }
     }
 
     private void BecomeLeader()
     {
-        Invariant.Holds(Role == RaftRole.Candidate, "Only a candidate is elected.");
+        Invariant.Holds(Role == RaftRole.Candidate, "A node that is not a candidate was elected.");
         Reset(_term);
         Role = RaftRole.Leader;
         Leader = Id;
@@ -824,7 +824,7 @@ internal sealed class RaftNode
             return;
         }
 
-        Invariant.Holds(message.Index <= _log.Last, "A follower's matching log is not longer than its leader's.");
+        Invariant.Holds(message.Index <= _log.Last, "A follower matches entries that its leader does not have.");
         var wasPaused = progress.IsPaused;
         if (!progress.TryMatch(message.Index)
             && !(progress.Match == message.Index && progress.State == ProgressState.Probe))
@@ -847,7 +847,7 @@ internal sealed class RaftNode
             case ProgressState.Snapshot:
                 break;
             default:
-                throw Invariant.Unreachable("Every state is covered.");
+                throw Invariant.Unreachable("Unknown state of a follower.");
         }
 
         if (TryCommit())
@@ -1221,7 +1221,7 @@ internal sealed class RaftNode
     /// <summary>Reports that the last <see cref="Ready"/> was processed: persisted, sent and applied.</summary>
     public void Advance()
     {
-        var done = _pendingReady ?? throw Invariant.Unreachable("Advance follows a call to Ready.");
+        var done = _pendingReady ?? throw Invariant.Unreachable("Advance was called without Ready.");
         _pendingReady = null;
         if (done.Snapshot is { } snapshot)
         {
@@ -1256,7 +1256,7 @@ internal sealed class RaftNode
     }
 
     private void EnsureNoPendingReady() =>
-        Invariant.Holds(_pendingReady is null, "A node takes no input between Ready and Advance.");
+        Invariant.Holds(_pendingReady is null, "The node was called between Ready and Advance.");
 
     private void Send(Message message) => _messages.Add(Stamp(message));
 
@@ -1264,7 +1264,7 @@ internal sealed class RaftNode
 
     private Message Stamp(Message message)
     {
-        Invariant.Holds(message.To != Id && message.To != 0, "A message must go to another member.");
+        Invariant.Holds(message.To != Id && message.To != 0, "The message is not addressed to another member.");
         var isPassedOn = message.Kind is MessageKind.Propose or MessageKind.ReadIndex or MessageKind.TransferLeader;
         return message with { From = Id, Term = message.Term != 0 || isPassedOn ? message.Term : _term };
     }

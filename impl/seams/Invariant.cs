@@ -10,7 +10,7 @@ internal static class Invariant
 {
     /// <summary>Throws <see cref="UnreachableException"/> unless <paramref name="condition"/> holds.</summary>
     /// <param name="condition">The condition that must hold.</param>
-    /// <param name="because">The violated rule, as a sentence.</param>
+    /// <param name="because">What has happened if it does not, or the violated rule.</param>
     /// <param name="expression">Set by the compiler.</param>
     public static void Holds(
         [DoesNotReturnIf(false)] bool condition,

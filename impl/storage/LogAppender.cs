@@ -65,7 +65,7 @@ internal sealed class LogAppender : IDisposable
         _guard.Begin();
         try
         {
-            Invariant.Holds(entries.Count == 0 || entries[0].Index <= _last + 1, "A log has no gaps.");
+            Invariant.Holds(entries.Count == 0 || entries[0].Index <= _last + 1, "The entry leaves a gap in the log.");
             if (_writer.Offset >= _options.SegmentBytes)
             {
                 await RollAsync();
@@ -79,7 +79,7 @@ internal sealed class LogAppender : IDisposable
 
             foreach (var entry in entries)
             {
-                Invariant.Holds(entry.Index == entries[0].Index + added++, "Appended entries have no gaps.");
+                Invariant.Holds(entry.Index == entries[0].Index + added++, "The entries are not consecutive.");
                 if (_batch.IsFull)
                 {
                     await WriteBatchAsync();

@@ -67,7 +67,7 @@ internal static class LogOpener
         Func<ValueFiles, ValueTask<(HardState, Snapshot?)>> begin,
         StorageOptions options)
     {
-        Invariant.Holds(identity is { ClusterId: not 0, MemberId: not 0 }, "A store has an owner.");
+        Invariant.Holds(identity is { ClusterId: not 0, MemberId: not 0 }, "The cluster ID or the member ID is 0.");
         var held = await LockAsync(disk);
         try
         {

@@ -29,7 +29,7 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
     public IReadOnlyList<long> Values { get; private set; } = [];
 
     /// <summary>The log; available after <see cref="ReadAsync"/>.</summary>
-    public LogTail Tail => _tail ?? throw Invariant.Unreachable("The log is read before it is used.");
+    public LogTail Tail => _tail ?? throw Invariant.Unreachable("The log was not read yet.");
 
     /// <summary>Reads and validates everything, without changing anything.</summary>
     /// <exception cref="StorageException">The data can't be used.</exception>

@@ -80,7 +80,7 @@ internal sealed class LogSnapshots(
     public async ValueTask CompactAsync(long keepFrom)
     {
         guard.ThrowIfFailed();
-        Invariant.Holds(!guard.IsBusy, "A compaction begins between two changes of the log.");
+        Invariant.Holds(!guard.IsBusy, "A compaction began during a change of the log.");
         if (files.Latest is not { } latest)
         {
             return;
@@ -122,7 +122,7 @@ internal sealed class LogSnapshots(
 
     private async ValueTask WriteSnapshotAsync(Snapshot snapshot)
     {
-        Invariant.Holds(snapshot is { Index: > 0, Term: > 0 }, "A snapshot has the index and the term of an entry.");
+        Invariant.Holds(snapshot is { Index: > 0, Term: > 0 }, "The snapshot has no index or no term.");
         try
         {
             await SnapshotFile.WriteAsync(atomicWriter, clusterId, snapshot);

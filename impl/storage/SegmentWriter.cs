@@ -55,7 +55,8 @@ internal sealed class SegmentWriter : IDisposable
     {
         var name = FileNames.Segment(header.Sequence);
         var bytes = (header with { Fill = new SegmentFill(options.FillBytes, options.SegmentBytes) }).Write();
-        var written = SegmentHeader.Read(bytes, out _) ?? throw Invariant.Unreachable("Written data can be read back.");
+        var written = SegmentHeader.Read(bytes, out _)
+            ?? throw Invariant.Unreachable("Written data could not be read back.");
         var zeros = ZerosOf(written.Fill.LengthAt(bytes.Length) - bytes.Length, options.Scale);
         await atomicWriter.WriteAsync(name, [bytes, .. zeros]);
         var file = await disk.OpenAsync(name, create: false);

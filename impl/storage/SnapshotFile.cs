@@ -60,7 +60,7 @@ internal static class SnapshotFile
             yield return part;
         }
 
-        Invariant.Holds(length == 0, "A snapshot has the length that it was announced with.");
+        Invariant.Holds(length == 0, "The snapshot's length is not the announced one.");
     }
 
     /// <summary>Why a header can't be read; null if it can.</summary>

@@ -15,7 +15,7 @@ internal sealed class WriteGuard(IDisk disk)
     public void Begin()
     {
         ThrowIfFailed();
-        Invariant.Holds(!IsBusy, "The log is changed by one call at a time.");
+        Invariant.Holds(!IsBusy, "Another change of the log is in progress.");
         IsBusy = true;
     }
 

@@ -28,7 +28,7 @@ internal readonly struct CommandWriter(ArrayBufferWriter<byte> buffer)
                 Number(revoke.Grant);
                 break;
             default:
-                throw Invariant.Unreachable("Every command is covered.");
+                throw Invariant.Unreachable("Unknown kind of command.");
         }
     }
 
@@ -64,7 +64,7 @@ internal readonly struct CommandWriter(ArrayBufferWriter<byte> buffer)
                 Write(range);
                 break;
             default:
-                throw Invariant.Unreachable("Every operation is covered.");
+                throw Invariant.Unreachable("Unknown kind of operation.");
         }
     }
 

@@ -40,7 +40,7 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
     {
         var (range, keep) = (found.Op.Range, found.Keep);
         var cursor = keyspace.Keys.Seek(
-            found.Next ?? throw Invariant.Unreachable("A range is searched until it is complete."));
+            found.Next ?? throw Invariant.Unreachable("The range is complete already."));
         found.Next = null;
         while (cursor.TryNext(out var index) && range.Contains(index.Key))
         {

@@ -57,7 +57,7 @@ internal sealed class ValueSegment
     /// <summary>The content for its file. The segment must be sealed, and in memory.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Parts => IsSealed && _memory is { } memory
         ? memory.Values.Parts.Concat(memory.Index.Parts)
-        : throw Invariant.Unreachable("A segment is flushed once, after it was sealed.");
+        : throw Invariant.Unreachable("The segment is not sealed, or was flushed already.");
 
     /// <summary>For each slot, whether its version was compacted or moved to another segment.</summary>
     private BitArray Dead { get; } = new(0);
@@ -77,7 +77,7 @@ internal sealed class ValueSegment
     public KeyVersion Append(KeyValue kv, int sub)
     {
         var memory = _memory;
-        Invariant.Holds(!IsSealed && memory is not null, "A sealed segment does not change.");
+        Invariant.Holds(!IsSealed && memory is not null, "A value was appended to a sealed segment.");
         Span<byte> entry = stackalloc byte[EntryBytes];
         BinaryPrimitives.WriteInt32LittleEndian(entry, kv.Key.Length);
         BinaryPrimitives.WriteInt32LittleEndian(entry[4..], kv.Value.Length);
@@ -111,7 +111,7 @@ internal sealed class ValueSegment
     /// <summary>Marks a version of this segment as no longer needed.</summary>
     public void Free(in IndexEntry entry)
     {
-        Invariant.Holds(!Dead[entry.Version.Slot], "A version is freed once.");
+        Invariant.Holds(!Dead[entry.Version.Slot], "The version was freed already.");
         Dead[entry.Version.Slot] = true;
         DeadBytes += (long)EntryBytes + entry.Key.Length + StoredBytes(entry.Version.Length);
     }
@@ -129,7 +129,7 @@ internal sealed class ValueSegment
     /// <summary>Fills <paramref name="buffer"/> from the values, without checking them.</summary>
     public void Read(long offset, Span<byte> buffer)
     {
-        Invariant.Holds(offset + buffer.Length <= ValueBytes, "Values end before the index.");
+        Invariant.Holds(offset + buffer.Length <= ValueBytes, "A read goes beyond the segment's values.");
         if (_memory is { } memory)
         {
             memory.Values.Read(offset, buffer);
@@ -177,7 +177,7 @@ internal sealed class ValueSegment
     public Exception Damaged(long offset, string trouble) =>
         File?.Damaged(offset, trouble) ?? Invariant.Unreachable($"Memory has changed at byte {offset}: {trouble}.");
 
-    private IValueFile Attached() => File ?? throw Invariant.Unreachable("A segment is read after it was attached.");
+    private IValueFile Attached() => File ?? throw Invariant.Unreachable("The segment has no file yet.");
 
     private KeyVersion VersionOf(ReadOnlySpan<byte> entry, int slot, int offset) => new()
     {

@@ -108,7 +108,7 @@ internal sealed class EventBuffer(int eventsMax, int bytesMax, WatchMemoryLimit?
 
         if (Count == 0)
         {
-            Invariant.Holds(SizeBytes == 0, "An empty buffer holds no bytes.");
+            Invariant.Holds(SizeBytes == 0, "An empty buffer still counts bytes.");
             _head = 0;
 
             // Don't keep the memory that one large revision needed.

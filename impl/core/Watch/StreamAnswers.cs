@@ -192,7 +192,8 @@ internal sealed class StreamAnswers
 
     private void DropRequest()
     {
-        Invariant.Holds(_queue.TryDequeue(out var request) && request.IsPromise, "Every promise was requested.");
+        Invariant.Holds(
+            _queue.TryDequeue(out var request) && request.IsPromise, "The next response is not progress.");
         _requests--;
     }
 

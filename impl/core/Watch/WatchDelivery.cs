@@ -224,7 +224,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
     private void Sync(Watcher watcher)
     {
         Invariant.Holds(
-            watcher.NextRevision >= mvcc.CompactRevision, "Watchers that need compacted history were canceled.");
+            watcher.NextRevision >= mvcc.CompactRevision, "A watcher below the compacted revision was not canceled.");
         var next = mvcc.History.Read(watcher, options.SyncRevisionsMax);
         if (next > mvcc.CurrentRevision)
         {

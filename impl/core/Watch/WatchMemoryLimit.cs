@@ -100,7 +100,7 @@ internal sealed class WatchMemoryLimit(long bytesMax)
 
     private void Evict(EventBuffer buffer)
     {
-        Invariant.Holds(buffer.Owner is not null, "Only a watcher's buffer is in the queue.");
+        Invariant.Holds(buffer.Owner is not null, "The buffer to evict has no watcher.");
         EvictedTotal++;
         Evicted.Add(buffer.Owner);
         buffer.Owner.Evict();

@@ -194,7 +194,7 @@ public sealed class WatchStream : IDisposable
                 return null;
             }
 
-            Invariant.Holds(Reader is null or { Task.IsCompleted: true }, "A stream has one reader at a time.");
+            Invariant.Holds(Reader is null or { Task.IsCompleted: true }, "Another reader is waiting.");
             return Reader = new WaitingReader();
         }
     }
@@ -313,7 +313,7 @@ public sealed class WatchStream : IDisposable
 
         var revisionMax = Answers.Promised > 0 ? Answers.Promised : long.MaxValue;
         var taken = watcher.Buffer.Drain(ref _batch, eventsMax, revisionMax);
-        Invariant.Holds(taken > 0, "A batch that is read is not empty.");
+        Invariant.Holds(taken > 0, "The watcher's buffer returned no events.");
         _batched = taken;
         return _batch.AsMemory(0, taken);
     }

@@ -103,8 +103,8 @@ internal sealed class Watcher
 
     public void BecomeSynced(long nextRevision)
     {
-        Invariant.Holds(State == WatcherState.Unsynced, "Only an unsynced watcher catches up.");
-        Invariant.Holds(nextRevision >= NextRevision, "A watcher never goes back.");
+        Invariant.Holds(State == WatcherState.Unsynced, "A watcher that is not unsynced caught up.");
+        Invariant.Holds(nextRevision >= NextRevision, "The watcher's next revision went back.");
         State = WatcherState.Synced;
         Stream.BehindCount--;
         NextRevision = nextRevision;
@@ -112,9 +112,9 @@ internal sealed class Watcher
 
     public void BecomeBlocked(long nextRevision)
     {
-        Invariant.Holds(State == WatcherState.Synced, "Only a synced watcher can be blocked.");
-        Invariant.Holds(nextRevision >= NextRevision, "A watcher never goes back.");
-        Invariant.Holds(!Buffer.IsEmpty, "Only a non-empty buffer can block a watcher.");
+        Invariant.Holds(State == WatcherState.Synced, "A watcher that is not synced was blocked.");
+        Invariant.Holds(nextRevision >= NextRevision, "The watcher's next revision went back.");
+        Invariant.Holds(!Buffer.IsEmpty, "A watcher with an empty buffer was blocked.");
         State = WatcherState.Blocked;
         Stream.BehindCount++;
         NextRevision = nextRevision;
@@ -126,8 +126,8 @@ internal sealed class Watcher
     /// <param name="nextRevision">The first revision that it missed.</param>
     public void FallBehind(long nextRevision)
     {
-        Invariant.Holds(State == WatcherState.Synced, "Only a synced watcher can fall behind.");
-        Invariant.Holds(nextRevision >= NextRevision, "A watcher never goes back.");
+        Invariant.Holds(State == WatcherState.Synced, "A watcher that is not synced fell behind.");
+        Invariant.Holds(nextRevision >= NextRevision, "The watcher's next revision went back.");
         State = Buffer.IsEmpty ? WatcherState.Unsynced : WatcherState.Blocked;
         Stream.BehindCount++;
         NextRevision = nextRevision;
@@ -135,15 +135,15 @@ internal sealed class Watcher
 
     public void BecomeUnsynced()
     {
-        Invariant.Holds(State == WatcherState.Blocked, "Only a blocked watcher becomes unsynced.");
-        Invariant.Holds(Buffer.IsEmpty, "A watcher reads history only when its buffer is empty.");
+        Invariant.Holds(State == WatcherState.Blocked, "A watcher that is not blocked became unsynced.");
+        Invariant.Holds(Buffer.IsEmpty, "A watcher with buffered events became unsynced.");
         State = WatcherState.Unsynced;
     }
 
     public void BecomeCanceled(long compactRevision)
     {
-        Invariant.Holds(IsBehind, "Compaction cancels only watchers that are behind.");
-        Invariant.Holds(NextRevision < compactRevision, "Compaction cancels only watchers that need it.");
+        Invariant.Holds(IsBehind, "Compaction canceled a watcher that is not behind.");
+        Invariant.Holds(NextRevision < compactRevision, "A watcher was canceled whose history is retained.");
         State = WatcherState.Canceled;
         Stream.BehindCount--;
         CanceledByCompact = compactRevision;
@@ -155,7 +155,7 @@ internal sealed class Watcher
     /// </summary>
     public void Evict()
     {
-        Invariant.Holds(!Buffer.IsEmpty, "Only a non-empty buffer is released.");
+        Invariant.Holds(!Buffer.IsEmpty, "An empty buffer was evicted.");
         NextRevision = Buffer.FirstRevision;
         if (State != WatcherState.Canceled)
         {
@@ -173,8 +173,8 @@ internal sealed class Watcher
     /// <summary>Records that history was read up to <paramref name="nextRevision"/>, exclusive.</summary>
     public void Advance(long nextRevision)
     {
-        Invariant.Holds(State == WatcherState.Unsynced, "Only an unsynced watcher reads history.");
-        Invariant.Holds(nextRevision >= NextRevision, "A watcher never goes back.");
+        Invariant.Holds(State == WatcherState.Unsynced, "A watcher that is not unsynced read history.");
+        Invariant.Holds(nextRevision >= NextRevision, "The watcher's next revision went back.");
         NextRevision = nextRevision;
     }
 }

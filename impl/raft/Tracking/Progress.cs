@@ -54,7 +54,7 @@ internal sealed class Progress(long next, int inflightMax)
         ProgressState.Probe => ProbeSent,
         ProgressState.Replicate => Inflights.IsFull,
         ProgressState.Snapshot => true,
-        _ => throw Invariant.Unreachable("Every state is covered."),
+        _ => throw Invariant.Unreachable("Unknown state of a follower."),
     };
 
     /// <summary>Returns to sending one message at a time, from the last matching index.</summary>
@@ -146,7 +146,7 @@ internal sealed class Progress(long next, int inflightMax)
 
     private void Enter(ProgressState state)
     {
-        Invariant.Holds(Match < Next, "The next entry to send is above the last matching one.");
+        Invariant.Holds(Match < Next, "The next entry to send is not above the last matching one.");
         ProbeSent = false;
         PendingSnapshot = 0;
         State = state;
