@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Vigil.Core;
 
 /// <summary>Statistics of a store at one moment.</summary>
@@ -33,6 +35,7 @@ public sealed record StoreStats(
     /// The highest value of <see cref="BufferedBytes"/>, except while a single revision, which has no limit, was
     /// buffered. Never above <see cref="StoreOptions.BuffersBytesMax"/>.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public long BufferedBytesPeak { get; init; }
 
     /// <summary>How often a watcher had to release its buffer because the limit for all buffers was reached.</summary>
@@ -41,6 +44,7 @@ public sealed record StoreStats(
     /// <summary>
     /// How often a synced watcher waited while another one on its stream read history twice; always 0.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public long StarvedTotal { get; init; }
 
     /// <summary>How often a watcher that was behind caught up.</summary>

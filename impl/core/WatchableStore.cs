@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Vigil.Seams;
 
 namespace Vigil.Core;
@@ -242,6 +243,7 @@ public sealed class WatchableStore
 
     /// <summary>Applies a command. Deterministic: the same commands in the same order create the same store.</summary>
     /// <exception cref="ArgumentException">The command's operation is not a write.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public CommandResult Apply(StoreCommand command) => command switch
     {
         WriteCommand { Op: PutOp put } => CommandResult.Of(Put(put)),

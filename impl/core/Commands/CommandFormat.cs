@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Vigil.Core;
@@ -16,6 +17,7 @@ namespace Vigil.Core;
 /// Numbers are LEB128, signed ones zigzag-encoded. Byte strings are prefixed with their length, and a range is two of
 /// them. A command begins with its kind, so kinds can be added; the layout of an existing kind never changes.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CommandFormat
 {
     /// <summary>The maximum size of a buffer that is kept for the next command, in bytes.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Vigil.Core;
 
 /// <summary>
@@ -14,11 +16,13 @@ public sealed record WriteCommand(Op Op) : StoreCommand;
 
 /// <summary>Compacts history, as <see cref="WatchableStore.Compact"/> does.</summary>
 /// <param name="Revision">The first revision that stays readable.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CompactCommand(long Revision) : StoreCommand;
 
 /// <summary>Grants a lease, as <see cref="WatchableStore.GrantLease"/> does.</summary>
 /// <param name="Id">Not 0.</param>
 /// <param name="Seconds">The time to live.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GrantLeaseCommand(long Id, long Seconds) : StoreCommand;
 
 /// <summary>Revokes a lease, as <see cref="WatchableStore.RevokeLease"/> does.</summary>
@@ -27,6 +31,7 @@ public sealed record GrantLeaseCommand(long Id, long Seconds) : StoreCommand;
 /// The grant that has expired, see <see cref="LeaseInfo.Grant"/>; 0 for the current one, if a client revokes the
 /// lease.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RevokeLeaseCommand(long Id, long Grant = 0) : StoreCommand;
 
 /// <summary>The result of a command.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Core;
@@ -11,6 +12,7 @@ namespace Vigil.Server;
 /// <param name="Committed">The index of the last entry that is known to be committed.</param>
 /// <param name="Applied">The index of the last entry that this member has applied.</param>
 /// <param name="IsLearner">Whether the member is a learner, which has no vote.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterStatus(long Term, ulong Leader, long Committed, long Applied, bool IsLearner)
 {
     /// <summary>The last entry of the member's log.</summary>
@@ -27,18 +29,22 @@ public sealed record ClusterStatus(long Term, ulong Leader, long Committed, long
 public interface ICluster
 {
     /// <summary>This member's current state.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     ClusterStatus Status { get; }
 
     /// <summary>Raft's term; cheaper than <see cref="Status"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     long Term { get; }
 
     /// <summary>
     /// Cancelled when this member has known no leader for an election time-out; replaced by a new token when it knows
     /// one again.
     /// </summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     CancellationToken Leaderless { get; }
 
     /// <summary>The members, as far as this one knows; each is a copy.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     IReadOnlyList<Api.Member> Members { get; }
 
     /// <summary>
@@ -70,31 +76,40 @@ public interface ICluster
 
     /// <summary>Raises or disarms an alarm on every member.</summary>
     /// <returns>The alarm if it changed; otherwise nothing.</returns>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask<IReadOnlyList<AlarmMember>> AlarmAsync(AlarmRequest request, CancellationToken cancellationToken);
 
     /// <summary>Raises the NOSPACE alarm for this member, without waiting.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     void RaiseNoSpace();
 
     /// <summary>Renews a lease.</summary>
     /// <returns>Its TTL in seconds; 0 if the lease does not exist or has expired.</returns>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask<long> KeepAliveAsync(long id, CancellationToken cancellationToken);
 
     /// <summary>The granted TTL and the remaining time of a lease in seconds; null if it does not exist.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask<(long Granted, long Remaining)?> FindLeaseAsync(long id, CancellationToken cancellationToken);
 
     /// <summary>Adds a member.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask<Api.Member> AddMemberAsync(
         IReadOnlyList<string> peerUrls, bool isLearner, CancellationToken cancellationToken);
 
     /// <summary>Removes a member.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask RemoveMemberAsync(ulong id, CancellationToken cancellationToken);
 
     /// <summary>Changes a member's peer URLs.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask UpdateMemberAsync(ulong id, IReadOnlyList<string> peerUrls, CancellationToken cancellationToken);
 
     /// <summary>Promotes a learner to a voter.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask PromoteMemberAsync(ulong id, CancellationToken cancellationToken);
 
     /// <summary>Transfers leadership to another member; only the leader can.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask MoveLeaderAsync(ulong id, CancellationToken cancellationToken);
 }

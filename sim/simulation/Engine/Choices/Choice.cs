@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Vigil.Sim.Engine.Choices;
@@ -7,6 +8,7 @@ namespace Vigil.Sim.Engine.Choices;
 /// <param name="Site">Where it was made, as <c>area.what</c>.</param>
 /// <param name="Bound">The number of possible values.</param>
 /// <param name="Value">The chosen value, in [0, <paramref name="Bound"/>).</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Choice(ChoiceKind Kind, string Site, int Bound, int Value)
 {
     /// <summary>The choice as text for <see cref="ParseAll"/>: <c>Step:step:3:1</c>.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Vigil.Sim.Engine.Choices;
 
 /// <summary>What a choice decides.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ChoiceKind
 {
     /// <summary>Which of the enabled steps runs next.</summary>

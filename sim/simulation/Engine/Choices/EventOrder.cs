@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Vigil.Sim.Engine.Choices;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Vigil.Sim.Engine.Choices;
 /// </summary>
 /// <param name="Labels">The labels of the lanes that had steps.</param>
 /// <param name="Steps">The steps in order, each as the index of its lane in <paramref name="Labels"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EventOrder(IReadOnlyList<string> Labels, IReadOnlyList<int> Steps)
 {
     /// <summary>The order of an execution whose events were not recorded.</summary>
