@@ -13,6 +13,6 @@ internal static class ThisProgram
     /// </summary>
     public static string Name { get; } =
         File.Exists(Path.Combine(AppContext.BaseDirectory, ToolSettings)) ? "vigil-sim"
-        : File.Exists("sim/Vigil.Sim.csproj") ? "dotnet run -c Release --project sim --"
+        : File.Exists("sim/Vigil.Sim.csproj") ? "dotnet run --project sim --"
         : $"dotnet {FailureText.Quote(typeof(ThisProgram).Assembly.Location)}";
 }

@@ -6,21 +6,21 @@ using Vigil.Sim.Harness.Mutation;
 namespace Vigil.Sim.Cli.Mutation;
 
 /// <summary>
-/// Runs this program with the assemblies in the folder <c>bugs</c>, which have the deliberate bugs. What ships has
-/// none.
+/// Runs this program with the assemblies that have the deliberate bugs. What ships has none.
 /// </summary>
-internal sealed partial class BuildWithBugs : AssemblyLoadContext
+/// <param name="bugs">The folder of those assemblies.</param>
+internal sealed partial class BuildWithBugs(string bugs) : AssemblyLoadContext
 {
     private static readonly string[] Commands = ["mutants", "museum"];
 
     private static readonly string Folder = AppContext.BaseDirectory;
-    private static readonly string Bugs = Path.Combine(Folder, "bugs");
 
     /// <summary>
     /// Whether a command line switches bugs on, by itself or by a schedule that was recorded with one, and this is the
     /// shipped build.
     /// </summary>
-    public static bool IsNeededFor(IReadOnlyList<string> words) => MutantSwitch.Find() is null && Directory.Exists(Bugs)
+    public static bool IsNeededFor(IReadOnlyList<string> words) => MutantSwitch.Find() is null
+        && !words.Intersect(["--help", "-h", "-?"]).Any()
         && (words.Take(1).Intersect(Commands).Any()
             || words.Any(static word => word.StartsWith("--mutant", StringComparison.Ordinal) || IsOfMutant(word)));
 
@@ -28,7 +28,12 @@ internal sealed partial class BuildWithBugs : AssemblyLoadContext
     /// <returns>The exit code.</returns>
     public static int Run(string[] words)
     {
-        var program = new BuildWithBugs().LoadFromAssemblyPath(typeof(BuildWithBugs).Assembly.Location);
+        if (BugsFolder.Get() is not { } folder)
+        {
+            return ExitCodes.Unusable;
+        }
+
+        var program = new BuildWithBugs(folder).LoadFromAssemblyPath(typeof(BuildWithBugs).Assembly.Location);
         return (int?)program.EntryPoint?.Invoke(null, [words]) ?? ExitCodes.Unusable;
     }
 
@@ -38,7 +43,7 @@ internal sealed partial class BuildWithBugs : AssemblyLoadContext
         // All of Vigil is loaded again, since the rest of it refers to the assemblies with the bugs.
         var name = $"{assemblyName.Name}.dll";
         return assemblyName.Name?.StartsWith("Vigil.", StringComparison.Ordinal) != true ? null
-            : new[] { Path.Combine(Bugs, name), Path.Combine(Folder, name) }.FirstOrDefault(File.Exists)
+            : new[] { Path.Combine(bugs, name), Path.Combine(Folder, name) }.FirstOrDefault(File.Exists)
                 is { } file ? LoadFromAssemblyPath(file) : null;
     }
 

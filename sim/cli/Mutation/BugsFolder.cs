@@ -1,0 +1,70 @@
+using System.Diagnostics;
+
+namespace Vigil.Sim.Cli.Mutation;
+
+/// <summary>
+/// The folder of the assemblies with the deliberate bugs. An installed program has it; in a clone, it is built when it
+/// is first needed, and again after a change of its sources.
+/// </summary>
+internal static class BugsFolder
+{
+    private const string Compiler = "sim/mutants/compiler";
+
+    /// <summary>Finds the folder, and builds it if necessary.</summary>
+    /// <returns>Its path; null if it can't be had, for a reason that was written to standard error.</returns>
+    public static string? Get()
+    {
+        var program = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
+        var installed = Path.Combine(program, "bugs");
+        if (Directory.Exists(installed))
+        {
+            return installed;
+        }
+
+        // A clone's program is in artifacts/bin/Vigil.Sim/CONFIGURATION.
+        var (root, configuration) = (Path.GetFullPath("../../../..", program), Path.GetFileName(program));
+        if (!Directory.Exists(Path.Combine(root, Compiler)))
+        {
+            Console.Error.WriteLine(
+                $"{installed} is missing, so no deliberate bug can be switched on. Run this program in its clone, or "
+                + "use what `dotnet publish sim` makes.");
+            return null;
+        }
+
+        var folder = Path.GetFullPath($"../../Vigil.Sim.Mutation/{configuration}/bugs", program);
+        return IsCurrent(root, folder) || Build(root, configuration) ? folder : null;
+    }
+
+    /// <summary>Whether the folder is newer than the sources that the compiler's project file lists for it.</summary>
+    private static bool IsCurrent(string root, string folder)
+    {
+        // A file that is missing has the earliest time.
+        var built = File.GetLastWriteTimeUtc(Path.Combine(folder, "complete"));
+        var program = Path.Combine(root, "impl", "cli");
+        return Below("sim/mutants/patches", "*.patch").Concat(Below(Compiler, "*.cs")).Concat(Below("impl", "*.cs"))
+            .Where(file => !file.StartsWith(program + Path.DirectorySeparatorChar, StringComparison.Ordinal))
+            .All(file => File.GetLastWriteTimeUtc(file) <= built);
+
+        IEnumerable<string> Below(string from, string pattern) =>
+            Directory.EnumerateFiles(Path.Combine(root, from), pattern, SearchOption.AllDirectories);
+    }
+
+    private static bool Build(string root, string configuration)
+    {
+        Console.Error.WriteLine("the deliberate bugs are compiled, once: about half a minute …");
+        var start = new ProcessStartInfo("dotnet", ["build", Compiler, "-c", configuration, "--nologo", "-v", "q"])
+        {
+            WorkingDirectory = root,
+            RedirectStandardOutput = true,
+        };
+        using var build = Process.Start(start) ?? throw new InvalidOperationException("dotnet can't be started.");
+        var printed = build.StandardOutput.ReadToEnd();
+        build.WaitForExit();
+        if (build.ExitCode != 0)
+        {
+            Console.Error.Write($"`dotnet build {Compiler}` failed:\n{printed}");
+        }
+
+        return build.ExitCode == 0;
+    }
+}
