@@ -10,7 +10,8 @@ public sealed class BrowserTests
     private const string CursorTop = "document.getElementById('cursor').style.top";
     private const string ShownSteps = "document.querySelectorAll('#lanes .moment').length";
 
-    [ToolFact(Tool.Chromium)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_duplicate_is_marked_and_the_page_can_be_stepped_through()
     {
         var explained = Explained.Of(
@@ -43,7 +44,8 @@ public sealed class BrowserTests
         await AssertQuietAsync(browser, file.Path);
     }
 
-    [ToolFact(Tool.Chromium)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_gap_is_marked_and_the_causal_slice_omits_later_events()
     {
         var explained = Explained.Of(Explained.Find("DropWhenBlocked", "Reliable"));
@@ -64,7 +66,8 @@ public sealed class BrowserTests
         await AssertQuietAsync(browser, file.Path);
     }
 
-    [ToolFact(Tool.Chromium)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Without_a_certified_order_the_page_shows_the_claimed_revisions()
     {
         var explained = Explained.Of(
@@ -77,7 +80,8 @@ public sealed class BrowserTests
         await AssertQuietAsync(browser, file.Path);
     }
 
-    [ToolFact(Tool.Chromium)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Errors_and_requests_of_a_page_are_recorded()
     {
         using var file = TemporaryFile.With(

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Vigil.Tests.Support;
 
 /// <summary>
-/// A program that tests use and that a machine may lack. Tests start no programs except these and <c>dotnet</c>, and
-/// never install any.
+/// A program that tests use and that a machine may lack. Such tests have the category <c>Tools</c>, and fail without
+/// it. Tests start no programs except these and <c>dotnet</c>, and never install any.
 /// </summary>
 internal sealed class Tool
 {
@@ -41,10 +41,9 @@ internal sealed class Tool
         [Bash] = new("bash", "bash"),
         [Cc] = new("C compiler", "cc"),
         [Etcd] = new("etcd", "etcd"),
-        [Etcdctl] = new("etcdctl that restores snapshots, beside etcd", "etcdctl")
+        [Etcdctl] = new("etcdctl that restores snapshots", "etcdctl")
         {
             Probe = ["snapshot", "restore", "--data-dir", "none", "--help"],
-            Needs = Etcd,
         },
         [Flock] = new("util-linux' flock", "flock"),
         [Env] =
@@ -70,29 +69,18 @@ internal sealed class Tool
     /// <summary>Arguments with which the right program succeeds; null if its name is sufficient.</summary>
     private string[]? Probe { get; init; }
 
-    /// <summary>Another tool, without which this one counts as missing; null for none.</summary>
-    private string? Needs { get; init; }
-
     /// <summary>The path of a tool.</summary>
-    /// <exception cref="InvalidOperationException">
-    /// The tool is missing; tests that need it should have <see cref="ToolFactAttribute"/>.
-    /// </exception>
-    public static string PathOf(string tool) =>
-        All[tool]._path.Value
-        ?? throw new InvalidOperationException($"Mark the test by its tool. {FindMissingReason(tool)}");
-
-    /// <summary>Why a test that needs a tool is skipped; null if the tool is present.</summary>
-    public static string? FindMissingReason(string tool)
+    /// <exception cref="InvalidOperationException">The tool is missing.</exception>
+    public static string PathOf(string tool)
     {
-        var (it, advice) = (All[tool], All[tool].Variable is { } variable ? $", or name it in {variable}" : "");
-        return it._path.Value is null
-            ? $"There is no {it._what} on PATH (looked for {string.Join(", ", it._programs)}): install it{advice}."
-            : it.Needs is { } other ? FindMissingReason(other) : null;
+        var it = All[tool];
+        var advice = it.Variable is { } variable ? $", or name it in {variable}" : "";
+        return it._path.Value ?? throw new InvalidOperationException(
+            $"There is no {it._what} on PATH (looked for {string.Join(", ", it._programs)}): install it{advice}.");
     }
 
     private string? Find()
     {
-        // If the variable names a program that can't be started, the test must fail instead of being skipped.
         if (Variable is not null && Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } named)
         {
             return named;

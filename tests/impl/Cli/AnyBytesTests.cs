@@ -35,7 +35,8 @@ public sealed class AnyBytesTests : IDisposable
         Assert.Equal(bytes, Convert.ToHexStringLower(ByteText.ToBytes(GoQuote.Unquote(inner)).Span));
 
     /// <summary>A separate process, since this is about how the runtime decodes arguments.</summary>
-    [ToolFact(Tool.Bash)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Arguments_and_variables_keep_their_bytes()
     {
         await using var host = await StartAsync();

@@ -21,7 +21,8 @@ public sealed class ClusterScriptTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [ToolFact(Tool.Bash)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task The_cluster_script_starts_in_a_new_directory_without_errors()
     {
         var member = Path.Combine(_folder, "member");

@@ -7,7 +7,8 @@ namespace Vigil.Tests.Impl.Cli;
 /// <summary>What a shell offers when the user presses Tab, from the scripts that <c>completion</c> writes.</summary>
 public sealed class CompletionTests
 {
-    [ToolTheory(Tool.Bash)]
+    [Theory]
+    [Trait("Category", "Tools")]
     [InlineData("grant", "vigil", "lease", "gr")]
     [InlineData("restore", "vigil", "--endpoints", "a:1", "snapshot", "res")]
     [InlineData("--min-create-rev --min-mod-rev", "vigil", "get", "a", "--min")]

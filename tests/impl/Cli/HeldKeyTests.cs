@@ -39,7 +39,8 @@ public sealed class HeldKeyTests : IDisposable
     }
 
     /// <summary>Separate processes, which can receive signals.</summary>
-    [ToolFact(Tool.Bash)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_second_signal_ends_a_command_whose_server_is_gone()
     {
         var (code, output, errors) = await VigilShell.RunAsync(

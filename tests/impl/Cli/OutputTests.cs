@@ -8,7 +8,8 @@ namespace Vigil.Tests.Impl.Cli;
 /// <summary>A command ends when nobody reads its output any more, like one ended by SIGPIPE.</summary>
 public sealed class OutputTests
 {
-    [ToolTheory(Tool.Bash)]
+    [Theory]
+    [Trait("Category", "Tools")]
     [InlineData("watch a --rev 1")]
     [InlineData("watch a --rev 1 -w json")]
     [InlineData("elect e --listen")]

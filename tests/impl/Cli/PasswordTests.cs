@@ -9,7 +9,8 @@ namespace Vigil.Tests.Impl.Cli;
 public sealed class PasswordTests
 {
     /// <summary>Separate processes, since a command checks whether its input is a terminal.</summary>
-    [ToolFact(Tool.Bash)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task The_password_is_read_once_for_any_number_of_connections()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(100));
@@ -34,7 +35,8 @@ public sealed class PasswordTests
     }
 
     /// <summary>Editors on Windows put a byte order mark before the text, where nobody sees it.</summary>
-    [ToolFact(Tool.Bash)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_byte_order_mark_is_skipped_in_a_transaction_and_refused_in_a_password()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(100));

@@ -34,7 +34,8 @@ public sealed class UnitFileTests : IDisposable
     public void The_unit_waits_for_a_member_that_reads_much_data() =>
         Assert.Contains("\nTimeoutStartSec=infinity\n", Unit, StringComparison.Ordinal);
 
-    [ToolTheory(Tool.SystemdAnalyze)]
+    [Theory]
+    [Trait("Category", "Tools")]
     [InlineData("Type=notify", "Type=notify", "")]
     [InlineData("Type=notify", "Type=notices", "Failed to parse service type")]
     [InlineData("RestartSec=", "RestartSecs=", "Unknown key")]

@@ -24,7 +24,8 @@ public sealed class RecipeExamples
     /// <summary>Whether the server is an external one that is already running.</summary>
     private bool _isRunning;
 
-    [ToolFact(Tool.Etcd)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task All_recipes_work_with_etcd()
     {
         var folder = Directory.CreateTempSubdirectory("vigil-recipes-");

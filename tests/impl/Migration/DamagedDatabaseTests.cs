@@ -14,7 +14,8 @@ public sealed class DamagedDatabaseTests
     /// </summary>
     private const int Step = 61;
 
-    [ToolFact(Tool.Etcd)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_damaged_database_is_refused_or_read_correctly()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
@@ -51,7 +52,8 @@ public sealed class DamagedDatabaseTests
         Assert.True(refused > 20 && found > 20, $"{refused} were refused, {found} were read");
     }
 
-    [ToolFact(Tool.Etcd)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_truncated_database_is_refused()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));

@@ -27,7 +27,8 @@ public sealed class EtcdMigrationTests
         AtLastDelete,
     }
 
-    [ToolTheory(Tool.Etcd)]
+    [Theory]
+    [Trait("Category", "Tools")]
     [InlineData(Compacted.Never)]
     [InlineData(Compacted.AtPut)]
     [InlineData(Compacted.AtDelete)]
@@ -60,7 +61,8 @@ public sealed class EtcdMigrationTests
         }
     }
 
-    [ToolTheory(Tool.Etcdctl)]
+    [Theory]
+    [Trait("Category", "Tools")]
     [InlineData(Compacted.Never)]
     [InlineData(Compacted.AtPut)]
     [InlineData(Compacted.AtDelete)]
@@ -90,7 +92,8 @@ public sealed class EtcdMigrationTests
         Assert.Equal(5, (await etcd.Client.GetAsync(KeySelector.All, patience.Token)).Count);
     }
 
-    [ToolFact(Tool.Etcdctl)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Keys_leases_and_users_of_Vigil_are_restored_by_etcd()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
@@ -115,7 +118,8 @@ public sealed class EtcdMigrationTests
         await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => etcd.Client.GetAsync("many/000", patience.Token));
     }
 
-    [ToolFact(Tool.Etcd)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Users_can_log_in_after_the_migration()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
@@ -148,7 +152,8 @@ public sealed class EtcdMigrationTests
         await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => nobody.GetAsync("app/a", patience.Token));
     }
 
-    [ToolFact(Tool.Etcd)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_data_directory_can_be_migrated_only_after_etcd_has_stopped()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
@@ -180,7 +185,8 @@ public sealed class EtcdMigrationTests
             content.Split('\n').Where(line => !line.StartsWith("lease ", StringComparison.Ordinal));
     }
 
-    [ToolFact(Tool.Etcd)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_database_that_lags_behind_its_log_is_refused()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));

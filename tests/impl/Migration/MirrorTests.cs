@@ -17,7 +17,8 @@ public sealed class MirrorTests
 {
     private static readonly Terminal Silent = new(Stream.Null, Stream.Null, TextWriter.Null);
 
-    [ToolTheory(Tool.Etcd)]
+    [Theory]
+    [Trait("Category", "Tools")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Existing_keys_and_later_changes_are_mirrored(bool isToEtcd)
@@ -114,7 +115,8 @@ public sealed class MirrorTests
     }
 
     /// <summary>Two etcd clusters started with default settings have the same cluster id.</summary>
-    [ToolFact(Tool.Etcd)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Different_clusters_with_the_same_id_are_distinguished()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));

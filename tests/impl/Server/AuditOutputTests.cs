@@ -19,7 +19,8 @@ public sealed class AuditOutputTests : IDisposable
         _folder.Delete(recursive: true);
     }
 
-    [ToolFact(Tool.Bash)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Lines_follow_what_the_server_prints_to_the_same_file()
     {
         var file = Path.Combine(_folder.FullName, "output");
@@ -35,7 +36,8 @@ public sealed class AuditOutputTests : IDisposable
             line => Assert.Contains("KV/Put", line, StringComparison.Ordinal));
     }
 
-    [ToolFact(Tool.Bash)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Lines_are_lost_and_counted_when_the_reader_of_the_output_has_left()
     {
         using var server = Serve($"dotnet \"$0\" serve --listen-client-urls {_url} --audit-log stdout | head -n 2");

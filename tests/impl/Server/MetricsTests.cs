@@ -71,7 +71,8 @@ public sealed partial class MetricsTests : IAsyncLifetime
     [GeneratedRegex(@"\b(etcd|grpc_server|process)_[a-z_]+?(?=(_bucket)?(\{|\[| [>/]|\)))")]
     private static partial Regex Name();
 
-    [ToolFact(Tool.Etcd)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Metric_types_labels_and_buckets_are_the_same_as_in_etcd()
     {
         await using var etcd = await Fleet.StartAsync(

@@ -86,7 +86,8 @@ public sealed class FileDiskTests : IDisposable
     }
 
     /// <summary>The other process takes its lock in the same way as Vigil.</summary>
-    [ToolFact(Tool.Flock)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_directory_locked_by_another_process_is_refused()
     {
         (await CreateAsync(new FileDisk(_path))).Dispose();

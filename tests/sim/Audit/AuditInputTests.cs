@@ -64,7 +64,8 @@ public sealed class AuditInputTests : IDisposable
         Assert.Contains("ended when it was started", refused.Message, StringComparison.Ordinal);
     }
 
-    [ToolFact(Tool.Etcd)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_member_whose_port_is_taken_is_started_on_another()
     {
         var (program, entropy) = (ServerProgram.Etcd(Tool.PathOf(Tool.Etcd)), new SamePortTwice());

@@ -55,7 +55,8 @@ public sealed class CommandTests : IDisposable
     public void A_search_ends_when_its_time_is_up() =>
         Assert.Equal(0, Run("run", Kinds, "--filter", "Generous_time_limit", "--seconds", "1").ExitCode);
 
-    [ToolFact(Tool.Env)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_signal_stops_the_run_with_the_results_so_far()
     {
         using var process = SimProcessRun.Start(

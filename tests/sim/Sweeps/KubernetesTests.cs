@@ -57,7 +57,8 @@ public sealed class KubernetesTests
         Assert.ThrowsAny<YamlException>(() => KubernetesYaml.LoadAllFromString(
             Text("sweep.yaml").Replace("completionMode:", "completionsMode:", StringComparison.Ordinal), strict: true));
 
-    [ToolFact(Tool.Bash)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public void The_sweep_command_accepts_the_arguments_of_the_pods()
     {
         using var scratch = new SweepScratch();
@@ -70,7 +71,8 @@ public sealed class KubernetesTests
         Assert.Equal(10_000_000, part.Plan.Executions);
     }
 
-    [ToolFact(Tool.Bash)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public void A_pod_whose_shard_breaks_a_law_succeeds()
     {
         using var scratch = new SweepScratch();
@@ -79,14 +81,16 @@ public sealed class KubernetesTests
         Assert.True(SweepFile.Read(File.ReadAllBytes(scratch.PathOf("shard-1-of-1.json"))).Answer.BrokenCount > 0);
     }
 
-    [ToolFact(Tool.Bash)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public void A_pod_with_an_invalid_index_fails()
     {
         using var scratch = new SweepScratch();
         Assert.Equal(2, SimProcessRun.Run(PodOf(4, 4, "--out", scratch.Folder)).ExitCode);
     }
 
-    [ToolFact(Tool.Bash)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public void A_terminated_pod_forwards_the_signal_and_fails()
     {
         using var scratch = new SweepScratch();

@@ -10,7 +10,8 @@ public sealed class StoppedSweepLaws
 {
     private static readonly string[] What = ["-n", "3000", "--seed", "5"];
 
-    [ToolTheory(Tool.Env)]
+    [Theory]
+    [Trait("Category", "Tools")]
     [InlineData("INT", 4)]
     [InlineData("TERM", 4)]
     [InlineData("KILL", 128 + 9)]
@@ -28,7 +29,8 @@ public sealed class StoppedSweepLaws
         Assert.DoesNotContain(stopped.Files.Keys, name => name.EndsWith(".part", StringComparison.Ordinal));
     }
 
-    [ToolFact(Tool.Env)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public void A_shard_interrupted_while_shrinking_keeps_its_results()
     {
         using var stopped = new SweepScratch();
@@ -76,7 +78,8 @@ public sealed class StoppedSweepLaws
         Assert.Equal(before, scratch.Files);
     }
 
-    [ToolFact(Tool.Env)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public void A_shard_that_another_process_is_running_is_refused()
     {
         using var scratch = new SweepScratch();

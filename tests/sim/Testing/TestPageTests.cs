@@ -9,7 +9,8 @@ namespace Vigil.Tests.Sim.Testing;
 /// <summary>The page of a test's failure.</summary>
 public sealed class TestPageTests
 {
-    [ToolFact(Tool.Chromium)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Each_machine_has_a_lane_and_text_stays_text()
     {
         var failure = Fail(async world =>

@@ -32,7 +32,8 @@ public sealed class UiTests : IAsyncLifetime
         _patience.Dispose();
     }
 
-    [ToolFact(Tool.Chromium)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Keys_can_be_browsed_read_edited_and_deleted()
     {
         await using var client = VigilChannel.Connect(Host.Urls[0]);
@@ -93,7 +94,8 @@ public sealed class UiTests : IAsyncLifetime
         AssertQuiet(browser);
     }
 
-    [ToolFact(Tool.Chromium)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_long_list_of_keys_can_be_navigated_by_keyboard()
     {
         await using var client = VigilChannel.Connect(Host.Urls[0]);
@@ -118,7 +120,8 @@ public sealed class UiTests : IAsyncLifetime
         AssertQuiet(browser);
     }
 
-    [ToolFact(Tool.Chromium)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Watched_changes_appear_live_and_leases_can_be_revoked()
     {
         await using var client = VigilChannel.Connect(Host.Urls[0]);
@@ -141,7 +144,8 @@ public sealed class UiTests : IAsyncLifetime
         AssertQuiet(browser);
     }
 
-    [ToolFact(Tool.Chromium)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task Members_and_alarms_fit_a_narrow_screen_in_dark_mode()
     {
         await using var client = VigilChannel.Connect(Host.Urls[0]);
@@ -163,7 +167,8 @@ public sealed class UiTests : IAsyncLifetime
         AssertQuiet(browser);
     }
 
-    [ToolFact(Tool.Chromium)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_logged_in_user_sees_only_permitted_keys()
     {
         await using var client = VigilChannel.Connect(Host.Urls[0]);

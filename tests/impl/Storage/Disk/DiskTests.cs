@@ -28,11 +28,13 @@ public sealed class DiskTests
         OnDisk.Run(image, disk => run(disk, new SimulatedTrouble(image)));
     }
 
-    [ToolTheory(Tool.Cc)]
+    [Theory]
+    [Trait("Category", "Tools")]
     [MemberData(nameof(OfDisks))]
     public void In_a_directory(string law) => DiskProcess.RunPreloaded(Find(law));
 
-    [ToolTheory(Tool.Mounts)]
+    [Theory]
+    [Trait("Category", "Tools")]
     [MemberData(nameof(OfRoom))]
     public void In_a_file_system(string law) => DiskProcess.RunMounted(Find(law));
 
@@ -45,7 +47,8 @@ public sealed class DiskTests
         OnDisk.Run(image, CrashLaws.CheckAsync);
     }
 
-    [ToolTheory(Tool.Mounts)]
+    [Theory]
+    [Trait("Category", "Tools")]
     [InlineData(nameof(CrashLaws.Synced_files_and_names))]
     [InlineData(nameof(CrashLaws.A_data_directory_with_its_parents))]
     [InlineData(nameof(CrashLaws.A_watch_position))]
@@ -53,11 +56,13 @@ public sealed class DiskTests
     [InlineData(nameof(CrashLaws.A_file_of_a_sweep))]
     public void A_crash_of_a_file_system_leaves(string what) => DiskProcess.RunMounted(Find(what));
 
-    [ToolFact(Tool.Mounts)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public void The_refusal_of_a_device_is_reported() =>
         DiskProcess.RunMounted(Find(nameof(CrashLaws.What_the_device_refuses_is_not_synced)));
 
-    [ToolTheory(Tool.Cc)]
+    [Theory]
+    [Trait("Category", "Tools")]
     [InlineData(nameof(SystemLaws.A_watch_position_that_is_not_durable_is_not_saved))]
     [InlineData(nameof(SystemLaws.A_file_system_without_locks_is_used_with_a_warning))]
     [InlineData(nameof(SystemLaws.A_database_that_etcd_uses_is_not_read))]

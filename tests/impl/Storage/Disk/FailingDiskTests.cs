@@ -16,7 +16,8 @@ public sealed class FailingDiskTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     /// <summary>The numbers are EIO, ENOSPC and EROFS, which some file systems only report at a sync.</summary>
-    [ToolTheory(Tool.Cc)]
+    [Theory]
+    [Trait("Category", "Tools")]
     [InlineData(5, " failed: *.wal can't be synced: Input/output error", "check the disk")]
     [InlineData(28, " is full", "make room there")]
     [InlineData(30, " failed: *.wal can't be synced: Read-only file system", "check the disk")]
@@ -43,7 +44,8 @@ public sealed class FailingDiskTests : IDisposable
         Assert.Equal(0, again.End().ExitCode);
     }
 
-    [ToolFact(Tool.Cc)]
+    [Fact]
+    [Trait("Category", "Tools")]
     public async Task A_snapshot_that_is_not_durable_is_not_reported_as_saved()
     {
         using var member = await ServeAsync();
