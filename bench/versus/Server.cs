@@ -1,5 +1,6 @@
 using Vigil.Client;
 using Vigil.Client.Hosting;
+using Vigil.Sim.Audit.Servers;
 using Vigil.Tests.Support;
 
 namespace Vigil.Bench.Versus;

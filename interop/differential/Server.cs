@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Grpc.Net.Client;
+using Vigil.Sim.Audit.Servers;
 using Vigil.Tests.Support;
 
 namespace Vigil.Interop.Differential;

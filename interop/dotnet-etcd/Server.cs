@@ -1,3 +1,4 @@
+using Vigil.Sim.Audit.Servers;
 using Vigil.Tests.Support;
 
 namespace Vigil.Interop.DotnetEtcd;

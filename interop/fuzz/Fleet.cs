@@ -1,7 +1,6 @@
-using System.Net;
-using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
+using Vigil.Sim.Audit.Servers;
 
 namespace Vigil.Interop.Fuzz;
 
@@ -17,7 +16,7 @@ internal sealed class Fleet : IDisposable
 
     private Fleet(string server)
     {
-        var ports = FreePorts(8);
+        int[] ports = [.. Enumerable.Range(0, 8).Select(static _ => Ports.Next())];
         string[] names = ["alone", "a", "b", "c"];
         string PeerOf(int i) => $"{names[i]}={MemberProcess.Url(ports[(2 * i) + 1])}";
         Members =
@@ -166,13 +165,4 @@ internal sealed class Fleet : IDisposable
 
     private static bool IsPassing(RpcException failure) => failure.StatusCode is StatusCode.Unavailable
         || failure.Status.Detail.Contains("timed out", StringComparison.Ordinal);
-
-    private static int[] FreePorts(int count)
-    {
-        var probes = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToArray();
-        Array.ForEach(probes, probe => probe.Start());
-        var ports = probes.Select(probe => ((IPEndPoint)probe.LocalEndpoint).Port).ToArray();
-        Array.ForEach(probes, probe => probe.Dispose());
-        return ports;
-    }
 }

@@ -1,7 +1,7 @@
 using System.Runtime.Versioning;
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Tests.Support;
+using Vigil.Sim.Audit.Servers;
 using Xunit;
 
 namespace Vigil.Scenarios.Cluster;

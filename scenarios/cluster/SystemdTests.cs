@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
-using Vigil.Tests.Support;
+using Vigil.Sim.Audit.Servers;
 using Xunit;
 
 namespace Vigil.Scenarios.Cluster;

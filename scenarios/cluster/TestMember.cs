@@ -1,6 +1,6 @@
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Tests.Support;
+using Vigil.Sim.Audit.Servers;
 
 namespace Vigil.Scenarios.Cluster;
 

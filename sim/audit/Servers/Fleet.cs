@@ -58,11 +58,11 @@ internal sealed class Fleet : AuditServers
     /// </exception>
     public static async Task<Fleet> StartAsync(
         ServerProgram program, int members, IReadOnlyDictionary<Setting, int> settings, string directory,
-        IEntropy entropy, bool hasDisks = false)
+        IEntropy entropy, bool hasDisks = false, Func<int>? nextPort = null)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var fleet = Create(program, members, settings, directory, entropy);
+            var fleet = Create(program, members, settings, directory, entropy, nextPort);
             try
             {
                 if (hasDisks)
@@ -77,7 +77,7 @@ internal sealed class Fleet : AuditServers
             {
                 await fleet.DisposeAsync();
 
-                // A port that was drawn is not reserved until its member listens.
+                // Another program may take a port before its member listens.
                 if (attempt == StartsMax || !failure.Message.Contains("in use", StringComparison.Ordinal))
                 {
                     throw;
@@ -94,11 +94,12 @@ internal sealed class Fleet : AuditServers
     /// <summary>Creates the members without starting them.</summary>
     public static Fleet Create(
         ServerProgram program, int members, IReadOnlyDictionary<Setting, int> settings, string directory,
-        IEntropy entropy)
+        IEntropy entropy, Func<int>? nextPort = null)
     {
+        nextPort ??= Ports.Next;
         Directory.CreateDirectory(directory);
-        int[] ports = [.. Enumerable.Range(0, members).Select(_ => FreePorts.Draw(entropy))];
-        int[] peers = [.. Enumerable.Range(0, members).Select(_ => FreePorts.Draw(entropy))];
+        int[] ports = [.. Enumerable.Range(0, members).Select(_ => nextPort())];
+        int[] peers = [.. Enumerable.Range(0, members).Select(_ => nextPort())];
         return new Fleet(program, settings, directory, ports, peers, entropy);
     }
 

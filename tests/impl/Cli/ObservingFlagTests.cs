@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 using Vigil.Cli;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Sim.Audit.Servers;
 using Vigil.Tests.Impl.Server;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Cli;

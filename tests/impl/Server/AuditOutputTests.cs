@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Vigil.Cli;
 using Vigil.Client.Hosting;
+using Vigil.Sim.Audit.Servers;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -4,6 +4,7 @@ using Vigil.Api;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Observing;
+using Vigil.Sim.Audit.Servers;
 using Vigil.Tests.Impl.Node;
 using Vigil.Tests.Support;
 using Xunit;

@@ -3,8 +3,8 @@ using System.Net.Sockets;
 using Vigil.Raft;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Sim.Audit.Servers;
 using Vigil.Storage;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;

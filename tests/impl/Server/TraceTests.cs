@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Server.Hosting;
+using Vigil.Sim.Audit.Servers;
 using Vigil.Tests.Support;
 using Xunit;
 

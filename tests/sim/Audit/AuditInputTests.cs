@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Vigil.Seams;
-using Vigil.Seams.Hosting;
 using Vigil.Sim.Audit;
 using Vigil.Sim.Audit.Files;
 using Vigil.Sim.Audit.Servers;
@@ -68,11 +66,13 @@ public sealed class AuditInputTests : IDisposable
     [Trait("Category", "Tools")]
     public async Task A_member_whose_port_is_taken_is_started_on_another()
     {
-        var (program, entropy) = (ServerProgram.Etcd(Tool.PathOf(Tool.Etcd)), new SamePortTwice());
-        await using var fleet =
-            await Fleet.StartAsync(program, 1, new SortedDictionary<Setting, int>(), _directory.FullName, entropy);
+        // The first member gets the same port for clients and for peers.
+        var (first, assigned) = (Ports.Next(), 0);
+        await using var fleet = await Fleet.StartAsync(
+            ServerProgram.Etcd(Tool.PathOf(Tool.Etcd)), 1, new SortedDictionary<Setting, int>(), _directory.FullName,
+            new StoryRandom(1), nextPort: () => ++assigned <= 2 ? first : Ports.Next());
         Assert.NotNull(Assert.Single(await fleet.StatusAsync()));
-        Assert.InRange(entropy.Draws, 4, 100);
+        Assert.Equal(4, assigned);
     }
 
     [Fact]
@@ -111,15 +111,4 @@ public sealed class AuditInputTests : IDisposable
     [InlineData("  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout", null)]
     public void The_owner_of_a_connection_is_found_in_the_kernels_table(string line, string? inode) =>
         Assert.Equal(inode, SocketOwners.InodeOf(line, 8080, 50000));
-
-    /// <summary>Gives the first member the same port for clients and for peers.</summary>
-    private sealed class SamePortTwice : IEntropy
-    {
-        private readonly int _first = FreePorts.Draw(new OsEntropy());
-
-        public int Draws { get; private set; }
-
-        public int Next(string site, int bound) =>
-            ++Draws <= 2 ? _first - FreePorts.From : new OsEntropy().Next(site, bound);
-    }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Vigil.Sim.Audit.Servers;
 using Vigil.Tests.Impl.Cli;
 using Vigil.Tests.Support;
 using Xunit;
