@@ -125,10 +125,10 @@ public sealed class ForgedTests
         stage.Run(async () =>
         {
             await FollowAsync(stage, leader);
-            var before = GC.GetTotalAllocatedBytes();
+            var before = GC.GetAllocatedBytesForCurrentThread();
             var refusal = await Assert.ThrowsAsync<RpcException>(() => InstallAsync(stage, what));
             Assert.Equal(code, refusal.StatusCode);
-            Assert.InRange(GC.GetTotalAllocatedBytes() - before, 0, 64 << 20);
+            Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 64 << 20);
             Assert.Equal(0, stage.Node.Stats.SnapshotsInstalled);
             await stage.RestartAsync();
             await stage.UntilAsync(() => stage.Node.Status.Applied >= 1);

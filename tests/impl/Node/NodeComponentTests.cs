@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Vigil.Server.Node;
 using Vigil.Server.Node.Leading;
 using Vigil.Server.Node.Waiting;
@@ -8,7 +9,7 @@ namespace Vigil.Tests.Impl.Node;
 /// <summary>The small classes that each own a part of a node's state.</summary>
 public sealed class NodeComponentTests
 {
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
 
     [Fact]
     public void A_mailbox_refuses_messages_above_its_limit_or_after_it_was_closed()
@@ -45,11 +46,11 @@ public sealed class NodeComponentTests
         answered.TrySetResult(1);
         waiters.Leave(answered);
         Assert.Equal(2, waiters.Count);
-        _time.Pass(seconds: 2);
+        _time.Advance(TimeSpan.FromSeconds(2));
         waiters.Expire(Late);
         Assert.True(quick.Task.IsFaulted);
         Assert.False(slow.Task.IsCompleted);
-        _time.Pass(seconds: 5);
+        _time.Advance(TimeSpan.FromSeconds(5));
         waiters.Expire(Late);
         Assert.True(slow.Task.IsFaulted);
         Assert.Equal(0, waiters.Count);
@@ -81,9 +82,9 @@ public sealed class NodeComponentTests
     public void A_loop_counts_as_stalled_after_its_time_out()
     {
         var watch = new LoopWatchdog(_time, TimeSpan.FromSeconds(1));
-        _time.Pass(seconds: 1);
+        _time.Advance(TimeSpan.FromSeconds(1));
         Assert.False(watch.IsStalled);
-        _time.Pass(seconds: 1);
+        _time.Advance(TimeSpan.FromSeconds(1));
         Assert.True(watch.IsStalled);
         watch.Turned();
         Assert.False(watch.IsStalled);

@@ -1,6 +1,7 @@
 using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
+using Microsoft.Extensions.Time.Testing;
 using Vigil.Api.Peers;
 using Vigil.Seams;
 using Vigil.Server.Node.Proofs;
@@ -182,10 +183,10 @@ public sealed class ProofTests
     [Fact]
     public void Challenges_are_unique_even_without_entropy()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var first = new ProofNumbers(time, new Zeros(), member: 1);
         var other = new ProofNumbers(time, new Zeros(), member: 2);
-        time.Pass(1);
+        time.Advance(TimeSpan.FromSeconds(1));
         var later = new ProofNumbers(time, new Zeros(), member: 1);
         byte[][] numbers = [first.Next(), first.Next(), other.Next(), later.Next()];
         Assert.Equal(4, numbers.Select(Convert.ToHexString).Distinct().Count());
@@ -204,7 +205,7 @@ public sealed class ProofTests
     };
 
     private static AuthenticatedCalls CallsOf() =>
-        new(Secret, new ProofNumbers(new ManualTime(), new Draws(), 1));
+        new(Secret, new ProofNumbers(new FakeTimeProvider(), new Draws(), 1));
 
     private static Proven FirstOf(PeerSecret secret, byte[] number, int caller, ulong sequence)
     {

@@ -8,11 +8,11 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using Vigil.Api;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Gateway;
 using Vigil.Server.Hosting.Http2;
-using Vigil.Tests.Impl.Node;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -29,7 +29,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     private const int FrameBytesMax = 16 * 1024;
 
     private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(30));
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private WebApplication? _app;
 
     private Uri Url => new(_app?.Urls.Single() ?? throw new InvalidOperationException("The server has not started."));
@@ -124,7 +124,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
             await raw.SendAsync(
                 [.. Resets(1 + (2 * second * ResetRate.ResetsMax), ResetRate.ResetsMax), .. Ping()], _patience.Token);
             await AnsweredAsync(raw);
-            _time.Pass(seconds: 1);
+            _time.Advance(TimeSpan.FromSeconds(1));
         }
     }
 
@@ -136,7 +136,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
         using var raw = await RawHttp2.ConnectAsync(Url, _patience.Token);
         await raw.SendAsync([.. Many(1, Streams, Open), .. Ping()], _patience.Token);
         await AnsweredAsync(raw);
-        _time.Pass(seconds: 2);
+        _time.Advance(TimeSpan.FromSeconds(2));
         await raw.SendAsync([.. Many(1, Streams, Reset), .. Ping()], _patience.Token);
         await AnsweredAsync(raw);
     }
@@ -175,7 +175,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
 
         for (var i = 0; i < 5; i++)
         {
-            _time.Pass(seconds: 5);
+            _time.Advance(TimeSpan.FromSeconds(5));
             await raw.SendAsync(Ping(), _patience.Token);
             await AnsweredAsync(raw);
         }

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Grpc.Core.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Vigil.Api;
 using Vigil.Api.Peers;
 using Vigil.Core;
@@ -9,7 +10,6 @@ using Vigil.Server;
 using Vigil.Server.Auth;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Pages;
-using Vigil.Tests.Impl.Node;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;
@@ -75,7 +75,7 @@ public sealed class HealthCheckTests
     }
 
     private static MemberAssembly Assemble() => new(
-        new MemberSeams(new ManualTime(), new OsEntropy(), new PoolSpawner(), (_, e) => throw e),
+        new MemberSeams(new FakeTimeProvider(), new OsEntropy(), new PoolSpawner(), (_, e) => throw e),
         new ServerIdentity(1, 1),
         new WatchableStore(),
         new ServerLimits(),

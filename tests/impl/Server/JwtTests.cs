@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Grpc.Core;
+using Microsoft.Extensions.Time.Testing;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Org.BouncyCastle.Crypto.Generators;
 using Org.BouncyCastle.Crypto.Parameters;
@@ -8,7 +9,6 @@ using Org.BouncyCastle.Security;
 using Vigil.Api;
 using Vigil.Server;
 using Vigil.Server.Hosting;
-using Vigil.Tests.Impl.Node;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -84,13 +84,13 @@ public sealed class JwtTests : IAsyncLifetime
     [Fact]
     public async Task A_token_expires()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var own = Write("HS256", "own").Own;
         var tokens = TokensOf(new JwtOptions { SignMethod = "HS256", PrivateKeyFile = own }, time);
         var token = await tokens.AssignAsync(new Vigil.Server.Auth.AuthInfo("alice", 1), default);
-        time.Pass(seconds: 299);
+        time.Advance(TimeSpan.FromSeconds(299));
         Assert.Equal("alice", (await tokens.FindAsync(token, default))?.User);
-        time.Pass(seconds: 2);
+        time.Advance(TimeSpan.FromSeconds(2));
         Assert.Null(await tokens.FindAsync(token, default));
     }
 
@@ -107,8 +107,8 @@ public sealed class JwtTests : IAsyncLifetime
     [InlineData("\"iat\":1001,", true)]
     public async Task A_token_is_valid_from_its_begin_to_its_end(string times, bool isValid)
     {
-        var time = new ManualTime();
-        time.Pass(seconds: 1000);
+        var time = new FakeTimeProvider();
+        time.Advance(TimeSpan.FromSeconds(1000));
         var options = new JwtOptions { SignMethod = "HS256", PrivateKeyFile = Write("HS256", "own").Own };
         var token = new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(
             $$"""{{{times}}"username":"alice","revision":1}""", JwtKeyFiles.Read(options).Signing);
@@ -156,7 +156,7 @@ public sealed class JwtTests : IAsyncLifetime
         var options = new JwtOptions { SignMethod = method, PrivateKeyFile = file };
         if (isTaken)
         {
-            var tokens = TokensOf(options, new ManualTime());
+            var tokens = TokensOf(options, new FakeTimeProvider());
             var token = await tokens.AssignAsync(new Vigil.Server.Auth.AuthInfo("alice", 1), default);
             Assert.Equal("alice", (await tokens.FindAsync(token, default))?.User);
             return;

@@ -6,9 +6,9 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using Vigil.Api.Peers;
 using Vigil.Server.Hosting;
-using Vigil.Tests.Impl.Node;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -112,7 +112,7 @@ public sealed class MalformedTests : IDisposable
     public void Log_lines_about_malformed_calls_are_rate_limited()
     {
         using var logging = LoggerFactory.Create(_log.AllTo);
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var calls = new MalformedCalls(time, logging.CreateLogger<MalformedCalls>());
         for (var i = 0; i < 25; i++)
         {
@@ -120,7 +120,7 @@ public sealed class MalformedTests : IDisposable
         }
 
         Assert.Equal(10, _log.Lines.Count);
-        time.Pass(seconds: 1);
+        time.Advance(TimeSpan.FromSeconds(1));
         calls.Add("/x", "127.0.0.1:1", "Internal");
         Assert.Equal(11, _log.Lines.Count);
         Assert.Contains("15 more", _log.Lines.Last(), StringComparison.Ordinal);

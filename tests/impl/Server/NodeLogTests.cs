@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
 using Vigil.Api;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Observing;
 using Vigil.Sim.Audit.Servers;
-using Vigil.Tests.Impl.Node;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -29,7 +29,7 @@ public sealed class NodeLogTests : IDisposable
     public void A_slow_disk_and_an_unreachable_member_are_logged_once()
     {
         using var loggers = LoggerFactory.Create(_log.To);
-        var clock = new ManualTime();
+        var clock = new FakeTimeProvider();
         var log = new NodeLog(Options.Create(new VigilServerOptions()), clock, loggers.CreateLogger<NodeLog>());
         log.Synced(3, TimeSpan.FromSeconds(1));
         log.Synced(4, TimeSpan.FromSeconds(2));
@@ -39,10 +39,10 @@ public sealed class NodeLogTests : IDisposable
         {
             log.Unreachable(0xa1);
             log.Received(0xa1);
-            clock.Pass(TimeSpan.FromMilliseconds(400));
+            clock.Advance(TimeSpan.FromMilliseconds(400));
         }
 
-        clock.Pass(TimeSpan.FromMilliseconds(600));
+        clock.Advance(TimeSpan.FromMilliseconds(600));
         log.Received(0xa1);
         log.Received(0xa1);
         Assert.Equal(

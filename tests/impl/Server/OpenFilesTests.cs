@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using Vigil.Server.Hosting.Http2;
-using Vigil.Tests.Impl.Node;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;
@@ -8,7 +8,7 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>Which connections are served when a process has many open files.</summary>
 public sealed class OpenFilesTests
 {
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly LogLines _log = new();
 
     /// <summary>256 files are kept for other purposes, or a quarter of a low limit.</summary>
@@ -48,7 +48,7 @@ public sealed class OpenFilesTests
         files.TryTake(300, 100);
         files.TryTake(300, 100);
         Assert.Equal(2, _log.Lines.Count);
-        _time.Pass(seconds: 60);
+        _time.Advance(TimeSpan.FromSeconds(60));
         files.TryTake(300, 100);
         Assert.Equal(3, _log.Lines.Count);
         Assert.Contains("refused, and 2 before it", _log.Lines.Last(), StringComparison.Ordinal);

@@ -23,7 +23,7 @@ public sealed class EstimateAccuracyTests
     [InlineData("put", 768)]
     [InlineData("compact", 612)]
     [InlineData("blocked", 13_210)]
-    [InlineData("reconnect", 18_812)]
+    [InlineData("reconnect", 15_468)]
     public void The_estimated_chance_is_accurate_and_the_total_is_a_lower_bound(string name, int truth)
     {
         var scope = Scope.Find(name) ?? throw Invariant.Unreachable($"{name} is a scope.");

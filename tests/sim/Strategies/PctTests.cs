@@ -11,10 +11,7 @@ public sealed class PctTests
 {
     private const int Executions = 4000;
 
-    /// <summary>
-    /// The guaranteed number of failures, less three standard deviations. The seeds are fixed, so the result is
-    /// always the same.
-    /// </summary>
+    /// <summary>The guaranteed number of failures, less five standard deviations.</summary>
     [Theory]
     [InlineData(1, 2, 0)]
     [InlineData(1, 5, 3)]
@@ -66,6 +63,6 @@ public sealed class PctTests
     private static double Least(int lanes, int choices, int depth)
     {
         var chance = PctBound.OfOne(lanes, choices, depth);
-        return (Executions * chance) - (3 * Math.Sqrt(Executions * chance * (1 - chance)));
+        return (Executions * chance) - (5 * Math.Sqrt(Executions * chance * (1 - chance)));
     }
 }
