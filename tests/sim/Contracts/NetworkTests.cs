@@ -261,8 +261,9 @@ public sealed class NetworkTests
     [BothSides]
     public async Task Canceling_a_write_of_a_service_loses_the_status_of_the_call(Side side)
     {
-        var clock = TimeProvider.System;
-        var canceled = new TaskCompletionSource<string>();
+        // No window takes all of it, so over real sockets its write waits for as long as the client does not read.
+        var large = new WatchResponse { CancelReason = new string('x', 20 << 20) };
+        var (read, canceled) = (new TaskCompletionSource(), new TaskCompletionSource<string>());
         await NetworkStage.RunAsync(
             side,
             new NetworkStage.Service
@@ -270,11 +271,12 @@ public sealed class NetworkTests
                 OnStream = async (_, responses, _) =>
                 {
                     using var cancel = new CancellationTokenSource();
+                    await responses.WriteAsync(new WatchResponse(), cancel.Token);
+                    await read.Task;
                     var write = Task.CompletedTask;
-                    while (await Task.WhenAny(write, Task.Delay(TimeSpan.FromSeconds(1), clock)) == write)
+                    while (write.IsCompletedSuccessfully)
                     {
-                        write = responses.WriteAsync(
-                            new WatchResponse { CancelReason = new string('x', 100_000) }, cancel.Token);
+                        write = responses.WriteAsync(large, cancel.Token);
                     }
 
                     cancel.Cancel();
@@ -284,9 +286,10 @@ public sealed class NetworkTests
             },
             async stage =>
             {
-                (clock, canceled) = (stage.Machine.Clock, new TaskCompletionSource<string>());
+                (read, canceled) = (new TaskCompletionSource(), new TaskCompletionSource<string>());
                 using var call = new Watch.WatchClient(stage.Client).Watch();
                 Assert.True(await call.ResponseStream.MoveNext(CancellationToken.None));
+                read.SetResult();
                 Assert.Equal("OperationCanceledException", await canceled.Task);
                 var outcome = "OK";
                 while (outcome == "OK")
