@@ -4,33 +4,50 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
   run:
     runs-on: ubuntu-latest
     # Debian 12: its etcdctl is the 3.4 whose output the transcripts hold; .ci/run installs it, as root.
-    container: debian:12
-    timeout-minutes: 120
+    container:
+      image: debian:12
+      # The tests of full and failing disks mount file systems.
+      options: --privileged
+    timeout-minutes: 180
     steps:
       - name: What a bare Debian lacks
         run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git libicu72 procps
       - uses: actions/checkout@v4
+        with:
+          # The released commits are built and tested too.
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "$PWD"
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
       - uses: mamba-org/setup-micromamba@v2
-      - run: bash .ci/run
-      - name: Schedules of what broke
+      - name: The gate
+        if: github.event_name == 'push' || github.event_name == 'pull_request'
+        run: bash .ci/run
+      - name: The long run
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: bash .ci/long
+      - name: Logs, and schedules of what broke
         if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: failures
-          path: failures
+          path: |
+            failures
+            artifacts/ci
           if-no-files-found: ignore
