@@ -13,7 +13,7 @@ public sealed class SnippetTests
 
     private static readonly string[] Guides = ["docs/testing.md", "docs/simulated-machines.md"];
 
-    private static readonly string[] Compiled = ["samples/", "properties/", "scenarios/"];
+    private static readonly string[] Compiled = ["samples/", "properties/", "scenarios/", "tests/"];
 
     [Fact]
     public void Every_snippet_in_the_docs_is_from_a_compiled_source()
