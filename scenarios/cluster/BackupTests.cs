@@ -4,7 +4,7 @@ using Xunit;
 namespace Vigil.Scenarios.Cluster;
 
 /// <summary>Snapshots of a member, and new clusters that are restored from them.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class BackupTests : IDisposable
 {
     private readonly DataDirectory _directory = new();

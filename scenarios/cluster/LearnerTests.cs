@@ -13,7 +13,7 @@ namespace Vigil.Scenarios.Cluster;
 /// <summary>
 /// A learner may lag far behind: it answers only clients that expect this, and others use another member.
 /// </summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class LearnerTests : IDisposable
 {
     private static readonly EtcdError Refusal = EtcdErrors.NotSupportedForLearner;

@@ -3,7 +3,7 @@ using Xunit;
 namespace Vigil.Scenarios.Cluster;
 
 /// <summary>Membership changes with Vigil's command line, whose output matches that of etcdctl.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class MembershipTests
 {
     [Fact]

@@ -7,7 +7,7 @@ using Xunit;
 namespace Vigil.Scenarios.Cluster;
 
 /// <summary>What operators do to a cluster of three besides adding and removing members.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class OperatorTests
 {
     [Fact]

@@ -8,7 +8,7 @@ namespace Vigil.Scenarios.Cluster;
 
 /// <summary>Members in separate processes that share a peer secret, and one with another secret or none.</summary>
 [UnsupportedOSPlatform("windows")]
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class PeerSecretTests : IDisposable
 {
     private readonly DataDirectory _directory = new();

@@ -3,7 +3,7 @@ using Xunit;
 namespace Vigil.Scenarios.Cluster;
 
 /// <summary>What operators do when members are lost for good.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class RecoveryTests
 {
     private const string Force = "--force-new-cluster";

@@ -197,7 +197,7 @@ public sealed class AdvisoryTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Slow")]
     public async Task A_connection_that_never_begins_its_TLS_handshake_is_closed()
     {
         await _tls.StartAsync();

@@ -10,7 +10,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>What <c>vigil-sim</c> prints, writes and exits with for a user's tests.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class CommandTests : IDisposable
 {
     private const string Tests = "Vigil.Fixtures.Frameworks";

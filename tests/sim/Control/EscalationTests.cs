@@ -7,7 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>A search without options finds everyday bugs, says where they are, and lets correct tests pass.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class EscalationTests
 {
     private const string Tests = "Vigil.Fixtures.Kinds";

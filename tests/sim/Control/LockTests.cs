@@ -8,7 +8,7 @@ namespace Vigil.Tests.Sim.Control;
 /// What code may assume of locks holds under the simulated scheduler as on .NET, where <c>dotnet test</c> runs the same
 /// tests.
 /// </summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class LockTests
 {
     private const string Tests = "Vigil.Fixtures.Threads";

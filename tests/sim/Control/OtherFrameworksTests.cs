@@ -7,7 +7,7 @@ namespace Vigil.Tests.Sim.Control;
 /// <summary>
 /// The tests of NUnit, MSTest and TUnit are found, set up, skipped and cleaned up as by their runners.
 /// </summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class OtherFrameworksTests
 {
     private const string Tests = "Vigil.Fixtures.Frameworks";

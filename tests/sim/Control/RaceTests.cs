@@ -4,7 +4,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>Race detection: which concurrent accesses are data races and which are not.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class RaceTests
 {
     private static readonly ScheduleOptions Options = new() { Executions = 200, FindsRaces = true };

@@ -7,7 +7,7 @@ namespace Vigil.Tests.Sim.Control;
 /// <summary>
 /// The simulated sockets pass the tests that <c>dotnet test</c> runs on the system's, and have faults.
 /// </summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class SocketTests
 {
     private const string Threads = "Vigil.Fixtures.Threads";

@@ -37,7 +37,7 @@ public sealed class UnchangedTests
     [InlineData("PriceApiTests.A_changed_price_is_returned")]
     [InlineData("BillingTests.No_item_is_billed_twice")]
     [InlineData("CouponsTests.No_two_coupons_are_the_same")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Slow")]
     public async Task The_fixed_version_of_each_sample_passes(string test)
     {
         var result = await (await Samples.Value).SearchAsync(NameOf(test, isFixed: true), ExecutionsMax);
@@ -59,7 +59,7 @@ public sealed class UnchangedTests
     }
 
     [Fact]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Slow")]
     public async Task HTTP_faults_reveal_a_retry_that_is_not_idempotent()
     {
         var samples = await Samples.Value;
@@ -80,7 +80,7 @@ public sealed class UnchangedTests
     [InlineData(
         "GuestsTests.A_present_guest_is_found",
         "a Dictionary is read in Guests.IsHere (Guests.cs:25), while it is written in Guests.Welcome (Guests.cs:15)")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Slow")]
     public async Task A_data_race_is_reported_with_both_locations(string test, string race)
     {
         var samples = await Samples.Value;

@@ -6,7 +6,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>Tests of xunit 3, which are executables, are searched like those of xunit 2.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class Xunit3Tests
 {
     private const string Tests = "Vigil.Fixtures.Xunit3";

@@ -7,7 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>Every kind of test that xunit supports has the same result under simulation.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class XunitFeatureTests
 {
     private const string Tests = "Vigil.Fixtures.Kinds";

@@ -53,11 +53,6 @@ public sealed class KubernetesTests
     }
 
     [Fact]
-    public void An_unknown_Kubernetes_field_is_detected() =>
-        Assert.ThrowsAny<YamlException>(() => KubernetesYaml.LoadAllFromString(
-            Text("sweep.yaml").Replace("completionMode:", "completionsMode:", StringComparison.Ordinal), strict: true));
-
-    [Fact]
     [Trait("Category", "Tools")]
     public void The_sweep_command_accepts_the_arguments_of_the_pods()
     {

@@ -8,7 +8,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Sweeps;
 
 /// <summary>The merged shards of a sweep equal the result of the whole sweep, byte for byte except for times.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed partial class MergeLaws
 {
     [Theory]

@@ -5,7 +5,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Sweeps;
 
 /// <summary>An interrupted shard continues and gives the same result as one that was never interrupted.</summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class StoppedSweepLaws
 {
     private static readonly string[] What = ["-n", "3000", "--seed", "5"];

@@ -9,7 +9,7 @@ namespace Vigil.Tests.Sim.Sweeps;
 /// <summary>
 /// Invalid sweeps are refused with the cause and its location, and existing files are left unchanged.
 /// </summary>
-[Trait("Category", "Long")]
+[Trait("Category", "Slow")]
 public sealed class SweepRefusals : IDisposable
 {
     private static readonly string[] What = ["-n", "6"];
