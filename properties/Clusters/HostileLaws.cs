@@ -22,7 +22,7 @@ public sealed class HostileLaws
     [InlineData(100, true)]
     public void An_attacker_at_the_peer_port_breaks_no_law(int secretPercent, bool amongOthers)
     {
-        var scope = Mutants.ScopeFor("TrustRoles") with { PeerSecretPercent = secretPercent };
+        var scope = DeliberateBugs.ScopeFor("TrustRoles") with { PeerSecretPercent = secretPercent };
         var faults = amongOthers
             ? scope.Faults with
             {

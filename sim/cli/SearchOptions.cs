@@ -83,12 +83,12 @@ internal static class SearchOptions
     public static string? ReadMutant(ParseResult parsed)
     {
         var name = parsed.GetValue(Mutant) ?? "";
-        if (Mutants.Find(name) is not null)
+        if (ActiveMutant.Find(name) is not null)
         {
             return name;
         }
 
-        ReportError($"--mutant: there is no '{name}'. Choose one of: {string.Join(", ", Mutants.AllNames)}.");
+        ReportError($"--mutant: there is no '{name}'. Choose one of: {string.Join(", ", DeliberateBugs.SweepNames)}.");
         return null;
     }
 

@@ -16,13 +16,13 @@ public sealed class ClusterShrinkTests
         var options = new SweepOptions
         {
             Mutant = Mutant,
-            Laws = [.. Mutants.LawsFor(Mutant).Select(law => law.Name)],
-            Scope = Mutants.ScopeFor(Mutant),
+            Laws = DeliberateBugs.OfSweep(Mutant)?.Laws ?? [],
+            Scope = DeliberateBugs.ScopeFor(Mutant),
         };
         var failure = Sweep.Run(options, TimeProvider.System).Failure;
         Assert.NotNull(failure);
         Assert.True(failure.Workload.Size > 40, "This one is large, or there is nothing to see.");
-        var found = Mutants.Find(Mutant);
+        var found = ActiveMutant.Find(Mutant);
         Assert.NotNull(found);
         var smallest = SweepFailures.Shrink(failure, found.Value, executionsMax: 300);
         Assert.Equal(failure.Violations[0].Law, smallest.Violations[0].Law);

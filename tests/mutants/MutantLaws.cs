@@ -1,6 +1,6 @@
+using System.Collections.Concurrent;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Mutation.Bugs;
 using Vigil.Sim.Strategies;
 using Vigil.Tests.Support;
 using Xunit;
@@ -8,33 +8,51 @@ using Xunit.Abstractions;
 
 namespace Vigil.Tests.Mutants;
 
-/// <summary>Each deliberate fault is caught by the law that it is meant to break.</summary>
+/// <summary>Each deliberate bug is caught by the law that it is meant to break.</summary>
 public sealed class MutantLaws(ITestOutputHelper output)
 {
-    /// <summary>Bugs that show between two locks (<c>properties/coyote</c>), or in a test of one node.</summary>
-    private static readonly string[] OfOtherTests =
-    [
-        "CheckThenAdd", "CheckThenWait", "RegisterOutsideLock",
-        "BelieveAnybody", "EndInLaterTerm", "HashAnyHistory", "LeaveAlone",
-    ];
+    /// <summary>
+    /// Any change of the draws makes a search a new sample, so its limit must be far above what a bug usually needs.
+    /// </summary>
+    private const int Margin = 10;
 
-    public static TheoryData<string, string> Quick => Cases(areQuick: true);
+    private static readonly string Folder = Path.Combine(Repository.Root, "sim", "mutants", "schedules");
 
-    public static TheoryData<string, string> Slow => Cases(areQuick: false);
+    public static TheoryData<string> Cases => [.. DeliberateBugs.Cases.Select(MutantSchedule.NameOf)];
 
     [Theory]
-    [MemberData(nameof(Quick))]
-    public void Every_mutant_of_Raft_and_the_log_is_found(string name, string setup) => IsFound(name, setup);
+    [MemberData(nameof(Cases))]
+    public void Every_mutant_is_caught_in_its_stored_schedule_or_by_a_search(string file)
+    {
+        var mutant = DeliberateBugs.Cases.Single(one => MutantSchedule.NameOf(one) == file);
+        var path = Path.Combine(Folder, file);
+        if (!File.Exists(path) || !MutantSchedule.Shows(mutant, File.ReadAllText(path)))
+        {
+            output.WriteLine($"{file} is missing or no longer shows the bug. CONTRIBUTING.md says how to store it.");
+            Assert.True(IsFound(mutant), $"{mutant.Name} was not found in {Margin * mutant.ExecutionsMax} executions.");
+        }
+    }
 
-    [Theory]
-    [MemberData(nameof(Slow))]
+    /// <summary>One test, because the cases of a theory would share one core.</summary>
+    [Fact]
     [Trait("Category", "Long")]
-    public void Every_other_mutant_is_found(string name, string setup) => IsFound(name, setup);
+    public void Every_mutant_is_found_by_a_search() => Assert.Empty(
+        Partitioner.Create(DeliberateBugs.Cases, EnumerablePartitionerOptions.NoBuffering).AsParallel()
+            .Where(mutant => !IsFound(mutant)).Select(static mutant => $"{mutant.Name} in {mutant.Setup}").ToList());
 
     [Fact]
-    public void Every_patch_is_searched_for() => Assert.Empty(
-        BugPatch.ReadAll(Path.Combine(Repository.Root, "sim", "mutants", "patches")).Select(static bug => bug.Name)
-            .Except(MutantCase.All.Select(static mutant => mutant.Name)).Except(OfOtherTests));
+    public void Every_stored_schedule_belongs_to_a_mutant() => Assert.Empty(
+        Directory.GetFiles(Folder).Select(Path.GetFileName).Except(DeliberateBugs.Cases.Select(MutantSchedule.NameOf)));
+
+    [Fact]
+    public void Every_test_that_a_header_names_switches_its_bug_on()
+    {
+        foreach (var bug in DeliberateBugs.All)
+        {
+            Assert.All(bug.Tests, test => Assert.Contains(
+                $"\"{bug.Name}\"", File.ReadAllText(Path.Combine(Repository.Root, test)), StringComparison.Ordinal));
+        }
+    }
 
     [Fact]
     public void A_failure_names_the_settings_that_it_needs()
@@ -48,7 +66,7 @@ public sealed class MutantLaws(ITestOutputHelper output)
     [Fact]
     public void Every_law_about_watches_or_revisions_has_a_mutant()
     {
-        var covered = Mutants.AllNames.Select(name => Mutants.LawFor(name).Name).Distinct().ToArray();
+        var covered = DeliberateBugs.Cases.Where(static one => one.IsOfSweep).Select(static one => one.Laws[0]);
         string[] needed =
         [
             "LinearizableRevisions", "Unique", "Reliable", "Atomic", "Resumable", "PrevKvRight", "NothingBelowStart",
@@ -57,23 +75,16 @@ public sealed class MutantLaws(ITestOutputHelper output)
         Assert.Empty(needed.Except(covered));
     }
 
-    private static TheoryData<string, string> Cases(bool areQuick)
+    private bool IsFound(MutantCase mutant)
     {
-        var cases = new TheoryData<string, string>();
-        foreach (var mutant in MutantCase.All.Where(one => one.Setup is Setup.Raft or Setup.Storage == areQuick))
+        var loop = new SearchLoop(Strategy.Random, 1, Margin * mutant.ExecutionsMax, TimeProvider.System);
+        if (mutant.Find(loop) is not { } find)
         {
-            cases.Add(mutant.Name, $"{mutant.Setup}");
+            return false;
         }
 
-        return cases;
-    }
-
-    private void IsFound(string name, string setup)
-    {
-        var mutant = MutantCase.All.Single(one => one.Name == name && $"{one.Setup}" == setup);
-        var find = mutant.Find(new SearchLoop(Strategy.Random, 1, mutant.ExecutionsMax, TimeProvider.System));
-        Assert.True(find is not null, $"{name} was not found in {mutant.ExecutionsMax} executions.");
         mutant.CheckReplay(find);
-        output.WriteLine($"{name}: {mutant.Law} after {find.Executions} executions");
+        output.WriteLine($"{mutant.Name} in {mutant.Setup}: found after {find.Executions} executions");
+        return true;
     }
 }

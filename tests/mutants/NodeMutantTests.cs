@@ -12,14 +12,14 @@ public sealed class NodeMutantTests
     [Fact]
     public void A_revocation_that_outlives_its_term_is_caught()
     {
-        using var bug = Mutants.SwitchOn("EndInLaterTerm");
+        using var bug = ActiveMutant.SwitchOn("EndInLaterTerm");
         NodeTests.CheckEarlierExpiry(survives: false);
     }
 
     [Fact]
     public void A_read_that_an_old_answer_confirms_is_caught()
     {
-        using var bug = Mutants.SwitchOn("NumberReadsFromOne");
+        using var bug = ActiveMutant.SwitchOn("NumberReadsFromOne");
         new NodeTests().CheckEarlierAnswer(isConfirmed: true);
     }
 
@@ -29,7 +29,7 @@ public sealed class NodeMutantTests
     [Trait("Category", "Long")]
     public void Every_corruption_check_mutant_is_caught(string mutant)
     {
-        using var bug = Mutants.SwitchOn(mutant);
+        using var bug = ActiveMutant.SwitchOn(mutant);
         Assert.Contains(
             Enumerable.Range(1, CorruptionTests.Executions),
             static seed => new CorruptionTests.Execution((ulong)seed, members: 3).Run() is not null);
@@ -38,7 +38,7 @@ public sealed class NodeMutantTests
     [Fact]
     public void A_leader_that_commits_its_own_removal_alone_is_caught()
     {
-        using var bug = Mutants.SwitchOn("LeaveAlone");
+        using var bug = ActiveMutant.SwitchOn("LeaveAlone");
         Assert.NotEqual(0, TwoMemberRemovalTests.CountBroken());
     }
 
@@ -52,7 +52,7 @@ public sealed class NodeMutantTests
                 Mutant = "TrustAnyProof",
                 Executions = 1000,
                 Laws = ["LinearizableRevisions", "MembersAgree", "InvariantHeld", "Convergence"],
-                Scope = Mutants.ScopeFor("TrustAnyProof"),
+                Scope = DeliberateBugs.ScopeFor("TrustAnyProof"),
             },
             TimeProvider.System);
         Assert.NotNull(result.Failure);

@@ -76,7 +76,7 @@ public sealed class ReplayLaws
     {
         var failure = Sweep.Run(new SweepOptions { Mutant = Mutant }, TimeProvider.System).Failure;
         Assert.NotNull(failure);
-        var found = Mutants.Find(Mutant);
+        var found = ActiveMutant.Find(Mutant);
         Assert.NotNull(found);
         var smallest = SweepFailures.Shrink(failure, found.Value, executionsMax: 20_000);
         Assert.Equal(failure.Violations[0].Law, smallest.Violations[0].Law);

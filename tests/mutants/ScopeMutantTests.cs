@@ -23,7 +23,7 @@ public sealed class ScopeMutantTests
     {
         var scope = Scope.Find(name) ?? throw Invariant.Unreachable($"{name} is a scope.");
         var result = Exhaustion.Run(
-            choices => scope.Run(choices, new Mutants(mutant)), 2_000_000, stopsAtFailure: true);
+            choices => scope.Run(choices, new ActiveMutant(mutant)), 2_000_000, stopsAtFailure: true);
         Assert.NotNull(result.Failure);
     }
 
@@ -63,7 +63,7 @@ public sealed class ScopeMutantTests
             HasStores = true,
         };
         Assert.Null(SmallSearch.States(scope).Violation);
-        using var bug = Mutants.SwitchOn("DropWhenBlocked");
+        using var bug = ActiveMutant.SwitchOn("DropWhenBlocked");
         Assert.Equal(RaftLaw.InvariantHeld, SmallSearch.States(scope).Violation?.Law);
     }
 

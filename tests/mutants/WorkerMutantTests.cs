@@ -24,7 +24,7 @@ public sealed class WorkerMutantTests
             Executions = 1_000,
             Mutant = mutant,
             Strategy = strategy,
-            Scope = Mutants.ScopeFor(mutant),
+            Scope = DeliberateBugs.ScopeFor(mutant),
         };
         var alone = SweepWorkerTests.Words(options, 1);
         Assert.DoesNotContain("held", alone, StringComparison.Ordinal);

@@ -24,7 +24,8 @@ internal static class EstimateTable
     /// <param name="executions">
     /// The number of executions to run. Those after an estimate show how often something new occurred.
     /// </param>
-    public static void Print(Scope scope, Mutants mutants, IReadOnlySet<ulong> truth, Strategy strategy, int executions)
+    public static void Print(
+        Scope scope, ActiveMutant mutants, IReadOnlySet<ulong> truth, Strategy strategy, int executions)
     {
         var classes = Progress.Show(executions, onProgress => Sample(scope, mutants, strategy, executions, onProgress));
         var later = new HeldOut(classes);
@@ -74,7 +75,7 @@ internal static class EstimateTable
     }
 
     private static ulong[] Sample(
-        Scope scope, Mutants mutants, Strategy strategy, int executions, Action<long, long> onProgress)
+        Scope scope, ActiveMutant mutants, Strategy strategy, int executions, Action<long, long> onProgress)
     {
         var broken = 0L;
         var all = OneWorker.Instance.InOrder(

@@ -77,7 +77,7 @@ internal static class ExhaustCommand
             }
 
             var mutant = parsed.GetValue(Mutant) ?? "";
-            var (mutants, ofRaft) = (Mutants.Find(mutant), RaftScopes.FindMutant(mutant));
+            var (mutants, ofRaft) = (ActiveMutant.Find(mutant), RaftScopes.FindMutant(mutant));
             if ((mutants is null || scopes.Count == 0) && (small.Count == 0 || (ofRaft is null && mutant.Length > 0)))
             {
                 Console.Error.WriteLine(
@@ -155,7 +155,7 @@ internal static class ExhaustCommand
     private static bool IsGiven(ParseResult parsed, params Option[] options) =>
         Array.Exists(options, option => parsed.GetResult(option) is { Implicit: false });
 
-    private static (int ExitCode, ExhaustResult Result) Run(Scope scope, Mutants mutants, int budget)
+    private static (int ExitCode, ExhaustResult Result) Run(Scope scope, ActiveMutant mutants, int budget)
     {
         var started = TimeProvider.System.GetTimestamp();
         var last = started;
@@ -184,8 +184,8 @@ internal static class ExhaustCommand
 
     private static void ShowMutants(Scope scope, int budget)
     {
-        var found = Mutants.Names.Select(name => (name, Result: Exhaustion.Run(
-                choices => scope.Run(choices, Mutants.Find(name) ?? default), budget, stopsAtFailure: true)))
+        var found = DeliberateBugs.NamesOf(Setup.Server).Select(name => (name, Result: Exhaustion.Run(
+                choices => scope.Run(choices, ActiveMutant.Find(name) ?? default), budget, stopsAtFailure: true)))
             .Where(one => one.Result.Failure is not null)
             .Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.name} ({one.Result.Executions:n0})"));
         Console.WriteLine($"{scope.Name,-10} {string.Join(", ", found)}");

@@ -1,5 +1,7 @@
 using System.CommandLine;
-using Vigil.Sim.Harness.Mutation.Museum;
+using Vigil.Sim.Cli.Mutation;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Mutation.Etcd;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli.Museum;
@@ -9,7 +11,9 @@ namespace Vigil.Sim.Cli.Museum;
 /// </summary>
 internal static class MuseumCommand
 {
-    private static readonly ProgressLabels Words = new("searches", "found nothing", "all found so far");
+    /// <summary>The maximum number of executions for shrinking. Those of a cluster take fifty times as long.</summary>
+    private const int ShrinkExecutionsMax = 10_000;
+    private const int ClusterShrinkExecutionsMax = 1_500;
 
     private static readonly Option<int> SeedCount = new("--seeds")
     {
@@ -78,8 +82,8 @@ internal static class MuseumCommand
             return SearchOptions.ReportError(reason);
         }
 
-        Exhibit[] exhibits =
-            keys.Length == 0 ? [.. Catalog.All] : [.. keys.Select(Catalog.Find).OfType<Exhibit>().Distinct()];
+        KnownBug[] exhibits =
+            [.. keys.Length == 0 ? KnownEtcdBugs.All : keys.Select(KnownEtcdBugs.Find).OfType<KnownBug>().Distinct()];
         if (parsed.GetValue(List))
         {
             Console.Write(isJson ? MuseumJson.Of(exhibits) : MuseumList.Write());
@@ -97,15 +101,20 @@ internal static class MuseumCommand
     }
 
     private static int Run(
-        Exhibit[] exhibits, Strategy[] strategies, int seeds, int budget, string? path, bool isJson)
+        KnownBug[] exhibits, Strategy[] strategies, int seeds, int budget, string? path, bool isJson)
     {
         var folder = path is null ? null : new MuseumFolder(path);
         folder?.Create();
-        var run = new MuseumRun(seeds, budget, folder);
-        var rows = Progress.Show(
-            (long)exhibits.Length * strategies.Length * seeds, Words,
-            onProgress => run.Run(exhibits, strategies, onProgress));
-        Console.Write(isJson ? MuseumJson.Of(rows) : MuseumTable.Write(rows));
+        var runner = new MutantRunner(strategies, seeds)
+        {
+            Executions = budget,
+            ShrinkExecutions = static mutant =>
+                mutant.Setup == Setup.Server ? ShrinkExecutionsMax : ClusterShrinkExecutionsMax,
+            IsMuseum = true,
+            Folder = folder,
+        };
+        var rows = runner.Run([.. exhibits.Select(static bug => bug.Mutant)]);
+        Console.Write(isJson ? MuseumJson.Of(rows) : MutantTable.Write(rows, isMuseum: true));
         if (folder is not null)
         {
             File.WriteAllText(folder.Index, MuseumPage.Write(rows, seeds, budget, folder));
@@ -115,7 +124,7 @@ internal static class MuseumCommand
             }
         }
 
-        return rows.All(row => row.Found == row.Finds.Count) ? ExitCodes.Held : ExitCodes.Broken;
+        return MutantRunner.ExitCodeOf(rows);
     }
 
     private static string? WhyNot(string? format, int seeds, int budget, Strategy[] strategies, string[] keys) =>
@@ -123,8 +132,8 @@ internal static class MuseumCommand
         : seeds < 1 || budget < 1 ? "--seeds and --executions must be at least 1."
         : strategies.Any(strategy => strategy is Strategy.CoyoteRandom or Strategy.CoyoteQLearning)
             ? "--strategy: Coyote's are not measured here; `mutants` takes them."
-        : Array.Find(keys, key => Catalog.Find(key) is null) is { } unknown
+        : Array.Find(keys, key => KnownEtcdBugs.Find(key) is null) is { } unknown
             ? $"--exhibit: there is no '{unknown}'. Choose one of: "
-                + $"{string.Join(", ", Catalog.All.Select(exhibit => exhibit.Key))}."
+                + $"{string.Join(", ", KnownEtcdBugs.All.Select(exhibit => exhibit.Key))}."
         : null;
 }

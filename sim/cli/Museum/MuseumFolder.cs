@@ -1,6 +1,8 @@
 using System.Text.Json;
-using Vigil.Sim.Harness.Mutation.Museum;
+using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Reports.Explain;
+using Vigil.Sim.Testing.Explain;
 
 namespace Vigil.Sim.Cli.Museum;
 
@@ -78,17 +80,18 @@ internal sealed class MuseumFolder(string path)
 
     /// <summary>Writes an exhibit's shrunk schedule and page, replacing existing ones.</summary>
     /// <exception cref="IOException">A file can't be written.</exception>
-    public void Write(string key, Schedule schedule, string page)
+    public void Write(string key, Schedule schedule)
     {
         File.WriteAllText(ScheduleOf(key), schedule.Write());
-        File.WriteAllText(Path.Combine(path, PageOf(key)), page);
+        var page = Explanation.Of(
+            schedule, FailureText.CommandFor(ScheduleOf(key), ThisProgram.Name), ranksCauses: true);
+        File.WriteAllText(Path.Combine(path, PageOf(key)), PageWriter.Write(page));
     }
 
     /// <summary>Whether an exhibit has a page.</summary>
     public bool HasPage(string key) => File.Exists(Path.Combine(path, PageOf(key)));
 
-    /// <summary>The path of an exhibit's schedule.</summary>
-    public string ScheduleOf(string key) => Path.Combine(path, "schedules", $"{key}.schedule.json");
+    private string ScheduleOf(string key) => Path.Combine(path, "schedules", $"{key}.schedule.json");
 
     private string ResultsOf(string key) => Path.Combine(path, "results", $"{key}.jsonl");
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
-using Vigil.Sim.Harness.Mutation.Museum;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Mutation.Etcd;
 
 namespace Vigil.Sim.Cli.Museum;
 
@@ -9,12 +10,12 @@ internal static class MuseumJson
     private static readonly JsonSerializerOptions Json = new(MuseumFolder.Json) { WriteIndented = true };
 
     /// <summary>Formats exhibits without results.</summary>
-    public static string Of(IReadOnlyList<Exhibit> exhibits) => Text(exhibits.Select(Describe));
+    public static string Of(IReadOnlyList<KnownBug> exhibits) => Text(exhibits.Select(Describe));
 
     /// <summary>Formats the results of each search.</summary>
-    public static string Of(IReadOnlyList<MuseumRow> rows) => Text(rows.Select(row => new
+    public static string Of(IReadOnlyList<MutantRow> rows) => Text(rows.Select(row => new
     {
-        exhibit = Describe(row.Exhibit),
+        exhibit = Describe(KnownEtcdBugs.All.First(bug => bug.Key == row.Key)),
         strategy = row.Strategy,
         found = row.Found,
         searches = row.Finds.Select(find => new
@@ -29,7 +30,7 @@ internal static class MuseumJson
         }),
     }));
 
-    private static object Describe(Exhibit exhibit) => new
+    private static object Describe(KnownBug exhibit) => new
     {
         key = exhibit.Key,
         title = exhibit.Title,
@@ -37,9 +38,9 @@ internal static class MuseumJson
         versions = exhibit.Versions,
         story = exhibit.Story,
         record = exhibit.Record,
-        mutant = exhibit.Mutant,
-        laws = exhibit.Laws.Select(law => law.Name),
-        scope = ScopeWords.Of(exhibit.Scope),
+        mutant = exhibit.Mutant.Name,
+        laws = exhibit.Mutant.Laws,
+        scope = ScopeWords.Of(exhibit.Mutant.SweepScope),
     };
 
     private static string Text<T>(T value) => JsonSerializer.Serialize(value, Json) + Environment.NewLine;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Vigil.Sim.Harness.Mutation.Museum;
+using Vigil.Sim.Harness.Mutation.Etcd;
 
 namespace Vigil.Sim.Cli.Museum;
 
@@ -13,11 +13,11 @@ internal static class MuseumList
     public static string Write()
     {
         var text = new StringBuilder();
-        foreach (var (name, exhibits) in Catalog.Groups)
+        foreach (var name in KnownEtcdBugs.Groups)
         {
             text.AppendLine(CultureInfo.InvariantCulture, $"### {name}");
             text.AppendLine();
-            foreach (var exhibit in exhibits)
+            foreach (var exhibit in KnownEtcdBugs.In(name))
             {
                 Append(text, Describe(exhibit));
             }
@@ -33,13 +33,13 @@ internal static class MuseumList
         return text.ToString().TrimEnd() + Environment.NewLine;
     }
 
-    private static string Describe(Exhibit exhibit)
+    private static string Describe(KnownBug exhibit)
     {
         var issues = exhibit.Issues.Count == 0 ? ""
             : " " + string.Join(", ", exhibit.Issues.Select(issue => $"#{issue}")) + ".";
         var record = exhibit.Record.Length == 0 ? "" : $" On record: {exhibit.Record}.";
         return $"**{exhibit.Key}: {exhibit.Title}.** {string.Join(" ", exhibit.Story)} *{exhibit.Versions}.{issues}"
-            + $"{record} Here: {exhibit.Mutant}, which breaks {exhibit.Laws[0].Name}.*";
+            + $"{record} Here: {exhibit.Mutant.Name}, which breaks {exhibit.Law.Name}.*";
     }
 
     /// <summary>Appends a paragraph, wrapped between words.</summary>

@@ -1,5 +1,7 @@
 using System.Text.Json;
-using Vigil.Sim.Harness.Mutation.Museum;
+using Vigil.Sim.Cli.Mutation;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Mutation.Etcd;
 
 namespace Vigil.Sim.Cli.Museum;
 
@@ -11,17 +13,18 @@ internal static class MuseumPage
     /// <param name="seeds">The number of searches per exhibit and strategy.</param>
     /// <param name="budget">The maximum number of executions per search.</param>
     /// <param name="folder">The directory with the exhibits' own pages.</param>
-    public static string Write(IReadOnlyList<MuseumRow> rows, int seeds, int budget, MuseumFolder folder)
+    public static string Write(IReadOnlyList<MutantRow> rows, int seeds, int budget, MuseumFolder folder)
     {
         var data = new
         {
             seeds,
             budget,
-            sum = MuseumTable.Sum(rows),
-            groups = Catalog.Groups.Select(group => new
+            sum = MutantTable.Sum(rows),
+            groups = KnownEtcdBugs.Groups.Select(group => new
             {
-                group.Name,
-                rows = rows.Where(row => group.Exhibits.Contains(row.Exhibit)).Select(row => RowOf(row, folder)),
+                name = group,
+                rows = KnownEtcdBugs.In(group)
+                    .Join(rows, bug => bug.Key, row => row.Key, (bug, row) => RowOf(bug, row, folder)),
             }),
             impossible = Impossible.All,
         };
@@ -33,28 +36,28 @@ internal static class MuseumPage
             .Replace("/*DATA*/", JsonSerializer.Serialize(data, MuseumFolder.Json), StringComparison.Ordinal);
     }
 
-    private static object RowOf(MuseumRow row, MuseumFolder folder) => new
+    private static object RowOf(KnownBug bug, MutantRow row, MuseumFolder folder) => new
     {
-        row.Exhibit.Key,
-        row.Exhibit.Title,
-        row.Exhibit.Issues,
-        row.Exhibit.Versions,
-        row.Exhibit.Story,
-        row.Exhibit.Record,
-        row.Exhibit.Mutant,
+        bug.Key,
+        bug.Title,
+        bug.Issues,
+        bug.Versions,
+        bug.Story,
+        bug.Record,
+        mutant = bug.Mutant.Name,
         row.Strategy,
         row.Laws,
-        guarantee = row.Exhibit.Laws[0].Guarantee,
-        scope = ScopeWords.Of(row.Exhibit.Scope),
+        guarantee = bug.Law.Guarantee,
+        scope = ScopeWords.Of(bug.Mutant.SweepScope),
         executions = row.Finds.Select(find => find.IsFound ? find.Executions : (int?)null),
         row.Found,
-        median = MuseumTable.Count(row.Executions.Median),
-        interval = $"{MuseumTable.Count(row.Executions.Low)} to {MuseumTable.Count(row.Executions.High)}",
-        seconds = MuseumTable.Seconds(row.Seconds.Median),
-        worst = MuseumTable.Seconds(row.Seconds.Worst),
+        median = MutantTable.Count(row.Executions.Median),
+        interval = $"{MutantTable.Count(row.Executions.Low)} to {MutantTable.Count(row.Executions.High)}",
+        seconds = MutantTable.Seconds(row.Seconds.Median),
+        worst = MutantTable.Seconds(row.Seconds.Worst),
         row.Shrunk?.Steps,
         row.Shrunk?.StoryLines,
-        page = folder.HasPage(row.Exhibit.Key) ? MuseumFolder.PageOf(row.Exhibit.Key) : null,
+        page = folder.HasPage(bug.Key) ? MuseumFolder.PageOf(bug.Key) : null,
     };
 
     private static string Read(string name)

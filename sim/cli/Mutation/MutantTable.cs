@@ -1,144 +1,103 @@
 using System.Globalization;
-using Spectre.Console;
-using Vigil.Sim.Cli.Compare;
-using Vigil.Sim.Cli.Run;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Clusters;
+using System.Text;
 using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Strategies;
+using Vigil.Sim.Harness.Mutation.Etcd;
 
 namespace Vigil.Sim.Cli.Mutation;
 
-/// <summary>Searches for deliberate bugs, and prints how soon each is found and how small its story becomes.</summary>
-/// <param name="strategies">The strategies; each gets a column.</param>
-/// <param name="searches">The number of searches for each bug and strategy.</param>
-internal sealed class MutantTable(IReadOnlyList<Strategy> strategies, int searches)
+/// <summary>Formats the results of searches for deliberate bugs as an aligned Markdown table.</summary>
+internal static class MutantTable
 {
-    private static readonly ProgressLabels Labels = new("mutants", "not found by every search", "all found so far");
-
-    /// <summary>The first seed of the first search.</summary>
-    public ulong Seed { get; init; } = 1;
-
-    /// <summary>The maximum number of executions of a search; null for the one that its case names.</summary>
-    public int? Executions { get; init; }
-
-    /// <summary>The time limit of a search; null for none.</summary>
-    public TimeSpan? Time { get; init; }
-
-    /// <summary>The maximum number of executions to shrink a failure of a sweep; 0 not to shrink.</summary>
-    public int ShrinkExecutions { get; init; }
-
-    /// <summary>The folder for the first shrunk schedule of each bug; null for none.</summary>
-    public string? Keep { get; init; }
-
-    /// <summary>Searches and prints.</summary>
-    /// <returns>The exit code.</returns>
-    public int Print(IReadOnlyList<MutantCase> cases)
+    /// <summary>Formats the table and its summary. Columns that are empty in every row are left out.</summary>
+    /// <param name="rows">The results.</param>
+    /// <param name="isMuseum">Whether they have etcd's keys and CPU times of their own.</param>
+    public static string Write(IReadOnlyList<MutantRow> rows, bool isMuseum)
     {
-        var cells = new Cell[cases.Count * strategies.Count];
-        var (done, missed) = (0, 0);
-        Progress.Show(cells.Length, Labels, onProgress => Parallel.For(0, cells.Length, i =>
-        {
-            cells[i] = Search(cases[i / strategies.Count], i % strategies.Count);
-            lock (cells)
+        string[][] columns =
+        [
+            .. new[]
             {
-                missed += cells[i].IsMissed ? 1 : 0;
-                onProgress(++done, missed);
-            }
-        }));
-        var table = CompareCommand.Wide("mutant", "search", "law");
-        table.AddColumns([.. strategies.Select(strategy => strategy.ToString())]);
-        table.AddColumns(strategies.Count == 1 ? ["found", "most"] : []);
-        table.AddColumns(ShrinkExecutions > 0 ? ["steps", "story", "choices", "runs"] : []);
-        foreach (var (mutant, row) in cases.Zip(cells.Chunk(strategies.Count)))
+                Words("exhibit", row => isMuseum ? row.Key : ""),
+                Words("mutant", row => row.Mutant.Name),
+                Words("search", row => isMuseum ? "" : $"{row.Mutant.Setup}"),
+                Words("strategy", row => row.Strategy),
+                Numbers("found", row => $"{row.Found}/{row.Finds.Count}"),
+                Numbers("executions", row => Count(row.Executions.Median)),
+                Words("95 %", row => $"{Count(row.Executions.Low)} to {Count(row.Executions.High)}"),
+                Numbers("worst", row => Count(row.Executions.Worst)),
+                Numbers("CPU s", row => isMuseum ? Seconds(row.Seconds.Median) : ""),
+                Words("95 %", row => isMuseum ? $"{Seconds(row.Seconds.Low)} to {Seconds(row.Seconds.High)}" : ""),
+                Numbers("worst", row => isMuseum ? Seconds(row.Seconds.Worst) : ""),
+                Words("noticed by", row => string.Join(", ", row.Laws)),
+                Numbers("steps", row => Median(row.Finds, find => find.Steps)),
+                Numbers("story", row => Median(row.Finds, find => find.StoryLines)),
+                Numbers("choices", row => isMuseum ? "" : Median(row.Finds, find => find.Choices)),
+                Numbers("runs", row => isMuseum ? "" : Median(row.Finds, find => find.ShrinkExecutions)),
+                Words("scope", row => isMuseum ? ScopeWords.Of(row.Mutant.SweepScope) : row.Mutant.Scope),
+            }.Where(static column => !column.Skip(2).All(string.IsNullOrWhiteSpace)),
+        ];
+        var text = new StringBuilder();
+        for (var line = 0; line < rows.Count + 2; line++)
         {
-            table.AddRow([mutant.Name, $"{mutant.Setup}", mutant.Law, .. Describe(row)]);
+            text.Append("| ").AppendJoin(" | ", columns.Select(column => column[line])).AppendLine(" |");
         }
 
-        AnsiConsole.Write(table);
-        if (cells.SelectMany(cell => cell.Sizes).ToList() is [_, ..] all)
+        Find[] shrunk = [.. rows.SelectMany(static row => row.Finds).Where(static find => find.Steps > 0)];
+        if (isMuseum)
         {
-            Console.WriteLine(
-                $"Median of {all.Count} shrunk failures: {Median(all, size => size.Steps)} steps, "
-                + $"{Median(all, size => size.Story)} lines of story, {Median(all, size => size.Runs)} executions.");
+            text.AppendLine().AppendLine(Sum(rows));
+        }
+        else if (shrunk.Length > 0)
+        {
+            text.AppendLine().AppendLine(
+                CultureInfo.InvariantCulture,
+                $"Median of {shrunk.Length} shrunk failures: {Median(shrunk, find => find.Steps)} steps, "
+                + $"{Median(shrunk, find => find.StoryLines)} lines of story, "
+                + $"{Median(shrunk, find => find.ShrinkExecutions)} executions.");
         }
 
-        return missed > 0 ? ExitCodes.Broken : ExitCodes.Held;
+        return text.ToString();
+
+        string[] Words(string head, Func<MutantRow, string> cell) => Column(head, [.. rows.Select(cell)], false);
+
+        string[] Numbers(string head, Func<MutantRow, string> cell) => Column(head, [.. rows.Select(cell)], true);
     }
 
-    private static string Median(List<Size> sizes, Func<Size, int> of) =>
-        sizes.Count == 0 ? "" : Show(sizes.Select(of).Order().ElementAt(sizes.Count / 2));
-
-    private static string Show(int count) =>
-        count == int.MaxValue ? "not found" : count.ToString("n0", CultureInfo.InvariantCulture);
-
-    private List<string> Describe(Cell[] row)
+    /// <summary>Summarizes how many bugs were found, how many within the goals, and which were missed.</summary>
+    public static string Sum(IReadOnlyList<MutantRow> rows)
     {
-        var (counts, sizes) = row[0];
-        List<string> texts = [.. row.Select(cell => Show(cell.Counts[searches / 2]))];
-        if (strategies.Count == 1)
-        {
-            texts.AddRange($"{counts.Count(count => count < int.MaxValue)}/{searches}", Show(counts[^1]));
-        }
-
-        if (ShrinkExecutions > 0)
-        {
-            texts.AddRange(
-                Median(sizes, size => size.Steps),
-                Median(sizes, size => size.Story),
-                Median(sizes, size => size.Choices),
-                Median(sizes, size => size.Runs));
-        }
-
-        return texts;
+        var all = rows.Count(row => row.Found == row.Finds.Count);
+        var within = rows.Count(row => row.IsWithinGoals);
+        var typical = rows.Count(row => row.Found == row.Finds.Count
+            && row.Executions.Median <= MutantRow.ExecutionsGoal && row.Seconds.Median <= MutantRow.SecondsGoal);
+        string[] missed =
+            [.. rows.Where(row => !row.IsWithinGoals).Select(row => $"{row.Key} ({row.Strategy})")];
+        var sum = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{rows.Count} rows: {all} found from every seed; {typical} within {MutantRow.ExecutionsGoal:n0} "
+            + $"executions and {MutantRow.SecondsGoal:0} s of CPU time in the median, {within} in the worst case.");
+        return missed.Length == 0 ? sum : $"{sum} Not in the worst case: {string.Join(", ", missed)}.";
     }
 
-    private Cell Search(MutantCase mutant, int column)
+    /// <summary>Formats a number of executions.</summary>
+    public static string Count(double value) =>
+        double.IsInfinity(value) ? "–" : value.ToString("n0", CultureInfo.InvariantCulture);
+
+    /// <summary>Formats a number of seconds.</summary>
+    public static string Seconds(double value) => double.IsInfinity(value) ? "–"
+        : value.ToString(value < 10 ? "0.00" : "0.0", CultureInfo.InvariantCulture);
+
+    /// <summary>The median over the failures that were shrunk; empty when none was.</summary>
+    private static string Median(IEnumerable<Find> finds, Func<Find, double> size) =>
+        finds.Where(static find => find.Steps > 0).Select(size).ToList() is [_, ..] sizes
+            ? Count(MedianInterval.Of(sizes).Median)
+            : "";
+
+    /// <summary>The head, the rule and the cells of a column, all of one width.</summary>
+    private static string[] Column(string head, string[] cells, bool isRight)
     {
-        var (strategy, cell) = (strategies[column], new Cell([], []));
-        for (var i = 0; i < searches; i++)
-        {
-            var loop = new SearchLoop(
-                strategy, MutantCase.SeedOf(i, Seed), Executions ?? mutant.ExecutionsMax, TimeProvider.System);
-            var find = mutant.Find(loop with { Time = Time });
-            cell.Counts.Add(find?.Executions ?? int.MaxValue);
-            if (find is null)
-            {
-                continue;
-            }
-
-            mutant.CheckReplay(find);
-            if (ShrinkExecutions == 0 || column > 0 || find.Execution is not ExecutionReport failure)
-            {
-                continue;
-            }
-
-            var runs = 0;
-            var limits = new ShrinkLimits { ExecutionsMax = ShrinkExecutions, OnExecution = () => runs++ };
-            var (smallest, _) = SweepFailures.Shrink(failure, new Mutants(mutant.Name), limits);
-            if (Keep is not null && cell.Sizes.Count == 0)
-            {
-                Directory.CreateDirectory(Keep);
-                FailureFiles.SaveNew(
-                    Path.Combine(Keep, $"{mutant.Name}.schedule.json"),
-                    Schedule.Of(smallest, mutant.Name, find.Seed, $"{strategy}"));
-            }
-
-            cell.Sizes.Add(
-                new Size(smallest.Workload.Size, HistoryTrace.Write(smallest).Count, smallest.Choices.Count, runs));
-        }
-
-        cell.Counts.Sort();
-        return cell;
+        var width = cells.Append(head).Max(static cell => cell.Length);
+        string[] texts = [head, new string('-', width - 1) + (isRight ? ':' : '-'), .. cells];
+        return [.. texts.Select(text => isRight ? text.PadLeft(width) : text.PadRight(width))];
     }
-
-    /// <summary>The searches of one strategy for one bug: the executions of each, in ascending order.</summary>
-    private sealed record Cell(List<int> Counts, List<Size> Sizes)
-    {
-        public bool IsMissed => Counts[^1] == int.MaxValue;
-    }
-
-    /// <summary>The size of a failing execution after shrinking, and the number of executions that took.</summary>
-    private readonly record struct Size(int Steps, int Story, int Choices, int Runs);
 }

@@ -24,7 +24,7 @@ internal static class MutantsCommand
 
     private static readonly Option<Strategy[]> By = new("--strategy")
     {
-        Description = "The search strategy; several get a column each.",
+        Description = "The search strategy; several get a row each.",
         AllowMultipleArgumentsPerToken = true,
         DefaultValueFactory = static _ => [Strategy.Random],
     };
@@ -54,7 +54,7 @@ internal static class MutantsCommand
     private static readonly Option<string> Keep = new("--keep")
     {
         Description =
-            "A folder for the first shrunk schedule of each mutant. Existing files are not overwritten.",
+            "A folder for the first shrunk schedule of each mutant and search. Existing files are not overwritten.",
     };
 
     public static Command Create()
@@ -69,7 +69,7 @@ internal static class MutantsCommand
         command.SetAction(parsed =>
         {
             var only = parsed.GetValue(Only) ?? [];
-            string[] names = [.. MutantCase.All.Select(static mutant => mutant.Name).Distinct()];
+            string[] names = [.. DeliberateBugs.Cases.Select(static mutant => mutant.Name).Distinct()];
             if (only.Except(names).FirstOrDefault() is { } unknown)
             {
                 Console.Error.WriteLine(
@@ -83,13 +83,13 @@ internal static class MutantsCommand
                 return ExitCodes.Unusable;
             }
 
-            var table = new MutantTable(parsed.GetValue(By) ?? [], parsed.GetValue(SeedCount))
+            var runner = new MutantRunner(parsed.GetValue(By) ?? [], parsed.GetValue(SeedCount))
             {
                 Executions = parsed.GetValue(Budget),
-                ShrinkExecutions = parsed.GetValue(Shrinks) ? parsed.GetValue(ShrinkBudget) : 0,
+                ShrinkExecutions = _ => parsed.GetValue(Shrinks) ? parsed.GetValue(ShrinkBudget) : 0,
                 Keep = parsed.GetValue(Keep),
             };
-            return table.Print([.. MutantCase.All.Where(mutant => only.Length > 0
+            return runner.Print([.. DeliberateBugs.Cases.Where(mutant => only.Length > 0
                 ? only.Contains(mutant.Name)
                 : mutant.Setup == Setup.Clusters || !parsed.GetValue(OfClusters))]);
         });

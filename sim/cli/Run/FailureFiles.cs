@@ -14,12 +14,15 @@ internal static class FailureFiles
 
     /// <summary>Writes a schedule to a new file.</summary>
     /// <returns>False when it could not be written; the error is reported on stderr.</returns>
-    public static bool SaveNew(string path, Schedule schedule)
+    public static bool SaveNew(string path, Schedule schedule) => SaveNew(path, schedule.Write());
+
+    /// <inheritdoc cref="SaveNew(string, Schedule)"/>
+    public static bool SaveNew(string path, string schedule)
     {
         try
         {
             using var file = new StreamWriter(new FileStream(path, FileMode.CreateNew));
-            file.Write(schedule.Write());
+            file.Write(schedule);
             return true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

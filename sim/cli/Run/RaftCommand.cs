@@ -89,8 +89,9 @@ internal static class RaftCommand
                 return Run(options, name, workers);
             }
 
-            var cases = (mutant is null ? RaftMutantCase.All : [mutant]).Select(one => MutantCase.OfRaft(one, members));
-            return new MutantTable([options.Strategy], searches: 10)
+            var cases = (mutant is null ? RaftMutantCase.All : [mutant])
+                .Select(one => one.Case with { RaftMembers = members });
+            return new MutantRunner([options.Strategy], searches: 10)
             {
                 Seed = seed,
                 Executions = executions,

@@ -113,7 +113,7 @@ internal static class RunCommand
                 return SearchOptions.ReportError("--slowly is for clusters: also give --members.");
             }
 
-            var scope = members.Length > 0 ? WorkloadScope.OfCluster(members) : Mutants.ScopeFor(mutant);
+            var scope = members.Length > 0 ? WorkloadScope.OfCluster(members) : DeliberateBugs.ScopeFor(mutant);
             var (executions, seconds, checkEvery, stepSeconds) = (
                 parsed.GetValue(Executions) ?? 5000, parsed.GetValue(SearchOptions.Seconds),
                 parsed.GetValue(CheckEvery), parsed.GetValue(StepSeconds));
@@ -140,7 +140,7 @@ internal static class RunCommand
                 CheckEvery = checkEvery,
                 Scope = isSlow ? scope.Slowly() : scope,
             };
-            var mutants = Mutants.Find(mutant) ?? throw Invariant.Unreachable("The mutant is unknown.");
+            var mutants = ActiveMutant.Find(mutant) ?? throw Invariant.Unreachable("The mutant is unknown.");
             var exitCode = ExitCodes.Held;
             try
             {
@@ -159,7 +159,7 @@ internal static class RunCommand
         }
     }
 
-    private static int PrintHashes(SweepOptions options, Mutants mutants, IWorkers workers)
+    private static int PrintHashes(SweepOptions options, ActiveMutant mutants, IWorkers workers)
     {
         var once = options with { CheckEvery = 0 };
         (Sweep.LoopOf(options, TimeProvider.System) with { Workers = workers }).Run(
@@ -187,7 +187,7 @@ internal static class RunCommand
         return ExitCodes.Hung;
     }
 
-    private static int Run(SweepOptions options, Mutants mutants, IWorkers workers, bool isVerbose)
+    private static int Run(SweepOptions options, ActiveMutant mutants, IWorkers workers, bool isVerbose)
     {
         var cpu = Environment.CpuUsage.TotalTime;
         var result = Progress.Show(

@@ -75,7 +75,7 @@ internal static class ShrinkCommand
             return ExitCodes.Held;
         }
 
-        var mutants = Mutants.Find(found.Schedule.Mutant) ?? default;
+        var mutants = ActiveMutant.Find(found.Schedule.Mutant) ?? default;
         var from = (found.Report.Workload.Size, found.Schedule.Choices.Count(choice => choice.Value > 0));
         var canWrite = true;
         var done = 0L;

@@ -96,7 +96,7 @@ internal sealed class ScoreFolder(string path)
 
     /// <summary>Deserializes the output of <see cref="Text"/>.</summary>
     public static T Parse<T>(string text) =>
-        JsonSerializer.Deserialize<T>(text, Json) ?? throw new InvalidDataException("Nothing is there.");
+        JsonSerializer.Deserialize<T>(text, Json) ?? throw new InvalidDataException("The JSON value is null.");
 
     private sealed record Kept(string Fingerprint, ReachMap Map);
 

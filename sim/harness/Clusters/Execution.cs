@@ -50,7 +50,7 @@ internal sealed class Execution
     private TimeSpan _busy;
     private ulong? _class;
 
-    private Execution(SimWorld world, Workload workload, Mutants mutants, MessageLog? log, StepTrace? trace)
+    private Execution(SimWorld world, Workload workload, ActiveMutant mutants, MessageLog? log, StepTrace? trace)
     {
         _workload = workload;
         _times = PhaseTimes.Of(workload);
@@ -115,7 +115,7 @@ internal sealed class Execution
     public static ExecutionReport Run(
         Workload workload,
         ChoiceStream choices,
-        Mutants mutants,
+        ActiveMutant mutants,
         MessageLog? log = null,
         StepTrace? trace = null,
         ulong? seed = null)

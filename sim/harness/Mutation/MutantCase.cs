@@ -10,6 +10,7 @@ using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Harness.Suites.Recipes;
 using Vigil.Sim.Harness.Suites.Services;
 using Vigil.Sim.Harness.Suites.Storage;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 
@@ -21,85 +22,34 @@ namespace Vigil.Sim.Harness.Mutation;
 /// <param name="Execution">Its result; an <see cref="ExecutionReport"/> if it is of a sweep.</param>
 internal sealed record MutantFind(int Executions, ulong Seed, IExecution Execution);
 
-/// <summary>A deliberate bug, and the search that must find it.</summary>
-/// <param name="Name">The name of its patch in <c>sim/mutants/patches</c>.</param>
+/// <summary>A deliberate bug, and a search that must find it.</summary>
+/// <param name="Name">The name of its file in <c>sim/mutants/patches</c>.</param>
 /// <param name="Setup">What is searched.</param>
-/// <param name="Law">The law that must notice it; empty for any law of that search.</param>
-/// <param name="Run">Runs one execution with the bug, and says whether the bug was noticed.</param>
-internal sealed record MutantCase(
-    string Name, Setup Setup, string Law, Func<IChooser, (IExecution Execution, bool Fails)> Run)
+internal sealed record MutantCase(string Name, Setup Setup)
 {
-    /// <summary>All cases. A bug that several searches must find has one for each.</summary>
-    public static IReadOnlyList<MutantCase> All { get; } =
-    [
-        .. Mutants.AllNames.Select(OfSweep),
-        .. RaftMutantCase.All.Select(static mutant => OfRaft(mutant, members: 3)),
-        .. OfTest(
-            Setup.Storage, StorageTest.RunAsync,
-            "AppendAfterFailedSync", "CutMiddle", "DeleteAtOnce", "DeleteBeforeSnapshot", "ForgetTruncate",
-            "KeepLogAtInstall", "KeepReplaced", "LoseHardStateAtRoll", "RenameBeforeSync", "SkipCrc",
-            "SkipDirectorySync", "SkipSync", "TrustNames", "TrustPageCache"),
-        .. OfTest(
-            Setup.Client, ClientTest.RunAsync,
-            "AnswerEveryRenewal", "DropWhenFull", "ForgetFailures", "GiveUpWatch", "JoinAnywhere", "MistakeCancel",
-            "ResumeAtProgress", "ResumeFromLastDelivered", "ResumeFromNow", "RetryAtOnce", "RetryUnknownWrites",
-            "ShareUnfiltered", "StayWithFailed"),
-        .. OfTest(
-            Setup.Auth, AuthTest.RunAsync,
-            "ChangeLocally", "CheckAtDoor", "ExpireTokenInUse", "FirstKeyOfRange", "ForgetDeniedRevoke",
-            "ForgetInSnapshot", "ForgetRights", "KeepDeletedRoles", "KeepStreams", "KeepTokens",
-            "OnePermissionOfRange", "OpenMaintenance", "ReviveToken", "SkipCompares", "SkipFailure", "SkipLeaseOfPut",
-            "SkipNested", "SkipPrevOfDelete", "SkipPrevOfPut", "SkipRevokedKeys", "TokensForever", "TrustOldState",
-            "WatchUnconfirmed"),
-        .. OfTest(
-            Setup.Locks, LockTest.RunAsync,
-            "AwaitOneClaim", "CampaignAtModRevision", "IgnoreOwnClaim", "ProclaimWithoutLease", "SkipEqualLeader",
-            "TrustClaim", "TrustFormerLeader", "WithdrawAny", "WithdrawOvertaken"),
-        .. OfTest(
-            Setup.Operators, OperatorTest.RunAsync,
-            "ForgetUserSince", "KeepAlarmsAtInstall", "ListKeysLocally", "TrustAddedUrl", "UpdateToVoter"),
-        .. OfTest(Setup.RangeStreams, RangeStreamTest.RunAsync, "StreamNewestParts", "TruncateStreamLimit"),
-        .. OfRecipe(
-            RecipeKind.Mutex,
-            "AwaitOne", "CommitAtRetry", "CountFromAnswer", "KeepCanceledClaim", "LeaveLease", "OutliveLease",
-            "RenewOnce", "TrustOwnClaim", "WriteUnbound"),
-        .. OfRecipe(RecipeKind.ReaderWriterLock, "IgnoreReaders"),
-        .. OfRecipe(RecipeKind.Semaphore, "OneMore", "WatchOneHolder"),
-        .. OfRecipe(RecipeKind.Election, "FollowGoneLeader", "ProclaimUnchecked"),
-        .. OfRecipe(RecipeKind.Queue, "CommitAgain", "DequeueFromNow", "SharePage", "TakeNewest", "TakeTaken"),
-        .. OfRecipe(RecipeKind.Barrier, "GiveUpCommit", "MissShortOpening", "WatchFromNow"),
-        .. OfRecipe(RecipeKind.Stm, "AdvanceReadRevision", "MissPhantoms", "TrustReads"),
-        .. OfRecipe(RecipeKind.Cache, "KeepDeleted"),
-    ];
+    /// <summary>The name of one of the <see cref="MutantScopes"/>; empty for the default of the search.</summary>
+    public string Scope { get; init; } = "";
 
-    /// <summary>The number of executions within which the random walk must find it from seed 1.</summary>
-    public int ExecutionsMax => Setup is Setup.Server or Setup.Clusters or Setup.Raft or Setup.Storage ? 1000 : 3000;
+    /// <summary>The setting that is the bug, in place of a patch.</summary>
+    public BugOption Option { get; init; }
 
-    /// <summary>The case of a bug that a sweep of servers or clusters finds.</summary>
-    /// <param name="name">One of <see cref="Mutants.AllNames"/>.</param>
-    public static MutantCase OfSweep(string name)
-    {
-        var (laws, options) = (Mutants.LawsFor(name), new SweepOptions { Scope = Mutants.ScopeFor(name) });
-        return new MutantCase(name, options.Scope.Members.Count > 0 ? Setup.Clusters : Setup.Server, laws[0].Name, Run);
+    /// <summary>
+    /// The laws of which one must notice it; empty for any check of the search. The first rules the bug out, but a lost
+    /// or repeated operation can break another one earlier.
+    /// </summary>
+    public IReadOnlyList<string> Laws { get; init; } = [];
 
-        (IExecution, bool) Run(IChooser chooser)
-        {
-            // The first violation is the one that is shrunk and explained.
-            var report = Sweep.Execute(chooser, options, new Mutants(name));
-            report = report with { Violations = [.. report.Violations.OrderBy(one => !laws.Contains(one.Law))] };
-            return (report, report.Violations is [var first, ..] && laws.Contains(first.Law));
-        }
-    }
+    /// <summary>The initial number of nodes in a search of Raft, unless the scope has its own.</summary>
+    public int RaftMembers { get; init; } = 3;
 
-    /// <summary>The case of a bug that a search of Raft alone finds.</summary>
-    /// <param name="mutant">The bug.</param>
-    /// <param name="members">The initial number of nodes, unless the bug needs another one.</param>
-    public static MutantCase OfRaft(RaftMutantCase mutant, int members) =>
-        new(mutant.Name, Setup.Raft, mutant.Law.Name, chooser =>
-        {
-            var report = RaftExecution.Run(new ChoiceStream(chooser), mutant.Scope(members));
-            return (report, report.Breaks(mutant.Law));
-        });
+    /// <summary>Whether a sweep of servers or clusters finds it.</summary>
+    public bool IsOfSweep => Setup is Setup.Server or Setup.Clusters;
+
+    /// <summary>The scope of its sweep.</summary>
+    public WorkloadScope SweepScope => (Setup == Setup.Server ? MutantScopes.OfServer : MutantScopes.OfClusters)[Scope];
+
+    /// <summary>The number of executions after which a search gives up by default.</summary>
+    public int ExecutionsMax => IsOfSweep || Setup is Setup.Raft or Setup.Storage ? 1000 : 3000;
 
     /// <summary>The first seed of the search with an index from 0; far enough from the next not to overlap.</summary>
     public static ulong SeedOf(int search, ulong first = 1) => unchecked(first + ((ulong)search * 1_000_003));
@@ -137,14 +87,42 @@ internal sealed record MutantCase(
         }
     }
 
-    private static IEnumerable<MutantCase> OfRecipe(RecipeKind kind, params string[] names) =>
-        OfTest(Setup.Recipes, world => RecipeTest.RunAsync(world, kind), names);
-
-    private static IEnumerable<MutantCase> OfTest(Setup setup, Func<SimWorld, Task> test, params string[] names) =>
-        names.Select(name => new MutantCase(name, setup, "", chooser =>
+    /// <summary>Runs one execution with the bug, and says whether the bug was noticed.</summary>
+    public (IExecution Execution, bool Fails) Run(IChooser chooser)
+    {
+        if (IsOfSweep)
         {
-            using var bug = Mutants.SwitchOn(name);
-            var report = TestExecution.Run(test, chooser, TestBounds.Of(VigilCluster.Options));
-            return (report, report.Broken is not null);
-        }));
+            return Judge(Sweep.Execute(chooser, new SweepOptions { Scope = SweepScope }, new ActiveMutant(Name)));
+        }
+
+        if (Setup == Setup.Raft)
+        {
+            var mutant = new RaftMutantCase(this);
+            var raft = RaftExecution.Run(new ChoiceStream(chooser), mutant.Scope(RaftMembers));
+            return (raft, raft.Breaks(mutant.Law));
+        }
+
+        using var bug = new ActiveMutant(Name).SwitchOn();
+        var report = TestExecution.Run(RunTestAsync, chooser, TestBounds.Of(VigilCluster.Options));
+        return (report, report.Broken is not null);
+    }
+
+    /// <summary>Whether a sweep's execution broke one of the laws, whose violation then comes first.</summary>
+    public (IExecution Execution, bool Fails) Judge(ExecutionReport report)
+    {
+        // The first violation is the one that is shrunk and explained.
+        report = report with { Violations = [.. report.Violations.OrderBy(one => !Laws.Contains(one.Law.Name))] };
+        return (report, report.Violations is [var first, ..] && Laws.Contains(first.Law.Name));
+    }
+
+    private Task RunTestAsync(SimWorld world) => Setup switch
+    {
+        Setup.Storage => StorageTest.RunAsync(world),
+        Setup.Client => ClientTest.RunAsync(world),
+        Setup.Auth => AuthTest.RunAsync(world),
+        Setup.Locks => LockTest.RunAsync(world),
+        Setup.Operators => OperatorTest.RunAsync(world),
+        Setup.RangeStreams => RangeStreamTest.RunAsync(world),
+        _ => Scope.Length == 0 ? RecipeTest.RunAsync(world) : RecipeTest.RunAsync(world, Enum.Parse<RecipeKind>(Scope)),
+    };
 }

@@ -1,93 +1,99 @@
+using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Harness.Suites.Recipes;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 
 namespace Vigil.Sim.Harness.Mutation;
 
 /// <summary>
-/// The scopes in which mutants are searched for; some need the specific situations in which they show. No scope is
-/// narrower than what an engineer would configure to test that area: the kinds and durations of faults, small
-/// snapshots, many leases.
+/// The scopes that the header of a deliberate bug can name; the empty name is the default. No scope is narrower than
+/// what an engineer would configure to test that area: the kinds and durations of faults, small snapshots, many leases.
 /// </summary>
 internal static class MutantScopes
 {
-    /// <summary>A single server with longer client scripts.</summary>
-    private static readonly WorkloadScope Long = new() { StepsMax = 30 };
+    private static readonly WorkloadScope LongScripts = new() { StepsMax = 30 };
 
-    /// <summary>Returns the scope in which to search for a mutant.</summary>
-    /// <param name="name">The mutant's name.</param>
-    /// <param name="isOfCluster">Whether the mutant needs a cluster.</param>
-    public static WorkloadScope For(string name, bool isOfCluster) => name switch
+    /// <summary>The scopes of one server.</summary>
+    public static IReadOnlyDictionary<string, WorkloadScope> OfServer { get; } = new Dictionary<string, WorkloadScope>
     {
-        "ForgetAtRebuild" or "RenewWhatWasFound" =>
-            new WorkloadScope { LivesPercent = 60 },
-        "CheckRevisionLate" => Long with { Added = new AdditionShares { AutoCompaction = 100 } },
-        "HashUnscrubbed" =>
-            Long with { Faults = FaultOptions.None, Added = new AdditionShares { Hashes = 100 } },
-        "LimitBeforeSort" => Long with { Faults = FaultOptions.None },
-        "JsonNumberAsDouble" => Long with { Added = new AdditionShares { Gateway = 100 } },
-        "CountOwnWrites" => new WorkloadScope { Added = new AdditionShares { Txns = 100 } },
-        "CutUnmarked" or "PruneByOwnEnd" => Long,
-        "ForgetZeroAtRefusal" =>
-            new WorkloadScope { Added = new AdditionShares { Watches = 100 } },
-        "DeferUntilEvents" =>
-            new WorkloadScope
-            {
-                Faults = FaultOptions.None,
-                Added = new AdditionShares { Watches = 100 },
-            },
-        "ResumeAtProgress" =>
-            Long with { Faults = new FaultOptions { Kinds = [FaultKind.Reset], OnPercent = 100, StepsMax = 8 } },
-        "SendBeforeSync" => Under(40, 500, FaultKind.PowerCut),
-        "ReadByLease" =>
-            Under(100, 16_000, FaultKind.Pause) with { KnowsOnePercent = 75, StepsMax = 20 },
-        "ReadBeforeApplied" => Under(40, 20_000, FaultKind.SlowDisk, FaultKind.SlowProcess),
-        "TrustTerms" or "TrustEntries" or "TrustSnapshots"
-            or "TrustRoles" or "TrustSenders" =>
-            Under(40, 500, FaultKind.HostilePeer) with { PeerSecretPercent = 0 },
-        "TrustAnyProof" or "TrustReplay" =>
-            Under(40, 500, FaultKind.HostilePeer) with { PeerSecretPercent = 100 },
-        "ExpireInLoop" => Under(70, 20_000, FaultKind.HangingDisk),
-        "EndBeforePromotion" =>
+        [""] = new(),
+        ["AutoCompaction"] = LongScripts with { Added = new() { AutoCompaction = 100 } },
+        ["CanceledCalls"] = new() { Added = new() { Cancellations = 100 } },
+        ["Gateway"] = LongScripts with { Added = new() { Gateway = 100 } },
+        ["Hashes"] = LongScripts with { Faults = FaultOptions.None, Added = new() { Hashes = 100 } },
+        ["LongScripts"] = LongScripts,
+        ["ManyLeases"] = new() { LivesPercent = 60 },
+        ["NoFaults"] = LongScripts with { Faults = FaultOptions.None },
+        ["Probes"] = new() { Added = new() { Probes = 100 } },
+        ["RawStreams"] = new() { Added = new() { Watches = 100 } },
+        ["RawStreamsWithoutFaults"] = new() { Faults = FaultOptions.None, Added = new() { Watches = 100 } },
+        ["Resets"] = LongScripts with { Faults = new() { Kinds = [FaultKind.Reset], OnPercent = 100, StepsMax = 8 } },
+        ["Txns"] = new() { Added = new() { Txns = 100 } },
+    };
+
+    /// <summary>The scopes of clusters.</summary>
+    public static IReadOnlyDictionary<string, WorkloadScope> OfClusters { get; } = new Dictionary<string, WorkloadScope>
+    {
+        [""] = WorkloadScope.Clusters,
+        ["CrashesOfOneMember"] = Under(100, 500, 1, FaultKind.PowerCut, FaultKind.Restart, FaultKind.SlowDisk),
+        ["FrozenLeaders"] = Under(100, 8_000, FaultKind.LeaderMove, FaultKind.FrozenDisk) with { LivesPercent = 90 },
+        ["HangingDisks"] = Under(70, 20_000, FaultKind.HangingDisk),
+        ["HostilePeers"] = Under(40, 500, FaultKind.HostilePeer) with { PeerSecretPercent = 0 },
+        ["HostilePeersWithSecret"] = Under(40, 500, FaultKind.HostilePeer) with { PeerSecretPercent = 100 },
+        ["LeaderLosses"] = WorkloadScope.Clusters with { Added = new() { Losses = 100 } },
+        ["LeaseCheckpoints"] = WorkloadScope.OfCluster(3) with { Added = new() { Checkpoints = 100 } },
+        ["LossesAndMistakes"] = WorkloadScope.OfCluster(3) with { Added = new() { Losses = 100, Mistakes = 100 } },
+        ["MemberChanges"] = WorkloadScope.Clusters with { Added = new() { Members = 100 } },
+        ["Partitions"] = Under(40, 20_000, FaultKind.PeerPartition, FaultKind.PeerDeaf) with { KnowsOnePercent = 75 },
+        ["Pauses"] = Under(100, 16_000, FaultKind.Pause) with { KnowsOnePercent = 75, StepsMax = 20 },
+        ["PowerCuts"] = Under(40, 500, FaultKind.PowerCut),
+        ["SlowMembers"] = Under(40, 20_000, FaultKind.SlowDisk, FaultKind.SlowProcess),
+        ["SlowPromotions"] =
             Under(0, 20_000, FaultKind.LeaderMove, FaultKind.SlowProcess, FaultKind.SlowDisk) with
             {
                 LivesPercent = 90,
             },
-        "RenewWithoutEntry" or "TrustOlderLeader" =>
-            WorkloadScope.OfCluster(3) with { Added = new AdditionShares { Checkpoints = 100 } },
-        "CampaignUnapplied" or "WaitInSilence" =>
-            WorkloadScope.Clusters with { Added = new AdditionShares { Members = 100 } },
-        "KeepStoreAtInstall" or "RewindAtInstall"
-            or "LoseAtInstall" or "PassAtInstall" =>
+        ["Snapshots"] = WithSnapshots(WorkloadScope.Clusters),
+        ["SnapshotsAndCrashes"] = WithSnapshots(Under(40, 500, FaultKind.PowerCut, FaultKind.Restart)),
+        ["SnapshotsAndFailingDisks"] = WithSnapshots(Under(40, 20_000, FaultKind.FailingDisk)),
+        ["SnapshotsAndPartitions"] =
             WithSnapshots(Under(0, 6_000, FaultKind.PeerPartition, FaultKind.PeerDeaf)) with { KnowsOnePercent = 75 },
-        "ForgetFutureAtInstall" =>
+        ["SnapshotsAndRawStreams"] =
             WithSnapshots(Under(0, 20_000, FaultKind.PeerPartition, FaultKind.PeerDeaf)) with
             {
                 KnowsOnePercent = 0,
-                Added = new AdditionShares { Watches = 100 },
+                Added = new() { Watches = 100 },
             },
-        "SaveAhead" or "SkipLeadingTombstone"
-            or "RevisionFromKeys" =>
-            WithSnapshots(Under(40, 500, FaultKind.PowerCut, FaultKind.Restart)),
-        "KeepValueFiles" or "KeepGarbage" or "ForgetDeadBits" => WithSnapshots(WorkloadScope.Clusters),
-        "IgnorePins" or "ShareDeadBits" =>
+        ["SnapshotsAndSlowDisks"] =
             WithSnapshots(Under(40, 20_000, FaultKind.SlowDisk, FaultKind.FrozenDisk, FaultKind.PeerPartition)),
-        "TrustValues" => WithSnapshots(Under(40, 20_000, FaultKind.FailingDisk)),
-        "ApplyUnsynced" =>
-            Under(100, 500, 1, FaultKind.PowerCut, FaultKind.Restart, FaultKind.SlowDisk),
-        "ServeAtLeaderLoss" =>
-            Under(40, 20_000, FaultKind.PeerPartition, FaultKind.PeerDeaf) with { KnowsOnePercent = 75 },
-        "EndAsOldLeader" =>
-            Under(100, 8_000, FaultKind.LeaderMove, FaultKind.FrozenDisk) with { LivesPercent = 90 },
-        "KeepLeaderless" =>
-            WorkloadScope.Clusters with { Added = new AdditionShares { Losses = 100 } },
-        "CountSilent" or "ReuseHealthCheck" =>
-            WorkloadScope.OfCluster(3) with { Added = new AdditionShares { Losses = 100, Mistakes = 100 } },
-        "ListBeforeApplied" =>
-            WorkloadScope.Clusters with { Added = new AdditionShares { Members = 100 } },
-        "MistakeCancel" => new WorkloadScope { Added = new AdditionShares { Cancellations = 100 } },
-        "ShareNever" => new WorkloadScope { Added = new AdditionShares { Probes = 100 } },
-        _ => isOfCluster ? WorkloadScope.Clusters : new WorkloadScope(),
     };
+
+    /// <summary>The scopes of Raft alone: the initial members, 0 for any; and the focus, null for any.</summary>
+    /// <remarks>
+    /// Some bugs need one member: in larger clusters a leader's own disk is always faster than the others' responses.
+    /// </remarks>
+    public static IReadOnlyDictionary<string, (int Members, RaftFocus? Focus)> OfRaft { get; } =
+        new Dictionary<string, (int, RaftFocus?)>(
+            Enum.GetValues<RaftFocus>().Select(static focus => KeyValuePair.Create($"{focus}", (0, (RaftFocus?)focus))))
+        {
+            [""] = (0, null),
+            ["OneMember"] = (1, null),
+            ["MembersFromOne"] = (1, RaftFocus.Members),
+        };
+
+    /// <summary>The names of the scopes of a search, without the default.</summary>
+    public static IReadOnlyList<string> NamesOf(Setup setup)
+    {
+        var names = setup switch
+        {
+            Setup.Server => OfServer.Keys,
+            Setup.Clusters => OfClusters.Keys,
+            Setup.Raft => OfRaft.Keys,
+            Setup.Recipes => Enum.GetNames<RecipeKind>(),
+            _ => [],
+        };
+        return [.. names.Where(static name => name.Length > 0).Order(StringComparer.Ordinal)];
+    }
 
     /// <summary>
     /// Makes members snapshot often and keep few log entries, so that a lagging follower is sent a snapshot.

@@ -3,75 +3,35 @@ using Vigil.Sim.Harness.Suites.Raft;
 
 namespace Vigil.Sim.Harness.Mutation;
 
-/// <summary>A mutant of Raft, and the law that must detect it.</summary>
-/// <param name="Name">The name on the command line.</param>
-/// <param name="Law">The law that must detect it.</param>
-/// <param name="IsOfNode">Whether it is a patch of the nodes, and not a fault of their caller.</param>
-internal sealed record RaftMutantCase(string Name, RaftLaw Law, bool IsOfNode = true)
+/// <summary>A case of <see cref="Setup.Raft"/>, in the terms of that search.</summary>
+/// <param name="Case">The case.</param>
+internal sealed record RaftMutantCase(MutantCase Case)
 {
-    /// <summary>How reads confirm leadership. Lease-based reads are a fault when clocks drift.</summary>
-    public ReadMode ReadMode { get; init; }
-
-    /// <summary>The number of initial members needed to detect it; 0 for any.</summary>
-    /// <remarks>
-    /// In larger clusters of this simulation, a leader's own disk is always faster than the responses of the others.
-    /// </remarks>
-    public int Members { get; init; }
-
-    /// <summary>The focus that makes executions detect it quickly; null for any.</summary>
-    public RaftFocus? Focus { get; init; }
-
     /// <summary>All cases.</summary>
-    public static IReadOnlyList<RaftMutantCase> All { get; } =
-    [
-        new("VoteTwice", RaftLaw.ElectionSafety),
-        new("ForgetVote", RaftLaw.TermMonotonic),
-        new("VoteUnsynced", RaftLaw.NothingAcknowledgedLost),
-        new("SkipUpToDate", RaftLaw.LeaderCompleteness),
-        new("CommitOldTerm", RaftLaw.LeaderCompleteness) { Focus = RaftFocus.Rivals },
-        new("CountUnsynced", RaftLaw.LeaderCompleteness) { Members = 1 },
-        new("AckUnsynced", RaftLaw.NothingAcknowledgedLost) { Focus = RaftFocus.Logs },
-        new("KeepConflicts", RaftLaw.StateMachineSafety),
-        new("SkipMatch", RaftLaw.LogMatching),
-        new("ReadUnconfirmed", RaftLaw.LinearizableReads) { Focus = RaftFocus.Reads },
-        new("ReadBeforeTerm", RaftLaw.LinearizableReads) { Focus = RaftFocus.Reads },
-        new("ChangeTwice", RaftLaw.LeaderCompleteness) { Focus = RaftFocus.Members },
-        new("CommitUnmatched", RaftLaw.StateMachineSafety),
-        new("TakeOldTerm", RaftLaw.TermMonotonic),
-        new("InstallOld", RaftLaw.StateMachineSafety) { Focus = RaftFocus.Snapshots },
-        new("ForgetLostSnapshot", RaftLaw.Convergence) { Focus = RaftFocus.Snapshots },
-        new("CommitUnwritten", RaftLaw.StateMachineSafety) { Focus = RaftFocus.Logs },
-        new("TrustOldCommit", RaftLaw.LeaderCompleteness) { Members = 1, Focus = RaftFocus.Members },
-        new("CountLearners", RaftLaw.LeaderCompleteness) { Focus = RaftFocus.Members },
-        new("PreVoteThisTerm", RaftLaw.Convergence),
-        new("ConfirmLaterReads", RaftLaw.LinearizableReads) { Focus = RaftFocus.Reads },
-        new("NeverAbortTransfer", RaftLaw.Convergence),
-        new("LearnNothingFromVotes", RaftLaw.Convergence) { Members = 1, Focus = RaftFocus.Members },
-        new("CampaignUnapplied", RaftLaw.InvariantHeld) { Focus = RaftFocus.Handovers },
-        new("ApplyUnsynced", RaftLaw.LeaderCompleteness) { Members = 1 },
-        new("CommitByAll", RaftLaw.Available),
-        new("LeaseUnderDrift", RaftLaw.LinearizableReads, IsOfNode: false) { ReadMode = ReadMode.Lease },
-        new("NumberReadsFromOne", RaftLaw.LinearizableReads, IsOfNode: false)
-        {
-            NumbersReadsFromOne = true,
-            Focus = RaftFocus.LateReads,
-        },
-    ];
+    public static IEnumerable<RaftMutantCase> All =>
+        DeliberateBugs.Cases.Where(static one => one.Setup == Setup.Raft).Select(static one => new RaftMutantCase(one));
 
-    /// <inheritdoc cref="RaftScope.NumbersReadsFromOne"/>
-    public bool NumbersReadsFromOne { get; init; }
+    /// <summary>The name on the command line.</summary>
+    public string Name => Case.Name;
+
+    /// <summary>The law that must detect it.</summary>
+    public RaftLaw Law => RaftLaw.All.First(law => law.Name == Case.Laws[0]);
+
+    /// <summary>Whether it is a patch of the nodes, and not a fault of their caller.</summary>
+    public bool IsOfNode => Case.Option == BugOption.None;
 
     /// <summary>The scope in which to search for it.</summary>
+    /// <param name="members">The initial number of nodes, unless the bug needs another one.</param>
     public RaftScope Scope(int members) => new()
     {
-        Members = Members > 0 ? Members : members,
+        Members = MutantScopes.OfRaft[Case.Scope].Members is > 0 and var needed ? needed : members,
         Mutant = IsOfNode ? Name : "",
-        ReadMode = ReadMode,
-        Focus = Focus,
-        NumbersReadsFromOne = NumbersReadsFromOne,
+        ReadMode = Case.Option == BugOption.LeaseReads ? ReadMode.Lease : ReadMode.Safe,
+        Focus = MutantScopes.OfRaft[Case.Scope].Focus,
+        NumbersReadsFromOne = Case.Option == BugOption.ReadsFromOne,
     };
 
     /// <summary>Finds a case by name; null when there is none.</summary>
-    public static RaftMutantCase? Find(string name) =>
-        All.FirstOrDefault(mutant => string.Equals(mutant.Name, name, StringComparison.OrdinalIgnoreCase));
+    public static RaftMutantCase? Find(string name) => name.Length == 0 ? null
+        : All.FirstOrDefault(mutant => string.Equals(mutant.Name, name, StringComparison.OrdinalIgnoreCase));
 }

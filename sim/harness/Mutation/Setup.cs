@@ -1,6 +1,6 @@
 namespace Vigil.Sim.Harness.Mutation;
 
-/// <summary>What is run to find out whether a source mutant is detected.</summary>
+/// <summary>What is run to find out whether a mutant is detected.</summary>
 internal enum Setup
 {
     /// <summary>A single in-memory server, with clients and faults.</summary>

@@ -87,7 +87,7 @@ internal sealed record Schedule
     /// <exception cref="InvalidOperationException">This build does not have the mutant.</exception>
     internal ExecutionReport Run(IChooser chooser, MessageLog? log = null)
     {
-        var mutants = Mutants.Find(Mutant)
+        var mutants = ActiveMutant.Find(Mutant)
             ?? throw new InvalidOperationException($"This build has no mutant {Mutant}.");
         return Execution.Run(Workload, new ChoiceStream(chooser), mutants, log);
     }

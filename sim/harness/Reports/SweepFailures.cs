@@ -14,13 +14,13 @@ internal static class SweepFailures
     /// Shrinking was canceled. No partial result is returned, because it would depend on timing.
     /// </exception>
     public static ExecutionReport Shrink(
-        ExecutionReport failure, Mutants mutants, int executionsMax, CancellationToken stop = default) =>
+        ExecutionReport failure, ActiveMutant mutants, int executionsMax, CancellationToken stop = default) =>
         Shrink(failure, mutants, new ShrinkLimits { ExecutionsMax = executionsMax, Stop = stop }).Smallest;
 
     /// <summary>Shrinks an execution while the first law that it broke stays broken.</summary>
     /// <returns>The smallest failing execution found, and whether every smaller variant of it was tried.</returns>
     public static (ExecutionReport Smallest, bool IsMinimal) Shrink(
-        ExecutionReport failure, Mutants mutants, ShrinkLimits limits, Action<ExecutionReport>? onSmaller = null)
+        ExecutionReport failure, ActiveMutant mutants, ShrinkLimits limits, Action<ExecutionReport>? onSmaller = null)
     {
         var shrinker = new Shrinker<ExecutionReport>(failure with { Choices = failure.ScheduleChoices }, Fails, limits)
         {

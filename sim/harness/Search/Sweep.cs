@@ -26,7 +26,7 @@ internal static class Sweep
     public static SweepResult Run(
         SweepOptions options, TimeProvider time, Action<int>? onProgress = null, IWorkers? workers = null)
     {
-        var mutants = Mutants.Find(options.Mutant)
+        var mutants = ActiveMutant.Find(options.Mutant)
             ?? throw new ArgumentException($"There is no mutant {options.Mutant}.", nameof(options));
         var (counts, coverage) = (default(SweepCounts), new CoverageCounts());
         var (behaviours, situations) = (new SpeciesCounts(), new SpeciesCounts());
@@ -63,14 +63,14 @@ internal static class Sweep
         };
 
     /// <summary>Runs one execution. The workload is drawn first, from the same chooser.</summary>
-    internal static ExecutionReport Execute(IChooser chooser, SweepOptions options, Mutants mutants) =>
+    internal static ExecutionReport Execute(IChooser chooser, SweepOptions options, ActiveMutant mutants) =>
         Execute(new ChoiceStream(chooser), options, mutants, trace: null, seed: null);
 
     /// <summary>Runs the execution at an index of the sweep, and repeats some of them to check determinism.</summary>
     /// <exception cref="NotDeterministicException">It was run twice with different results.</exception>
     /// <exception cref="ExecutionFailedException">It ended with an exception.</exception>
     internal static ExecutionReport Execute(
-        IChooser chooser, SweepOptions options, Mutants mutants, ulong seed, long place)
+        IChooser chooser, SweepOptions options, ActiveMutant mutants, ulong seed, long place)
     {
         try
         {
@@ -88,7 +88,7 @@ internal static class Sweep
     }
 
     private static ExecutionReport Execute(
-        ChoiceStream choices, SweepOptions options, Mutants mutants, StepTrace? trace, ulong? seed)
+        ChoiceStream choices, SweepOptions options, ActiveMutant mutants, StepTrace? trace, ulong? seed)
     {
         var workload = options.Workload ?? WorkloadGenerator.Draw(choices, options.Scope);
         return Execution.Run(workload, choices, mutants, log: null, trace, seed);

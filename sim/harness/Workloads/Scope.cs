@@ -73,7 +73,7 @@ public sealed record Scope(string Name, string About, Workload Workload, IReadOn
 
     /// <summary>Runs one execution of the scope with the given mutants.</summary>
     /// <returns>Its equivalence class, and the failure; null for none.</returns>
-    internal (ulong Class, string? Failure) Run(ChoiceStream choices, Mutants mutants)
+    internal (ulong Class, string? Failure) Run(ChoiceStream choices, ActiveMutant mutants)
     {
         var report = Execution.Run(Workload, choices, mutants);
         return (report.Class, report.Holds ? null : report.Violations[0].ToString());

@@ -1,4 +1,4 @@
-using Vigil.Sim.Harness.Mutation.Museum;
+using Vigil.Sim.Harness.Mutation;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Museum;

@@ -88,7 +88,7 @@ internal sealed record ClusterPlan(
     };
 
     public static ClusterPlan Of(
-        WorldOptions world, Mutants mutants, Action<string, Exception> onFailure, Action<Law, string> onBroken)
+        WorldOptions world, ActiveMutant mutants, Action<string, Exception> onFailure, Action<Law, string> onBroken)
     {
         var ticks = world.HasShortTicks
             ? new NodeOptions()

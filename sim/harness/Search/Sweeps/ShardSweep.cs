@@ -35,7 +35,7 @@ internal static class ShardSweep
                 "With Coyote's Q-learning an execution depends on those before it.", nameof(part));
         }
 
-        var mutants = Mutants.Find(plan.Mutant)
+        var mutants = ActiveMutant.Find(plan.Mutant)
             ?? throw new ArgumentException($"There is no mutant {plan.Mutant}.", nameof(part));
         var options = new SweepOptions { Strategy = plan.Strategy, Scope = plan.Scope };
         var continues = true;
@@ -69,7 +69,7 @@ internal static class ShardSweep
         }
     }
 
-    private static ExecutionReport? Shrink(ExecutionReport report, Mutants mutants, CancellationToken stop)
+    private static ExecutionReport? Shrink(ExecutionReport report, ActiveMutant mutants, CancellationToken stop)
     {
         try
         {

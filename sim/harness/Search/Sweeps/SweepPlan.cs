@@ -24,7 +24,8 @@ public sealed record SweepPlan(
     public IReadOnlyList<int> Members { get; init; } = [];
 
     /// <summary>The limits for the workloads that are drawn.</summary>
-    internal WorkloadScope Scope => Members.Count > 0 ? WorkloadScope.OfCluster(Members) : Mutants.ScopeFor(Mutant);
+    internal WorkloadScope Scope =>
+        Members.Count > 0 ? WorkloadScope.OfCluster(Members) : DeliberateBugs.ScopeFor(Mutant);
 
     /// <summary>The number of executions after which a strategy that learns restarts from scratch.</summary>
     public const int LearningBlock = 100;

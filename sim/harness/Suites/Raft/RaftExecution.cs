@@ -43,7 +43,7 @@ internal static class RaftExecution
     /// <param name="scope">The size and settings of the cluster.</param>
     public static RaftReport Run(ChoiceStream choices, RaftScope scope)
     {
-        using var bug = new Mutants(scope.Mutant).SwitchOn();
+        using var bug = new ActiveMutant(scope.Mutant).SwitchOn();
         return new RaftWorld(choices, scope).Run();
     }
 }

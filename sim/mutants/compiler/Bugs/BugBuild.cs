@@ -87,5 +87,5 @@ internal static class BugBuild
                 .Select(static one => "[assembly: System.Runtime.CompilerServices.InternalsVisibleTo("
                     + $"\"{one.ConstructorArguments[0].Value}\")]\n"))
                 + $"[assembly: System.Reflection.AssemblyVersion(\"{assembly.Identity.Version}\")]\n"
-            : throw new InvalidOperationException($"{original.Display} is no assembly.");
+            : throw new InvalidOperationException($"{original.Display} is not an assembly.");
 }

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Vigil.Sim.Mutation.Bugs;
 
-/// <summary>A deliberate bug: a patch in the unified format, below a line that says what is wrong.</summary>
+/// <summary>A deliberate bug: a patch in the unified format, below a header that the harness reads.</summary>
 /// <param name="Name">The name of the patch's file, by which the bug is switched on.</param>
 /// <param name="Files">The parts of the patch, by the path of the patched file.</param>
 internal sealed partial record BugPatch(string Name, IReadOnlyDictionary<string, string> Files)

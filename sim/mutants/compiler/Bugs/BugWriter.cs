@@ -178,7 +178,7 @@ internal sealed class BugWriter
 
     private MemberDeclarationSyntax Parse(string text) =>
         SyntaxFactory.ParseMemberDeclaration(text, options: _parsing)
-        ?? throw new FormatException($"This is no member, in {_path}: {text}");
+        ?? throw new FormatException($"{_path}: not a member declaration: {text}");
 
     private static Dictionary<string, MemberDeclarationSyntax> Members(SyntaxNode root) => root.DescendantNodes()
         .OfType<MemberDeclarationSyntax>()

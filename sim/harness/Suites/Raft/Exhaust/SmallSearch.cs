@@ -21,7 +21,7 @@ internal static class SmallSearch
         Action<long>? onState = null,
         bool reduces = true)
     {
-        using var bug = new Mutants(mutant?.Name).SwitchOn();
+        using var bug = new ActiveMutant(mutant?.Name).SwitchOn();
         var before = 0L;
         return Each(scope, script =>
         {
@@ -46,7 +46,7 @@ internal static class SmallSearch
         int executionsMax = int.MaxValue,
         Action<long>? onExecution = null)
     {
-        using var bug = new Mutants(mutant?.Name).SwitchOn();
+        using var bug = new ActiveMutant(mutant?.Name).SwitchOn();
         var before = 0L;
         return Each(scope, script =>
         {

@@ -1,0 +1,43 @@
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Mutation.Etcd;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Sim.Museum;
+
+/// <summary>The headers that describe the deliberate bugs, and the bugs of etcd among them.</summary>
+public sealed class BugHeaderTests
+{
+    [Theory]
+    [InlineData("--- a/file", "1: No Search or Test")]
+    [InlineData("Search Server", "3: 'Search Server' is not of the form")]
+    [InlineData("Search: Moon", "3: There is no 'Moon' here. Choose one of: Server,")]
+    [InlineData("Search: Server", "3: This paragraph has no Laws")]
+    [InlineData("Search: Server\nLaws: Unique,\n  Unike", "4: There is no 'Unike'")]
+    [InlineData("Search: Server\nScope: Pauses\nLaws: Unique", "4: There is no 'Pauses'")]
+    [InlineData("Search: Server\nLaws: Unique\nLaws: Atomic", "5: Laws occurs twice")]
+    [InlineData("Search: Locks\nLaws: Unique", "4: There is no 'Laws'")]
+    [InlineData("Search: Locks\n\nSearch: Locks", "5: The bug already has a search")]
+    [InlineData("Search: Locks\n\nEtcd: 1", "5: Etcd may occur once, after a search of Server")]
+    public void An_invalid_header_is_refused_with_its_file_and_line(string fields, string error) => Assert.StartsWith(
+        $"Bug.patch:{error}",
+        Assert.Throws<FormatException>(() => BugHeader.Parse("Bug.patch", $"What is wrong.\n\n{fields}\n")).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void The_docs_list_each_bug_of_etcd_once()
+    {
+        var rows = File.ReadLines(Path.Combine(Repository.Root, "docs", "etcd-bugs.md"))
+            .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
+            .Select(line => line.Split('|', StringSplitOptions.TrimEntries)).ToArray();
+        Assert.Distinct(KnownEtcdBugs.All.Select(bug => bug.Key).Concat(Impossible.All.Select(bug => bug.Key)));
+        Assert.Equal(KnownEtcdBugs.All.Select(bug => $"`{bug.Key}`"), rows.Select(cells => cells[1]));
+        Assert.All(
+            KnownEtcdBugs.All.Zip(rows),
+            row => Assert.Contains(row.First.Title, row.Second[2], StringComparison.Ordinal));
+        Assert.All(
+            rows.SelectMany(cells => cells[4].Split(", ")),
+            law => Assert.Contains(law, Law.All.Select(one => one.Name)));
+    }
+}
