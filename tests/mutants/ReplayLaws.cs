@@ -55,7 +55,7 @@ public sealed class ReplayLaws
         var first = SimProcessRun.Run("replay", file.Path);
         var second = SimProcessRun.Run("replay", file.Path);
         Assert.Equal(1, first.ExitCode);
-        Assert.Contains($"BROKEN  {report.Violations[0].Law}", first.Output, StringComparison.Ordinal);
+        Assert.Contains($"BROKEN    {report.Violations[0].Law}", first.Output, StringComparison.Ordinal);
         Assert.Equal(first.Output, second.Output);
     }
 

@@ -25,7 +25,7 @@ public sealed class TestCodeTests
         Assert.NotNull(result.Failure);
         var schedule = Schedule.Of(result.Failure, mutant, result.FailureSeed, nameof(Strategy.Random));
         var failure = Assert.Throws<TargetInvocationException>(() => Run(TestCode.Write(schedule)));
-        Assert.Contains($"BROKEN  {schedule.Law}", failure.InnerException?.Message, StringComparison.Ordinal);
+        Assert.Contains($"BROKEN    {schedule.Law}", failure.InnerException?.Message, StringComparison.Ordinal);
         Run(TestCode.Write(schedule with { Mutant = "" }));
     }
 

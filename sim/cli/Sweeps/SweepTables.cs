@@ -68,7 +68,7 @@ internal static class SweepTables
         var swept = string.Create(
             CultureInfo.InvariantCulture,
             $"{answer.Counts.Executions:n0} executions ({plan.Strategy}, from seed 0x{plan.FirstSeed:x}), "
-            + $"{answer.Behaviours.Count:n0} behaviours, {answer.Elapsed.TotalSeconds:n1} s");
+            + $"{answer.Behaviours.Seen:n0} behaviours, {answer.Elapsed.TotalSeconds:n1} s");
         if (answer.BrokenCount == 0)
         {
             Console.WriteLine($"All laws held in {swept}.");

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Vigil.Core;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Determinism;
@@ -14,7 +15,6 @@ using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Harness.Clusters;
 
@@ -122,15 +122,25 @@ internal sealed class Execution
     {
         using var bug = mutants.SwitchOn();
 
-        // The history is judged as a whole, so nothing ends the execution early. Saved schedules name the driver.
-        var story = log is null ? null : new TraceRecorder { Messages = log };
-        var world = new SimWorld(new Scheduler(choices), "driver", new LinkOptions(), story, static _ => { });
-        var execution = new Execution(world, workload, mutants, log, trace);
-        Watchdog.Watch(world.Scheduler, seed);
-        if (!world.Scheduler.Run(world.Test.Spawn("driver", execution.DriveAsync), execution._times.StepsMax))
+        // Saved schedules name the driver.
+        var bounds = new TestBounds(new LinkOptions(), PhaseTimes.Of(workload).StepsMax, int.MaxValue);
+        var test = new TestExecution(
+            choices, bounds, log is null ? null : new TraceRecorder { Messages = log }, "driver");
+        var execution = new Execution(test.World, workload, mutants, log, trace);
+        switch (test.Run(_ => execution.DriveAsync(), seed))
         {
-            var waiting = execution.DescribeWaiting();
-            execution.Fail(Law.Convergence, $"The execution did not end. Still waiting: {waiting}.");
+            case { Key: Broken.Deadlock or Broken.StepLimit }:
+                var waiting = execution.DescribeWaiting();
+                execution.Fail(Law.Convergence, $"The execution did not end. Still waiting: {waiting}.");
+                break;
+            case { Exception: OutOfMemoryException failure }:
+                ExceptionDispatchInfo.Throw(failure);
+                break;
+            case { } broken:
+                execution.Fail(Law.InvariantHeld, broken.Message);
+                break;
+            default:
+                break;
         }
 
         return execution.Judge();
@@ -138,7 +148,7 @@ internal sealed class Execution
 
     /// <summary>
     /// Draws a workload and runs it as a test of <see cref="Simulation"/>, which also notices exceptions that nobody
-    /// awaits, and code that leaves the simulation.
+    /// awaits.
     /// </summary>
     public static async Task RunAsync(SimWorld world, WorkloadScope scope)
     {
@@ -202,7 +212,23 @@ internal sealed class Execution
         return digest;
     }
 
+    /// <remarks>The history is judged as a whole, so a violation does not end the execution.</remarks>
     private async Task DriveAsync()
+    {
+        try
+        {
+            await InjectAsync();
+            await ConvergeAsync();
+            await EndAsync();
+        }
+        catch (Exception failure)
+        {
+            Failed(_driver.Name, failure);
+        }
+    }
+
+    /// <summary>Injects the faults while the clients run their scripts.</summary>
+    private async Task InjectAsync()
     {
         using var stopFaults = new CancellationTokenSource();
         var faults = _workload.Faults.Count == 0
@@ -219,9 +245,6 @@ internal sealed class Execution
             _choices.Freeze();
             _class = _scheduler.Causality.Class;
         }
-
-        await ConvergeAsync();
-        await EndAsync();
     }
 
     /// <summary>Heals all faults, then waits until every watch has delivered everything.</summary>

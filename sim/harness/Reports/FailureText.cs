@@ -1,7 +1,6 @@
-using System.Globalization;
-using System.Text;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Workloads;
+using static Vigil.Sim.Testing.FailureSections;
 
 namespace Vigil.Sim.Harness.Reports;
 
@@ -9,7 +8,6 @@ namespace Vigil.Sim.Harness.Reports;
 internal static class FailureText
 {
     private const int ViolationsMax = 5;
-    private const int LinesMax = 120;
 
     /// <summary>The simulator as an installed tool.</summary>
     private const string Program = "vigil-sim";
@@ -23,49 +21,19 @@ internal static class FailureText
     public static string Write(
         ExecutionReport report, Schedule schedule, int from, string? path, string program = Program)
     {
-        var text = new StringBuilder();
-        var violations = report.Violations.GroupBy(violation => (violation.Law.Name, violation.Message));
-        foreach (var alike in violations.Take(ViolationsMax))
-        {
-            var times = alike.Count() > 1 ? $" ({alike.Count()} times)" : "";
-            text.AppendLine(CultureInfo.InvariantCulture, $"BROKEN  {alike.Key.Name}: {alike.First().Law.Guarantee}");
-            text.AppendLine(CultureInfo.InvariantCulture, $"        {alike.Key.Message}{times}");
-        }
-
-        text.AppendLine();
-        text.AppendLine(CultureInfo.InvariantCulture, $"seed      0x{schedule.Seed:x} ({schedule.Strategy})");
-        if (schedule.Mutant.Length > 0)
-        {
-            text.AppendLine(CultureInfo.InvariantCulture, $"mutant    {schedule.Mutant}");
-        }
-
-        text.AppendLine(
-            CultureInfo.InvariantCulture,
-            $"shrunk    from {from} steps to {report.Workload.Size}, {schedule.Choices.Count} choices");
+        var broken = report.Violations.CountBy(violation => (violation.Law, violation.Message)).Take(ViolationsMax)
+            .Select(alike => $"{alike.Key.Law.Name}: {alike.Key.Law.Guarantee}\n{alike.Key.Message}"
+                + (alike.Value > 1 ? $" ({alike.Value} times)" : ""));
 
         // Shrinking resets the settings that the failure does not need, so those that are left often are its cause.
-        if (CSharpLiteral.Changes(report.Workload.World, new WorldOptions()) is [_, ..] settings)
-        {
-            text.AppendLine(CultureInfo.InvariantCulture, $"settings  {string.Join(", ", settings)}");
-        }
-
-        text.AppendLine("story");
-        var story = HistoryTrace.Write(report);
-        foreach (var line in story.Take(LinesMax))
-        {
-            text.Append("  ").AppendLine(line);
-        }
-
-        if (story.Count > LinesMax)
-        {
-            text.AppendLine(CultureInfo.InvariantCulture, $"    … and {story.Count - LinesMax} more lines");
-        }
-
-        text.AppendLine();
-        text.AppendLine(path is null
-            ? "the schedule file could not be written"
-            : "replay    " + CommandFor(path, program));
-        return text.ToString();
+        return Head(broken, schedule.Seed, schedule.Strategy)
+            + Section("mutant", schedule.Mutant)
+            + Section("shrunk", $"from {from} steps to {report.Workload.Size}, {schedule.Choices.Count} choices")
+            + Section("settings", string.Join(", ", CSharpLiteral.Changes(report.Workload.World, new WorldOptions())))
+            + Trace([.. HistoryTrace.Lines(report).Select(line => ($"{line.Who,-9} {line.What}", line.IsMarked))])
+            + (path is null
+                ? "the schedule file could not be written\n"
+                : Section("replay", CommandFor(path, program)));
     }
 
     /// <summary>The command that replays a schedule file.</summary>

@@ -1,12 +1,10 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Search.Coyote;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Strategies.Estimates;
 
 namespace Vigil.Sim.Harness.Search;
 
@@ -28,29 +26,20 @@ internal static class Sweep
     {
         var mutants = ActiveMutant.Find(options.Mutant)
             ?? throw new ArgumentException($"There is no mutant {options.Mutant}.", nameof(options));
-        var (counts, coverage) = (default(SweepCounts), new CoverageCounts());
-        var (behaviours, situations) = (new SpeciesCounts(), new SpeciesCounts());
-        (ExecutionReport? Report, ulong Seed) failure = default;
+        var result = new SweepResult();
         var loop = LoopOf(options, time) with { Workers = workers, OnProgress = onProgress };
-        var elapsed = loop.Run((chooser, seed, place) => Execute(chooser, options, mutants, seed, place), Add);
-        return new SweepResult(counts, elapsed, coverage, failure.Report, failure.Seed)
-        {
-            Behaviours = behaviours,
-            Situations = situations,
-        };
+        result.Elapsed = loop.Run((chooser, seed, place) => Execute(chooser, options, mutants, seed, place), Add);
+        return result;
 
         bool Add(ExecutionReport report, ulong seed)
         {
-            counts = counts.Plus(SweepCounts.Of(report));
-            coverage.Add(report.Coverage);
-            behaviours.Add(report.Class);
-            situations.Add(report.Situation);
+            result.Add(report, failure: null);
             if (report.Violations.Any(one => options.Laws.Count == 0 || options.Laws.Contains(one.Law.Name)))
             {
-                failure = (report, seed);
+                (result.Failure, result.FailureSeed) = (report, seed);
             }
 
-            return failure.Report is null;
+            return result.Failure is null;
         }
     }
 

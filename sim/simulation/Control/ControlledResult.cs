@@ -1,7 +1,7 @@
 using System.Globalization;
 using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Reports;
 using Vigil.Sim.Control.Workers;
+using static Vigil.Sim.Testing.FailureSections;
 
 namespace Vigil.Sim.Control;
 
@@ -78,14 +78,14 @@ internal sealed record ControlledFailure(WorkerFailure Found, string? Doubt)
     /// <param name="again">The commands that replay it.</param>
     public string Tell(string page, params IEnumerable<string> again) =>
         Text
-        + FailureReport.Section("shrunk", Found.IsCutShort ? "until its time was up: --shrink-seconds gives more" : "")
-        + FailureReport.Section(
+        + Section("shrunk", Found.IsCutShort ? "until its time was up: --shrink-seconds gives more" : "")
+        + Section(
             "fresh",
             Doubt is not null
                 ? $"not the same in a new process: {Doubt}. Some state outlives an execution, such as a static "
                     + "field or a file. ResetsStatics, or --reset-statics, resets static fields each time."
                 : Found.FailsAlways ? "the test fails under every schedule that was tried, and without the search too"
                 : "the failure is the same in a new process")
-        + FailureReport.Section("page", page)
-        + FailureReport.Section("replay", string.Join('\n', again)).TrimEnd();
+        + Section("page", page)
+        + Section("replay", string.Join('\n', again)).TrimEnd();
 }

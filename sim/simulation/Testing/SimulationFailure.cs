@@ -1,15 +1,16 @@
 using System.Globalization;
-using System.Text;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Explain;
+using static Vigil.Sim.Testing.FailureSections;
 
 namespace Vigil.Sim.Testing;
 
 /// <summary>A failing execution, after shrinking.</summary>
 public sealed record SimulationFailure
 {
-    private const int LinesMax = 120;
-    private const int FirstLines = 20;
+    private const string Unstable =
+        "The same choices led to another execution, so this failure can't be replayed. The\n"
+        + "test depends on a real clock, thread or random number, or on static state.";
 
     /// <summary>What went wrong.</summary>
     public required string Message { get; init; }
@@ -49,39 +50,13 @@ public sealed record SimulationFailure
     /// <summary>The whole failure as text, with numbered lines of the story.</summary>
     public override string ToString()
     {
-        var text = new StringBuilder();
-        text.AppendLine(CultureInfo.InvariantCulture, $"BROKEN    {Message}");
-        text.AppendLine();
-        text.AppendLine(CultureInfo.InvariantCulture, $"seed      0x{Seed:x} ({Schedule.Strategy})");
-        if (!IsDeterministic)
-        {
-            text.AppendLine(
-                "unstable  The same choices led to another execution, so this failure can't be replayed. The");
-            text.AppendLine(
-                "          test depends on a real clock, thread or random number, or on static state.");
-        }
-
-        var live = Schedule.Choices.Count(static choice => choice.Value > 0);
-        text.AppendLine(
-            CultureInfo.InvariantCulture,
-            $"shrunk    from {ChoicesFound} choices to {Schedule.Choices.Count}; {live} differ from the default");
-        text.AppendLine("story");
-        for (var i = 0; i < Lines.Count; i++)
-        {
-            // The end of a long story is what leads to the failure.
-            if (i == FirstLines && Lines.Count > LinesMax)
-            {
-                text.AppendLine(CultureInfo.InvariantCulture, $"         … {Lines.Count - LinesMax} more lines");
-                i += Lines.Count - LinesMax;
-            }
-
-            var mark = i == Lines.Count - 1 ? '>' : ' ';
-            text.AppendLine(CultureInfo.InvariantCulture, $"  {mark} {i + 1,3}  {Lines[i]}");
-        }
-
-        text.AppendLine();
-        text.AppendLine(Again);
-        return text.ToString();
+        var changed = Schedule.Choices.Count(static choice => choice.Value > 0);
+        return Head([Message], Seed, Schedule.Strategy)
+            + Section("unstable", IsDeterministic ? "" : Unstable)
+            + Section(
+                "shrunk", $"from {ChoicesFound} choices to {Schedule.Choices.Count}; {changed} differ from the default")
+            + Trace([.. Lines.Select((line, i) => ($"{line}", i == Lines.Count - 1))])
+            + Section("replay", Again);
     }
 
     /// <summary>True when the seed alone determines the original execution.</summary>
@@ -106,12 +81,12 @@ public sealed record SimulationFailure
         {
             if (!IsDeterministic)
             {
-                return "replay    not possible; see unstable";
+                return "not possible; see unstable";
             }
 
             if (Commands.Count > 0)
             {
-                return $"replay    {string.Join("\n          ", Commands)}";
+                return string.Join('\n', Commands);
             }
 
             var bySeed = FollowsFromSeed
@@ -119,7 +94,7 @@ public sealed record SimulationFailure
                     CultureInfo.InvariantCulture,
                     $"Simulation.Run(0x{Seed:x}, options, test) for the original failure; ")
                 : "";
-            return $"replay    {bySeed}Simulation.Replay(failure.Schedule, test) for this one";
+            return $"{bySeed}Simulation.Replay(failure.Schedule, test) for this one";
         }
     }
 }

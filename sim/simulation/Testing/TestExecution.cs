@@ -2,32 +2,51 @@ using System.Diagnostics;
 using System.Globalization;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Strategies.Exhaust;
 using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Testing;
 
-/// <summary>One execution of a test.</summary>
+/// <summary>Drives one execution, of a user's test or of a sweep, until it ends or something breaks.</summary>
 internal sealed class TestExecution
 {
     /// <summary>The name of the test's own process, and of its first task.</summary>
     public const string Name = "test";
 
     private readonly TaskCompletionSource _over = new();
-    private readonly WatchingChooser _chooser;
-    private readonly ChoiceStream _choices;
     private readonly Scheduler _scheduler;
-    private readonly SimWorld _world;
-    private readonly Findings _findings = new();
+    private readonly int _stepsMax;
+    private readonly Findings _findings;
+    private readonly DivergenceChooser? _replay;
     private Broken? _broken;
 
-    private TestExecution(IChooser chooser, TestBounds bounds, TraceRecorder? trace)
+    /// <summary>
+    /// Prepares an execution whose caller sets up the world and judges it. A diverged replay throws, and unobserved
+    /// exceptions are not looked for.
+    /// </summary>
+    /// <param name="choices">Makes the choices; some may have been made already.</param>
+    /// <param name="bounds">The behavior of the network, and the limits on steps.</param>
+    /// <param name="trace">Records the trace; null for no recording.</param>
+    /// <param name="name">The name of the test's own process, and of its first task.</param>
+    public TestExecution(ChoiceStream choices, TestBounds bounds, TraceRecorder? trace, string name)
+        : this(choices, bounds, trace, name, replay: null)
     {
-        _chooser = new WatchingChooser(chooser, AfterStep);
-        _choices = new ChoiceStream(_chooser);
-        _scheduler = new Scheduler(_choices) { StepsAtOneTimeMax = bounds.StepsAtOneTimeMax };
-        _world = new SimWorld(_scheduler, Name, bounds.Link, trace, Break);
+    }
+
+    private TestExecution(
+        ChoiceStream choices, TestBounds bounds, TraceRecorder? trace, string name, DivergenceChooser? replay)
+    {
+        _replay = replay;
+        _stepsMax = bounds.StepsMax;
+        _findings = new Findings(tracksExceptions: replay is not null);
+        _scheduler = new Scheduler(choices) { StepsAtOneTimeMax = bounds.StepsAtOneTimeMax };
+        World = new SimWorld(_scheduler, name, bounds.Link, trace, Break);
+        choices.OnTaken = AfterStep;
         Scheduler.Threads?.OnTrace = trace is null ? null : trace.Add;
     }
+
+    /// <summary>The world in which the test runs.</summary>
+    public SimWorld World { get; }
 
     /// <summary>Runs a test once.</summary>
     /// <param name="test">The test.</param>
@@ -47,16 +66,19 @@ internal sealed class TestExecution
         bool settles = false,
         ulong? seed = null)
     {
-        var execution = new TestExecution(chooser, bounds, trace);
-        Watchdog.Watch(execution._scheduler, seed);
-        execution._findings.Run(execution._scheduler, () => execution.Run(test, bounds.StepsMax));
+        var replay = new DivergenceChooser(chooser);
+        var choices = new ChoiceStream(replay);
+        var execution = new TestExecution(choices, bounds, trace, Name, replay);
+        execution.Run(test, seed);
+        choices.Note((ulong)execution._scheduler.Now.Ticks);
+        choices.Note((ulong)execution._scheduler.Steps);
         if (settles)
         {
             execution.Settle();
         }
 
         var broken = execution._broken;
-        var lines = trace?.Lines(execution._world.Network) ?? [];
+        var lines = trace?.Lines(execution.World.Network) ?? [];
         if (trace is not null && broken is not null)
         {
             lines = [.. lines, TraceLine.OfBreak(execution._scheduler.Now, broken.Message)];
@@ -64,17 +86,28 @@ internal sealed class TestExecution
 
         return new TestReport(
             broken,
-            execution._choices.Made,
-            execution._choices.Hash,
+            choices.Made,
+            choices.Hash,
             execution._scheduler.Steps,
             execution._scheduler.Now,
-            execution._chooser.Divergence,
+            replay.Divergence,
             lines)
         {
             Findings = execution._findings,
-            Marks = execution._world.Marks,
+            Marks = execution.World.Marks,
             Class = execution._scheduler.Causality.Class,
         };
+    }
+
+    /// <summary>Runs the steps of a test.</summary>
+    /// <param name="test">The test.</param>
+    /// <param name="seed">The seed, to report a step that does not end; null for a replay.</param>
+    /// <returns>The first failure; null when there is none.</returns>
+    public Broken? Run(Func<SimWorld, Task> test, ulong? seed)
+    {
+        Watchdog.Watch(_scheduler, seed);
+        _findings.Run(_scheduler, () => RunSteps(test, _stepsMax));
+        return _broken;
     }
 
     private void Settle()
@@ -87,9 +120,9 @@ internal sealed class TestExecution
         }
     }
 
-    private void Run(Func<SimWorld, Task> test, int stepsMax)
+    private void RunSteps(Func<SimWorld, Task> test, int stepsMax)
     {
-        _ = _world.Test.Spawn(Name, () => RunToEndAsync(test));
+        _ = World.Test.Spawn(World.Test.Name, () => RunToEndAsync(test));
         try
         {
             if (!_scheduler.Run(_over.Task, stepsMax))
@@ -110,27 +143,25 @@ internal sealed class TestExecution
             // Other failures may be mere consequences of this one.
             _broken = new Broken(Broken.Uncontrolled, refused.Message);
         }
-        catch (Exception failure) when (failure is not ThreadInterruptedException)
+        catch (Exception failure)
+            when (failure is not (ThreadInterruptedException or ReplayDivergedException or RedundantException))
         {
             // Nothing awaits a timer's callback, so its exceptions surface here; they would crash a real process.
-            // Coyote ends an iteration by an interrupt, which must pass.
+            // The exceptions by which a search abandons an execution must pass; that of Coyote is an interrupt.
             var lane = _scheduler.Current;
-            _world.Threw(lane?.Process.Name ?? Name, lane?.Name ?? "law", failure);
+            World.Threw(lane?.Process.Name ?? Name, lane?.Name ?? "law", failure);
         }
-
-        _choices.Note((ulong)_scheduler.Now.Ticks);
-        _choices.Note((ulong)_scheduler.Steps);
     }
 
     private async Task RunToEndAsync(Func<SimWorld, Task> test)
     {
         try
         {
-            await test(_world);
+            await test(World);
         }
         catch (OperationCanceledException canceled)
         {
-            _world.Threw(Name, Name, canceled);
+            World.Threw(Name, Name, canceled);
         }
 
         _over.TrySetResult();
@@ -151,19 +182,19 @@ internal sealed class TestExecution
             Break(escape);
         }
 
-        if (_chooser.Divergence is not null)
+        if (_replay?.Divergence is not null)
         {
             _over.TrySetResult();
         }
         else if (_broken is null)
         {
-            _world.CheckLaws();
+            World.CheckLaws();
         }
     }
 
     private string DescribeNoEnd(int stepsMax)
     {
-        string[] running = [.. _world.Machines.Select(machine => machine.Describe()).Where(text => text.Length > 0)];
+        string[] running = [.. World.Machines.Select(machine => machine.Describe()).Where(text => text.Length > 0)];
         var who = running.Length == 0 ? "nothing is running" : string.Join("; ", running);
         if (Scheduler.Threads is { } threads)
         {

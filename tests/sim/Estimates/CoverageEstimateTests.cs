@@ -27,8 +27,12 @@ public sealed class CoverageEstimateTests
             one.Add(kind);
         }
 
-        var grouped = new SpeciesCounts(
-            kinds.GroupBy(kind => (ulong)kind).Select(group => KeyValuePair.Create(group.Key, (long)group.Count())));
+        var grouped = new SpeciesCounts();
+        foreach (var (kind, times) in kinds.CountBy(kind => kind))
+        {
+            grouped.Add(kind, times);
+        }
+
         Assert.Equal(CoverageEstimate.Of(one), CoverageEstimate.Of(grouped));
         Assert.Equal(kinds.Distinct().Count(), one.Seen);
         Assert.Equal(kinds.GroupBy(kind => kind).Count(group => group.Count() == 2), one.Doubletons);

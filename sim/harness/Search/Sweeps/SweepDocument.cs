@@ -57,8 +57,8 @@ internal sealed record SweepDocument(
             answer.Broken,
             [.. answer.Failures.Select(failure => new FailurePart(
                 $"0x{failure.Seed:x}", failure.Law, failure.Message, failure.Schedule))],
-            Sorted(answer.Behaviours.Select(pair => KeyValuePair.Create($"{pair.Key:x16}", pair.Value))),
-            Sorted(answer.Situations.Select(pair => KeyValuePair.Create($"{pair.Key:x16}", pair.Value))))
+            Sorted(answer.Behaviours.Times.Select(pair => KeyValuePair.Create($"{pair.Key:x16}", pair.Value))),
+            Sorted(answer.Situations.Times.Select(pair => KeyValuePair.Create($"{pair.Key:x16}", pair.Value))))
         {
             Cpu = answer.Cpu,
         };
@@ -153,9 +153,9 @@ internal sealed record SweepDocument(
 
         Demand(answer.BrokenCount <= Counts.Executions, "more executions broke a law than were run");
         Demand(
-            answer.Behaviours.Values.Sum() == Counts.Executions, "its behaviours don't add up to its executions");
+            answer.Behaviours.Executions == Counts.Executions, "its behaviours don't add up to its executions");
         Demand(
-            answer.Situations.Values.Sum() == Counts.Executions, "its situations don't add up to its executions");
+            answer.Situations.Executions == Counts.Executions, "its situations don't add up to its executions");
         return answer;
     }
 

@@ -5,8 +5,8 @@ using Vigil.Sim.Strategies.Estimates;
 
 namespace Vigil.Sim.Harness.Search.Sweeps;
 
-/// <summary>The results of a part of a sweep. Adjacent parts can be added up in the order of their seeds.</summary>
-internal sealed class SweepTotals
+/// <summary>The results of a sweep or a part. Adjacent parts can be added up in the order of their seeds.</summary>
+internal class SweepTotals
 {
     /// <summary>The maximum number of failures to keep per law: those with the first seeds.</summary>
     public const int FailuresMax = 10;
@@ -24,12 +24,12 @@ internal sealed class SweepTotals
     public List<FoundFailure> Failures { get; } = [];
 
     /// <summary>The number of executions in each equivalence class; see <see cref="ExecutionReport.Class"/>.</summary>
-    public Dictionary<ulong, long> Behaviours { get; } = [];
+    public SpeciesCounts Behaviours { get; } = new();
 
     /// <summary>
     /// The number of executions by the coverage points they reached; see <see cref="ExecutionReport.Situation"/>.
     /// </summary>
-    public Dictionary<ulong, long> Situations { get; } = [];
+    public SpeciesCounts Situations { get; } = new();
 
     /// <summary>The real time, summed over all parts.</summary>
     public TimeSpan Elapsed { get; set; }
@@ -46,7 +46,7 @@ internal sealed class SweepTotals
     /// <summary>Estimates whether continuing the search is worthwhile.</summary>
     /// <param name="strategy">The strategy that was used.</param>
     public SweepStop ToStop(Strategy strategy) =>
-        SweepStop.Of(Counts, new SpeciesCounts(Behaviours), new SpeciesCounts(Situations), strategy, BrokenCount > 0);
+        SweepStop.Of(Counts, Behaviours, Situations, strategy, BrokenCount > 0);
 
     /// <summary>Adds the next execution.</summary>
     /// <param name="report">The result of the execution.</param>
@@ -64,11 +64,11 @@ internal sealed class SweepTotals
 
         if (!report.Holds)
         {
-            AddTo(Broken, report.Violations[0].Law.Name, 1);
+            AddBroken(report.Violations[0].Law.Name, 1);
         }
 
-        AddTo(Behaviours, report.Class, 1);
-        AddTo(Situations, report.Situation, 1);
+        Behaviours.Add(report.Class);
+        Situations.Add(report.Situation);
     }
 
     /// <summary>Adds the results of the part with the next seeds.</summary>
@@ -91,20 +91,12 @@ internal sealed class SweepTotals
 
         foreach (var (law, times) in next.Broken)
         {
-            AddTo(Broken, law, times);
+            AddBroken(law, times);
         }
 
-        foreach (var (behaviour, times) in next.Behaviours)
-        {
-            AddTo(Behaviours, behaviour, times);
-        }
-
-        foreach (var (situation, times) in next.Situations)
-        {
-            AddTo(Situations, situation, times);
-        }
+        Behaviours.Add(next.Behaviours);
+        Situations.Add(next.Situations);
     }
 
-    private static void AddTo<TKey>(IDictionary<TKey, long> counts, TKey key, long times) =>
-        counts[key] = counts.TryGetValue(key, out var before) ? before + times : times;
+    private void AddBroken(string law, long times) => Broken[law] = Broken.GetValueOrDefault(law) + times;
 }

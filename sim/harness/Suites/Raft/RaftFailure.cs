@@ -1,8 +1,7 @@
-using System.Globalization;
-using System.Text;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Strategies;
+using static Vigil.Sim.Testing.FailureSections;
 
 namespace Vigil.Sim.Harness.Suites.Raft;
 
@@ -39,31 +38,21 @@ internal static class RaftFailure
         var law = options.Law ?? failure.Violations[0].Law;
         var report = Shrink(failure, options.Scope, law);
         var violation = report.Violations.First(violation => violation.Law == law);
-        var text = new StringBuilder();
-        text.Append(CultureInfo.InvariantCulture, $"BROKEN  {law.Name}: {law.Guarantee}\n");
-        text.Append(CultureInfo.InvariantCulture, $"        {violation.Message}\n");
-        text.Append(CultureInfo.InvariantCulture, $"        seed 0x{seed:x}, {failure.Choices.Count} choices, ");
-        text.Append(CultureInfo.InvariantCulture, $"shrunk to {report.Choices.Count}\n\n");
-        var number = 0;
-        foreach (var line in report.Trace)
-        {
-            number++;
-            if (number <= LinesMax || line.StartsWith("BROKEN", StringComparison.Ordinal))
-            {
-                text.Append(CultureInfo.InvariantCulture, $"{number,5}  {line}\n");
-            }
-
-            if (line == $"BROKEN  {law}")
-            {
-                break;
-            }
-        }
+        var end = $"BROKEN  {law}";
 
         // A strategy that learns from previous executions has to repeat all of them.
         var (first, count) = Searches.IsIndependent(options.Strategy) ? (seed, 1) : (options.Seed, options.Executions);
-        text.Append(CultureInfo.InvariantCulture, $"\nTo reproduce it:\n  {program} raft");
-        text.Append(CultureInfo.InvariantCulture, $" -n {count} --seed 0x{first:x} --members {options.Scope.Members}");
-        text.Append(CultureInfo.InvariantCulture, $" --strategy {options.Strategy}");
-        return text.Append(mutant.Length > 0 ? $" --mutant {mutant}" : "").Append('\n').ToString();
+        var command = $"{program} raft -n {count} --seed 0x{first:x} --members {options.Scope.Members} "
+            + $"--strategy {options.Strategy}{(mutant.Length > 0 ? $" --mutant {mutant}" : "")}";
+        return Head([$"{law.Name}: {law.Guarantee}\n{violation.Message}"], seed, $"{options.Strategy}")
+            + Section("mutant", mutant)
+            + Section("shrunk", $"from {failure.Choices.Count} choices to {report.Choices.Count}")
+            + Trace(
+                [
+                    .. report.Trace.TakeWhile(line => line != end).Append(end)
+                        .Select(line => (line, line.StartsWith("BROKEN", StringComparison.Ordinal))),
+                ],
+                LinesMax)
+            + Section("replay", command);
     }
 }

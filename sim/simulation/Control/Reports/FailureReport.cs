@@ -6,6 +6,7 @@ using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Explain;
+using static Vigil.Sim.Testing.FailureSections;
 
 namespace Vigil.Sim.Control.Reports;
 
@@ -20,7 +21,6 @@ internal static class FailureReport
 
     private const int LinesAround = 3;
 
-    private const string Indent = "          ";
 
     /// <summary>Describes a failure whose story was the last one to be recorded.</summary>
     /// <param name="failure">The failure.</param>
@@ -67,11 +67,6 @@ internal static class FailureReport
         DataRaceException race => $"data race: {race.Message}",
         var thrown => $"{thrown.GetType().Name}: {thrown.Message}",
     };
-
-    /// <summary>A heading with its lines beside it; empty if there are none.</summary>
-    public static string Section(string heading, string text) => text.Length == 0
-        ? ""
-        : $"{heading.PadRight(Indent.Length)}{text.TrimEnd().ReplaceLineEndings($"\n{Indent}")}\n";
 
     /// <summary>
     /// Leaves out the name of the test's method where its file and line follow: it is long, and known.

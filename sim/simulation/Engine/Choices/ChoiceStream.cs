@@ -17,6 +17,9 @@ internal sealed class ChoiceStream(IChooser chooser)
     /// <summary>True once nothing is left to search: every choice is 0, and none is recorded.</summary>
     public bool IsFrozen { get; private set; }
 
+    /// <summary>Called after the chooser was notified of a step; null for nothing.</summary>
+    public Action? OnTaken { get; set; }
+
     /// <summary>Stops asking the chooser.</summary>
     public void Freeze() => IsFrozen = true;
 
@@ -40,6 +43,7 @@ internal sealed class ChoiceStream(IChooser chooser)
         if (!IsFrozen)
         {
             chooser.Taken(step, touched);
+            OnTaken?.Invoke();
         }
     }
 

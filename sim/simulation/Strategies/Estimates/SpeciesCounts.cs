@@ -6,21 +6,8 @@ internal sealed class SpeciesCounts
 {
     private readonly Dictionary<ulong, long> _times = [];
 
-    /// <summary>Creates an empty count.</summary>
-    public SpeciesCounts()
-    {
-    }
-
-    /// <summary>Creates a count from existing numbers.</summary>
-    /// <param name="times">How often each kind was seen; at least once.</param>
-    public SpeciesCounts(IEnumerable<KeyValuePair<ulong, long>> times)
-    {
-        ArgumentNullException.ThrowIfNull(times);
-        foreach (var (kind, count) in times)
-        {
-            Add(kind, count);
-        }
-    }
+    /// <summary>How often each kind was seen.</summary>
+    public IReadOnlyDictionary<ulong, long> Times => _times;
 
     /// <summary>The number of executions.</summary>
     public long Executions { get; private set; }
@@ -46,6 +33,15 @@ internal sealed class SpeciesCounts
         Singletons += (after == 1 ? 1 : 0) - (before == 1 ? 1 : 0);
         Doubletons += (after == 2 ? 1 : 0) - (before == 2 ? 1 : 0);
         return before == 0;
+    }
+
+    /// <summary>Adds other counts.</summary>
+    public void Add(SpeciesCounts other)
+    {
+        foreach (var (kind, times) in other._times)
+        {
+            Add(kind, times);
+        }
     }
 
     /// <summary>Whether a kind was seen.</summary>

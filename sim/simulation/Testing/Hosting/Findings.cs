@@ -11,7 +11,8 @@ namespace Vigil.Sim.Testing.Hosting;
 /// Some are found only after the execution has ended, by the garbage collector or on another thread. This object
 /// therefore does not reference the execution, which could not be collected otherwise. Thread-safe.
 /// </remarks>
-internal sealed class Findings
+/// <param name="tracksExceptions">Whether to look for unobserved exceptions too.</param>
+internal sealed class Findings(bool tracksExceptions)
 {
     /// <summary>How long to wait for the pool to start work that a step has queued.</summary>
     private static readonly TimeSpan PoolPatience = TimeSpan.FromMilliseconds(500);
@@ -27,6 +28,7 @@ internal sealed class Findings
     [ThreadStatic]
     private static Scheduler? s_scheduler;
 
+    private readonly bool _tracksExceptions = tracksExceptions;
     private readonly Lock _lock = new();
     private readonly Thread _thread = Thread.CurrentThread;
     private (int Step, Broken Broken)? _unobserved;
@@ -128,7 +130,7 @@ internal sealed class Findings
 
     private static void Threw(Exception failure)
     {
-        if (s_scheduler is { Current: { } lane } scheduler && s_findings is { } findings)
+        if (s_scheduler is { Current: { } lane } scheduler && s_findings is { _tracksExceptions: true } findings)
         {
             findings.HasThrown = true;
             Origins.TryAdd(failure, new Origin(findings, lane, scheduler.Steps));

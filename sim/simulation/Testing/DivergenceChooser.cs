@@ -3,10 +3,8 @@ using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Testing;
 
-/// <summary>
-/// Forwards every choice, calls back after each step, and hides a replay's divergence from the code under test.
-/// </summary>
-internal sealed class WatchingChooser(IChooser inner, Action onStep) : IChooser
+/// <summary>Forwards every choice, and hides a replay's divergence from the code under test.</summary>
+internal sealed class DivergenceChooser(IChooser inner) : IChooser
 {
     /// <summary>Where the inner chooser diverged from its recording; null when it did not.</summary>
     public ReplayDivergedException? Divergence { get; private set; }
@@ -38,11 +36,7 @@ internal sealed class WatchingChooser(IChooser inner, Action onStep) : IChooser
         }
     }
 
-    public void Taken(Step step, IReadOnlyList<Footprint> touched)
-    {
-        inner.Taken(step, touched);
-        onStep();
-    }
+    public void Taken(Step step, IReadOnlyList<Footprint> touched) => inner.Taken(step, touched);
 
     public void Left(Step step) => inner.Left(step);
 }

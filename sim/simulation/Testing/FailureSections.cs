@@ -1,0 +1,46 @@
+using System.Globalization;
+using System.Text;
+
+namespace Vigil.Sim.Testing;
+
+/// <summary>The layout of the text of every failure: headings on the left, and their lines beside them.</summary>
+internal static class FailureSections
+{
+    /// <summary>The space below a heading.</summary>
+    public const string Indent = "          ";
+
+    private const int FirstLines = 20;
+
+    /// <summary>A heading with its lines beside it; empty if there are none.</summary>
+    public static string Section(string heading, string text) => text.Length == 0
+        ? ""
+        : $"{heading.PadRight(Indent.Length)}{text.TrimEnd().ReplaceLineEndings($"\n{Indent}")}\n";
+
+    /// <summary>What broke, and the seed that found it.</summary>
+    public static string Head(IEnumerable<string> broken, ulong seed, string strategy) =>
+        string.Concat(broken.Select(static one => Section("BROKEN", one)))
+        + "\n" + Section("seed", $"0x{seed:x} ({strategy})");
+
+    /// <summary>The numbered lines of a trace, followed by an empty line.</summary>
+    /// <param name="lines">The lines. Those that show the failure are marked, and never left out.</param>
+    /// <param name="linesMax">The length above which the middle is left out: the end leads to the failure.</param>
+    public static string Trace(IReadOnlyList<(string Text, bool IsMarked)> lines, int linesMax = 120)
+    {
+        var text = new StringBuilder("story\n");
+        var leftOut = 0;
+        foreach (var (i, (line, isMarked)) in lines.Index())
+        {
+            if (!isMarked && i >= FirstLines && i < FirstLines + lines.Count - linesMax)
+            {
+                leftOut++;
+                continue;
+            }
+
+            text.Append(leftOut == 0 ? "" : $"         … {leftOut} more lines\n");
+            text.Append(CultureInfo.InvariantCulture, $"  {(isMarked ? '>' : ' ')} {i + 1,3}  {line}\n");
+            leftOut = 0;
+        }
+
+        return text.Append('\n').ToString();
+    }
+}
