@@ -10,7 +10,7 @@ internal static class StoryShrinks
     /// <summary>Returns the smaller variants. None equals <paramref name="story"/>.</summary>
     public static IEnumerable<AuditStory> Of(AuditStory story)
     {
-        foreach (var faults in Without(story.Faults))
+        foreach (var faults in WorkloadShrinks.Without(story.Faults))
         {
             yield return story with { Faults = faults };
         }
@@ -125,28 +125,12 @@ internal static class StoryShrinks
         }
     }
 
-    private static IEnumerable<AuditStep> Simpler(AuditStep step)
-    {
-        AuditStep[] candidates =
-        [
-            step with { Times = 1 }, step with { Times = Math.Max(1, step.Times / 2) }, step with { AtOnce = 1 },
-            step with { PauseMs = 0 },
-        ];
-        return candidates.Where(candidate => candidate != step)
-            .Concat(WorkloadShrinks.Simpler(step.Do).Select(simpler => step with { Do = simpler }));
-    }
-
-    /// <summary>The list without some run of items: all, halves, quarters, and so on down to single items.</summary>
-    private static IEnumerable<T[]> Without<T>(IReadOnlyList<T> items)
-    {
-        for (var length = items.Count; length >= 1; length /= 2)
-        {
-            for (var start = 0; start < items.Count; start += length)
-            {
-                yield return [.. items.Take(start), .. items.Skip(start + length)];
-            }
-        }
-    }
+    private static IEnumerable<AuditStep> Simpler(AuditStep step) =>
+    [
+        .. RecordDefaults.Resets(step),
+        .. step.Times > 3 ? [step with { Times = step.Times / 2 }] : Array.Empty<AuditStep>(),
+        .. WorkloadShrinks.Simpler(step.Do).Select(simpler => step with { Do = simpler }),
+    ];
 
     /// <summary>
     /// Removes a client. Faults anchored to its steps are anchored to the start of the round instead.

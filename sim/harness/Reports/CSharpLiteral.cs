@@ -65,14 +65,9 @@ internal static class CSharpLiteral
 
     private static string WriteRecord(object value, int indent)
     {
-        var type = value.GetType();
-        var constructor = type.GetConstructors().OrderByDescending(candidate => candidate.GetParameters().Length).First(
-            candidate =>
-                candidate.GetParameters().All(parameter => type.GetProperty(parameter.Name ?? "") is not null));
-        var arguments = constructor.GetParameters()
-            .Select(parameter => type.GetProperty(parameter.Name ?? "")?.GetValue(value)).ToArray();
-        var set = Changes(value, constructor.Invoke(arguments), indent);
-        var made = $"new {type.Name}({string.Join(", ", arguments.Select(argument => Write(argument, indent)))})";
+        var (arguments, plain) = RecordDefaults.Of(value);
+        var set = Changes(value, plain, indent);
+        var made = $"new {value.GetType().Name}({string.Join(", ", arguments.Select(one => Write(one, indent)))})";
         return set.Length == 0 ? made : $"{made} {{ {string.Join(", ", set)} }}";
     }
 }

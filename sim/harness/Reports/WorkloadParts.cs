@@ -23,16 +23,11 @@ internal sealed record WorkloadParts(Func<Workload, int> Count, Func<Workload, i
         new(static workload => workload.Clients.Count, WithoutClients),
         new(static workload => workload.Clients.Sum(client => client.Steps.Count), WithoutSteps),
         new(
-            static workload => WorkloadShrinks.SimplificationsOf(workload.World).Count,
-            static (workload, start, end) =>
+            static workload => WorkloadShrinks.Resettable(workload.World).Count(),
+            static (workload, start, end) => workload with
             {
-                var world = workload.World;
-                foreach (var plainer in WorkloadShrinks.SimplificationsOf(world).Take(start..end))
-                {
-                    world = plainer(world);
-                }
-
-                return workload with { World = world };
+                World = RecordDefaults.Reset(
+                    workload.World, WorkloadShrinks.Resettable(workload.World).Take(start..end)),
             }),
     ];
 

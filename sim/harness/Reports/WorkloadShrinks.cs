@@ -6,92 +6,15 @@ namespace Vigil.Sim.Harness.Reports;
 /// <summary>Generates smaller variants of a workload, starting with the largest reductions.</summary>
 public static class WorkloadShrinks
 {
-    private static readonly WorldOptions Plain = new();
-
-    private static readonly Func<WorldOptions, WorldOptions>[] AllSimplifications =
+    /// <summary>The options that scripts, faults and time limits are drawn for, so that they can't be reset.</summary>
+    private static readonly string[] Fixed =
     [
-        static world => world with { Latencies = Plain.Latencies },
-        static world => world with { WindowBytes = Plain.WindowBytes },
-        static world => world with { BufferEventsMax = Plain.BufferEventsMax },
-        static world => world with { BatchEventsMax = Plain.BatchEventsMax },
-        static world => world with { SyncRevisionsMax = Plain.SyncRevisionsMax },
-        static world => world with { BuffersBytesMax = Plain.BuffersBytesMax },
-        static world => world with { Merges = Plain.Merges },
-        static world => world with { ServerDrift = Plain.ServerDrift },
-        static world => world with { ClientDrift = Plain.ClientDrift },
-        static world => world with { MemberDrifts = Plain.MemberDrifts },
-        static world => world with { MemberSyncsMs = Plain.MemberSyncsMs },
-        static world => world with { SnapshotAfterBytes = Plain.SnapshotAfterBytes },
-        static world => world with { KeepEntries = Plain.KeepEntries },
-        static world => world with { ChunkBytes = Plain.ChunkBytes },
-        static world => world with { SegmentBytes = Plain.SegmentBytes },
-        static world => world with { FragmentBytes = Plain.FragmentBytes },
-        static world => world with { AppliedBytesMax = Plain.AppliedBytesMax },
-        static world => world with { RequiresLeader = Plain.RequiresLeader },
-        static world => world with { RestsMs = Plain.RestsMs },
-        static world => world with { ThinksMs = Plain.ThinksMs },
-        static world => world with { PatienceMs = Plain.PatienceMs },
-        static world => world with { KeepsMs = Plain.KeepsMs },
-        static world => world with { KeepsRevisions = Plain.KeepsRevisions },
-        static world => world with { QuotaBytes = Plain.QuotaBytes },
-        static world => world with { IsSmall = Plain.IsSmall },
-        static world => world with { KnowsOneMember = Plain.KnowsOneMember },
-        static world => world with
-        {
-            Loss = Plain.Loss, LosesLeader = Plain.LosesLeader, Mistake = Plain.Mistake,
-        },
-        static world => world with { Mistake = Plain.Mistake },
-        static world => world with { HasPeerSecret = Plain.HasPeerSecret },
-        static world => world with { UsesGateway = Plain.UsesGateway },
-        static world => world with { HasOlderMember = Plain.HasOlderMember },
-        static world => world with { CheckpointsAllLeases = Plain.CheckpointsAllLeases },
+        nameof(WorldOptions.Keys), nameof(WorldOptions.Members), nameof(WorldOptions.HasLongTicks),
+        nameof(WorldOptions.HasShortTicks), nameof(WorldOptions.FreezesWhenQuiet),
     ];
 
     /// <summary>Returns the smaller variants. None equals <paramref name="workload"/>.</summary>
-    public static IEnumerable<Workload> Of(Workload workload)
-    {
-        foreach (var faults in Without(workload.Faults))
-        {
-            yield return workload with { Faults = faults };
-        }
-
-        for (var i = 0; i < workload.Clients.Count && workload.Clients.Count > 1; i++)
-        {
-            yield return WithoutClient(workload, i);
-        }
-
-        for (var i = 0; i < workload.Clients.Count; i++)
-        {
-            foreach (var steps in Without(workload.Clients[i].Steps))
-            {
-                yield return WithSteps(workload, i, steps);
-            }
-        }
-
-        foreach (var world in Simpler(workload.World))
-        {
-            yield return workload with { World = world };
-        }
-
-        for (var i = 0; i < workload.Clients.Count; i++)
-        {
-            for (var place = 0; place < workload.Clients[i].Steps.Count; place++)
-            {
-                foreach (var simpler in SimplerStep(workload, i, place))
-                {
-                    yield return simpler;
-                }
-            }
-        }
-
-        for (var i = 0; i < workload.Faults.Count; i++)
-        {
-            foreach (var simpler in SimplerFault(workload, i))
-            {
-                yield return simpler;
-            }
-        }
-    }
+    public static IEnumerable<Workload> Of(Workload workload) => WorkloadParts.Simpler(() => workload);
 
     /// <summary>The variants with one step simplified.</summary>
     internal static IEnumerable<Workload> SimplerStep(Workload workload, int client, int place)
@@ -109,8 +32,8 @@ public static class WorkloadShrinks
     internal static IEnumerable<WorldOptions> SmallerClusters(WorldOptions world) =>
         ((int[])[1, 3]).Where(members => members < world.Members).Select(members => world with { Members = members });
 
-    /// <summary>The list without some run of items: halves, quarters, and so on down to single items.</summary>
-    private static IEnumerable<T[]> Without<T>(IReadOnlyList<T> items)
+    /// <summary>The list without some run of items: all, halves, quarters, and so on down to single items.</summary>
+    internal static IEnumerable<T[]> Without<T>(IReadOnlyList<T> items)
     {
         for (var length = items.Count; length >= 1; length /= 2)
         {
@@ -121,95 +44,41 @@ public static class WorkloadShrinks
         }
     }
 
-    /// <summary>The functions that reset one option each to its default, for the options that differ from it.</summary>
-    internal static IReadOnlyList<Func<WorldOptions, WorldOptions>> SimplificationsOf(WorldOptions world) =>
-        [.. AllSimplifications.Where(plainer => plainer(world) != world)];
+    /// <summary>The names of the options that differ from their defaults and may be reset.</summary>
+    internal static IEnumerable<string> Resettable(WorldOptions world) => RecordDefaults.Changed(world).Except(Fixed);
 
-    private static IEnumerable<WorldOptions> Simpler(WorldOptions world) =>
-        [.. SmallerClusters(world), .. SimplificationsOf(world).Select(plainer => plainer(world))];
-
-    /// <summary>The simpler variants of a step.</summary>
+    /// <summary>The simpler variants of a step: with an optional property reset, or with simpler arguments.</summary>
     internal static IEnumerable<ScriptStep> Simpler(ScriptStep step)
     {
         IEnumerable<ScriptStep> candidates = step switch
         {
-            PutStep put =>
-            [
-                put with { PrevKv = false },
-                put with { Lease = 0 },
-                put with { Key = 0 },
-                put with { IgnoreValue = false },
-                put with { IgnoreLease = false },
-                put with { Padding = 0 },
-            ],
+            PutStep put => [put with { PrevKv = false }, put with { Key = 0 }],
             DeleteStep delete =>
                 [new PutStep(delete.Key, false), delete with { Count = 1 }, delete with { PrevKv = false }],
-            GetStep get =>
-            [
-                new GetStep(get.Key, get.Count, get.Back, get.Limit),
-                get with { Count = 1 },
-                get with { Back = 0 },
-                get with { Limit = 0 },
-                get with { Order = 0 },
-                get with { KeysOnly = false },
-                get with { CountOnly = false },
-                get with { Number = ReadNumber.None, Value = 0, IsExact = false },
-            ],
+            GetStep get => [get with { Count = 1 }, get with { Back = 0 }, get with { Limit = 0 }],
             TxnStep txn =>
             [
                 txn with { Condition = TxnCondition.None },
-                txn with { Fill = 0 },
-                .. Without(txn.Compares).Select(compares => txn with { Compares = compares }),
-                .. Without(txn.Then).Select(then => txn with { Then = then }),
-                .. Without(txn.Else).Select(otherwise => txn with { Else = otherwise }),
                 txn with { Reads = false },
-                txn with { ReadsBack = 0 },
-                txn with { Lease = 0 },
-                txn with { Nests = false },
-                txn with { Otherwise = [], OtherwisePadding = 0 },
-                txn with { OtherwisePadding = 0 },
+                .. Without(txn.Compares).Skip(1).Select(compares => txn with { Compares = compares }),
+                .. Without(txn.Then).Skip(1).Select(then => txn with { Then = then }),
+                .. Without(txn.Else).Skip(1).Select(otherwise => txn with { Else = otherwise }),
                 .. Without(txn.Puts).Select(puts => txn with { Puts = puts }),
                 .. Without(txn.Deletes).Select(deletes => txn with { Deletes = deletes }),
             ],
-            WatchStep watch =>
-            [
-                watch with { Exact = 0 },
-                watch with { Pace = 0 },
-                watch with { RestMs = 0 },
-                watch with { ProgressNotify = false },
-                watch with { FromCompacted = false },
-                watch with { Resync = false },
-                watch with { SnapshotFirst = false },
-                watch with { FromLast = false },
-                watch with { AsksEvery = 0 },
-                watch with { CrashAfter = 0 },
-                watch with { PrevKv = false },
-                watch with { NoPut = false },
-                watch with { NoDelete = false },
-                watch with { Count = 1 },
-                watch with { Back = 0 },
-            ],
+            WatchStep watch => [watch with { Count = 1 }, watch with { Back = 0 }],
             StreamStep stream =>
             [
                 .. stream.Watches.Take(1),
-                .. Without(stream.Watches)
-                .Where(left => left.Length > 0).Select(left => stream with { Watches = left }),
-                stream with { ChoosesIds = false },
-                stream with { AsksEvery = 0 },
-                stream with { CancelsAfter = 0 },
-                stream with { Pipelines = false },
-                stream with { Fragments = false },
-                stream with { Recreates = 0 },
+                .. Without(stream.Watches).Skip(1).Select(left => stream with { Watches = left }),
             ],
-            KeepAliveStep keep => [keep with { Beside = 0 }],
-            GrantStep grant => [grant with { Again = 0 }],
             HashStep hash => [hash with { Back = 0 }, hash with { Member = 0 }],
             AlarmStep alarm => [alarm with { IsCorrupt = false }, alarm with { Member = 0 }],
             CompactStep compact => [compact with { Back = 0 }],
-            PauseStep pause => [pause with { Steps = pause.Steps / 2 }],
+            PauseStep { Steps: > 1 } pause => [pause with { Steps = pause.Steps / 2 }],
             _ => [],
         };
-        return candidates.Where(candidate => !candidate.Equals(step) && candidate is not PauseStep { Steps: 0 });
+        return RecordDefaults.Resets(step).Concat(candidates.Where(candidate => !candidate.Equals(step)));
     }
 
     private static IEnumerable<FaultStep> Simpler(FaultStep fault)
@@ -217,17 +86,13 @@ public static class WorkloadShrinks
         FaultStep[] candidates =
         [
             fault with { Kind = FaultKind.Reset, Client = Math.Max(0, fault.Client), LastsMs = 5, Overlaps = false },
-            fault with { Overlaps = false },
+            .. RecordDefaults.Resets(fault),
             fault with { After = 0 },
-            fault with { WaitsMs = 0 },
             fault with { After = fault.After / 2 },
             fault with { After = Math.Max(0, fault.After - 1) },
         ];
         return candidates.Where(candidate => candidate != fault);
     }
-
-    private static Workload WithoutClient(Workload workload, int client) =>
-        workload with { Clients = [.. workload.Clients.Where((_, i) => i != client)] };
 
     private static Workload WithSteps(Workload workload, int client, IReadOnlyList<ScriptStep> steps) =>
         workload with { Clients = [.. workload.Clients.Select((c, i) => i == client ? new ClientScript(steps) : c)] };
