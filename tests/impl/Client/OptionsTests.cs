@@ -3,6 +3,9 @@ using Vigil.Client.Hosting;
 using Vigil.Seams.Hosting;
 using Vigil.Server;
 using Vigil.Server.Hosting;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine.Scheduling;
 using Xunit;
 using ClientWatchOptions = Vigil.Client.ClientWatchOptions;
 
@@ -45,6 +48,32 @@ public sealed class OptionsTests
     public void A_channel_option_out_of_range_is_refused(string name, VigilChannelOptions options) =>
         Assert.Throws<ArgumentOutOfRangeException>(
             name, () => VigilChannel.Connect(["127.0.0.1:1"], new VigilClientOptions(), options));
+
+    [Fact]
+    public void Options_at_their_limits_are_accepted()
+    {
+        var least = new VigilClientOptions
+        {
+            RequestTimeout = TimeSpan.FromTicks(1),
+            AttemptsMax = 1,
+            BackoffMin = TimeSpan.FromTicks(1),
+            BackoffMax = TimeSpan.FromTicks(1),
+            FragmentedBytesMax = 1,
+            SharedEventsMax = 1,
+            SharedBytesMax = 1,
+        };
+        var scheduler = new Scheduler(new ChoiceStream(new RandomWalk(1)));
+        var process = scheduler.NewProcess("client");
+        var server = new SimNetwork(scheduler, new LinkOptions()).Connect(process, "server");
+        var watch = ClientWatchOptions.For("k");
+        foreach (var options in (VigilClientOptions[])[least, least with { RequestTimeout = Timeout.InfiniteTimeSpan }])
+        {
+            using var client = new VigilClient([server], options, process.Clock, process, process);
+            client.Watch(watch with { FromLastRevision = true }, default);
+            client.Watch(watch with { SnapshotFirst = true }, default);
+            client.Watch(watch with { CursorStore = new MemoryCursorStore(), CursorName = "c" }, default);
+        }
+    }
 
     [Fact]
     public void An_empty_list_of_endpoints_is_refused()

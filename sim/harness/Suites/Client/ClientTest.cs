@@ -3,7 +3,6 @@ using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Checks.Probes;
 using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Testing;
 
@@ -65,12 +64,8 @@ internal sealed class ClientTest
 
     private async Task RunAsync()
     {
-        if (Below("probes", 16) == 15)
-        {
-            new OptionProbe(_process, [_network.Connect(_process, FakeServers.NameOf(0))], Fail).Check();
-            new SelectorProbe(Fail).Check();
-        }
-
+        // Seeds and stored schedules depend on the order of draws, so this unused one stays.
+        _ = Below("probes", 16);
         var options = DrawOptions();
         var pacing = new Pacing(_process, options, _servers.Count, Fail);
         var connection = new OwnedConnection();
