@@ -5,8 +5,7 @@ namespace Vigil.Sim.Cli.Score;
 /// <summary>The published mutation score, which samples are compared with.</summary>
 /// <param name="Killed">The number of detected mutants.</param>
 /// <param name="Reached">The number of mutants that were reached and are not equivalent; at least 1.</param>
-/// <param name="CpuSeconds">The CPU time limit per mutant, in seconds.</param>
-internal sealed record PublishedScore(int Killed, int Reached, int CpuSeconds)
+internal sealed record PublishedScore(int Killed, int Reached)
 {
     /// <summary>The path relative to the repository root.</summary>
     public const string FileName = "sim/mutants/compiler/published.txt";
@@ -18,7 +17,7 @@ internal sealed record PublishedScore(int Killed, int Reached, int CpuSeconds)
 
     /// <summary>Reads the published score.</summary>
     /// <exception cref="InvalidDataException">
-    /// There is no line of the form <c>killed reached cpu-seconds</c>; the message says where it is expected.
+    /// There is no line of the form <c>killed reached</c>; the message says where it is expected.
     /// </exception>
     public static PublishedScore Read(string root)
     {
@@ -26,9 +25,9 @@ internal sealed record PublishedScore(int Killed, int Reached, int CpuSeconds)
         var line = File.Exists(file) ? File.ReadLines(file).FirstOrDefault(line => !line.StartsWith('#')) : null;
         var numbers = (line ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Select(part => int.TryParse(part, CultureInfo.InvariantCulture, out var number) ? number : -1).ToArray();
-        return numbers is [>= 0 and var killed, >= 1 and var reached, >= 1 and var seconds] && killed <= reached
-            ? new PublishedScore(killed, reached, seconds)
-            : throw new InvalidDataException($"{file} has no line `killed reached cpu-seconds`.");
+        return numbers is [>= 0 and var killed, >= 1 and var reached] && killed <= reached
+            ? new PublishedScore(killed, reached)
+            : throw new InvalidDataException($"{file} has no line `killed reached`.");
     }
 
     /// <summary>

@@ -25,57 +25,64 @@ internal static class ScoreBuild
     /// <exception cref="InvalidOperationException">A step failed; the message has its output.</exception>
     public static void Make(string root, ScoreFolder folder, Action<string> onStep)
     {
-        onStep("the generator is built");
-        Run(root, "build", Generator, "-c", "Release", "--nologo", "-v", "q");
-        Run(root, "build", "sim/Vigil.Sim.csproj", "-c", "Release", "--nologo", "-v", "q");
-        onStep("mutants are made");
+        onStep("the generator and the simulator are built");
+        Build(root, Generator);
+        Build(root, "sim/Vigil.Sim.csproj");
+        onStep("mutants are made and compiled");
         Directory.CreateDirectory(folder.Sources);
-        var artifacts = Path.Combine(root, "artifacts", "bin");
         Run(
             root,
-            Path.Combine(artifacts, "Vigil.Sim.Mutation", "release", "Vigil.Sim.Mutation.dll"),
+            Path.Combine(OutputOf(root, "Vigil.Sim.Mutation"), "Vigil.Sim.Mutation.dll"),
             root,
-            Path.Combine(artifacts, "Vigil.Sim", "release"),
+            OutputOf(root, "Vigil.Sim"),
             folder.Sources);
-        onStep("the build with all of them");
-        Run(
-            root,
-            "build",
-            "sim/Vigil.Sim.csproj",
-            "-c",
-            "Release",
-            "--nologo",
-            "-v",
-            "q",
-            "--artifacts-path",
-            folder.Build,
-            $"-p:MutatedSources={folder.Sources}",
-            "-p:TreatWarningsAsErrors=false",
-            "-p:WarningLevel=0",
-            "-p:RunAnalyzers=false",
-            "-p:EnforceCodeStyleInBuild=false",
-            "-p:GenerateDocumentationFile=false");
+        CopyWithMutants(root, "Vigil.Sim", folder);
     }
+
+    /// <summary>Builds a project without mutants.</summary>
+    /// <exception cref="InvalidOperationException">The build failed; the message has its output.</exception>
+    public static void Build(string root, string project) =>
+        Run(root, "build", project, "-c", "Release", "--nologo", "-v", "q");
+
+    /// <summary>Copies a built program to the folder, with the mutated assemblies in place of its own.</summary>
+    public static void CopyWithMutants(string root, string name, ScoreFolder folder)
+    {
+        var to = Path.GetDirectoryName(folder.AssemblyOf(name)) ?? folder.Build;
+        foreach (var from in new[] { OutputOf(root, name), Path.Combine(folder.Sources, "bin") })
+        {
+            foreach (var file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
+            {
+                var copy = new FileInfo(Path.Combine(to, Path.GetRelativePath(from, file)));
+                copy.Directory?.Create();
+                File.Copy(file, copy.FullName, overwrite: true);
+            }
+        }
+    }
+
+    /// <summary>Runs <c>dotnet</c> until it ends, or kills it after a time.</summary>
+    /// <returns>The exit code, null if it was killed; and what it printed if it failed.</returns>
+    public static (int? ExitCode, string Output) Run(ProcessStartInfo start, TimeSpan timeout)
+    {
+        (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
+        using var process = Process.Start(start) ?? throw new InvalidOperationException("dotnet can't be started.");
+        var (printed, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        if (!process.WaitForExit(timeout))
+        {
+            process.Kill(entireProcessTree: true);
+            return (null, $"It did not end within {timeout}.");
+        }
+
+        return (process.ExitCode, process.ExitCode == 0 ? "" : printed.Result + errors.Result);
+    }
+
+    private static string OutputOf(string root, string name) => Path.Combine(root, "artifacts", "bin", name, "release");
 
     private static void Run(string root, params IReadOnlyList<string> arguments)
     {
-        var start = new ProcessStartInfo(Environment.ProcessPath is { } path && Path.GetFileName(path) == "dotnet"
-            ? path
-            : "dotnet", arguments)
+        var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = root };
+        if (Run(start, Timeout.InfiniteTimeSpan) is (not 0, var output))
         {
-            WorkingDirectory = root,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var process = Process.Start(start)
-            ?? throw new InvalidOperationException("dotnet can't be started.");
-        var errors = process.StandardError.ReadToEndAsync();
-        var printed = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        if (process.ExitCode != 0)
-        {
-            throw new InvalidOperationException(
-                $"`dotnet {string.Join(' ', arguments)}` failed:\n{printed}{errors.Result}");
+            throw new InvalidOperationException($"`dotnet {string.Join(' ', arguments)}` failed:\n{output}");
         }
     }
 }

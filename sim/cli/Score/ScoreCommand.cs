@@ -34,14 +34,16 @@ internal static class ScoreCommand
 
     private static readonly Option<int> Executions = new("--executions", "-n")
     {
-        Description = "The maximum number of executions per mutant.",
+        Description = "The maximum number of executions per mutant; those of clusters count up to four times.",
         DefaultValueFactory = static _ => 2000,
     };
 
-    private static readonly Option<int> Cpu = new("--cpu-seconds")
+    /// <summary>For released command lines. With a limit in seconds, the score depends on the machine.</summary>
+    private static readonly Option<int?> Cpu = new("--cpu-seconds") { Hidden = true };
+
+    private static readonly Option<bool> NoUnitTests = new("--no-unit-tests")
     {
-        Description = "The maximum CPU time per mutant, in seconds.",
-        DefaultValueFactory = static _ => 20,
+        Description = "Don't run unit tests on the mutants that the simulation leaves.",
     };
 
     private static readonly Option<int> Workers = new("--workers")
@@ -95,7 +97,7 @@ internal static class ScoreCommand
             Name, "Mutates Vigil's sources and shows which mutants are found")
         {
             Project, ShardOption, Out, Executions, Cpu, Workers, Shrink, Hang, Sample, SearchOptions.Seed, Only,
-            Merge, KeepBuild, Held,
+            Merge, KeepBuild, Held, NoUnitTests,
         };
         command.SetAction(RunAsync);
         return command;
@@ -117,7 +119,7 @@ internal static class ScoreCommand
         var limits = new ScoreLimits(
             parsed.GetValue(Executions), parsed.GetValue(Cpu), parsed.GetValue(Workers),
             parsed.GetValue(Shrink), TimeSpan.FromSeconds(parsed.GetValue(Hang)));
-        if (limits is not { Executions: >= 1, CpuSeconds: >= 1, Workers: >= 1 and <= ThreadWorkers.CountMax }
+        if (limits is not { Executions: >= 1, CpuSeconds: null or >= 1, Workers: >= 1 and <= ThreadWorkers.CountMax }
             || limits.ShrinkSeconds < 0 || limits.Patience < TimeSpan.FromSeconds(1) || parsed.GetValue(Sample) < 0)
         {
             return SearchOptions.ReportError(
@@ -176,10 +178,8 @@ internal static class ScoreCommand
         var run = new ScoreRun(folder, path, limits);
         await run.ExploreAsync(Step);
         var isForced = (parsed.GetValue(Only) ?? []).Length > 0;
-        var waiting = chosen
-            .Where((_, place) => place % shard.Count == shard.Index - 1)
-            .Where(mutant => isForced || !results.ContainsKey(mutant.Id))
-            .ToList();
+        var ofShard = chosen.Where((_, place) => place % shard.Count == shard.Index - 1).ToList();
+        var waiting = ofShard.FindAll(mutant => isForced || !results.ContainsKey(mutant.Id));
         Step($"{waiting.Count:n0} of {chosen.Count:n0} mutants are to be tried");
         var (done, survived) = (0, 0);
         var watch = TimeProvider.System.GetTimestamp();
@@ -191,6 +191,13 @@ internal static class ScoreCommand
             return done;
         });
         var equivalents = Equivalents.Read(root);
+        if (!parsed.GetValue(NoUnitTests) && !stop.IsCancellationRequested)
+        {
+            var left = ofShard.FindAll(mutant => equivalents.ReasonOf(mutant) is null
+                && results[mutant.Id] is { Verdict: not Verdict.Killed, UnitTest: null });
+            new UnitTests(root, folder, limits, Step).Try(left, NoteUnitTest, stop);
+        }
+
         var table = new ScoreTable(chosen, results, equivalents);
         Console.Write(table.Write());
         if (isForced)
@@ -208,7 +215,7 @@ internal static class ScoreCommand
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{done:n0} tried now in {TimeProvider.System.GetElapsedTime(watch).TotalMinutes:n1} minutes by "
-            + $"{limits.Workers} processes; at most {limits.Executions:n0} executions or {limits.CpuSeconds} s each."));
+            + $"{limits.Workers} processes; at most {limits.Executions:n0} executions each."));
         File.WriteAllText(Path.Combine(path, "score.md"), table.Write());
         File.WriteAllText(
             Path.Combine(path, "score.html"), ScorePage.Write(chosen, results, equivalents, root));
@@ -216,6 +223,12 @@ internal static class ScoreCommand
         return stop.IsCancellationRequested ? ExitCodes.Stopped
             : parsed.GetValue(Held) ? Hold(table.Of(null), PublishedScore.Read(root))
             : ExitCodes.Held;
+
+        void NoteUnitTest(SourceMutant mutant, string test)
+        {
+            results[mutant.Id] = results[mutant.Id] with { UnitTest = test };
+            File.AppendAllLines(folder.Results, [ScoreFolder.LineOf(folder.Fingerprint, results[mutant.Id])]);
+        }
 
         void Note(TrialResult result, Action<long, long> onProgress)
         {

@@ -25,13 +25,16 @@ internal sealed class ScoreFolder(string path)
 
     public string Build => Path.Combine(path, "build");
 
-    public string Program => Path.Combine(Build, "bin", "Vigil.Sim", "release", "Vigil.Sim.dll");
+    public string Program => AssemblyOf("Vigil.Sim");
 
     public string Catalog => Path.Combine(Sources, "mutants.json");
 
     public string Reach => Path.Combine(path, "reach.json");
 
     public string Results => Path.Combine(path, "results.jsonl");
+
+    /// <summary>The path of a program that runs with the mutated assemblies.</summary>
+    public string AssemblyOf(string name) => Path.Combine(Build, "bin", name, "release", $"{name}.dll");
 
     /// <summary>Reads the mutants, ordered by number.</summary>
     public IReadOnlyList<SourceMutant> ReadCatalog() => Read<List<SourceMutant>>(Catalog);

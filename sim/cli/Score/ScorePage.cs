@@ -39,7 +39,7 @@ internal static class ScorePage
                 mutant.After,
                 reason is null ? result.Verdict.ToString() : "Equivalent",
                 result.Laws,
-                reason ?? result.Message ?? "",
+                reason ?? result.Message ?? (result.IsKilledByUnitTest ? $"Killed by {result.UnitTest}" : ""),
                 result.Setup is { } setup ? $"{setup}, seed {result.Seed}, {result.Strategy}" : "",
                 result.Executions,
                 result.Story));

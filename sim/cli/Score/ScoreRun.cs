@@ -6,22 +6,20 @@ namespace Vigil.Sim.Cli.Score;
 
 /// <summary>The limits of a scoring run.</summary>
 /// <param name="Executions">The maximum number of executions per mutant.</param>
-/// <param name="CpuSeconds">The maximum CPU time per mutant, in seconds.</param>
+/// <param name="CpuSeconds">The maximum CPU time per mutant, in seconds; null for no limit.</param>
 /// <param name="Workers">The number of worker processes.</param>
 /// <param name="ShrinkSeconds">
 /// The CPU time for shrinking the story of a detected mutant, in seconds; 0 for no story.
 /// </param>
 /// <param name="Patience">The CPU time after which an execution counts as hung.</param>
-internal sealed record ScoreLimits(int Executions, int CpuSeconds, int Workers, int ShrinkSeconds, TimeSpan Patience);
+internal sealed record ScoreLimits(int Executions, int? CpuSeconds, int Workers, int ShrinkSeconds, TimeSpan Patience);
 
 /// <summary>Distributes mutants to worker processes and stores the results.</summary>
 internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limits)
 {
-    /// <summary>The number of seeds per setup that are run to find out what they reach.</summary>
-    private static readonly int[] Explored = [.. Enum.GetValues<Setup>().Select(ExploredOf)];
-
     private readonly object _gate = new();
 
+    /// <summary>The number of seeds of a setup that are run to find out what they reach.</summary>
     private static int ExploredOf(Setup setup) => setup switch
     {
         Setup.Server => 1_500,
@@ -30,21 +28,24 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
         Setup.Client => 2_000,
         Setup.Locks or Setup.Recipes => 500,
         Setup.RangeStreams or Setup.Operators => 50,
-        _ => throw Invariant.Unreachable("Every setup is explored."),
+        _ => throw Invariant.Unreachable("The setup has no number of seeds."),
     };
 
     /// <summary>Determines which seeds reach which mutants; once for each build.</summary>
     /// <exception cref="InvalidOperationException">A law was broken without a mutant.</exception>
     public async Task<ReachMap> ExploreAsync(Action<string> onStep)
     {
-        if (folder.ReadReach() is { } known)
+        // A small budget is for a quick answer, which must not wait for all seeds.
+        int[] explored =
+            [.. Enum.GetValues<Setup>().Select(setup => (int)Math.Min(ExploredOf(setup), 2L * limits.Executions))];
+        if (folder.ReadReach() is { } known && known.Runs.Values.SequenceEqual(explored))
         {
             return known;
         }
 
-        onStep($"which seeds reach which mutant ({string.Join(", ", Explored)} executions)");
+        onStep($"which seeds reach which mutant ({string.Join(", ", explored)} executions)");
         using var worker = Start(
-            limits.Patience, ["--explore", .. Explored.Select(count => $"{count}")]);
+            limits.Patience, ["--explore", .. explored.Select(count => $"{count}")]);
         var (_, isHung) = await worker.ReadAsync();
         return worker.ExitCode == ExitCodes.Held && !isHung && folder.ReadReach() is { } map
             ? map
@@ -126,7 +127,7 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
     private ScoreWorker Start(TimeSpan patience, params IEnumerable<string> more) => new(
         folder, path, patience,
         [
-            "--executions", $"{limits.Executions}", "--cpu-seconds", $"{limits.CpuSeconds}",
-            "--shrink-seconds", $"{limits.ShrinkSeconds}", .. more,
+            "--executions", $"{limits.Executions}", "--shrink-seconds", $"{limits.ShrinkSeconds}",
+            .. limits.CpuSeconds is { } seconds ? ["--cpu-seconds", $"{seconds}"] : Array.Empty<string>(), .. more,
         ]);
 }

@@ -17,7 +17,9 @@ internal sealed class ScoreTable(
     /// <param name="NotReached">The number whose code no seed reached.</param>
     /// <param name="Killed">The number that were detected.</param>
     /// <param name="Survived">The number that were reached but not detected.</param>
-    internal readonly record struct Counts(int All, int Equivalent, int NotReached, int Killed, int Survived)
+    /// <param name="ByUnitTests">The number of survivors and unreached mutants that a unit test detected.</param>
+    internal readonly record struct Counts(
+        int All, int Equivalent, int NotReached, int Killed, int Survived, int ByUnitTests)
     {
         /// <summary>The share of reached mutants that were detected, not counting equivalent ones.</summary>
         public double Score => Killed + Survived == 0 ? 0 : (double)Killed / (Killed + Survived);
@@ -29,7 +31,7 @@ internal sealed class ScoreTable(
     /// <summary>Counts the results of one project; null for all.</summary>
     public Counts Of(string? project)
     {
-        var (all, same, far, killed, survived) = (0, 0, 0, 0, 0);
+        var (all, same, far, killed, survived, byUnitTests) = (0, 0, 0, 0, 0, 0);
         foreach (var mutant in mutants)
         {
             if ((project is not null && mutant.ShortProject != project)
@@ -48,17 +50,19 @@ internal sealed class ScoreTable(
             far += result.Verdict == Verdict.NotReached ? 1 : 0;
             killed += result.Verdict == Verdict.Killed ? 1 : 0;
             survived += result.Verdict == Verdict.Survived ? 1 : 0;
+            byUnitTests += result.IsKilledByUnitTest ? 1 : 0;
         }
 
-        return new Counts(all, same, far, killed, survived);
+        return new Counts(all, same, far, killed, survived, byUnitTests);
     }
 
     /// <summary>Formats all tables.</summary>
     public string Write()
     {
         var text = new StringBuilder();
-        text.AppendLine("| project | mutants | equivalent | not reached | killed | survived | reached | score |");
-        text.AppendLine("| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
+        text.Append("| project | mutants | equivalent | not reached | killed | survived | reached | score |");
+        text.AppendLine(" killed only by unit tests |");
+        text.AppendLine("| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
         foreach (var project in mutants.Select(mutant => mutant.ShortProject).Distinct())
         {
             AppendRow(text, project, Of(project));
@@ -68,8 +72,10 @@ internal sealed class ScoreTable(
         AppendKills(text, "noticed by", static result => result.Laws);
         AppendKills(text, "in", static result => [result.Setup?.ToString() ?? NoEnd]);
         AppendKills(text, "chosen by", static result => [result.Strategy ?? NoEnd]);
-        AppendList(text, "Survived", Verdict.Survived);
-        AppendList(text, "Not reached", Verdict.NotReached);
+        AppendList(text, "Killed only by unit tests", static result => result.IsKilledByUnitTest);
+        AppendList(text, "Survived", static one => one is { Verdict: Verdict.Survived, IsKilledByUnitTest: false });
+        AppendList(
+            text, "Not reached", static one => one is { Verdict: Verdict.NotReached, IsKilledByUnitTest: false });
         return text.ToString();
     }
 
@@ -77,7 +83,7 @@ internal sealed class ScoreTable(
     public static string Describe(SourceMutant mutant, TrialResult result)
     {
         var how = result.Laws.Count == 0
-            ? ""
+            ? ByUnitTest(result)
             : $", by {string.Join(", ", result.Laws)} in {result.Setup}, seed {result.Seed}, {result.Strategy}: "
                 + result.Message;
         return string.Create(
@@ -89,7 +95,10 @@ internal sealed class ScoreTable(
     private static void AppendRow(StringBuilder text, string project, Counts counts) => text.AppendLine(
             CultureInfo.InvariantCulture,
             $"| {project} | {counts.All:n0} | {counts.Equivalent:n0} | {counts.NotReached:n0} | {counts.Killed:n0} "
-            + $"| {counts.Survived:n0} | {counts.Reached:p1} | {counts.Score:p1} |");
+            + $"| {counts.Survived:n0} | {counts.Reached:p1} | {counts.Score:p1} | {counts.ByUnitTests:n0} |");
+
+    private static string ByUnitTest(TrialResult result) =>
+        result.IsKilledByUnitTest ? $"; killed by {result.UnitTest}" : "";
 
     /// <summary>
     /// Appends what detected the mutants: how many each law or setup detected, and how many it alone detected.
@@ -109,10 +118,10 @@ internal sealed class ScoreTable(
         }
     }
 
-    private void AppendList(StringBuilder text, string title, Verdict verdict)
+    private void AppendList(StringBuilder text, string title, Func<TrialResult, bool> isListed)
     {
         var listed = mutants.Where(mutant => results.TryGetValue(mutant.Id, out var result)
-            && result.Verdict == verdict && equivalents.ReasonOf(mutant) is null).ToList();
+            && isListed(result) && equivalents.ReasonOf(mutant) is null).ToList();
         text.AppendLine();
         text.AppendLine(CultureInfo.InvariantCulture, $"## {title}: {listed.Count:n0}");
         text.AppendLine();
@@ -120,7 +129,8 @@ internal sealed class ScoreTable(
         {
             text.AppendLine(CultureInfo.InvariantCulture,
                 $"- `{mutant.Key}` {mutant.File}:{mutant.Line} {mutant.Member}, {mutant.Kind}: `{mutant.Before}` → "
-                + $"{(mutant.After.Length == 0 ? "nothing" : $"`{mutant.After}`")}");
+                + $"{(mutant.After.Length == 0 ? "nothing" : $"`{mutant.After}`")}"
+                + $"{ByUnitTest(results[mutant.Id])}");
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class ScoreWorker : IDisposable
     /// <summary>
     /// Limits the heap, so that a mutant that allocates without bound can't exhaust the machine's memory.
     /// </summary>
-    private const string HeapBytesMax = "0x40000000";
+    public const string HeapBytesMax = "0x40000000";
 
     /// <summary>A process that uses no CPU time counts as hung after this many times the patience.</summary>
     private const int WaitsMax = 10;

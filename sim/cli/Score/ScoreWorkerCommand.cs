@@ -20,7 +20,7 @@ internal static class ScoreWorkerCommand
 
     private static readonly Option<string> Folder = new("--folder") { Required = true };
     private static readonly Option<int> Executions = new("--executions") { Required = true };
-    private static readonly Option<int> Cpu = new("--cpu-seconds") { Required = true };
+    private static readonly Option<int?> Cpu = new("--cpu-seconds");
     private static readonly Option<int> Shrink = new("--shrink-seconds") { Required = true };
     private static readonly Option<int[]> Explore = new("--explore") { AllowMultipleArgumentsPerToken = true };
 
@@ -52,7 +52,7 @@ internal static class ScoreWorkerCommand
 
         var budget = new TrialBudget(
             parsed.GetRequiredValue(Executions),
-            TimeSpan.FromSeconds(parsed.GetRequiredValue(Cpu)),
+            parsed.GetValue(Cpu) is { } seconds ? TimeSpan.FromSeconds(seconds) : TimeSpan.MaxValue,
             TimeSpan.FromSeconds(parsed.GetRequiredValue(Shrink)));
         var trial = new Trial(mutants, reach, budget, static () => Environment.CpuUsage.TotalTime);
         var pulse = Pulse();

@@ -1,4 +1,7 @@
+using System.Text;
 using System.Text.Json;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 using Vigil.Sim.Mutation;
 using Vigil.Sim.Mutation.Bugs;
 
@@ -29,7 +32,7 @@ if (args is not [var root, var compiled, var to])
 
         <repository>  the root of the sources
         <compiled>    a folder with the assemblies that they refer to: the simulator's own build
-        <to>          where the sources and mutants.json are written; must not hold anything else
+        <to>          where the sources, their assemblies and mutants.json are written
         """);
     return 2;
 }
@@ -48,15 +51,25 @@ foreach (var project in SourceProject.All)
         $"{project.Name}: {mutated.Mutants.Count():n0} mutants, {mutated.Dropped:n0} more do not compile");
 }
 
-foreach (var path in SourceProject.Seams.Sources(root))
+var bin = Directory.CreateDirectory(Path.Combine(to, "bin")).FullName;
+var seams = SourceProject.Seams;
+AssemblyWriter.Write(
+    seams,
+    [.. Read(seams, Path.Combine(root, seams.Folder)), Parse(SwitchSource.OfScore, SwitchSource.FileName)],
+    references,
+    bin);
+foreach (var project in SourceProject.All)
 {
-    var file = Path.Combine(to, SourceProject.Seams.Name, path);
-    Directory.CreateDirectory(Path.GetDirectoryName(file) ?? to);
-    File.Copy(Path.Combine(root, SourceProject.Seams.Folder, path), file, overwrite: true);
+    AssemblyWriter.Write(project, Read(project, Path.Combine(to, project.Name)), references, bin);
 }
 
-File.WriteAllText(Path.Combine(to, SourceProject.Seams.Name, SwitchSource.FileName), SwitchSource.With([]));
 File.WriteAllText(
     Path.Combine(to, "mutants.json"),
     JsonSerializer.Serialize(mutants, new JsonSerializerOptions { WriteIndented = true }));
 return 0;
+
+IEnumerable<SyntaxTree> Read(SourceProject project, string from) =>
+    project.Sources(root).Select(path => Parse(File.ReadAllText(Path.Combine(from, path)), path));
+
+static SyntaxTree Parse(string text, string path) =>
+    CSharpSyntaxTree.ParseText(text, ProjectCompilation.Parsing, path, Encoding.UTF8);

@@ -25,7 +25,7 @@ internal static class SwitchSource
             /// <summary>
             /// The number of the active mutant of this process; 0 for none. Only set it while nothing is running.
             /// </summary>
-            public static int Active;
+            public static int Active/*active*/;
 
             /// <summary>Records by number which mutants were reached; null to disable recording.</summary>
             public static bool[]? Reached;
@@ -44,6 +44,12 @@ internal static class SwitchSource
             }
         }
         """;
+
+    /// <summary>The source for a score, whose unit tests get their mutant from the environment.</summary>
+    public static string OfScore => With([]).Replace(
+        "/*active*/",
+        """ = int.Parse(System.Environment.GetEnvironmentVariable("VIGIL_SCORE_MUTANT") ?? "0")""",
+        StringComparison.Ordinal);
 
     /// <summary>The source, with the names of deliberate bugs.</summary>
     public static string With(IEnumerable<string> names) =>

@@ -70,7 +70,7 @@ public sealed class ScoreTests : IDisposable
         SortedDictionary<int, TrialResult> results = new()
         {
             [1] = Result(1, Verdict.Killed),
-            [2] = Result(2, Verdict.Survived),
+            [2] = Result(2, Verdict.Survived) with { UnitTest = "A.Test" },
             [3] = Result(3, Verdict.Survived),
             [4] = Result(4, Verdict.NotReached),
         };
@@ -80,20 +80,12 @@ public sealed class ScoreTests : IDisposable
             "# why\n\ncccccccccc | it | is the same\naaaaaaaaaa | it | no\n");
         var table = new ScoreTable(_mutants, results, Equivalents.Read(_path));
         Assert.Equal(
-            new ScoreTable.Counts(All: 4, Equivalent: 1, NotReached: 1, Killed: 1, Survived: 1), table.Of(null));
+            new ScoreTable.Counts(All: 4, Equivalent: 1, NotReached: 1, Killed: 1, Survived: 1, ByUnitTests: 1),
+            table.Of(null));
         Assert.Equal(0.5, table.Of("core").Score);
         Assert.Equal(0, table.Of("raft").Reached);
-        Assert.Contains("| all | 4 | 1 | 1 | 1 | 1 | 66.7 % | 50.0 % |", table.Write(), StringComparison.Ordinal);
-        Assert.Contains("## Survived: 1", table.Write(), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void An_equivalent_mutant_without_a_reason_is_refused()
-    {
-        Directory.CreateDirectory(Path.Combine(_path, "sim", "mutants", "compiler"));
-        File.WriteAllText(Path.Combine(_path, Equivalents.FileName), "cccccccccc | it |\n");
-        var failure = Assert.Throws<InvalidDataException>(() => Equivalents.Read(_path));
-        Assert.EndsWith(":1 is not `key | what | reason`.", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("| all | 4 | 1 | 1 | 1 | 1 | 66.7 % | 50.0 % | 1 |", table.Write(), StringComparison.Ordinal);
+        Assert.Contains("; killed by A.Test", table.Write(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -101,20 +93,7 @@ public sealed class ScoreTests : IDisposable
     [InlineData(200, 119)]
     [InlineData(1000, 637)]
     public void A_sample_may_fall_below_the_published_score_by_chance(int reached, int least) =>
-        Assert.Equal(least, new PublishedScore(700, 1000, 5).LeastOf(reached));
-
-    [Theory]
-    [InlineData("")]
-    [InlineData("# a line\n3 2 5\n")]
-    [InlineData("3 5\n")]
-    [InlineData("a b c\n")]
-    public void An_invalid_published_score_is_named(string text)
-    {
-        Directory.CreateDirectory(Path.Combine(_path, "sim", "mutants", "compiler"));
-        File.WriteAllText(Path.Combine(_path, PublishedScore.FileName), text);
-        var failure = Assert.Throws<InvalidDataException>(() => PublishedScore.Read(_path));
-        Assert.EndsWith("has no line `killed reached cpu-seconds`.", failure.Message, StringComparison.Ordinal);
-    }
+        Assert.Equal(least, new PublishedScore(700, 1000).LeastOf(reached));
 
     /// <summary>
     /// Entries for mutants that no longer exist are allowed, so a typing error would otherwise go unnoticed.

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Vigil.Sim.Harness.Mutation.Scoring;
 
 /// <summary>The result of testing a mutant.</summary>
@@ -38,6 +40,13 @@ internal sealed record TrialResult(
 {
     /// <summary>The shrunk story of the detection; empty when there is none.</summary>
     public IReadOnlyList<string> Story { get; init; } = [];
+
+    /// <summary>The unit test that detected it; empty when none did, and null when they were not run.</summary>
+    public string? UnitTest { get; init; }
+
+    /// <summary>Whether a unit test detected what the simulation did not.</summary>
+    [JsonIgnore]
+    public bool IsKilledByUnitTest => UnitTest is { Length: > 0 };
 
     /// <summary>Used in place of a law: an execution did not finish, and its process was killed.</summary>
     public const string Watchdog = "the watchdog";

@@ -1,7 +1,6 @@
 using System.Text;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
-using Microsoft.CodeAnalysis.Emit;
 
 namespace Vigil.Sim.Mutation.Bugs;
 
@@ -49,28 +48,7 @@ internal static class BugBuild
                     Encoding.UTF8));
             }
 
-            var name = $"{project.Name}.dll";
-            var original = references[name];
-            references.Remove(name);
-            var compilation = ProjectCompilation.Create(project, trees, references.Values);
-            compilation = compilation.AddSyntaxTrees(CSharpSyntaxTree.ParseText(
-                Friends(compilation.AddReferences(original), original), parsing, "Friends.cs", Encoding.UTF8));
-            var output = Path.Combine(to, name);
-            EmitResult result;
-            using (var stream = File.Create(output))
-            {
-                result = compilation.Emit(
-                    stream, options: new EmitOptions(debugInformationFormat: DebugInformationFormat.Embedded));
-            }
-
-            if (!result.Success)
-            {
-                var errors = result.Diagnostics.Where(static one => one.Severity == DiagnosticSeverity.Error);
-                throw new FormatException(
-                    $"With its deliberate bugs, {project.Name} does not compile:\n{string.Join('\n', errors)}");
-            }
-
-            references.Add(name, MetadataReference.CreateFromFile(output));
+            AssemblyWriter.Write(project, trees, references, to);
         }
 
         if (left.Count > 0)
@@ -78,14 +56,4 @@ internal static class BugBuild
             throw new FormatException($"A patch changes {left.First()}, which does not exist or is not patched.");
         }
     }
-
-    /// <summary>The attributes that let other assemblies use internal members, as in the original.</summary>
-    private static string Friends(CSharpCompilation compilation, MetadataReference original) =>
-        compilation.GetAssemblyOrModuleSymbol(original) is IAssemblySymbol assembly
-            ? string.Concat(assembly.GetAttributes()
-                .Where(static one => one.AttributeClass?.Name == "InternalsVisibleToAttribute")
-                .Select(static one => "[assembly: System.Runtime.CompilerServices.InternalsVisibleTo("
-                    + $"\"{one.ConstructorArguments[0].Value}\")]\n"))
-                + $"[assembly: System.Reflection.AssemblyVersion(\"{assembly.Identity.Version}\")]\n"
-            : throw new InvalidOperationException($"{original.Display} is not an assembly.");
 }
