@@ -26,7 +26,7 @@ public sealed class NodeMutantTests
     [Theory]
     [InlineData("HashAnyHistory")]
     [InlineData("BelieveAnybody")]
-    [Trait("Category", "Long")]
+    [Trait("Category", "Slow")]
     public void Every_corruption_check_mutant_is_caught(string mutant)
     {
         using var bug = ActiveMutant.SwitchOn(mutant);

@@ -87,6 +87,7 @@ public sealed class PageTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void The_explain_command_writes_the_page_next_to_the_schedule()
     {
         using var file = TemporaryFile.With(Duplicate.Value.Write(), ".schedule.json");
@@ -107,6 +108,7 @@ public sealed class PageTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void The_explain_command_overwrites_only_its_own_pages()
     {
         using var file = TemporaryFile.With(Duplicate.Value.Write());
@@ -120,6 +122,7 @@ public sealed class PageTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Explain_refuses_invalid_schedules_like_replay()
     {
         using var file = TemporaryFile.With("not json");

@@ -17,6 +17,7 @@ public sealed class ReplayLaws
     private const string Mutant = "DropWhenBlocked";
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_seed_gives_the_same_executions_in_two_fresh_processes()
     {
         string[] arguments = ["run", "--hash", "--executions", "200", "--seed", "77"];
@@ -48,6 +49,7 @@ public sealed class ReplayLaws
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void The_replay_command_is_deterministic()
     {
         var (schedule, report) = FindFailure();

@@ -54,6 +54,7 @@ public sealed class ShrinkCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void An_unwritable_output_path_is_named()
     {
         using var file = TemporaryFile.With(Find().Write());

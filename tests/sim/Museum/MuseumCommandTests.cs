@@ -6,7 +6,6 @@ using Xunit;
 namespace Vigil.Tests.Sim.Museum;
 
 /// <summary>The command <c>sim museum</c>: its table, its pages, and the folder from which it continues.</summary>
-[Trait("Category", "Long")]
 public sealed class MuseumCommandTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("museum");
@@ -16,6 +15,7 @@ public sealed class MuseumCommandTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Results_are_shown_in_table_and_pages_and_reused_by_the_next_run()
     {
         var (code, first, errors) = Run("--seeds", "3");
@@ -40,6 +40,7 @@ public sealed class MuseumCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void The_JSON_output_contains_each_search()
     {
         var (code, output, errors) = Run("--seeds", "2", "-w", "json");
@@ -55,6 +56,7 @@ public sealed class MuseumCommandTests : IDisposable
     [InlineData("--seeds", "0", "must be at least 1")]
     [InlineData("-w", "xml", "neither simple nor json")]
     [InlineData("--strategy", "CoyoteRandom", "not measured here")]
+    [Trait("Category", "Slow")]
     public void Invalid_museum_arguments_are_refused_with_the_reason(string option, string value, string reason)
     {
         var (code, output, errors) = SimProcessRun.Run("museum", option, value);
