@@ -11,7 +11,7 @@ public sealed class CommandLineTests
         var lines = MarkdownFile.All().Where(file => file.Path != "CHANGELOG.md")
             .SelectMany(file => CommandLine.In(file).Select(line => (file.Path, Line: line))).ToArray();
         Assert.True(lines.Length >= 60, $"The docs have command lines, and only {lines.Length} were found.");
-        Assert.Contains(lines, line => line is ("README.md", "dotnet run -c Release --project sim -- run"));
+        Assert.Contains(lines, line => line is ("README.md", "dotnet run --project sim -- run"));
         Assert.Contains(lines, line => line is ("README.md", "dotnet test Sim.sln"));
         var complaints = lines
             .Select(line => CommandLine.Complaint(line.Line) is { } complaint

@@ -107,8 +107,7 @@ public sealed class JwtTests : IAsyncLifetime
     [InlineData("\"iat\":1001,", true)]
     public async Task A_token_is_valid_from_its_begin_to_its_end(string times, bool isValid)
     {
-        var time = new FakeTimeProvider();
-        time.Advance(TimeSpan.FromSeconds(1000));
+        var time = new FakeTimeProvider(DateTimeOffset.FromUnixTimeSeconds(1000));
         var options = new JwtOptions { SignMethod = "HS256", PrivateKeyFile = Write("HS256", "own").Own };
         var token = new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(
             $$"""{{{times}}"username":"alice","revision":1}""", JwtKeyFiles.Read(options).Signing);
