@@ -196,8 +196,10 @@ public sealed class NetworkTests
             {
                 OnStream = async (requests, responses, context) =>
                 {
+                    // The read waits before the client is told to reset.
+                    var reading = OutcomeAsync(() => requests.MoveNext());
                     await responses.WriteAsync(new WatchResponse());
-                    var read = await OutcomeAsync(() => requests.MoveNext());
+                    var read = await reading;
                     await UntilCanceledAsync(context.CancellationToken);
                     var write = await OutcomeAsync(() => responses.WriteAsync(new WatchResponse()));
                     atServer.SetResult($"read: {read}, write: {write}");
