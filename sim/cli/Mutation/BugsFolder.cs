@@ -15,24 +15,26 @@ internal static class BugsFolder
     public static string? Get()
     {
         var program = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
+        var (root, configuration) = (Path.GetFullPath("../../../..", program), Path.GetFileName(program));
+        var builds = Path.Combine(root, "artifacts", "bin");
+        var isInClone = program == Path.Combine(builds, "Vigil.Sim", configuration)
+            && Directory.Exists(Path.Combine(root, Compiler));
+        if (isInClone)
+        {
+            var built = Path.Combine(builds, "Vigil.Sim.Mutation", configuration, "bugs");
+            return IsCurrent(root, built) || Build(root, configuration) ? built : null;
+        }
+
         var installed = Path.Combine(program, "bugs");
         if (Directory.Exists(installed))
         {
             return installed;
         }
 
-        // A clone's program is in artifacts/bin/Vigil.Sim/CONFIGURATION.
-        var (root, configuration) = (Path.GetFullPath("../../../..", program), Path.GetFileName(program));
-        if (!Directory.Exists(Path.Combine(root, Compiler)))
-        {
-            Console.Error.WriteLine(
-                $"{installed} is missing, so no deliberate bug can be switched on. Run this program in its clone, or "
-                + "use what `dotnet publish sim` makes.");
-            return null;
-        }
-
-        var folder = Path.GetFullPath($"../../Vigil.Sim.Mutation/{configuration}/bugs", program);
-        return IsCurrent(root, folder) || Build(root, configuration) ? folder : null;
+        Console.Error.WriteLine(
+            $"{installed} is missing, so no deliberate bug can be switched on. Run this program in its clone, or use "
+            + "what `dotnet publish sim` makes.");
+        return null;
     }
 
     /// <summary>Whether the folder is newer than the sources that the compiler's project file lists for it.</summary>
