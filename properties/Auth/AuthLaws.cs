@@ -13,6 +13,7 @@ namespace Vigil.Properties.Auth;
 public sealed class AuthLaws
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Requests_are_served_exactly_if_the_user_has_permission()
     {
         var result = Simulation.Check(AuthTest.RunAsync, Budget.For(300));

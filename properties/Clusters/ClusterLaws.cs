@@ -20,6 +20,7 @@ public sealed class ClusterLaws(ITestOutputHelper output)
     private const int Schedules = 3;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Every_law_holds_on_clusters_in_tier_A() =>
         Sweep_holds(new SweepOptions { Executions = 900, Scope = WorkloadScope.Clusters }, mustReachAll: true);
 
@@ -27,6 +28,7 @@ public sealed class ClusterLaws(ITestOutputHelper output)
     /// Only with random choices: Coyote's Q-learning keeps a row for every state, which would exhaust the memory.
     /// </remarks>
     [Fact]
+    [Trait("Category", "Slow")]
     public void Every_law_holds_on_clusters_in_tier_B() => Sweep_holds(
         new SweepOptions { Executions = 150, Scope = WorkloadScope.Clusters, Strategy = Strategy.CoyoteRandom },
         mustReachAll: false);

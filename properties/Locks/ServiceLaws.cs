@@ -10,6 +10,7 @@ namespace Vigil.Properties.Locks;
 public sealed class ServiceLaws
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_lock_never_has_two_owners_at_once() =>
         Simulation.Check(LockTest.RunAsync, Budget.For(1000)).MustReach(Ownership.Owned, perExecution: 2);
 

@@ -3,6 +3,7 @@ using Xunit;
 namespace Vigil.Scenarios.Cluster;
 
 /// <summary>A supervisor may stop a server before it serves.</summary>
+[Trait("Category", "Slow")]
 public sealed class EarlyStopTests
 {
     /// <summary>The server makes a temporary folder, which it deletes again, before it opens its ports.</summary>

@@ -5,6 +5,7 @@ using Xunit;
 namespace Vigil.Scenarios.Cluster;
 
 /// <summary>A member that may open few files, and more idle connections than that.</summary>
+[Trait("Category", "Slow")]
 public sealed class OpenFilesTests : IDisposable
 {
     private const int OpenFilesMax = 400;

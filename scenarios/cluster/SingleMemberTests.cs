@@ -9,6 +9,7 @@ namespace Vigil.Scenarios.Cluster;
 /// <summary>
 /// One durable member in a separate process: acknowledged writes survive it, and its directory can't be shared.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class SingleMemberTests : IDisposable
 {
     private readonly DataDirectory _directory = new();

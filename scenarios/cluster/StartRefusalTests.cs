@@ -6,6 +6,7 @@ namespace Vigil.Scenarios.Cluster;
 /// <c>serve</c> refuses to start with invalid flags or data: it gives the reason and a remedy, exits with 1, and
 /// changes no files.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class StartRefusalTests : IDisposable
 {
     private readonly DataDirectory _directory = new();

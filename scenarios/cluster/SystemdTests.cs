@@ -8,6 +8,7 @@ namespace Vigil.Scenarios.Cluster;
 /// <summary>
 /// A member notifies systemd when it starts and stops serving, and reads its flags from environment variables.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class SystemdTests : IDisposable
 {
     private readonly DataDirectory _directory = new();

@@ -6,6 +6,7 @@ using Xunit;
 namespace Vigil.Scenarios.Cluster;
 
 /// <summary>Three members in separate processes: leaders change, and no reader or watcher misses anything.</summary>
+[Trait("Category", "Slow")]
 public sealed class ThreeMembersTests
 {
     [Fact]

@@ -46,6 +46,7 @@ public sealed class ReleasedTests
     [Theory]
     [InlineData("6c0211c8/coupons", 2, "Expected: Not 175")]
     [InlineData("6cfd5b81/visits", 3, "Expected: 2")]
+    [Trait("Category", "Slow")]
     public void A_released_schedule_of_an_unmodified_test_still_finds_its_bug(string name, int format, string failure)
     {
         var path = Path.Combine(Folder, $"{name}.schedule.json");

@@ -26,6 +26,7 @@ public sealed class AuditInputTests : IDisposable
     [InlineData("there is no law", "audit", "--server", "x {data} {client}", "--except", "Fair")]
     [InlineData("--runs must be", "audit", "replay", "x", "--server", "x {data} {client}", "--runs", "0")]
     [InlineData("can't be read", "audit", "replay", "nowhere.json", "--server", "x {data} {client}")]
+    [Trait("Category", "Slow")]
     public void Invalid_arguments_exit_with_code_2(string complaint, params string[] arguments)
     {
         var (code, _, errors) = SimProcessRun.Run(arguments);

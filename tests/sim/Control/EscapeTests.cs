@@ -11,6 +11,7 @@ namespace Vigil.Tests.Sim.Control;
 /// <summary>
 /// A test that leaves the simulated process, or leaves something running, is not searched, with the reason.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class EscapeTests
 {
     private static readonly ScheduleOptions Few = new() { Executions = 5, Escalates = false };

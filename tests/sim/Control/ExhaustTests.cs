@@ -7,6 +7,7 @@ namespace Vigil.Tests.Sim.Control;
 /// <summary>
 /// Exhaustive search of small tests: schedules skipped as equivalent never have an outcome of their own.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class ExhaustTests
 {
     private const string Programs = "Vigil.Fixtures.Threads";
@@ -53,7 +54,6 @@ public sealed class ExhaustTests
     [InlineData("Copy", 2, 20)]
     [InlineData("Chance", 2, 8)]
     [InlineData("InlinedTask", 3, 40)]
-    [Trait("Category", "Slow")]
     public async Task The_reduction_loses_no_outcome(string program, int ends, int most)
     {
         var programs = await Small.Value;

@@ -6,6 +6,7 @@ using static Vigil.Sim.Control.Faults;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>Faults can be injected into unmodified tests, and appear in the story of a failure.</summary>
+[Trait("Category", "Slow")]
 public sealed class FaultTests
 {
     private static readonly ScheduleOptions Some = new() { Executions = 500 };

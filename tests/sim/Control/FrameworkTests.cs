@@ -5,6 +5,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>Whatever prevents the creation of the controlled framework is named in the error.</summary>
+[Trait("Category", "Slow")]
 public sealed class FrameworkTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("vigil-framework-").FullName;

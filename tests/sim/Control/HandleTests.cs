@@ -4,6 +4,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>Signals of wait handles reach the threads that are already waiting, as on real .NET.</summary>
+[Trait("Category", "Slow")]
 public sealed class HandleTests
 {
     private static readonly ScheduleOptions Options = new() { Executions = 100 };

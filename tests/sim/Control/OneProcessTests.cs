@@ -8,6 +8,7 @@ namespace Vigil.Tests.Sim.Control;
 /// The real server and client under the controlled scheduler, as users run them: with ASP.NET Core's host, gRPC and
 /// the thread pool. What is one atomic step in the cluster simulation can be interrupted here.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class OneProcessTests
 {
     private const string Tests = "Vigil.Fixtures.Threads";
@@ -21,7 +22,6 @@ public sealed class OneProcessTests
     [InlineData("Transactions_are_atomic")]
     [InlineData("A_stopping_server_ends_pending_calls")]
     [InlineData("A_stopping_server_tells_a_watch_why_it_ends")]
-    [Trait("Category", "Slow")]
     public async Task The_real_server_and_client_pass_under_random_schedules(string test)
     {
         var tests = await Opened.Value;

@@ -4,6 +4,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>Parallel loops and queries run on several simulated processors.</summary>
+[Trait("Category", "Slow")]
 public sealed class ParallelTests
 {
     private static readonly ScheduleOptions Options = new() { Executions = 100 };

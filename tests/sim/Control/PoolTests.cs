@@ -5,6 +5,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>A thread that waits for a task may run it inline, wherever .NET may do so.</summary>
+[Trait("Category", "Slow")]
 public sealed class PoolTests
 {
     private static readonly ScheduleOptions Options = new() { Executions = 100 };

@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>The state that .NET's thread pool keeps per process doesn't affect later executions.</summary>
+[Trait("Category", "Slow")]
 public sealed class RepeatabilityTests
 {
     private const int Executions = 30;

@@ -10,6 +10,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>Assemblies rewritten for race detection are still valid: .NET compiles every method.</summary>
+[Trait("Category", "Slow")]
 public sealed class RewritingTests
 {
     private const BindingFlags All = BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public

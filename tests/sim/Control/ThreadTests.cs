@@ -4,6 +4,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>Interrupt, Join and the states of threads.</summary>
+[Trait("Category", "Slow")]
 public sealed class ThreadTests
 {
     private static readonly ScheduleOptions Options = new() { Executions = 100 };

@@ -5,6 +5,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>Time-outs and clocks follow .NET's rules, and time also advances for code that only polls.</summary>
+[Trait("Category", "Slow")]
 public sealed class TimeTests
 {
     private static readonly ScheduleOptions Options = new() { Executions = 100 };

@@ -8,6 +8,7 @@ namespace Vigil.Tests.Sim.Control;
 /// Tests without any reference to the simulator run under it: the bug of each sample is found, and the fixed version
 /// passes.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class UnchangedTests
 {
     private const int ExecutionsMax = 1000;
@@ -37,7 +38,6 @@ public sealed class UnchangedTests
     [InlineData("PriceApiTests.A_changed_price_is_returned")]
     [InlineData("BillingTests.No_item_is_billed_twice")]
     [InlineData("CouponsTests.No_two_coupons_are_the_same")]
-    [Trait("Category", "Slow")]
     public async Task The_fixed_version_of_each_sample_passes(string test)
     {
         var result = await (await Samples.Value).SearchAsync(NameOf(test, isFixed: true), ExecutionsMax);
@@ -59,7 +59,6 @@ public sealed class UnchangedTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task HTTP_faults_reveal_a_retry_that_is_not_idempotent()
     {
         var samples = await Samples.Value;
@@ -80,7 +79,6 @@ public sealed class UnchangedTests
     [InlineData(
         "GuestsTests.A_present_guest_is_found",
         "a Dictionary is read in Guests.IsHere (Guests.cs:25), while it is written in Guests.Welcome (Guests.cs:15)")]
-    [Trait("Category", "Slow")]
     public async Task A_data_race_is_reported_with_both_locations(string test, string race)
     {
         var samples = await Samples.Value;

@@ -26,6 +26,7 @@ public sealed class BadInputLaws
 
     [Theory]
     [MemberData(nameof(Foreign))]
+    [Trait("Category", "Slow")]
     public void An_invalid_schedule_file_is_refused_with_the_reason(string text, string reason)
     {
         using var file = TemporaryFile.With(text);
@@ -128,6 +129,7 @@ public sealed class BadInputLaws
     [InlineData("mutants", "--seeds", "0")]
     [InlineData("compare", "--seeds", "0")]
     [InlineData("shrink", "--seconds", "soon")]
+    [Trait("Category", "Slow")]
     public void An_invalid_argument_is_named(string command, string flag, string value)
     {
         var (exitCode, output, errors) = SimProcessRun.Run(command, flag, value);

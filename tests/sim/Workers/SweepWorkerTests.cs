@@ -24,6 +24,7 @@ public sealed class SweepWorkerTests
     [InlineData(Strategy.QLearning, 2)]
     [InlineData(Strategy.Mutation, 3)]
     [InlineData(Strategy.Portfolio, 2)]
+    [Trait("Category", "Slow")]
     public void A_sweep_has_the_same_result_with_several_workers(Strategy strategy, int count)
     {
         var options = new SweepOptions { Executions = 60, Seed = 77, Strategy = strategy, CheckEvery = 7 };
@@ -35,6 +36,7 @@ public sealed class SweepWorkerTests
     [InlineData(Strategy.Pct3)]
     [InlineData(Strategy.Urw)]
     [InlineData(Strategy.Mutation)]
+    [Trait("Category", "Slow")]
     public void A_Raft_sweep_has_the_same_result_with_several_workers(Strategy strategy) => CheckRaft("", strategy);
 
     /// <summary>Compares one worker with two, with a deliberate bug or without.</summary>
@@ -82,6 +84,7 @@ public sealed class SweepWorkerTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void The_hash_option_uses_the_selected_strategy()
     {
         var hashes = SimProcessRun.Run("run", "--hash", "-n", "20", "--strategy", "Pos").Output;
