@@ -19,7 +19,7 @@ internal static class Losses
         foreach (var watch in history.Watches)
         {
             if (watch is { IsLive: true, Request: { StartRevision: 1, NoPut: false, Range: var range } }
-                && range.Contains(Blob.Utf8("k0")) && range.Contains(Blob.Utf8($"k{StepDrawer.Keys - 1}")))
+                && range.Contains(Blob.Utf8("k0")) && range.Contains(Blob.Utf8($"k{StepGenerator.Keys - 1}")))
             {
                 witnesses++;
                 delivered.UnionWith(watch.Items.OfType<WatchEvents>().SelectMany(events => events.Events)

@@ -108,8 +108,8 @@ internal sealed class Soak
         var begin = TimeProvider.System.GetTimestamp();
         while (TimeProvider.System.GetElapsedTime(begin) < Healing)
         {
-            var puts = await clients.TakeAsync(StepDrawer.LastPuts);
-            var deletes = await clients.TakeAsync(StepDrawer.LastDeletes);
+            var puts = await clients.TakeAsync(StepGenerator.LastPuts);
+            var deletes = await clients.TakeAsync(StepGenerator.LastDeletes);
             if (puts is not { IsOk: true, Response: { } put } || deletes is not { IsOk: true, Response: { } delete })
             {
                 continue;

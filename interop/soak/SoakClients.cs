@@ -19,7 +19,7 @@ internal sealed class SoakClients : IAsyncDisposable
     /// <summary>After this many operations clients slow down, to limit the oracle's memory in a long run.</summary>
     private const int OperationsAtFullSpeed = 150_000;
 
-    private readonly List<(SimClient Client, StepDrawer Steps, StoryRandom Random)> _all = [];
+    private readonly List<(SimClient Client, StepGenerator Steps, StoryRandom Random)> _all = [];
     private readonly List<GrpcChannel> _streams = [];
 
     /// <summary>One client for each member, which calls only that member.</summary>
@@ -57,7 +57,7 @@ internal sealed class SoakClients : IAsyncDisposable
             _streams.Add(stream);
             var random = new StoryRandom(unchecked((ulong)options.Seed + (ulong)i));
             var invoker = stream.CreateCallInvoker();
-            _all.Add((Create(i, client, invoker), new StepDrawer(random, options.Members > 1), random));
+            _all.Add((Create(i, client, invoker), new StepGenerator(random, options.Members > 1), random));
         }
 
         foreach (var url in members.Urls)
@@ -97,7 +97,8 @@ internal sealed class SoakClients : IAsyncDisposable
     public void Probe()
     {
         var number = _probes.Count;
-        _probes.Add(_probers[number % _probers.Count].TakeAsync(new PutStep(number % StepDrawer.Keys, PrevKv: false)));
+        var put = new PutStep(number % StepGenerator.Keys, PrevKv: false);
+        _probes.Add(_probers[number % _probers.Count].TakeAsync(put));
     }
 
     /// <summary>Executes one step of the first client.</summary>

@@ -21,22 +21,22 @@ public sealed class ClusterLaws(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Slow")]
-    public void Every_law_holds_on_clusters_in_tier_A() =>
-        Sweep_holds(new SweepOptions { Executions = 900, Scope = WorkloadScope.Clusters }, mustReachAll: true);
+    public void Every_law_holds_on_clusters() =>
+        CheckSweep(new SweepOptions { Executions = 900, Scope = WorkloadScope.Clusters }, mustReachAll: true);
 
     /// <remarks>
     /// Only with random choices: Coyote's Q-learning keeps a row for every state, which would exhaust the memory.
     /// </remarks>
     [Fact]
     [Trait("Category", "Slow")]
-    public void Every_law_holds_on_clusters_in_tier_B() => Sweep_holds(
+    public void Every_law_holds_on_clusters_with_choices_of_Coyote() => CheckSweep(
         new SweepOptions { Executions = 150, Scope = WorkloadScope.Clusters, Strategy = Strategy.CoyoteRandom },
         mustReachAll: false);
 
     /// <summary>Ordered, Unique, Reliable, Resumable, Bookmarkable: whichever member serves or leads.</summary>
     [SeededProperty(MaxTest = Cases, Arbitrary = [typeof(LeaderChanges)])]
     public Property A_watch_that_moves_between_members_has_no_gap_and_no_duplicate(Workload workload) =>
-        Judge.Holds(
+        LawAsserts.CheckAllLaws(
             workload,
             Strategy.Random,
             Schedules,
@@ -50,13 +50,13 @@ public sealed class ClusterLaws(ITestOutputHelper output)
     /// <summary>No acknowledged write is lost, whatever part of the unsynced data a crash leaves.</summary>
     [SeededProperty(MaxTest = Cases, Arbitrary = [typeof(PowerCuts)])]
     public Property Acknowledged_writes_survive_power_failures(Workload workload) =>
-        Judge.Holds(workload, Strategy.Random, Schedules, Law.LinearizableRevisions, Law.MembersAgree);
+        LawAsserts.CheckAllLaws(workload, Strategy.Random, Schedules, Law.LinearizableRevisions, Law.MembersAgree);
 
     /// <summary>Members that join and leave have the same data, including those that received a snapshot.</summary>
     [SeededProperty(MaxTest = Cases, Arbitrary = [typeof(MemberChanges)])]
     public Property Members_agree_during_membership_changes(Workload workload) =>
-        Judge.Holds(workload, Strategy.Random, Schedules, Law.MembersAgree, Law.Convergence);
+        LawAsserts.CheckAllLaws(workload, Strategy.Random, Schedules, Law.MembersAgree, Law.Convergence);
 
-    private void Sweep_holds(SweepOptions options, bool mustReachAll) => Judge.Sweep_holds(
+    private void CheckSweep(SweepOptions options, bool mustReachAll) => LawAsserts.CheckSweep(
         options, CoverageCounts.OfClusters, mustReachAll ? 500 : null, shrinksMax: 2_000, output);
 }

@@ -11,19 +11,19 @@ namespace Vigil.Properties.Server;
 public sealed class SweepLaws(ITestOutputHelper output)
 {
     [Fact]
-    public void Every_law_holds_in_tier_A() =>
-        Sweep_holds(new SweepOptions { Executions = 10_000 }, mustReachAll: true);
+    public void Every_law_holds() =>
+        CheckSweep(new SweepOptions { Executions = 10_000 }, mustReachAll: true);
 
     [Fact]
-    public void Every_law_holds_in_tier_B_with_random_choices() =>
-        Sweep_holds(new SweepOptions { Executions = 1_500, Strategy = Strategy.CoyoteRandom }, mustReachAll: false);
+    public void Every_law_holds_with_random_choices_of_Coyote() =>
+        CheckSweep(new SweepOptions { Executions = 1_500, Strategy = Strategy.CoyoteRandom }, mustReachAll: false);
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Every_law_holds_in_tier_B_with_Q_learning() =>
-        Sweep_holds(new SweepOptions { Executions = 1_500, Strategy = Strategy.CoyoteQLearning }, mustReachAll: false);
+    public void Every_law_holds_with_Q_learning_of_Coyote() =>
+        CheckSweep(new SweepOptions { Executions = 1_500, Strategy = Strategy.CoyoteQLearning }, mustReachAll: false);
 
-    private void Sweep_holds(SweepOptions options, bool mustReachAll) => Judge.Sweep_holds(
+    private void CheckSweep(SweepOptions options, bool mustReachAll) => LawAsserts.CheckSweep(
         options, Enum.GetValues<CoveragePoint>().Except(CoverageCounts.OfClusters),
         mustReachAll ? 5_000 : null, shrinksMax: 10_000,
         output);

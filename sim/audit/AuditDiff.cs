@@ -25,7 +25,7 @@ internal static class AuditDiff
     /// Combines the steps of all clients into a single client's script, without faults or anything that depends on
     /// timing.
     /// </summary>
-    public static AuditStory ToSequential(AuditStory story)
+    public static AuditPlan ToSequential(AuditPlan story)
     {
         var most = story.Clients.Max(client => client.Steps.Count);
         var steps = Enumerable.Range(0, most).SelectMany(place => story.Clients
@@ -71,7 +71,7 @@ internal static class AuditDiff
     /// <summary>Runs a story on both servers.</summary>
     /// <returns>The result of each server, the number of compared responses, and a line for each difference.</returns>
     public static async Task<(RoundResult[] Both, int Compared, IReadOnlyList<string> Differences)> RunAsync(
-        AuditTarget one, AuditTarget other, AuditStory story)
+        AuditTarget one, AuditTarget other, AuditPlan story)
     {
         var both = await Task.WhenAll(one.RunAsync(ToSequential(story)), other.RunAsync(ToSequential(story)));
         var (compared, differences) = Compare(both[0], both[1]);

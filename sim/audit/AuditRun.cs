@@ -46,7 +46,7 @@ internal sealed class AuditRun(
         while (Rounds < options.Rounds && Elapsed - _shrunk < options.Time && !stop.IsCancellationRequested)
         {
             var members = target.IsOurs ? options.Members : target.Members;
-            var story = StoryDrawer.Draw(
+            var story = AuditPlanGenerator.Draw(
                 options.Seed, Rounds, members, options.Focus, options.RoundSeconds, target.IsOurs);
             var result = await target.RunAsync(story);
             Rounds++;
@@ -107,9 +107,9 @@ internal sealed class AuditRun(
     /// <param name="print">Called with each successful reduction.</param>
     /// <param name="time">The real clock.</param>
     /// <param name="stop">Stops shrinking and keeps the result so far.</param>
-    public static async Task<AuditStory> ShrinkAsync(
+    public static async Task<AuditPlan> ShrinkAsync(
         AuditTarget target,
-        AuditStory story,
+        AuditPlan story,
         TimeSpan longest,
         Action<string> print,
         TimeProvider time,
@@ -126,7 +126,7 @@ internal sealed class AuditRun(
         print($"          fails in {failed} of {FlakinessReducer.Runs} runs");
         return steady;
 
-        async Task<bool> FailsAsync(AuditStory one) => (await target.RunAsync(one)).Breaks(story.Law);
+        async Task<bool> FailsAsync(AuditPlan one) => (await target.RunAsync(one)).Breaks(story.Law);
 
         bool IsOver(double share) =>
             stop.IsCancellationRequested || time.GetElapsedTime(begin) > longest * share;
@@ -149,5 +149,5 @@ internal sealed class FoundFault(RoundResult first, TimeSpan after, string path)
     public int Rounds { get; set; } = 1;
 
     /// <summary>The smallest story so far, initially the original one.</summary>
-    public AuditStory Smallest { get; set; } = first.Story;
+    public AuditPlan Smallest { get; set; } = first.Story;
 }

@@ -64,7 +64,7 @@ internal sealed class AuditTarget
     /// <exception cref="AuditException">
     /// The servers can't be started, or don't support what the story requires.
     /// </exception>
-    public async Task<RoundResult> RunAsync(AuditStory story)
+    public async Task<RoundResult> RunAsync(AuditPlan story)
     {
         if (_own is not var (program, entropy))
         {

@@ -47,7 +47,7 @@ internal sealed class Claims(
     public async Task<(Claim Claim, ResponseHeader Header)> OwnAsync(
         ByteString name, long lease, ByteString value, EtcdError lost, ServerCallContext context)
     {
-        var making = MakeAsync(name, lease, value, new PatientCall(context));
+        var making = MakeAsync(name, lease, value, new UncancelableCall(context));
         try
         {
             var claim = await making.WaitAsync(context.CancellationToken);

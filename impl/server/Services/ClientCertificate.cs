@@ -15,7 +15,7 @@ internal static class ClientCertificate
     /// the certificate was not verified.
     /// </summary>
     public static string? CommonNameOf(ServerCallContext context) =>
-        context is PatientCall patient ? patient.CommonName
+        context is UncancelableCall call ? call.CommonName
             : context.AuthContext.IsPeerAuthenticated
                 ? context.GetHttpContext().Features.Get<VerifiedClient>()?.CommonName
             : null;

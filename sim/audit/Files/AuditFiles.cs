@@ -54,7 +54,7 @@ internal sealed class AuditFiles
 
     /// <summary>Saves a story.</summary>
     /// <returns>Its path.</returns>
-    public async Task<string> KeepAsync(string name, AuditStory story)
+    public async Task<string> KeepAsync(string name, AuditPlan story)
     {
         var path = Path.Combine(_directory, name + ".story.json");
         await File.WriteAllTextAsync(path, StoryFile.Write(story));

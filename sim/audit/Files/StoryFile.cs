@@ -23,12 +23,12 @@ internal static class StoryFile
     };
 
     /// <summary>Writes a story.</summary>
-    public static string Write(AuditStory story) =>
+    public static string Write(AuditPlan story) =>
         JsonSerializer.Serialize(new Document(Kind, Format, story), Json) + "\n";
 
     /// <summary>Reads a story.</summary>
     /// <exception cref="AuditException">The file is not a story or has invalid contents.</exception>
-    public static AuditStory Read(string path)
+    public static AuditPlan Read(string path)
     {
         string text;
         try
@@ -47,7 +47,7 @@ internal static class StoryFile
     /// <param name="text">The text.</param>
     /// <param name="path">The path of the file, for error messages.</param>
     /// <exception cref="AuditException">The text is not a story or has invalid contents.</exception>
-    public static AuditStory Parse(string text, string path)
+    public static AuditPlan Parse(string text, string path)
     {
         Document? document;
         try
@@ -89,10 +89,10 @@ internal static class StoryFile
                 $"{path} is not an audit story: {complaint}. Use a file that sim audit wrote.");
     }
 
-    private static bool IsPossible(AuditStory story, AuditFault fault) =>
+    private static bool IsPossible(AuditPlan story, AuditFault fault) =>
         fault is { AtMs: >= 0, LastsMs: >= 0, Member: >= AuditFault.Printer }
         && fault.Member < story.Members
         && (fault.Client is not { } client || (client >= 0 && client < story.Clients.Count));
 
-    private sealed record Document(string Kind, int Format, AuditStory Story);
+    private sealed record Document(string Kind, int Format, AuditPlan Story);
 }

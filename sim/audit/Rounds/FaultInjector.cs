@@ -11,7 +11,7 @@ namespace Vigil.Sim.Audit.Rounds;
 /// <param name="clients">The clients whose steps the faults are timed by.</param>
 /// <param name="history">Records the faults.</param>
 internal sealed class FaultInjector(
-    AuditStory story, AuditServers servers, RoundClients clients, HistoryRecorder history)
+    AuditPlan story, AuditServers servers, RoundClients clients, HistoryRecorder history)
 {
     private readonly bool[] _isAway = new bool[servers.Count];
 

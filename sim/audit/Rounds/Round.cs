@@ -10,7 +10,7 @@ namespace Vigil.Sim.Audit.Rounds;
 /// <summary>One round of an audit: runs a story, heals all faults, and checks what the clients observed.</summary>
 internal sealed class Round
 {
-    private readonly AuditStory _story;
+    private readonly AuditPlan _story;
     private readonly AuditServers _servers;
     private readonly RoundOptions _options;
     private readonly HistoryRecorder _history = new(TimeProvider.System);
@@ -22,7 +22,7 @@ internal sealed class Round
     private Action<Law, string> _fail;
 
     private Round(
-        AuditStory story, AuditServers servers, IReadOnlyList<int> first, RoundOptions options, Lane lane)
+        AuditPlan story, AuditServers servers, IReadOnlyList<int> first, RoundOptions options, Lane lane)
     {
         _story = story;
         _servers = servers;
@@ -34,7 +34,7 @@ internal sealed class Round
 
     /// <summary>Runs a round.</summary>
     /// <exception cref="AuditException">The servers don't support what the story requires.</exception>
-    public static async Task<RoundResult> RunAsync(AuditStory story, AuditServers servers, RoundOptions options)
+    public static async Task<RoundResult> RunAsync(AuditPlan story, AuditServers servers, RoundOptions options)
     {
         using var lane = new Lane();
         RoundResult? result = null;

@@ -28,7 +28,7 @@ internal sealed class RoundClients : IAsyncDisposable
     private readonly List<SimClient> _all = [];
     private readonly List<GrpcChannel> _streams = [];
     private readonly Dictionary<(int Client, int Step), TaskCompletionSource> _begun = [];
-    private readonly AuditStory _story;
+    private readonly AuditPlan _story;
     private readonly ExecutionHistory _seen;
     private readonly Lane _lane;
     private readonly SimClient _last;
@@ -42,7 +42,7 @@ internal sealed class RoundClients : IAsyncDisposable
     /// <param name="history">Records what they observe.</param>
     /// <param name="fail">Called for violations that the history does not show.</param>
     public RoundClients(
-        AuditStory story,
+        AuditPlan story,
         AuditServers servers,
         IReadOnlyList<int> first,
         Lane lane,

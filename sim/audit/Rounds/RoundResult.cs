@@ -15,7 +15,7 @@ namespace Vigil.Sim.Audit.Rounds;
 /// <param name="Notes">Oddities that are not violations.</param>
 /// <param name="Time">The time from the first step to the verdict.</param>
 internal sealed record RoundResult(
-    AuditStory Story,
+    AuditPlan Story,
     ExecutionHistory History,
     Verdict Verdict,
     IReadOnlyList<Violation> Violations,

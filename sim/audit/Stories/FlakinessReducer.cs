@@ -5,7 +5,7 @@ namespace Vigil.Sim.Audit.Stories;
 /// </summary>
 /// <param name="fails">Runs a story once; true when the same law was broken.</param>
 /// <param name="isOver">Called before each run; true to stop.</param>
-internal sealed class FlakinessReducer(Func<AuditStory, Task<bool>> fails, Func<bool> isOver)
+internal sealed class FlakinessReducer(Func<AuditPlan, Task<bool>> fails, Func<bool> isOver)
 {
     /// <summary>The number of runs per story.</summary>
     public const int Runs = 10;
@@ -15,7 +15,7 @@ internal sealed class FlakinessReducer(Func<AuditStory, Task<bool>> fails, Func<
 
     /// <summary>Searches for a variant of the story that fails in nine of ten runs.</summary>
     /// <returns>The story that failed most often, with its number of failures.</returns>
-    public async Task<(AuditStory Story, int Failed)> SteadyAsync(AuditStory story)
+    public async Task<(AuditPlan Story, int Failed)> SteadyAsync(AuditPlan story)
     {
         var best = (Story: story, Failed: await CountAsync(story, atLeast: 0));
         var isBetter = true;
@@ -38,7 +38,7 @@ internal sealed class FlakinessReducer(Func<AuditStory, Task<bool>> fails, Func<
     }
 
     /// <summary>The variants of a story: with clients merged, or with a pause after a step.</summary>
-    internal static IEnumerable<AuditStory> Beside(AuditStory story)
+    internal static IEnumerable<AuditPlan> Beside(AuditPlan story)
     {
         foreach (var merged in StoryShrinks.Merged(story))
         {
@@ -64,7 +64,7 @@ internal sealed class FlakinessReducer(Func<AuditStory, Task<bool>> fails, Func<
     }
 
     /// <summary>Counts the failures of a story. Stops early when it can't reach the required number any more.</summary>
-    private async Task<int> CountAsync(AuditStory story, int atLeast)
+    private async Task<int> CountAsync(AuditPlan story, int atLeast)
     {
         var failed = 0;
         for (var run = 0; run < Runs && failed + Runs - run >= atLeast && !isOver(); run++)

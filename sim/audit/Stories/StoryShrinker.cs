@@ -7,14 +7,14 @@ namespace Vigil.Sim.Audit.Stories;
 /// </summary>
 /// <param name="fails">Runs a story once; true when the same law was broken.</param>
 /// <param name="options">The limits, and the required number of failures.</param>
-internal sealed class StoryShrinker(Func<AuditStory, Task<bool>> fails, StoryShrinkerOptions options)
+internal sealed class StoryShrinker(Func<AuditPlan, Task<bool>> fails, StoryShrinkerOptions options)
 {
     /// <summary>The number of runs so far.</summary>
     public int Runs { get; private set; }
 
     /// <summary>Shrinks a story.</summary>
     /// <returns>The smallest story that failed often enough, or the original one.</returns>
-    public async Task<AuditStory> ShrinkAsync(AuditStory story)
+    public async Task<AuditPlan> ShrinkAsync(AuditPlan story)
     {
         var smallest = story;
         var seen = new HashSet<string>(StringComparer.Ordinal) { StoryFile.Write(story) };
@@ -43,7 +43,7 @@ internal sealed class StoryShrinker(Func<AuditStory, Task<bool>> fails, StoryShr
     }
 
     /// <summary>Whether enough runs fail. Stops early when the remaining runs can't change the result.</summary>
-    private async Task<bool> FailsAsync(AuditStory story)
+    private async Task<bool> FailsAsync(AuditPlan story)
     {
         var failed = 0;
         for (var run = 0; run < options.Tries; run++)
@@ -76,5 +76,5 @@ internal sealed record StoryShrinkerOptions
     public Func<bool> IsOver { get; init; } = static () => false;
 
     /// <summary>Called with each smaller story.</summary>
-    public Action<AuditStory> OnSmaller { get; init; } = static _ => { };
+    public Action<AuditPlan> OnSmaller { get; init; } = static _ => { };
 }

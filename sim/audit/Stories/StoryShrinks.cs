@@ -8,7 +8,7 @@ internal static class StoryShrinks
     private static readonly int[] Sizes = [1, 3];
 
     /// <summary>Returns the smaller variants. None equals <paramref name="story"/>.</summary>
-    public static IEnumerable<AuditStory> Of(AuditStory story)
+    public static IEnumerable<AuditPlan> Of(AuditPlan story)
     {
         foreach (var faults in WorkloadShrinks.Without(story.Faults))
         {
@@ -46,7 +46,7 @@ internal static class StoryShrinks
     /// <summary>
     /// Merges two clients into one that executes their steps sequentially, which removes their dependence on timing.
     /// </summary>
-    public static IEnumerable<AuditStory> Merged(AuditStory story)
+    public static IEnumerable<AuditPlan> Merged(AuditPlan story)
     {
         for (var first = 0; first < story.Clients.Count; first++)
         {
@@ -60,7 +60,7 @@ internal static class StoryShrinks
         }
     }
 
-    private static AuditStory Merge(AuditStory story, int first, int second)
+    private static AuditPlan Merge(AuditPlan story, int first, int second)
     {
         var before = story.Clients[first].Steps;
         var merged = WithSteps(story, first, [.. before, .. story.Clients[second].Steps]) with
@@ -80,7 +80,7 @@ internal static class StoryShrinks
         return WithoutClient(merged, second);
     }
 
-    private static IEnumerable<AuditStory> Simpler(AuditStory story)
+    private static IEnumerable<AuditPlan> Simpler(AuditPlan story)
     {
         foreach (var members in Sizes.Where(members => members < story.Members
             && story.Faults.All(fault => fault.Member < members)))
@@ -135,7 +135,7 @@ internal static class StoryShrinks
     /// <summary>
     /// Removes a client. Faults anchored to its steps are anchored to the start of the round instead.
     /// </summary>
-    private static AuditStory WithoutClient(AuditStory story, int client) => story with
+    private static AuditPlan WithoutClient(AuditPlan story, int client) => story with
     {
         Clients = [.. story.Clients.Where((_, i) => i != client)],
         Faults =
@@ -147,7 +147,7 @@ internal static class StoryShrinks
     };
 
     /// <summary>Removes steps of a client. Faults anchored to them are anchored to the step that follows.</summary>
-    private static AuditStory WithoutSteps(AuditStory story, int client, int start, int length)
+    private static AuditPlan WithoutSteps(AuditPlan story, int client, int start, int length)
     {
         var steps = story.Clients[client].Steps;
         return WithSteps(story, client, [.. steps.Take(start), .. steps.Skip(start + length)]) with
@@ -166,7 +166,7 @@ internal static class StoryShrinks
     }
 
     /// <summary>Returns the story with the steps of one client replaced.</summary>
-    public static AuditStory WithSteps(AuditStory story, int client, IReadOnlyList<AuditStep> steps) => story with
+    public static AuditPlan WithSteps(AuditPlan story, int client, IReadOnlyList<AuditStep> steps) => story with
     {
         Clients = [.. story.Clients.Select((old, i) => i == client ? old with { Steps = steps } : old)],
     };

@@ -72,7 +72,7 @@ internal static class AuditDiffCommand
         var stories = given.Length > 0 ? given :
         [
             .. Enumerable.Range(0, parsed.GetValue(Rounds)).Select(round =>
-                StoryDrawer.Draw(parsed.GetValue(Seed), round, 1, Focus.Any, 2, isOurs: true)),
+                AuditPlanGenerator.Draw(parsed.GetValue(Seed), round, 1, Focus.Any, 2, isOurs: true)),
         ];
         var files = parsed.GetValue(Out) is { } kept ? new AuditFiles(kept) : null;
         var (compared, differ, place) = (0, 0, 0);

@@ -39,7 +39,7 @@ internal static class AuditShrinkCommand
         return command;
     }
 
-    private static bool Fails(RoundResult result, AuditStory story) =>
+    private static bool Fails(RoundResult result, AuditPlan story) =>
         story.Law.Length > 0 ? result.Breaks(story.Law) : !result.Holds;
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)

@@ -2,7 +2,6 @@ using Vigil.Client;
 using Vigil.Client.Concurrency;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Cli;

@@ -1,6 +1,5 @@
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Cli;

@@ -1,7 +1,6 @@
 using Vigil.Core;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Migration;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Migration;

@@ -3,7 +3,6 @@ using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Migration;

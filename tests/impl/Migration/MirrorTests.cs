@@ -5,7 +5,6 @@ using Vigil.Cli.Mirror;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Migration;

@@ -14,20 +14,20 @@ public sealed class StoryFileTests
     {
         for (var round = 0; round < 200; round++)
         {
-            var text = StoryFile.Write(StoryDrawer.Draw(7, round, 0, Focus.Any, 3, isOurs: true));
+            var text = StoryFile.Write(AuditPlanGenerator.Draw(7, round, 0, Focus.Any, 3, isOurs: true));
             Assert.Equal(text, StoryFile.Write(StoryFile.Parse(text, "x")));
         }
     }
 
     [Fact]
     public void A_seed_determines_the_story() => Assert.Equal(
-        StoryFile.Write(StoryDrawer.Draw(3, 5, 0, Focus.Any, 3, isOurs: true)),
-        StoryFile.Write(StoryDrawer.Draw(3, 5, 0, Focus.Any, 3, isOurs: true)));
+        StoryFile.Write(AuditPlanGenerator.Draw(3, 5, 0, Focus.Any, 3, isOurs: true)),
+        StoryFile.Write(AuditPlanGenerator.Draw(3, 5, 0, Focus.Any, 3, isOurs: true)));
 
     [Fact]
     public void Members_that_the_audit_did_not_start_are_never_killed_or_paused() => Assert.All(
         Enumerable.Range(0, 200).SelectMany(
-            round => StoryDrawer.Draw(1, round, 3, Focus.Members, 3, isOurs: false).Faults),
+            round => AuditPlanGenerator.Draw(1, round, 3, Focus.Members, 3, isOurs: false).Faults),
         fault => Assert.DoesNotContain(
             fault.Kind, new[] { AuditFaultKind.Kill, AuditFaultKind.Pause, AuditFaultKind.Replace }));
 

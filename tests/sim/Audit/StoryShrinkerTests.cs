@@ -7,7 +7,7 @@ namespace Vigil.Tests.Sim.Audit;
 /// <summary>A story is made smaller as long as the rest still fails often enough.</summary>
 public sealed class StoryShrinkerTests
 {
-    private static readonly AuditStory Large = StoryDrawer.Draw(11, 1, 3, Focus.Members, 3, isOurs: true) with
+    private static readonly AuditPlan Large = AuditPlanGenerator.Draw(11, 1, 3, Focus.Members, 3, isOurs: true) with
     {
         Clients =
         [
@@ -85,5 +85,5 @@ public sealed class StoryShrinkerTests
 
     private static AuditStep Step(ScriptStep step) => new(step);
 
-    private static bool Has<T>(AuditStory story) => story.Clients.Any(client => client.Steps.Any(step => step.Do is T));
+    private static bool Has<T>(AuditPlan story) => story.Clients.Any(client => client.Steps.Any(step => step.Do is T));
 }

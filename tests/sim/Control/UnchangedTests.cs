@@ -69,7 +69,8 @@ public sealed class UnchangedTests
         Assert.Contains("FAULT the response to PUT /payments/", found.Failure?.Text, StringComparison.Ordinal);
         Assert.Null(found.Failure?.Doubt);
         test = NameOf("PaymentsTests.No_payment_is_charged_twice", isFixed: true);
-        Assert.Null((await samples.SearchAsync(test, ExecutionsMax, faults: Vigil.Sim.Control.Faults.Http)).Failure?.Text);
+        var searched = await samples.SearchAsync(test, ExecutionsMax, faults: Vigil.Sim.Control.Faults.Http);
+        Assert.Null(searched.Failure?.Text);
     }
 
     [Theory]

@@ -31,7 +31,8 @@ internal sealed class WatchUser(
     public bool IsOver { get; private set; }
 
     /// <summary>The number of callbacks still registered with its tokens, which outlive the watch.</summary>
-    public int Registrations => Clusters.Clients.Registrations.CountOf(_given) + Clusters.Clients.Registrations.CountOf(_own);
+    public int Registrations =>
+        Clusters.Clients.Registrations.CountOf(_given) + Clusters.Clients.Registrations.CountOf(_own);
 
     /// <summary>Watches until the user cancels.</summary>
     public async Task RunAsync()

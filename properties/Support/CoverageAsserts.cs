@@ -4,7 +4,7 @@ using Xunit;
 namespace Vigil.Properties.Support;
 
 /// <summary>Makes sure that the laws of a search did not hold merely because nothing happened.</summary>
-internal static class Reaching
+internal static class CoverageAsserts
 {
     /// <summary>Fails unless the executions reached a coverage point often enough.</summary>
     /// <param name="result">The result of the search; null when a schedule was replayed instead.</param>

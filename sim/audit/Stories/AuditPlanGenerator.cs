@@ -3,7 +3,7 @@ using Vigil.Sim.Harness.Workloads;
 namespace Vigil.Sim.Audit.Stories;
 
 /// <summary>Draws the stories of an audit. Equal seeds draw equal stories.</summary>
-internal static class StoryDrawer
+internal static class AuditPlanGenerator
 {
     private static readonly Focus[] Each =
         [Focus.Watch, Focus.Progress, Focus.Compaction, Focus.Lease, Focus.Members];
@@ -20,7 +20,7 @@ internal static class StoryDrawer
     /// <param name="focus">The area to focus on.</param>
     /// <param name="seconds">The approximate duration of the clients' scripts; 0 to choose it by the focus.</param>
     /// <param name="isOurs">Whether the audit owns the processes and may kill and stop them.</param>
-    public static AuditStory Draw(int seed, int round, int members, Focus focus, int seconds, bool isOurs)
+    public static AuditPlan Draw(int seed, int round, int members, Focus focus, int seconds, bool isOurs)
     {
         var random = new StoryRandom(unchecked(((ulong)seed * 1_000_003) + (ulong)round));
         if (focus == Focus.Any)
@@ -38,7 +38,7 @@ internal static class StoryDrawer
             seconds = members > 1 && focus is (Focus.Lease or Focus.Members) ? LongSeconds : ShortSeconds;
         }
 
-        var steps = new StepDrawer(random, focus, seconds);
+        var steps = new StepGenerator(random, focus, seconds);
         var clients = Enumerable.Range(0, random.Next(1, 6)).Select(i => Client(random, steps, members, seconds, i));
         var settings = new SortedDictionary<Setting, int> { [Setting.ProgressMs] = 500 };
         if (random.Next(2) == 0)
@@ -64,8 +64,8 @@ internal static class StoryDrawer
             drawn = [.. drawn, new AuditClient([steps.Rest(), steps.Many(5_000, 9_000) with { AtOnce = 48 }])];
         }
 
-        var faults = new FaultDrawer(random, members, drawn, focus, seconds, isOurs).Draw();
-        return new AuditStory(members, drawn, [.. faults])
+        var faults = new FaultGenerator(random, members, drawn, focus, seconds, isOurs).Draw();
+        return new AuditPlan(members, drawn, [.. faults])
         {
             Settings = settings,
             SecondsMax = focus == Focus.Members ? 3 * seconds : 2 * seconds,
@@ -73,7 +73,7 @@ internal static class StoryDrawer
         };
     }
 
-    private static AuditClient Client(StoryRandom random, StepDrawer steps, int members, int seconds, int number)
+    private static AuditClient Client(StoryRandom random, StepGenerator steps, int members, int seconds, int number)
     {
         var count = random.Next(4, 12 * Math.Max(1, seconds));
         var drawn = Enumerable.Range(0, count).SelectMany(_ => steps.Next());

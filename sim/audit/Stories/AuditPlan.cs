@@ -7,7 +7,7 @@ namespace Vigil.Sim.Audit.Stories;
 /// <param name="Members">The number of members; at least 1.</param>
 /// <param name="Clients">The clients' scripts.</param>
 /// <param name="Faults">The faults, which occur concurrently with the scripts.</param>
-internal sealed record AuditStory(
+internal sealed record AuditPlan(
     int Members, IReadOnlyList<AuditClient> Clients, IReadOnlyList<AuditFault> Faults)
 {
     /// <summary>The settings with which members are started.</summary>

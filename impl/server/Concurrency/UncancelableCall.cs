@@ -6,7 +6,7 @@ namespace Vigil.Server.Concurrency;
 /// A caller's context without its cancellation and deadline: for a write whose outcome must be known even if the
 /// caller cancels, so that it can be undone. It copies the caller's data, since it may outlive the call.
 /// </summary>
-internal sealed class PatientCall(ServerCallContext caller) : ServerCallContext
+internal sealed class UncancelableCall(ServerCallContext caller) : ServerCallContext
 {
     /// <summary>The common name in the caller's certificate; null without one.</summary>
     public string? CommonName { get; } = ClientCertificate.CommonNameOf(caller);

@@ -9,7 +9,7 @@ namespace Vigil.Sim.Audit.Stories;
 /// <param name="focus">The area that the round focuses on.</param>
 /// <param name="seconds">The approximate duration of the clients' scripts.</param>
 /// <param name="isOurs">Whether the audit owns the processes and may kill and stop them.</param>
-internal sealed class FaultDrawer(
+internal sealed class FaultGenerator(
     StoryRandom random, int members, AuditClient[] clients, Focus focus, int seconds, bool isOurs)
 {
     private static readonly AuditFaultKind[] OfOne =

@@ -15,10 +15,10 @@ using Xunit.Abstractions;
 namespace Vigil.Properties.Support;
 
 /// <summary>Runs a workload under several schedules and reports the law that broke.</summary>
-internal static class Judge
+internal static class LawAsserts
 {
     /// <summary>Holds if no law breaks; the listed laws are those that the property is about.</summary>
-    public static Property Holds(Workload workload, Strategy strategy, int schedules, params Law[] laws)
+    public static Property CheckAllLaws(Workload workload, Strategy strategy, int schedules, params Law[] laws)
     {
         var options = new SweepOptions
         {
@@ -45,7 +45,7 @@ internal static class Judge
     /// </param>
     /// <param name="shrinksMax">The maximum number of executions for shrinking a failure.</param>
     /// <param name="output">Receives the report.</param>
-    public static void Sweep_holds(
+    public static void CheckSweep(
         SweepOptions options, IEnumerable<CoveragePoint> coverage, int? reachesAllFrom, int shrinksMax,
         ITestOutputHelper output)
     {

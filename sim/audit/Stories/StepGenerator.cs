@@ -6,7 +6,7 @@ namespace Vigil.Sim.Audit.Stories;
 /// <param name="random">The source of random numbers.</param>
 /// <param name="focus">The area that the steps focus on, besides plain reads and writes.</param>
 /// <param name="seconds">The approximate total duration of the steps.</param>
-internal sealed class StepDrawer(StoryRandom random, Focus focus, int seconds)
+internal sealed class StepGenerator(StoryRandom random, Focus focus, int seconds)
 {
     /// <summary>
     /// The number of keys. Clients identify keys by a single digit, and the end of a range needs the last one.

@@ -6,7 +6,7 @@ namespace Vigil.Interop.Soak;
 /// <summary>Generates the next step of a client, for any number of steps.</summary>
 /// <param name="random">The client's random number generator.</param>
 /// <param name="isCluster">Whether members may lag, so that serializable reads differ from linearizable ones.</param>
-internal sealed class StepDrawer(StoryRandom random, bool isCluster)
+internal sealed class StepGenerator(StoryRandom random, bool isCluster)
 {
     /// <summary>
     /// The simulator's clients name keys by one digit; the last digit is needed for the end of ranges.
