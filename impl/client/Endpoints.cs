@@ -56,7 +56,7 @@ internal sealed class Endpoints(IReadOnlyList<Endpoint> all, VigilClientOptions 
     /// <param name="all">At least one. Servers that were already known must be the same objects.</param>
     public void Replace(IReadOnlyList<Endpoint> all)
     {
-        Invariant.Holds(all.Count > 0, "A client has at least one server.");
+        Invariant.Holds(all.Count > 0, "The client has no server.");
         lock (_gate)
         {
             var current = _all[_current];

@@ -36,7 +36,7 @@ internal sealed class SharedWatch(ClientWatchOptions options, IWatchSource sourc
     /// <summary>Adds a consumer; the caller holds the lock and has checked that it may join.</summary>
     public Subscription Join(ClientWatchOptions wanted, long from, VigilClientOptions bounds)
     {
-        Invariant.Holds(!IsOver, "Only an active watch can be joined.");
+        Invariant.Holds(!IsOver, "A watch that has ended was joined.");
         var subscription = new Subscription(wanted, from, bounds);
         _subscriptions.Add(subscription);
         return subscription;

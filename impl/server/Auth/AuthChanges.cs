@@ -30,7 +30,7 @@ internal static class AuthChanges
             AuthChange.ChangeOneofCase.RoleDelete => Delete(state, change.RoleDelete),
             AuthChange.ChangeOneofCase.RoleGrantPermission => Grant(state, change.RoleGrantPermission),
             AuthChange.ChangeOneofCase.RoleRevokePermission => Revoke(state, change.RoleRevokePermission),
-            _ => throw Invariant.Unreachable("Every change is covered."),
+            _ => throw Invariant.Unreachable("The change of users or roles is of an unknown kind."),
         };
         state = outcome.Next ?? state;
         return outcome.Refusal;

@@ -22,7 +22,7 @@ internal sealed class SimpleTokenProvider(AuthStore store, ICluster cluster, IEn
         });
         var login = new AuthChange { User = who.User, Revision = who.Revision, Login = text };
         return await cluster.ChangeAuthAsync(login, cancellationToken)
-            ?? throw Invariant.Unreachable("A login that is not refused has a token.");
+            ?? throw Invariant.Unreachable("A login succeeded without a token.");
     }
 
     /// <inheritdoc/>

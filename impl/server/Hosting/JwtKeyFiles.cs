@@ -48,7 +48,7 @@ internal static class JwtKeyFiles
         return new JwtKeys(
             method,
             own is null ? null : new SigningCredentials(own, method),
-            known ?? throw Invariant.Unreachable("One of the two is set."),
+            known ?? throw Invariant.Unreachable("Neither a private nor a public key is set."),
             options.Ttl);
     }
 

@@ -39,6 +39,6 @@ internal static class StoreErrors
         StoreError.Compacted => EtcdErrors.Compacted,
         StoreError.FutureRevision => EtcdErrors.FutureRev,
         StoreError.None => throw Invariant.Unreachable("`None` is not an error."),
-        _ => throw Invariant.Unreachable("Every reason of the store has a line above."),
+        _ => throw Invariant.Unreachable("The error of the store has no status."),
     };
 }

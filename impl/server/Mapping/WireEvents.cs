@@ -34,7 +34,7 @@ internal static class WireEvents
                 wire.CancelReason = response.CancelReason ?? "";
                 break;
             default:
-                throw Invariant.Unreachable("Every kind has a case above.");
+                throw Invariant.Unreachable("The response of the watch is of an unknown kind.");
         }
 
         return wire;

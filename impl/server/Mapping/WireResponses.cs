@@ -69,7 +69,7 @@ internal static class WireResponses
 
             // The headers of nested transactions are empty.
             TxnResult txn => new ResponseOp { ResponseTxn = txn.ToWire(new ResponseHeader()) },
-            _ => throw Invariant.Unreachable("A transaction is made of these four."),
+            _ => throw Invariant.Unreachable("The result in a transaction is of an unknown kind."),
         };
     }
 }

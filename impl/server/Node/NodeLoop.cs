@@ -167,7 +167,7 @@ internal sealed class NodeLoop
             case SuccessorQuestion question: question.TrySetResult(Leadership.FindSuccessor()); break;
             case SenderQuestion question: question.TrySetResult(PeerAdmission.FindInLog(question.Sender)); break;
             case ReconfigQuestion question: Reconfig.Ask(question); break;
-            default: throw Invariant.Unreachable("Every kind of mail is read.");
+            default: throw Invariant.Unreachable("The message to the loop is of an unknown kind.");
         }
     }
 

@@ -120,7 +120,7 @@ internal sealed class WatchSession(
                 // A request from a newer version, which etcd ignores as well.
                 break;
             default:
-                throw Invariant.Unreachable("The parser knows no other kind.");
+                throw Invariant.Unreachable("The watch request is of an unknown kind.");
         }
     }
 

@@ -4,7 +4,6 @@ using k8s.Models;
 using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
-using YamlDotNet.Core;
 
 namespace Vigil.Tests.Sim.Sweeps;
 

@@ -96,7 +96,7 @@ internal sealed class RepairingReader(PipeReader inner) : PipeReader
             taken = result.Buffer.Length;
         }
 
-        Invariant.Holds(taken <= result.Buffer.Length, "At most the whole buffer is taken.");
+        Invariant.Holds(taken <= result.Buffer.Length, "More was taken than the buffer has.");
         inner.AdvanceTo(result.Buffer.GetPosition(taken), result.Buffer.End);
         _isOwnExamined = output.Count == _own.Length;
         _own = [.. output];

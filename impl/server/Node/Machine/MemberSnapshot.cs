@@ -33,7 +33,7 @@ internal sealed class MemberSnapshot(MemberState head, Manifest store) : ISnapsh
     /// <inheritdoc/>
     public IEnumerable<ReadOnlyMemory<byte>> Write()
     {
-        Invariant.Holds(!store.Unflushed.Any(), "A manifest is saved after its segments.");
+        Invariant.Holds(!store.Unflushed.Any(), "A manifest was saved before its segments.");
         return [Write(WithManifest())];
     }
 
@@ -46,7 +46,7 @@ internal sealed class MemberSnapshot(MemberState head, Manifest store) : ISnapsh
 
     /// <summary>The state in a snapshot that this application has created or read.</summary>
     public static MemberSnapshot Of(Snapshot snapshot) =>
-        snapshot.State as MemberSnapshot ?? throw Invariant.Unreachable("A member's snapshot has a member's state.");
+        snapshot.State as MemberSnapshot ?? throw Invariant.Unreachable("The snapshot does not have a member's state.");
 
     private static byte[] Write(MemberState state)
     {

@@ -102,7 +102,7 @@ internal sealed class ReplicatedState(
                 return auth.Apply(proposal.Auth, entry.Index, isOld: IsOld(entry));
             case Proposal.CommandOneofCase.None:
             default:
-                throw Invariant.Unreachable("Unknown entries must be skipped earlier.");
+                throw Invariant.Unreachable("An entry of an unknown kind was applied.");
         }
     }
 
@@ -265,7 +265,7 @@ internal sealed class ReplicatedState(
 
     private void Follow(Entry entry)
     {
-        Invariant.Holds(entry.Index == Applied + 1, "Every entry is applied once, in order.");
+        Invariant.Holds(entry.Index == Applied + 1, "An entry was applied twice or out of order.");
         Applied = entry.Index;
         LeaseCheckpoints.Follow(entry.Term);
     }

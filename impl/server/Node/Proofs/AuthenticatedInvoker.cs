@@ -52,17 +52,17 @@ internal sealed class AuthenticatedInvoker(
     /// <summary>Never called: members do not block.</summary>
     public override TResponse BlockingUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        throw Invariant.Unreachable("Members call each other asynchronously.");
+        throw Invariant.Unreachable("A member made a blocking call.");
 
     /// <summary>Never called: members have no such call.</summary>
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        throw Invariant.Unreachable("Members have no such call.");
+        throw Invariant.Unreachable("A member made a call of an unexpected type.");
 
     /// <summary>Never called: members have no such call.</summary>
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options) =>
-        throw Invariant.Unreachable("Members have no such call.");
+        throw Invariant.Unreachable("A member made a call of an unexpected type.");
 
     /// <summary>Opens a stream to the member.</summary>
     /// <returns>The stream, the call's identification, and the proof for its messages.</returns>
