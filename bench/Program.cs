@@ -18,7 +18,7 @@ switch (args)
     default:
         Console.Error.WriteLine(
             $"""
-            usage: dotnet run -c Release --project bench -- [command]
+            usage: dotnet run --project bench -- [command]
               none, or any of {string.Join(", ", Benchmarks.All.Keys)}: measures the embedded store
               versus <vigil.dll> [rounds] [part of a name]: compares a server in memory with etcd
               durable <vigil.dll> [rounds] [part] [members]: compares durable members with etcd's

@@ -16,7 +16,7 @@ switch (args)
     default:
         Console.Error.WriteLine(
             """
-            usage: dotnet run -c Release --project interop -- <command>
+            usage: dotnet run --project interop -- <command>
               differential <etcd> <vigil> [questions.txt]           compares the answers of etcd and Vigil
               fuzz <vigil> [--messages N] [--seed S] [--from K]     sends almost valid messages to both ports
               kubernetes <url> <certificate> <token>                the client of .ci/kubernetes

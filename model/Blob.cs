@@ -9,7 +9,7 @@ namespace Vigil.Model;
 public readonly struct Blob : IComparable<Blob>, IEquatable<Blob>
 {
     /// <summary>The most bytes that <see cref="ToBrief"/> prints.</summary>
-    private const int BriefMax = 64;
+    private const int MaxBrief = 64;
 
     private readonly byte[]? _bytes;
 
@@ -44,7 +44,7 @@ public readonly struct Blob : IComparable<Blob>, IEquatable<Blob>
     public string ToBrief()
     {
         var text = ToString();
-        return text.Length <= BriefMax ? text : $"{text[..(BriefMax / 2)]}… ({Span.Length} bytes)";
+        return text.Length <= MaxBrief ? text : $"{text[..(MaxBrief / 2)]}… ({Span.Length} bytes)";
     }
 
     /// <summary>Equal bytes.</summary>

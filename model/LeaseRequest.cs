@@ -3,13 +3,13 @@ namespace Vigil.Model;
 /// <summary>Grants a lease. Does not create a revision.</summary>
 /// <param name="Id">The lease ID; must not be 0 or in use.</param>
 /// <param name="Seconds">
-/// The TTL in seconds. Values below <see cref="SecondsMin"/> are raised to it; values above <see cref="SecondsMax"/>
+/// The TTL in seconds. Values below <see cref="MinSeconds"/> are raised to it; values above <see cref="SecondsMax"/>
 /// are refused.
 /// </param>
 public sealed record LeaseGrantRequest(long Id, long Seconds) : Request
 {
     /// <summary>The smallest TTL that is granted, in seconds.</summary>
-    public const long SecondsMin = 2;
+    public const long MinSeconds = 2;
 
     /// <summary>The largest TTL that may be requested, in seconds.</summary>
     public const long SecondsMax = 9_000_000_000;

@@ -30,7 +30,7 @@ public enum ModelError
     /// <summary>A transaction that could change the same key twice.</summary>
     DuplicateKey,
 
-    /// <summary>A transaction with more operations than <see cref="TxnRequest.OperationsMax"/>.</summary>
+    /// <summary>A transaction with more operations than <see cref="TxnRequest.MaxOperations"/>.</summary>
     TooManyOps,
 
     /// <summary>The revision is below the compacted one; for a compaction, at or below it.</summary>

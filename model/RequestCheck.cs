@@ -8,12 +8,12 @@ internal static class RequestCheck
     {
         CompactRequest or LeaseRevokeRequest or LeaseKeepAliveRequest => null,
         LeaseGrantRequest grant => grant.Seconds > LeaseGrantRequest.SecondsMax ? ModelError.LeaseTtlTooLarge : null,
-        TxnRequest txn => RefuseTxn(txn, TxnRequest.OperationsMax) ?? TxnIntervals.Refuse(txn),
-        KvRequest kv => RefuseOperation(kv, TxnRequest.OperationsMax),
+        TxnRequest txn => RefuseTxn(txn, TxnRequest.MaxOperations) ?? TxnIntervals.Refuse(txn),
+        KvRequest kv => RefuseOperation(kv, TxnRequest.MaxOperations),
         _ => throw new InvalidOperationException($"There is no request of kind {request.GetType().Name}."),
     };
 
-    private static ModelError? RefuseOperation(KvRequest request, int operationsMax) => request switch
+    private static ModelError? RefuseOperation(KvRequest request, int maxOperations) => request switch
     {
         PutRequest { Key.IsEmpty: true } => ModelError.EmptyKey,
         PutRequest { IgnoreValue: true, Value.IsEmpty: false } => ModelError.ValueProvided,
@@ -22,14 +22,14 @@ internal static class RequestCheck
         DeleteRangeRequest delete => delete.Range.Key.IsEmpty ? ModelError.EmptyKey : null,
         RangeRequest { Range.Key.IsEmpty: true } => ModelError.EmptyKey,
         RangeRequest range => IsSortOption(range) ? null : ModelError.InvalidSortOption,
-        TxnRequest txn => RefuseTxn(txn, operationsMax),
+        TxnRequest txn => RefuseTxn(txn, maxOperations),
         _ => throw new InvalidOperationException($"There is no operation of kind {request.GetType().Name}."),
     };
 
-    private static ModelError? RefuseTxn(TxnRequest txn, int operationsMax)
+    private static ModelError? RefuseTxn(TxnRequest txn, int maxOperations)
     {
         var operations = Math.Max(txn.Compares.Count, Math.Max(txn.Success.Count, txn.Failure.Count));
-        if (operations > operationsMax)
+        if (operations > maxOperations)
         {
             return ModelError.TooManyOps;
         }
@@ -42,14 +42,14 @@ internal static class RequestCheck
             }
         }
 
-        return RefuseAny(txn.Success, operationsMax - operations) ?? RefuseAny(txn.Failure, operationsMax - operations);
+        return RefuseAny(txn.Success, maxOperations - operations) ?? RefuseAny(txn.Failure, maxOperations - operations);
     }
 
-    private static ModelError? RefuseAny(IReadOnlyList<KvRequest> requests, int operationsMax)
+    private static ModelError? RefuseAny(IReadOnlyList<KvRequest> requests, int maxOperations)
     {
         for (var i = 0; i < requests.Count; i++)
         {
-            if (RefuseOperation(requests[i], operationsMax) is { } error)
+            if (RefuseOperation(requests[i], maxOperations) is { } error)
             {
                 return error;
             }

@@ -232,7 +232,7 @@ public sealed class State
             return Refused(ModelError.LeaseExists);
         }
 
-        var seconds = Math.Max(grant.Seconds, LeaseGrantRequest.SecondsMin);
+        var seconds = Math.Max(grant.Seconds, LeaseGrantRequest.MinSeconds);
         var next = new State(Revision, CompactRevision, Newest, Keys, _leases?.Add(grant.Id, seconds));
         return new StepResult(next, new LeaseGrantResponse(Revision, grant.Id, seconds), []);
     }

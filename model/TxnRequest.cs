@@ -11,7 +11,7 @@ public sealed record TxnRequest : KvRequest
     /// The maximum number of operations: etcd's default for <c>max-txn-ops</c>. A nested transaction may use what the
     /// outer one leaves.
     /// </summary>
-    public const int OperationsMax = 128;
+    public const int MaxOperations = 128;
 
     /// <summary>The conditions; if all hold, or there are none, the success branch is executed.</summary>
     public IReadOnlyList<Compare> Compares { get; init; } = [];

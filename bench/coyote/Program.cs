@@ -9,7 +9,7 @@ namespace Vigil.Bench.Coyote;
 /// </summary>
 internal static class Program
 {
-    private const int SchedulesMax = 2_000;
+    private const int MaxSchedules = 2_000;
     private const int SpeedSchedules = 5_000;
     private const int Seeds = 9;
     private const int Rounds = 3;
@@ -17,7 +17,7 @@ internal static class Program
     private static async Task Main()
     {
         var tests = await ControlledTests.OpenAsync(PathOfPrograms(), Console.Error.WriteLine, lists: false);
-        Console.WriteLine($"Schedules until the bug, the median of {Seeds} seeds; of {SchedulesMax:n0} at most.");
+        Console.WriteLine($"Schedules until the bug, the median of {Seeds} seeds; of {MaxSchedules:n0} at most.");
         Console.WriteLine();
         Console.WriteLine("| program | Coyote | Vigil |");
         Console.WriteLine("| --- | ---: | ---: |");
@@ -26,10 +26,10 @@ internal static class Program
             var (coyote, vigil) = (new List<int?>(), new List<int?>());
             for (var seed = 1U; seed <= Seeds; seed++)
             {
-                coyote.Add(CoyoteRun.Search(program, SchedulesMax, seed * SchedulesMax));
+                coyote.Add(CoyoteRun.Search(program, MaxSchedules, seed * MaxSchedules));
                 var result = await tests.SearchAsync(
                     NameOf(program),
-                    new() { Executions = SchedulesMax, Seed = seed * SchedulesMax, Escalates = false });
+                    new() { Executions = MaxSchedules, Seed = seed * MaxSchedules, Escalates = false });
                 vigil.Add(result.Failure is null ? null : result.Executions);
             }
 

@@ -12,7 +12,7 @@ namespace Vigil.Bench.Durable;
 /// <summary>One or three members of the same kind, with a folder that is deleted when they are disposed.</summary>
 internal sealed class Cluster : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
     private static int _made;
 
     private readonly DirectoryInfo _folder;
@@ -78,17 +78,17 @@ internal sealed class Cluster : IDisposable
     /// <summary>Polls a member without measurable pauses until it answers a linearizable read.</summary>
     public static async Task AwaitAsync(Server member)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Timeout);
         await ListenAsync(member);
         while (true)
         {
             using var client = VigilChannel.Connect(member.Url);
             try
             {
-                await client.GetAsync(KeySelector.Exactly("ready"), patience.Token);
+                await client.GetAsync(KeySelector.Exactly("ready"), timeout.Token);
                 return;
             }
-            catch (RpcException) when (!patience.IsCancellationRequested)
+            catch (RpcException) when (!timeout.IsCancellationRequested)
             {
                 // The member listens, but doesn't serve yet.
             }
@@ -98,10 +98,10 @@ internal sealed class Cluster : IDisposable
     /// <summary>Polls a member without measurable pauses until it accepts connections.</summary>
     public static async Task ListenAsync(Server member)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Timeout);
         while (!await IsListeningAsync(member))
         {
-            await Task.Delay(2, patience.Token);
+            await Task.Delay(2, timeout.Token);
         }
     }
 

@@ -14,7 +14,7 @@ namespace Vigil.Bench.Durable;
 internal static partial class Load
 {
     private const int Seconds = 3;
-    private const int ConnectionsMax = 6;
+    private const int MaxConnections = 6;
 
     /// <summary>
     /// Puts for a while with this many clients, distributed over the members, each waiting for its answers.
@@ -42,7 +42,7 @@ internal static partial class Load
             Key = ByteString.CopyFromUtf8($"put/{member.Name}"),
             Value = ByteString.CopyFromUtf8(new string('v', valueBytes)),
         }));
-        var connections = Enumerable.Range(1, ConnectionsMax).Last(count => clients % count == 0);
+        var connections = Enumerable.Range(1, MaxConnections).Last(count => clients % count == 0);
         string[] arguments =
         [
             "-t1", $"-c{connections}", $"-m{clients / connections}", $"-D{Seconds}", "-d", body,

@@ -16,7 +16,7 @@ namespace Vigil.Cli;
 internal sealed class HelpPage(string program, Func<Command, string> footer) : SynchronousCommandLineAction
 {
     private const string Examples = "\n\nExamples:\n";
-    private const int FirstColumnMax = 40;
+    private const int MaxFirstColumn = 40;
 
     /// <summary>The ends of a description's first clause.</summary>
     private static readonly string[] Ends = ["\n", ". ", ": ", "; "];
@@ -111,7 +111,7 @@ internal sealed class HelpPage(string program, Func<Command, string> footer) : S
 
         output.WriteLine();
         output.WriteLine($"{title}:");
-        var first = all.Select(line => line.Label.Length).Where(length => length <= FirstColumnMax)
+        var first = all.Select(line => line.Label.Length).Where(length => length <= MaxFirstColumn)
             .DefaultIfEmpty(0).Max();
         var room = Math.Max(30, (Console.IsOutputRedirected ? int.MaxValue : Console.WindowWidth) - first - 5);
         foreach (var (label, text) in all)

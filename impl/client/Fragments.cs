@@ -4,7 +4,7 @@ using Vigil.Api;
 namespace Vigil.Client;
 
 /// <summary>Reassembles a watch response that the server split into fragments.</summary>
-internal sealed class Fragments(int bytesMax)
+internal sealed class Fragments(int maxBytes)
 {
     private WatchResponse? _whole;
     private long _bytes;
@@ -20,11 +20,11 @@ internal sealed class Fragments(int bytesMax)
         }
 
         _bytes += part.CalculateSize();
-        if (_bytes > bytesMax)
+        if (_bytes > maxBytes)
         {
             throw new RpcException(new Status(
                 StatusCode.ResourceExhausted,
-                $"A watch response in fragments is larger than {bytesMax} bytes; raise FragmentedBytesMax."));
+                $"A watch response in fragments is larger than {maxBytes} bytes; raise FragmentedBytesMax."));
         }
 
         if (_whole is null)

@@ -5,7 +5,7 @@ using Vigil.Api;
 namespace Vigil.Client;
 
 /// <summary>Makes calls whose response is a stream that can't be resumed, such as a snapshot. Thread-safe.</summary>
-internal sealed class ServerStreams(IEndpoints endpoints, CallHeaders headers, int attemptsMax)
+internal sealed class ServerStreams(IEndpoints endpoints, CallHeaders headers, int maxAttempts)
 {
     /// <summary>Returns the responses of the server in use. Calls again only if the login has expired.</summary>
     public CallerStream<T> StreamAsync<T>(
@@ -29,7 +29,7 @@ internal sealed class ServerStreams(IEndpoints endpoints, CallHeaders headers, i
             {
                 hasNext = await SwitchOnFailureAsync(endpoint, HasNextAsync(call, cancellationToken));
             }
-            catch (RpcException e) when (attempt < attemptsMax && headers.HasExpired(e))
+            catch (RpcException e) when (attempt < maxAttempts && headers.HasExpired(e))
             {
                 continue;
             }

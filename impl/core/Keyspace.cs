@@ -135,18 +135,18 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
         }
     }
 
-    /// <summary>Collects the retained changes of up to <paramref name="keysMax"/> keys.</summary>
+    /// <summary>Collects the retained changes of up to <paramref name="maxKeys"/> keys.</summary>
     /// <param name="from">The first key, inclusive.</param>
     /// <param name="revision">The last revision to include.</param>
-    /// <param name="keysMax">At least 1.</param>
+    /// <param name="maxKeys">At least 1.</param>
     /// <param name="entries">The list to append to.</param>
     /// <returns>The key to continue from; null at the end.</returns>
-    public Bytes? Collect(Bytes from, long revision, int keysMax, List<IndexEntry> entries)
+    public Bytes? Collect(Bytes from, long revision, int maxKeys, List<IndexEntry> entries)
     {
         var cursor = Keys.Seek(from);
         while (cursor.TryNext(out var index))
         {
-            if (keysMax-- == 0)
+            if (maxKeys-- == 0)
             {
                 return index.Key;
             }

@@ -18,12 +18,12 @@ internal sealed class MvccStore
     /// <summary>
     /// The minimum time to live that is granted, in seconds: one and a half election time-outs, as in etcd.
     /// </summary>
-    public const long LeaseSecondsMin = 2;
+    public const long MinLeaseSeconds = 2;
 
     /// <summary>
     /// The maximum time to live that may be requested, in seconds. Source: etcd <c>lease.MaxLeaseTTL</c>.
     /// </summary>
-    public const long LeaseSecondsMax = 9_000_000_000;
+    public const long MaxLeaseSeconds = 9_000_000_000;
 
     private readonly StoreOptions _options;
 
@@ -77,7 +77,7 @@ internal sealed class MvccStore
 
     public Result<LeaseGrantResult> GrantLease(long id, long seconds)
     {
-        if (seconds > LeaseSecondsMax)
+        if (seconds > MaxLeaseSeconds)
         {
             return StoreError.LeaseTtlTooLarge;
         }
@@ -87,7 +87,7 @@ internal sealed class MvccStore
             return StoreError.LeaseExists;
         }
 
-        var lease = new Lease(id, Math.Max(seconds, LeaseSecondsMin), ++Leases.Grants);
+        var lease = new Lease(id, Math.Max(seconds, MinLeaseSeconds), ++Leases.Grants);
         Leases.Add(lease);
         Counts.Grants++;
         return new LeaseGrantResult(CurrentRevision, lease.Info);

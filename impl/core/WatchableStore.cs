@@ -397,13 +397,13 @@ public sealed class WatchableStore
     public WatchStream OpenStream() => OpenStream(int.MaxValue, hasAllPrevious: true);
 
     /// <summary>
-    /// Opens a stream for up to <paramref name="watchersMax"/> watchers at a time; further ones are rejected.
+    /// Opens a stream for up to <paramref name="maxWatchers"/> watchers at a time; further ones are rejected.
     /// </summary>
-    internal WatchStream OpenStream(int watchersMax, bool hasAllPrevious = false)
+    internal WatchStream OpenStream(int maxWatchers, bool hasAllPrevious = false)
     {
         using (_lock.Enter())
         {
-            var stream = new WatchStream(_lock, _registry, _delivery, ++_streamsOpened, watchersMax)
+            var stream = new WatchStream(_lock, _registry, _delivery, ++_streamsOpened, maxWatchers)
             {
                 HasAllPrevious = hasAllPrevious,
             };

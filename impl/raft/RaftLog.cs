@@ -82,19 +82,19 @@ internal sealed class RaftLog
 
     /// <summary>
     /// Gets the entries from <paramref name="from"/> to <paramref name="to"/>, both inclusive, up to about
-    /// <paramref name="sizeMax"/> bytes.
+    /// <paramref name="maxSize"/> bytes.
     /// </summary>
     /// <returns>
     /// At least one entry if the range is not empty, so that an entry above the limit can still be sent.
     /// </returns>
-    public IReadOnlyList<Entry> Slice(long from, long to, long sizeMax = long.MaxValue)
+    public IReadOnlyList<Entry> Slice(long from, long to, long maxSize = long.MaxValue)
     {
         Invariant.Holds(from >= First && to <= Last, "The entries to read are not in the log.");
         var count = 0;
         for (var (index, size) = (from, 0L); index <= to; index++, count++)
         {
             size += this[index].Size;
-            if (size > sizeMax && count > 0)
+            if (size > maxSize && count > 0)
             {
                 break;
             }

@@ -340,7 +340,7 @@ internal sealed class RaftNode
         _readQueue.Clear();
         foreach (var node in _progress.Keys.ToList())
         {
-            _progress[node] = new Progress(_log.Last + 1, _options.InflightMax);
+            _progress[node] = new Progress(_log.Last + 1, _options.MaxInflight);
         }
     }
 
@@ -650,7 +650,7 @@ internal sealed class RaftNode
             return false;
         }
 
-        foreach (var part in Parts(entries, _options.MessageBytesMax))
+        foreach (var part in Parts(entries, _options.MaxMessageBytes))
         {
             Send(new Message { Kind = MessageKind.Propose, To = Leader, Entries = part });
         }
@@ -659,14 +659,14 @@ internal sealed class RaftNode
     }
 
     /// <summary>Splits the entries into parts up to the size limit, each with at least one entry.</summary>
-    private static IEnumerable<IReadOnlyList<Entry>> Parts(IReadOnlyList<Entry> entries, long sizeMax)
+    private static IEnumerable<IReadOnlyList<Entry>> Parts(IReadOnlyList<Entry> entries, long maxSize)
     {
         List<Entry> part = [];
         var size = 0L;
         foreach (var entry in entries)
         {
             size += entry.Size;
-            if (size > sizeMax && part.Count > 0)
+            if (size > maxSize && part.Count > 0)
             {
                 yield return part;
                 (part, size) = ([], entry.Size);
@@ -767,7 +767,7 @@ internal sealed class RaftNode
             return TrySendSnapshot(node, progress);
         }
 
-        var entries = progress.Next > _log.Last ? [] : _log.Slice(progress.Next, _log.Last, _options.MessageBytesMax);
+        var entries = progress.Next > _log.Last ? [] : _log.Slice(progress.Next, _log.Last, _options.MaxMessageBytes);
         if (entries.Count == 0 && !evenIfEmpty)
         {
             return false;
@@ -1005,7 +1005,7 @@ internal sealed class RaftNode
         foreach (var node in conf.Voters.Concat(conf.Learners).Where(node => !_progress.ContainsKey(node)))
         {
             // Marked as active, so that the leader does not step down before the new member could respond.
-            _progress[node] = new Progress(Math.Max(_log.Last, 1), _options.InflightMax) { RecentActive = true };
+            _progress[node] = new Progress(Math.Max(_log.Last, 1), _options.MaxInflight) { RecentActive = true };
         }
     }
 
@@ -1207,7 +1207,7 @@ internal sealed class RaftNode
             Entries = persisted < _log.Last ? _log.Slice(persisted + 1, _log.Last) : [],
             MustSync = mustSync,
             MessagesAfterSync = [.. _messagesAfterSync],
-            Committed = ApplyTo > _log.Applied ? _log.Slice(_log.Applied + 1, ApplyTo, _options.CommittedBytesMax) : [],
+            Committed = ApplyTo > _log.Applied ? _log.Slice(_log.Applied + 1, ApplyTo, _options.MaxCommittedBytes) : [],
             Reads = [.. _reads],
         };
         _messages.Clear();

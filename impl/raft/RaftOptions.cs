@@ -45,11 +45,11 @@ internal sealed record RaftOptions
     /// <summary>
     /// The approximate maximum size of the entries in a message, in bytes; a larger entry is sent alone.
     /// </summary>
-    public long MessageBytesMax { get; init; } = 1 << 20;
+    public long MaxMessageBytes { get; init; } = 1 << 20;
 
     /// <summary>The maximum number of unacknowledged messages to a follower; at least 1.</summary>
-    public int InflightMax { get; init; } = 256;
+    public int MaxInflight { get; init; } = 256;
 
     /// <summary>The approximate maximum size of the committed entries in a <see cref="Ready"/>, in bytes.</summary>
-    public long CommittedBytesMax { get; init; } = 16 << 20;
+    public long MaxCommittedBytes { get; init; } = 16 << 20;
 }

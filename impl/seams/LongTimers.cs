@@ -7,23 +7,23 @@ namespace Vigil.Seams;
 internal static class LongTimers
 {
     /// <summary>The longest duration of a single timer; longer waits use several.</summary>
-    public static readonly TimeSpan PartMax = TimeSpan.FromDays(24);
+    public static readonly TimeSpan MaxPart = TimeSpan.FromDays(24);
 
     /// <summary>Limits a time-out for APIs that don't support longer ones, so that it may expire early.</summary>
-    public static TimeSpan Clamp(TimeSpan limit) => limit > PartMax ? PartMax : limit;
+    public static TimeSpan Clamp(TimeSpan limit) => limit > MaxPart ? MaxPart : limit;
 
     /// <summary>Waits for a duration of any length.</summary>
     /// <param name="delay">Not negative, or <see cref="Timeout.InfiniteTimeSpan"/>; any length.</param>
     /// <param name="time">The clock for the delay.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public static Task DelayAsync(TimeSpan delay, TimeProvider time, CancellationToken cancellationToken) =>
-        delay <= PartMax ? Task.Delay(delay, time, cancellationToken) : InPartsAsync(delay, time, cancellationToken);
+        delay <= MaxPart ? Task.Delay(delay, time, cancellationToken) : InPartsAsync(delay, time, cancellationToken);
 
     /// <summary>Creates a token source that is canceled after a delay.</summary>
     /// <param name="delay">See <see cref="DelayAsync"/>.</param>
     /// <param name="time">The clock for the delay.</param>
     public static CancellationTokenSource CancelAfter(TimeSpan delay, TimeProvider time) =>
-        delay <= PartMax ? new CancellationTokenSource(delay, time) : new LongTimeout(delay, time);
+        delay <= MaxPart ? new CancellationTokenSource(delay, time) : new LongTimeout(delay, time);
 
     private static async Task InPartsAsync(TimeSpan delay, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -48,7 +48,7 @@ internal static class LongTimers
                 this,
                 Timeout.InfiniteTimeSpan,
                 Timeout.InfiniteTimeSpan);
-            _timer.Change(PartMax, Timeout.InfiniteTimeSpan);
+            _timer.Change(MaxPart, Timeout.InfiniteTimeSpan);
         }
 
         protected override void Dispose(bool disposing)

@@ -12,8 +12,8 @@ namespace Vigil.Storage;
 /// syncs.
 /// </remarks>
 /// <param name="Bytes">The maximum number of zeros ahead of the log's end; 0 to not fill the file.</param>
-/// <param name="LengthMax">The size at which a segment is closed; it is never filled beyond it.</param>
-internal readonly record struct SegmentFill(int Bytes, long LengthMax)
+/// <param name="MaxLength">The size at which a segment is closed; it is never filled beyond it.</param>
+internal readonly record struct SegmentFill(int Bytes, long MaxLength)
 {
     /// <summary>The minimum length of the file when the log's end is at an offset.</summary>
     public long LengthAt(long offset)
@@ -24,6 +24,6 @@ internal readonly record struct SegmentFill(int Bytes, long LengthMax)
         }
 
         var half = Math.Max(SegmentHeader.SectorBytes, Bytes / 2);
-        return Math.Min(((offset + half - 1) / half * half) + half, LengthMax);
+        return Math.Min(((offset + half - 1) / half * half) + half, MaxLength);
     }
 }

@@ -81,7 +81,7 @@ internal sealed record SegmentHeader
         Put(bytes, 80, (ulong)HardState.Commit);
         Put(bytes, 88, PreviousSum);
         Put(bytes, 92, (uint)Fill.Bytes);
-        Put(bytes, 96, (ulong)Fill.LengthMax);
+        Put(bytes, 96, (ulong)Fill.MaxLength);
         Put(bytes, SumAt, Checksum.Of(bytes.AsSpan(0, SumAt)));
         return bytes;
     }

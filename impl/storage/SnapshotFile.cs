@@ -18,7 +18,7 @@ internal static class SnapshotFile
     public const int SumBytes = 4;
 
     /// <summary>No cluster has as many voters or learners.</summary>
-    public const int MembersMax = 1 << 20;
+    public const int MaxMembers = 1 << 20;
 
     private const int Version = 2;
 

@@ -110,7 +110,7 @@ internal sealed class SnapshotFileReader : IDisposable
 
         var (voters, learners, length) = SnapshotFile.ReadLengths(head.Span);
         var ids = 8L * (voters + (long)learners);
-        if (voters is < 0 or > SnapshotFile.MembersMax || learners is < 0 or > SnapshotFile.MembersMax || length < 0
+        if (voters is < 0 or > SnapshotFile.MaxMembers || learners is < 0 or > SnapshotFile.MaxMembers || length < 0
             || SnapshotFile.HeaderBytes + ids + length + SnapshotFile.SumBytes != _file.Length)
         {
             return "its lengths do not add up";

@@ -21,7 +21,7 @@ namespace Vigil.Interop.Differential;
 internal sealed partial record Question(
     int Line, string Text, int Rounds, MethodDescriptor Call, int Responses, JsonArray Requests)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private static readonly ServiceDescriptor[] Services =
     [
@@ -81,7 +81,7 @@ internal sealed partial record Question(
         };
         var identity = Marshallers.Create(static (byte[] bytes) => bytes, static bytes => bytes);
         var method = new Method<byte[], byte[]>(type, Call.Service.FullName, Call.Name, identity, identity);
-        var options = new CallOptions(deadline: DateTime.UtcNow + Patience);
+        var options = new CallOptions(deadline: DateTime.UtcNow + Timeout);
         var answers = new List<string>();
         try
         {

@@ -8,7 +8,7 @@ namespace Vigil.Interop.Differential;
 /// <summary>One member in a separate process, with its own directory.</summary>
 internal sealed class Server : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly ServerProcess _process;
     private readonly DirectoryInfo _directory;
@@ -47,7 +47,7 @@ internal sealed class Server : IDisposable
             var kv = new Api.KV.KVClient(server.Invoker);
             using var range = kv.RangeAsync(
                 new Api.RangeRequest { Key = Google.Protobuf.ByteString.CopyFromUtf8("a") },
-                new CallOptions(deadline: DateTime.UtcNow + Patience).WithWaitForReady());
+                new CallOptions(deadline: DateTime.UtcNow + Timeout).WithWaitForReady());
             await range.ResponseAsync;
             return server;
         }

@@ -14,7 +14,7 @@ namespace Vigil.Interop.DotnetEtcd;
 /// </summary>
 internal sealed class Checks(EtcdClient client)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     public int Passed { get; private set; }
 
@@ -42,13 +42,13 @@ internal sealed class Checks(EtcdClient client)
         server.KillAndRestart();
 
         // The new server starts empty; everything put from now on must arrive.
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Timeout);
         var last = "";
-        for (var i = 0; last.Length == 0 && !patience.IsCancellationRequested; i++)
+        for (var i = 0; last.Length == 0 && !timeout.IsCancellationRequested; i++)
         {
             try
             {
-                await client.PutAsync("interop/again/a", $"after {i}", cancellationToken: patience.Token);
+                await client.PutAsync("interop/again/a", $"after {i}", cancellationToken: timeout.Token);
             }
             catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable)
             {
@@ -87,15 +87,15 @@ internal sealed class Checks(EtcdClient client)
         var second = client.LockAsync(new LockRequest { Name = name });
 
         // The second client is waiting once its key exists.
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Timeout);
         while ((await client.GetRangeAsync("interop/lock/")).Count < 2)
         {
-            patience.Token.ThrowIfCancellationRequested();
+            timeout.Token.ThrowIfCancellationRequested();
         }
 
         Equal("a lock that is held", false, second.IsCompleted);
         await client.UnlockAsync(new UnlockRequest { Key = first.Key });
-        await client.UnlockAsync(new UnlockRequest { Key = (await second.WaitAsync(Patience)).Key });
+        await client.UnlockAsync(new UnlockRequest { Key = (await second.WaitAsync(Timeout)).Key });
         Equal("all locks are free", 0, (await client.GetRangeAsync("interop/lock/")).Count);
     }
 
@@ -207,13 +207,13 @@ internal sealed class Checks(EtcdClient client)
         await client.PutAsync(new PutRequest { Key = Utf8("interop/l"), Value = Utf8("1"), Lease = lease.ID });
         var left = await client.LeaseTimeToLiveAsync(new LeaseTimeToLiveRequest { ID = lease.ID, Keys = true });
         Equal("time to live", "60 interop/l", $"{left.GrantedTTL} {Text(left.Keys[0])}");
-        using var kept = new CancellationTokenSource(Patience);
+        using var kept = new CancellationTokenSource(Timeout);
         var renewed = new TaskCompletionSource<long>();
         var keeping = client.LeaseKeepAlive(
             new LeaseKeepAliveRequest { ID = lease.ID },
             response => renewed.TrySetResult(response.TTL),
             kept.Token);
-        Equal("keep alive", 60, await renewed.Task.WaitAsync(Patience));
+        Equal("keep alive", 60, await renewed.Task.WaitAsync(Timeout));
         await kept.CancelAsync();
         await StatusOfAsync(() => keeping);
         await client.LeaseRevokeAsync(new LeaseRevokeRequest { ID = lease.ID });
@@ -263,7 +263,7 @@ internal sealed class Checks(EtcdClient client)
     }
 
     private static string Next(BlockingCollection<string> received) =>
-        received.TryTake(out var line, Patience) ? line : "nothing in time";
+        received.TryTake(out var line, Timeout) ? line : "nothing in time";
 
     private static async Task<string> StatusOfAsync(Func<Task> call)
     {

@@ -7,9 +7,9 @@ namespace Vigil.Interop.Fuzz;
 /// <summary>The members that messages are sent to: a single one, and a cluster of three.</summary>
 internal sealed class Fleet : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan LogPatience = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LogTimeout = TimeSpan.FromMilliseconds(250);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("fuzz-");
     private int _round;
@@ -61,10 +61,10 @@ internal sealed class Fleet : IDisposable
     }
 
     /// <summary>Puts and gets through each member, compacts the history, and checks the processes.</summary>
-    /// <param name="linesMax">The maximum number of lines that a member may have logged since it started.</param>
-    /// <param name="bytesMax">The maximum memory of a member in bytes.</param>
+    /// <param name="maxLines">The maximum number of lines that a member may have logged since it started.</param>
+    /// <param name="maxBytes">The maximum memory of a member in bytes.</param>
     /// <returns>What is wrong; null if all is well.</returns>
-    public async Task<string?> CheckAsync(int linesMax, long bytesMax)
+    public async Task<string?> CheckAsync(int maxLines, long maxBytes)
     {
         _round++;
         try
@@ -81,19 +81,19 @@ internal sealed class Fleet : IDisposable
         {
             return Members.FirstOrDefault(member => member.Ended is not null) is { } ended
                 ? $"{ended.Name}: its process ended with {ended.Ended}: {string.Join(" | ", ended.Complaints)}"
-                : $"a put or a get was refused for {Patience.TotalSeconds} s: {failure.Status}";
+                : $"a put or a get was refused for {Timeout.TotalSeconds} s: {failure.Status}";
         }
 
         // Recent log lines may still be on their way.
-        await Task.Delay(LogPatience);
+        await Task.Delay(LogTimeout);
         foreach (var member in Members)
         {
             var memory = member.Memory;
-            member.MemoryMax = Math.Max(member.MemoryMax, memory);
+            member.MaxMemory = Math.Max(member.MaxMemory, memory);
             var wrong = member.Ended is { } code ? $"its process ended with {code}"
                 : member.Complaints is [var first, ..] ? $"it logged: {first}"
-                : member.Lines > linesMax ? $"it logged {member.Lines} lines, more than {linesMax}"
-                : memory > bytesMax ? $"it has {memory >> 20} MiB of memory, more than {bytesMax >> 20}"
+                : member.Lines > maxLines ? $"it logged {member.Lines} lines, more than {maxLines}"
+                : memory > maxBytes ? $"it has {memory >> 20} MiB of memory, more than {maxBytes >> 20}"
                 : null;
             if (wrong is not null)
             {
@@ -148,7 +148,7 @@ internal sealed class Fleet : IDisposable
     /// <summary>Retries a call, since the leader may legitimately have changed.</summary>
     private async Task<T> PersistAsync<T>(MemberProcess member, Func<CallOptions, AsyncUnaryCall<T>> call)
     {
-        var last = DateTime.UtcNow + Patience;
+        var last = DateTime.UtcNow + Timeout;
         while (true)
         {
             try

@@ -7,8 +7,8 @@ namespace Vigil.Interop.Fuzz;
 /// <summary>One run: sends messages in batches, and checks the members after each.</summary>
 internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
 {
-    private const int BatchMax = 10_000;
-    private const long BytesMax = 1L << 30;
+    private const int MaxBatch = 10_000;
+    private const long MaxBytes = 1L << 30;
 
     /// <summary>
     /// The number of lines that a member may log before the first batch, and for each batch: refusals are logged at
@@ -30,9 +30,9 @@ internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
         var said = TimeSpan.Zero;
         var end = options.From + options.Messages;
         var batches = 0;
-        for (var at = options.From; at < end; at += BatchMax)
+        for (var at = options.From; at < end; at += MaxBatch)
         {
-            var count = Math.Min(BatchMax, end - at);
+            var count = Math.Min(MaxBatch, end - at);
             if (await BatchAsync(fleet, new Sender(table), at, count, ++batches) is { } wrong)
             {
                 output.WriteLine($"WRONG after messages {at} to {at + count - 1}: {wrong}");
@@ -63,7 +63,7 @@ internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
     {
         var messages = Enumerable.Range(at, count).Select(i => FuzzMessage.Of(options.Seed, i, fleet)).ToArray();
         await sender.SendAsync(messages);
-        return await fleet.CheckAsync(LinesAtFirst + (batches * LinesOfBatch), BytesMax);
+        return await fleet.CheckAsync(LinesAtFirst + (batches * LinesOfBatch), MaxBytes);
     }
 
     /// <summary>
@@ -96,7 +96,7 @@ internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
             : $"no half of {count} messages alone does it; the first is");
         output.WriteLine($"  {Convert.ToBase64String(first.Bytes)}");
         output.WriteLine(
-            "again:  dotnet run -c Release --project interop -- fuzz"
+            "again:  dotnet run --project interop -- fuzz"
             + $" {options.Server} --seed {options.Seed} --from {at} -n {count}");
     }
 

@@ -43,7 +43,7 @@ internal sealed class FuzzTable
         foreach (var member in fleet.Members)
         {
             output.WriteLine(
-                $"{member.Name,-8}{member.Memory >> 20} MiB of memory, at most {member.MemoryMax >> 20};"
+                $"{member.Name,-8}{member.Memory >> 20} MiB of memory, at most {member.MaxMemory >> 20};"
                 + $" {member.Lines} lines logged");
         }
     }

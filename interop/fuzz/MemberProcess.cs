@@ -9,8 +9,8 @@ namespace Vigil.Interop.Fuzz;
 internal sealed partial class MemberProcess : IDisposable
 {
     /// <summary>One of this many lines is shown.</summary>
-    private const int ComplaintsMax = 20;
-    private const int ComplaintMax = 400;
+    private const int MaxComplaints = 20;
+    private const int MaxComplaint = 400;
 
     private readonly object _gate = new();
     private readonly List<string> _complaints = [];
@@ -59,7 +59,7 @@ internal sealed partial class MemberProcess : IDisposable
     public long Memory => _process.Memory;
 
     /// <summary>The highest value of <see cref="Memory"/> so far.</summary>
-    public long MemoryMax { get; set; }
+    public long MaxMemory { get; set; }
 
     /// <summary>Problems that no message may cause: broken invariants, exceptions and errors.</summary>
     public IReadOnlyList<string> Complaints
@@ -86,9 +86,9 @@ internal sealed partial class MemberProcess : IDisposable
         Interlocked.Increment(ref _lines);
         lock (_gate)
         {
-            if (Complaint().IsMatch(line) && _complaints.Count < ComplaintsMax)
+            if (Complaint().IsMatch(line) && _complaints.Count < MaxComplaints)
             {
-                _complaints.Add(line[..Math.Min(line.Length, ComplaintMax)]);
+                _complaints.Add(line[..Math.Min(line.Length, MaxComplaint)]);
             }
         }
     }

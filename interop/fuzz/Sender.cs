@@ -10,10 +10,10 @@ namespace Vigil.Interop.Fuzz;
 internal sealed class Sender(FuzzTable table)
 {
     private const int Lanes = 8;
-    private const int CallsMax = 100;
+    private const int MaxCalls = 100;
 
     /// <summary>Below the 64 KiB that a server accepts without a window update, leaving room for headers.</summary>
-    private const int BytesMax = 40_000;
+    private const int MaxBytes = 40_000;
 
     /// <summary>Returns when every message has an outcome.</summary>
     public Task SendAsync(IReadOnlyList<FuzzMessage> messages) => Parallel.ForEachAsync(
@@ -57,7 +57,7 @@ internal sealed class Sender(FuzzTable table)
             var bytes = 0;
             foreach (var message in port)
             {
-                if (group.Count == CallsMax || (bytes + message.Bytes.Length > BytesMax && group.Count > 0))
+                if (group.Count == MaxCalls || (bytes + message.Bytes.Length > MaxBytes && group.Count > 0))
                 {
                     yield return [.. group];
                     (group, bytes) = ([], 0);

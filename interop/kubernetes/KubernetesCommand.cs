@@ -9,7 +9,7 @@ internal static class KubernetesCommand
 {
     private const int Writers = 4;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Runs the command, and returns its exit code.</summary>
@@ -44,10 +44,10 @@ internal static class KubernetesCommand
         }
 
         await stop.CancelAsync();
-        await writers.WaitAsync(Patience);
+        await writers.WaitAsync(Timeout);
 
         // If events are missing, the comparison says which.
-        for (var left = Patience; left > TimeSpan.Zero && !book.IsComplete && !watch.IsCompleted; left -= Pause)
+        for (var left = Timeout; left > TimeSpan.Zero && !book.IsComplete && !watch.IsCompleted; left -= Pause)
         {
             await Task.Delay(Pause);
         }

@@ -14,7 +14,7 @@ from etcd3gw import exceptions
 from etcd3gw.client import Etcd3Client
 from tooz import coordination
 
-PATIENCE = 30
+TIMEOUT = 30
 held = 0
 
 # Debian's tooz passes an API path that its etcd3gw.client() doesn't accept, although the class does.
@@ -67,7 +67,7 @@ def watches(client):
     client.put("watched", "1")
     client.put("watched", "2")
     client.delete("watched")
-    seen = [events.get(timeout=PATIENCE) for _ in range(3)]
+    seen = [events.get(timeout=TIMEOUT) for _ in range(3)]
     watcher.stop()
     check("a watch", [b"1", b"2", None], [event["kv"].get("value") for event in seen])
     check("a deletion", "DELETE", seen[2].get("type"))
@@ -97,18 +97,18 @@ def elections(client):
         return base64.b64decode(call("leader", name=name)["kv"]["value"])
 
     campaign(first, b"one")
-    leader = elected.get(timeout=PATIENCE)
+    leader = elected.get(timeout=TIMEOUT)
     threading.Thread(target=campaign, args=(second, b"two"), daemon=True).start()
     check("who came first leads", b"one", leads())
     call("resign", leader=leader)
-    check("then the other", str(second.id), elected.get(timeout=PATIENCE)["lease"])
+    check("then the other", str(second.id), elected.get(timeout=TIMEOUT)["lease"])
     check("and says so", b"two", leads())
 
 
 def coordinated(port):
     def start(name):
         coordinator = coordination.get_coordinator(
-            f"etcd3+http://127.0.0.1:{port}?api_version=v3&timeout={PATIENCE}", name)
+            f"etcd3+http://127.0.0.1:{port}?api_version=v3&timeout={TIMEOUT}", name)
         coordinator.start(start_heart=True)
         return coordinator
 
@@ -137,7 +137,7 @@ def coordinated(port):
 
 def main():
     port = int(sys.argv[1])
-    client = Etcd3Client(host="127.0.0.1", port=port, api_path="/v3/", timeout=PATIENCE)
+    client = Etcd3Client(host="127.0.0.1", port=port, api_path="/v3/", timeout=TIMEOUT)
     for part in (keys, leases, watches, locks, elections):
         part(client)
     coordinated(port)

@@ -14,7 +14,7 @@ internal sealed class FaultInjector(
     Action<string> complain)
 {
     /// <summary>How long a cluster may take to recover: far longer than elections and starts take.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     /// <summary>The faults for clusters, in turn, so that a few rounds cover all of them.</summary>
     private static readonly Strike[] OfCluster =
@@ -57,7 +57,7 @@ internal sealed class FaultInjector(
         await (isPause ? ResumeAsync(victims[0], fault) : RestartAsync(strike, victims));
         if (await write is not { } downtime)
         {
-            complain($"No write was acknowledged within {Patience.TotalSeconds} s of {strike} of {names}, round "
+            complain($"No write was acknowledged within {Timeout.TotalSeconds} s of {strike} of {names}, round "
                 + $"{round + 1}.");
             return null;
         }
@@ -146,7 +146,7 @@ internal sealed class FaultInjector(
     private async Task<TimeSpan?> AwaitWriteAsync(FaultRecord fault)
     {
         var begin = TimeProvider.System.GetTimestamp();
-        while (TimeProvider.System.GetElapsedTime(begin) < Patience && !HasUnexpectedExit())
+        while (TimeProvider.System.GetElapsedTime(begin) < Timeout && !HasUnexpectedExit())
         {
             if (Downtime.After(fault, _seen.Operations) is { } downtime)
             {

@@ -14,7 +14,7 @@ internal sealed class StepGenerator(StoryRandom random, bool isCluster)
     public const int Keys = 9;
 
     /// <summary>The maximum number of watches per client, each of which keeps its events until the end.</summary>
-    private const int WatchesMax = 16;
+    private const int MaxWatches = 16;
 
     private int _watches;
 
@@ -45,8 +45,8 @@ internal sealed class StepGenerator(StoryRandom random, bool isCluster)
             },
             < 870 => Txn(key),
             < 875 => new CompactStep(random.Chance(10) ? random.Next(-1, 20) : random.Next(300, 3000)),
-            < 881 when _watches < WatchesMax => Watch(key, count),
-            < 883 when _watches < WatchesMax => Stream(key),
+            < 881 when _watches < MaxWatches => Watch(key, count),
+            < 883 when _watches < MaxWatches => Stream(key),
             < 885 => new StopWatchStep(1 + random.Next(Math.Max(1, _watches))),
             < 898 => new GrantStep(random.Next(2, 6)),
             < 908 => new KeepAliveStep(1 + random.Next(2)),

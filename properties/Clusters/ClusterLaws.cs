@@ -58,5 +58,5 @@ public sealed class ClusterLaws(ITestOutputHelper output)
         LawAsserts.CheckAllLaws(workload, Strategy.Random, Schedules, Law.MembersAgree, Law.Convergence);
 
     private void CheckSweep(SweepOptions options, bool mustReachAll) => LawAsserts.CheckSweep(
-        options, CoverageCounts.OfClusters, mustReachAll ? 500 : null, shrinksMax: 2_000, output);
+        options, CoverageCounts.OfClusters, mustReachAll ? 500 : null, maxShrinks: 2_000, output);
 }

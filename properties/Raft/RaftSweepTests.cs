@@ -30,7 +30,7 @@ public sealed class RaftSweepTests(ITestOutputHelper output)
         };
         var result = RaftSweep.Run(options, TimeProvider.System);
         output.WriteLine(
-            $"{result.Executions} executions, {result.Steps} steps, healed in {result.HealingTicksMax} ticks");
+            $"{result.Executions} executions, {result.Steps} steps, healed in {result.MaxHealingTicks} ticks");
         if (result.Failure is { } failure)
         {
             Assert.Fail(RaftFailure.Write(failure, options, result.FailureSeed, ""));

@@ -25,6 +25,6 @@ public sealed class SweepLaws(ITestOutputHelper output)
 
     private void CheckSweep(SweepOptions options, bool mustReachAll) => LawAsserts.CheckSweep(
         options, Enum.GetValues<CoveragePoint>().Except(CoverageCounts.OfClusters),
-        mustReachAll ? 5_000 : null, shrinksMax: 10_000,
+        mustReachAll ? 5_000 : null, maxShrinks: 10_000,
         output);
 }

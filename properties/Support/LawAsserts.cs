@@ -43,10 +43,10 @@ internal static class LawAsserts
     /// <param name="reachesAllFrom">
     /// The number of executions from which on each situation must have occurred; null for never.
     /// </param>
-    /// <param name="shrinksMax">The maximum number of executions for shrinking a failure.</param>
+    /// <param name="maxShrinks">The maximum number of executions for shrinking a failure.</param>
     /// <param name="output">Receives the report.</param>
     public static void CheckSweep(
-        SweepOptions options, IEnumerable<CoveragePoint> coverage, int? reachesAllFrom, int shrinksMax,
+        SweepOptions options, IEnumerable<CoveragePoint> coverage, int? reachesAllFrom, int maxShrinks,
         ITestOutputHelper output)
     {
         var scaled = Budget.Scale(options);
@@ -54,7 +54,7 @@ internal static class LawAsserts
         output.WriteLine($"{result.Executions} executions, {result.Choices} choices, {scaled.Strategy}");
         if (result.Failure is { } failure)
         {
-            var smallest = SweepFailures.Shrink(failure, default, executionsMax: shrinksMax);
+            var smallest = SweepFailures.Shrink(failure, default, maxExecutions: maxShrinks);
             Assert.Fail(Explain(smallest, "", result.FailureSeed, scaled.Strategy));
         }
 

@@ -41,18 +41,18 @@ public sealed class LockTest(bool checksAgain)
             try
             {
                 var requested = Now();
-                var grant = await locks.AcquireAsync(new AcquireRequest { Name = "backup" }, deadline: Patience());
+                var grant = await locks.AcquireAsync(new AcquireRequest { Name = "backup" }, deadline: Timeout());
                 Hold(requested + LockService.Ttl);
                 for (var turns = process.Next("work.turns", 3); turns > 0; turns--)
                 {
                     await process.Delay(TimeSpan.FromSeconds(1 + process.Next("work.seconds", 4)));
                     requested = Now();
-                    await locks.KeepAliveAsync(grant, deadline: Patience());
+                    await locks.KeepAliveAsync(grant, deadline: Timeout());
                     Hold(requested + LockService.Ttl);
                 }
 
                 holders.Remove(process.Name);
-                await locks.ReleaseAsync(grant, deadline: Patience());
+                await locks.ReleaseAsync(grant, deadline: Timeout());
             }
             catch (RpcException)
             {
@@ -63,7 +63,7 @@ public sealed class LockTest(bool checksAgain)
 
         DateTimeOffset Now() => process.Clock.GetUtcNow();
 
-        DateTime Patience() => Now().UtcDateTime.AddSeconds(10);
+        DateTime Timeout() => Now().UtcDateTime.AddSeconds(10);
 
         void Hold(DateTimeOffset until)
         {

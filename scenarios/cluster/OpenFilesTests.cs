@@ -8,7 +8,7 @@ namespace Vigil.Scenarios.Cluster;
 [Trait("Category", "Slow")]
 public sealed class OpenFilesTests : IDisposable
 {
-    private const int OpenFilesMax = 400;
+    private const int MaxOpenFiles = 400;
     private const int Connections = 500;
 
     /// <summary>Together more than a segment of the log.</summary>
@@ -23,7 +23,7 @@ public sealed class OpenFilesTests : IDisposable
         using var member = new TestMember("a", _directory.In("a"));
         var metricsUrl = TestMember.NewUrl();
         using var process = await VigilProcess.ServeAsync(
-            OpenFilesMax, [.. member.Flags, "--listen-metrics-urls", metricsUrl]);
+            MaxOpenFiles, [.. member.Flags, "--listen-metrics-urls", metricsUrl]);
         await member.Client.PutAsync("k", "v", Deadline.Token);
         var files = Files();
         var idle = new List<TcpClient>();
@@ -64,7 +64,7 @@ public sealed class OpenFilesTests : IDisposable
 
         Assert.Equal(0, await process.TerminateAsync());
         Assert.Contains(
-            $"of the {OpenFilesMax} files that this process may open", process.Errors, StringComparison.Ordinal);
+            $"of the {MaxOpenFiles} files that this process may open", process.Errors, StringComparison.Ordinal);
 
         string[] Files() => Directory.GetFiles(member.Directory, "*.wal");
     }

@@ -18,17 +18,17 @@ internal sealed class VigilProcess : IDisposable
     private VigilProcess(
         IEnumerable<string> arguments,
         IReadOnlyDictionary<string, string>? variables = null,
-        int? openFilesMax = null)
+        int? maxOpenFiles = null)
     {
-        var start = new ProcessStartInfo(openFilesMax is null ? "dotnet" : "/bin/sh")
+        var start = new ProcessStartInfo(maxOpenFiles is null ? "dotnet" : "/bin/sh")
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        if (openFilesMax is not null)
+        if (maxOpenFiles is not null)
         {
             start.ArgumentList.Add("-c");
-            start.ArgumentList.Add($"ulimit -n {openFilesMax}; exec dotnet \"$@\"");
+            start.ArgumentList.Add($"ulimit -n {maxOpenFiles}; exec dotnet \"$@\"");
             start.ArgumentList.Add("sh");
         }
 
@@ -66,8 +66,8 @@ internal sealed class VigilProcess : IDisposable
     public static Task<VigilProcess> ServeAsync(params string[] arguments) => ServingAsync(arguments, Start(arguments));
 
     /// <summary>Starts a server that may have few open files, and waits until it serves.</summary>
-    public static Task<VigilProcess> ServeAsync(int openFilesMax, params string[] arguments) =>
-        ServingAsync(arguments, new VigilProcess(arguments, openFilesMax: openFilesMax));
+    public static Task<VigilProcess> ServeAsync(int maxOpenFiles, params string[] arguments) =>
+        ServingAsync(arguments, new VigilProcess(arguments, maxOpenFiles: maxOpenFiles));
 
     /// <summary>Starts a server that may refuse to run.</summary>
     public static VigilProcess Start(params string[] arguments) => new(arguments);

@@ -52,14 +52,14 @@ public sealed class LockTests
         using var waiting = await BeginAsync(server);
         await LockAsync(server, lease: 1);
         Assert.Equal("PUT l/1", await waiting.NextAsync());
-        using var impatience = new CancellationTokenSource();
-        var second = server.Lock.LockAsync(Request(lease: 2), cancellationToken: impatience.Token).ResponseAsync;
+        using var cancel = new CancellationTokenSource();
+        var second = server.Lock.LockAsync(Request(lease: 2), cancellationToken: cancel.Token).ResponseAsync;
         Assert.Equal("PUT l/2", await waiting.NextAsync());
-        await impatience.CancelAsync();
+        await cancel.CancelAsync();
         Assert.Equal(StatusCode.Cancelled, (await Assert.ThrowsAsync<RpcException>(() => second)).StatusCode);
         Assert.Equal("DELETE l/2", await waiting.NextAsync());
 
-        var third = server.Lock.LockAsync(Request(lease: 0), cancellationToken: impatience.Token);
+        var third = server.Lock.LockAsync(Request(lease: 0), cancellationToken: cancel.Token);
         await Assert.ThrowsAsync<RpcException>(() => third.ResponseAsync);
     }
 

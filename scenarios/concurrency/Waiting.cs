@@ -7,7 +7,7 @@ namespace Vigil.Scenarios.Concurrency;
 /// <summary>Observes which clients wait, by the keys that locks and elections create.</summary>
 internal sealed class Waiting : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     private readonly AsyncDuplexStreamingCall<WatchRequest, WatchResponse> _watch;
 
@@ -18,7 +18,7 @@ internal sealed class Waiting : IDisposable
     {
         await server.Lease.LeaseGrantAsync(new LeaseGrantRequest { ID = 1, TTL = 600 });
         await server.Lease.LeaseGrantAsync(new LeaseGrantRequest { ID = 2, TTL = 600 });
-        var watch = server.Watch.Watch(deadline: DateTime.UtcNow + Patience);
+        var watch = server.Watch.Watch(deadline: DateTime.UtcNow + Timeout);
         await watch.RequestStream.WriteAsync(new WatchRequest
         {
             CreateRequest = new WatchCreateRequest { Key = Of("\0"), RangeEnd = Of("\0") },

@@ -9,7 +9,7 @@ namespace Vigil.Scenarios.Errors;
 /// <summary>Errors of watch streams, and how streams end, over real gRPC and with etcd's messages.</summary>
 public sealed class WatchRefusalTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     [Theory]
     [InlineData("b", "a", 0, 0, "mvcc: watcher range is empty")]
@@ -121,7 +121,7 @@ public sealed class WatchRefusalTests
     {
         await using var server = await Server.StartAsync(new ServerLimits());
         await server.FillAsync();
-        using var call = server.Watch.Watch(new Metadata { { "hasleader", "true" } }, DateTime.UtcNow + Patience);
+        using var call = server.Watch.Watch(new Metadata { { "hasleader", "true" } }, DateTime.UtcNow + Timeout);
         await call.RequestStream.WriteAsync(Create("b", "", 5, 0));
         await call.RequestStream.CompleteAsync();
         Assert.True((await NextAsync(call)).Created);
@@ -131,7 +131,7 @@ public sealed class WatchRefusalTests
     }
 
     private static AsyncDuplexStreamingCall<WatchRequest, WatchResponse> Open(Server server) =>
-        server.Watch.Watch(deadline: DateTime.UtcNow + Patience);
+        server.Watch.Watch(deadline: DateTime.UtcNow + Timeout);
 
     private static WatchRequest Create(string key, string end, long start, long id) => new()
     {

@@ -11,14 +11,14 @@ namespace Vigil.Scenarios.Gateway;
 /// <summary>The calls of the JSON gateway over WebSockets.</summary>
 public sealed class WebSocketTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private readonly HttpClient _http = Direct.Http();
     private readonly Task<VigilHost> _host = VigilHost.StartAsync(
         new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"], Cors = ["http://a.example"] }, default);
 
     private string _url = "";
 
-    private CancellationToken Token => _patience.Token;
+    private CancellationToken Token => _timeout.Token;
 
     public async Task InitializeAsync() => _url = (await _host).Urls[0];
 
@@ -26,7 +26,7 @@ public sealed class WebSocketTests : IAsyncLifetime
     {
         await (await _host).DisposeAsync();
         _http.Dispose();
-        _patience.Dispose();
+        _timeout.Dispose();
     }
 
     [Fact]

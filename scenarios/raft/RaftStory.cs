@@ -166,8 +166,8 @@ internal sealed class RaftStory
                 PreVote = command.Option("pre-vote") != "off",
                 CheckQuorum = command.Option("check-quorum") != "off",
                 ReadMode = command.Has("lease") ? ReadMode.Lease : ReadMode.Safe,
-                MessageBytesMax = command.Number("bytes", usual.MessageBytesMax),
-                InflightMax = (int)command.Number("window", usual.InflightMax),
+                MaxMessageBytes = command.Number("bytes", usual.MaxMessageBytes),
+                MaxInflight = (int)command.Number("window", usual.MaxInflight),
             });
     }
 

@@ -10,7 +10,7 @@ namespace Vigil.Sim.Audit;
 /// <summary>Runs the same steps sequentially on two servers and compares their responses.</summary>
 internal static class AuditDiff
 {
-    private const int TimesMax = 50;
+    private const int MaxTimes = 50;
 
     /// <summary>Long enough for both servers to finish all steps, even if one is slow.</summary>
     private const int SecondsMax = 600;
@@ -43,7 +43,7 @@ internal static class AuditDiff
 
     private static AuditStep[] WithoutTiming(AuditStep step)
     {
-        var plain = new AuditStep(Prompt(step.Do)) { Times = Math.Min(step.Times, TimesMax) };
+        var plain = new AuditStep(Prompt(step.Do)) { Times = Math.Min(step.Times, MaxTimes) };
         return step.Do switch
         {
             SleepStep => [],

@@ -47,7 +47,7 @@ internal static class SearchOptions
     {
         Description = "The number of threads, or of tests at once, which does not change the result; one per core by "
             + "default. Strategies that learn (QLearning, Mutation, Portfolio and Coyote's) use one.",
-        DefaultValueFactory = static _ => Math.Min(Environment.ProcessorCount, ThreadWorkers.CountMax),
+        DefaultValueFactory = static _ => Math.Min(Environment.ProcessorCount, ThreadWorkers.MaxCount),
     };
 
     /// <summary>
@@ -56,12 +56,12 @@ internal static class SearchOptions
     public static IWorkers? ReadWorkers(ParseResult parsed)
     {
         var count = parsed.GetValue(Workers);
-        if (count is >= 1 and <= ThreadWorkers.CountMax)
+        if (count is >= 1 and <= ThreadWorkers.MaxCount)
         {
             return ThreadWorkers.Of(count);
         }
 
-        ReportError($"--workers must be from 1 to {ThreadWorkers.CountMax}.");
+        ReportError($"--workers must be from 1 to {ThreadWorkers.MaxCount}.");
         return null;
     }
 

@@ -13,8 +13,8 @@ namespace Vigil.Tests.Docs;
 public sealed partial class HelpTests
 {
     /// <summary>The usual size of a terminal.</summary>
-    private const int ColumnsMax = 100;
-    private const int LinesMax = 40;
+    private const int MaxColumns = 100;
+    private const int MaxLines = 40;
 
     /// <summary>Each example is a valid command line that names its own command, also in groups.</summary>
     [Fact]
@@ -56,8 +56,8 @@ public sealed partial class HelpTests
         Assert.Equal(0, code);
         var commands = Listed().Matches(help);
         Assert.True(commands.Count >= least, help);
-        Assert.All(commands, command => Assert.InRange(command.Value.TrimEnd().Length, 1, ColumnsMax));
-        Assert.InRange(help.Split('\n').Length, 5, LinesMax + (words.Length > 1 ? LinesMax : 0));
+        Assert.All(commands, command => Assert.InRange(command.Value.TrimEnd().Length, 1, MaxColumns));
+        Assert.InRange(help.Split('\n').Length, 5, MaxLines + (words.Length > 1 ? MaxLines : 0));
     }
 
     /// <summary>A program without arguments shows its help, like etcdctl.</summary>
@@ -78,7 +78,7 @@ public sealed partial class HelpTests
     {
         var (_, help, _) = await FlagTests.RunAsync("serve", "--help");
         var lines = help.Split('\n');
-        var first = string.Join('\n', lines.Take(LinesMax));
+        var first = string.Join('\n', lines.Take(MaxLines));
         Assert.All(
             ["--data-dir", "--listen-client-urls", "--initial-cluster ", "--quota-backend-bytes", "--log-level"],
             flag => Assert.Contains($"  {flag}", first, StringComparison.Ordinal));

@@ -7,7 +7,7 @@ namespace Vigil.Tests.Docs;
 /// <summary>Links in the docs have a target, and the files that they name exist.</summary>
 public sealed partial class LinkTests
 {
-    private const int ReadmeBytesMax = 8192;
+    private const int MaxReadmeBytes = 8192;
 
     private static readonly string[] Files = Directory.GetFiles(Repository.Root, "*", SearchOption.AllDirectories)
         .Select(path => Path.GetRelativePath(Repository.Root, path))
@@ -39,7 +39,7 @@ public sealed partial class LinkTests
 
     [Fact]
     public void The_readme_is_at_most_8_KB() =>
-        Assert.InRange(new FileInfo(Path.Combine(Repository.Root, "README.md")).Length, 1, ReadmeBytesMax);
+        Assert.InRange(new FileInfo(Path.Combine(Repository.Root, "README.md")).Length, 1, MaxReadmeBytes);
 
     [Theory]
     [InlineData("[a](docs/nowhere.md)", "docs/nowhere.md")]

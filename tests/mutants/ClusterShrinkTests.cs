@@ -24,7 +24,7 @@ public sealed class ClusterShrinkTests
         Assert.True(failure.Workload.Size > 40, "This one is large, or there is nothing to see.");
         var found = ActiveMutant.Find(Mutant);
         Assert.NotNull(found);
-        var smallest = SweepFailures.Shrink(failure, found.Value, executionsMax: 300);
+        var smallest = SweepFailures.Shrink(failure, found.Value, maxExecutions: 300);
         Assert.Equal(failure.Violations[0].Law, smallest.Violations[0].Law);
         Assert.InRange(smallest.Workload.Size, 1, 8);
         Assert.InRange(HistoryTrace.Write(smallest).Count, 1, 12);

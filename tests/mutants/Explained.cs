@@ -28,7 +28,7 @@ internal sealed class Explained
         var failure = result.Failure ?? throw new InvalidOperationException($"{law} did not notice {mutant}.");
         var ordered = failure with { Violations = [.. failure.Violations.OrderBy(v => v.Law.Name == law ? 0 : 1)] };
         var mutants = ActiveMutant.Find(mutant) ?? throw new InvalidOperationException($"There is no mutant {mutant}.");
-        var smallest = SweepFailures.Shrink(ordered, mutants, executionsMax: 2000);
+        var smallest = SweepFailures.Shrink(ordered, mutants, maxExecutions: 2000);
         return Schedule.Of(smallest, mutant, result.FailureSeed, nameof(Strategy.Random));
     }
 

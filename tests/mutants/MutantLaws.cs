@@ -29,7 +29,7 @@ public sealed class MutantLaws(ITestOutputHelper output)
         if (!File.Exists(path) || !MutantSchedule.Shows(mutant, File.ReadAllText(path)))
         {
             output.WriteLine($"{file} is missing or no longer shows the bug. CONTRIBUTING.md says how to store it.");
-            Assert.True(IsFound(mutant), $"{mutant.Name} was not found in {Margin * mutant.ExecutionsMax} executions.");
+            Assert.True(IsFound(mutant), $"{mutant.Name} was not found in {Margin * mutant.MaxExecutions} executions.");
         }
     }
 
@@ -77,7 +77,7 @@ public sealed class MutantLaws(ITestOutputHelper output)
 
     private bool IsFound(MutantCase mutant)
     {
-        var loop = new SearchLoop(Strategy.Random, 1, Margin * mutant.ExecutionsMax, TimeProvider.System);
+        var loop = new SearchLoop(Strategy.Random, 1, Margin * mutant.MaxExecutions, TimeProvider.System);
         if (mutant.Find(loop) is not { } find)
         {
             return false;

@@ -1,3 +1,4 @@
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Reports.Explain;
@@ -12,7 +13,7 @@ namespace Vigil.Tests.Mutants;
 /// <summary>The contents of explanation pages, and the command that writes them.</summary>
 public sealed class PageTests
 {
-    private const int PageMax = 2 * 1024 * 1024;
+    private const int MaxPage = 2 * 1024 * 1024;
 
     private static readonly Lazy<Schedule> Duplicate =
         new(() => Explained.Find("ResumeFromLastDelivered", "Resumable"));
@@ -36,9 +37,9 @@ public sealed class PageTests
     public void Pages_of_unshrunk_executions_are_below_two_megabytes()
     {
         var pages = Enumerable.Range(1, 20)
-            .Select(seed => Sweep.Execute(new Vigil.Sim.Engine.Choices.RandomWalk((ulong)seed), new SweepOptions(), default))
+            .Select(seed => Sweep.Execute(new RandomWalk((ulong)seed), new SweepOptions(), default))
             .Select(report => Explained.Of(Schedule.Of(report, "", 1, nameof(Strategy.Random))).Page);
-        Assert.All(pages, page => Assert.InRange(page.Length, 1, PageMax));
+        Assert.All(pages, page => Assert.InRange(page.Length, 1, MaxPage));
     }
 
     [Theory]

@@ -80,7 +80,7 @@ public sealed class ReplayLaws
         Assert.NotNull(failure);
         var found = ActiveMutant.Find(Mutant);
         Assert.NotNull(found);
-        var smallest = SweepFailures.Shrink(failure, found.Value, executionsMax: 20_000);
+        var smallest = SweepFailures.Shrink(failure, found.Value, maxExecutions: 20_000);
         Assert.Equal(failure.Violations[0].Law, smallest.Violations[0].Law);
         Assert.InRange(smallest.Workload.Size, 1, Math.Min(12, failure.Workload.Size));
     }

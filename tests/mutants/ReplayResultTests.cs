@@ -27,7 +27,7 @@ public sealed class ReplayResultTests
     {
         foreach (var schedule in Recorded)
         {
-            Assert.Equal(ReplayResultKind.Exact, ReplayResult.Of(schedule, executionsMax: 0).Kind);
+            Assert.Equal(ReplayResultKind.Exact, ReplayResult.Of(schedule, maxExecutions: 0).Kind);
         }
     }
 
@@ -38,7 +38,7 @@ public sealed class ReplayResultTests
     public void The_order_of_events_alone_nearly_always_reproduces_a_failure()
     {
         var byOrder = Recorded.Count(
-            schedule => ReplayResult.Of(WithoutPlaces(schedule), executionsMax: 1).Kind == ReplayResultKind.Refound);
+            schedule => ReplayResult.Of(WithoutPlaces(schedule), maxExecutions: 1).Kind == ReplayResultKind.Refound);
         Assert.True(byOrder >= Recorded.Count * 9 / 10, $"{byOrder} of {Recorded.Count} by their order of events.");
     }
 
@@ -46,7 +46,7 @@ public sealed class ReplayResultTests
     public void Without_the_order_of_events_a_failure_is_rarely_reproduced()
     {
         var byChance = Recorded.Count(schedule => ReplayResult.Of(
-            WithoutPlaces(schedule) with { Order = EventOrder.Unknown }, executionsMax: 1)
+            WithoutPlaces(schedule) with { Order = EventOrder.Unknown }, maxExecutions: 1)
                 .Kind == ReplayResultKind.Refound);
         Assert.True(byChance <= Recorded.Count / 2, $"{byChance} of {Recorded.Count} by the simplest choices.");
     }
@@ -73,7 +73,7 @@ public sealed class ReplayResultTests
             };
             var found = ReplayResult.Of(damaged);
             Assert.True(found.Kind != ReplayResultKind.Gone, $"{schedule.Mutant} was not met again.");
-            Assert.Equal(ReplayResultKind.Exact, ReplayResult.Of(found.Schedule, executionsMax: 0).Kind);
+            Assert.Equal(ReplayResultKind.Exact, ReplayResult.Of(found.Schedule, maxExecutions: 0).Kind);
         }
     }
 
@@ -82,7 +82,7 @@ public sealed class ReplayResultTests
     {
         foreach (var schedule in Recorded.Take(6))
         {
-            var found = ReplayResult.Of(schedule with { Mutant = "" }, executionsMax: 300);
+            var found = ReplayResult.Of(schedule with { Mutant = "" }, maxExecutions: 300);
             Assert.True(found.Report.Holds, schedule.Mutant);
 
             // A schedule that never reaches the fault is replayed exactly, and breaks no law.
@@ -95,7 +95,7 @@ public sealed class ReplayResultTests
     public void The_replay_command_reports_whether_the_failure_was_found_again()
     {
         var schedule = Recorded.First(recorded =>
-            ReplayResult.Of(WithoutPlaces(recorded), executionsMax: 1).Kind == ReplayResultKind.Refound
+            ReplayResult.Of(WithoutPlaces(recorded), maxExecutions: 1).Kind == ReplayResultKind.Refound
             && ReplayResult.Of(recorded with { Mutant = "", Build = "another" }).Kind == ReplayResultKind.Gone);
         Assert.StartsWith("re-found", Print(WithoutPlaces(schedule), 1), StringComparison.Ordinal);
         Assert.StartsWith("gone", Print(schedule with { Mutant = "", Build = "another" }, 0), StringComparison.Ordinal);

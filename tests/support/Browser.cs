@@ -6,7 +6,7 @@ namespace Vigil.Tests.Support;
 /// <summary>A page in a headless browser, with its errors and requests since it was opened.</summary>
 internal sealed class Browser : IAsyncDisposable
 {
-    private const int PatienceMilliseconds = 120_000;
+    private const int TimeoutMilliseconds = 120_000;
 
     /// <summary>
     /// As root, Chromium starts only without its sandbox; the other flags disable connections to the Internet.
@@ -32,7 +32,7 @@ internal sealed class Browser : IAsyncDisposable
     {
         _browser = browser;
         _page = page;
-        page.DefaultTimeout = PatienceMilliseconds;
+        page.DefaultTimeout = TimeoutMilliseconds;
         page.PageError += (_, error) => _errors.Enqueue(error.Message);
         page.Console += (_, said) => Note(said.Message);
         page.RequestFailed += (_, failed) => _errors.Enqueue($"{failed.Request.Url}: {failed.Request.FailureText}");
@@ -57,7 +57,7 @@ internal sealed class Browser : IAsyncDisposable
             Headless = true,
             Args = Flags,
             DefaultViewport = new ViewPortOptions { Width = width, Height = 1200 },
-            Timeout = PatienceMilliseconds,
+            Timeout = TimeoutMilliseconds,
         });
         try
         {
@@ -92,7 +92,7 @@ internal sealed class Browser : IAsyncDisposable
     {
         for (var waited = 0; !_errors.Any(error => error.Contains(words, StringComparison.Ordinal)); waited += 20)
         {
-            if (waited > PatienceMilliseconds)
+            if (waited > TimeoutMilliseconds)
             {
                 throw new TimeoutException($"The page did not say {words}, but: {string.Join("; ", _errors)}");
             }

@@ -10,7 +10,7 @@ namespace Vigil.Tests.Support;
 internal sealed class ChildProcess : IDisposable
 {
     /// <summary>Much longer than anything takes, even on a busy machine.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(10);
 
     private static readonly Dictionary<string, int> Signals = new(StringComparer.Ordinal)
@@ -43,13 +43,13 @@ internal sealed class ChildProcess : IDisposable
         while (!isSo())
         {
             Assert.False(_process.HasExited, $"{_name} was over before it could be stopped.");
-            Assert.True(waited.Elapsed < Patience, $"{_name} did not come so far in {Patience.TotalMinutes} minutes.");
+            Assert.True(waited.Elapsed < Timeout, $"{_name} did not come so far in {Timeout.TotalMinutes} minutes.");
             Thread.Sleep(Between);
         }
     }
 
     /// <summary>Reads one line of its output; null at the end of the output.</summary>
-    public Task<string?> ReadLineAsync() => _process.StandardOutput.ReadLineAsync().WaitAsync(Patience);
+    public Task<string?> ReadLineAsync() => _process.StandardOutput.ReadLineAsync().WaitAsync(Timeout);
 
     /// <summary>Sends it an empty line; its input must be redirected.</summary>
     public Task WriteLineAsync() => _process.StandardInput.WriteLineAsync();
@@ -63,8 +63,8 @@ internal sealed class ChildProcess : IDisposable
     public (int ExitCode, string Output, string Errors) End()
     {
         var (output, errors) = (_process.StandardOutput.ReadToEndAsync(), _process.StandardError.ReadToEndAsync());
-        var isOver = Task.WaitAll([output, errors], Patience) && _process.WaitForExit(Patience);
-        Assert.True(isOver, $"{_name} did not end in {Patience.TotalMinutes} minutes.");
+        var isOver = Task.WaitAll([output, errors], Timeout) && _process.WaitForExit(Timeout);
+        Assert.True(isOver, $"{_name} did not end in {Timeout.TotalMinutes} minutes.");
         return (_process.ExitCode, output.GetAwaiter().GetResult(), errors.GetAwaiter().GetResult());
     }
 

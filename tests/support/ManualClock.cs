@@ -17,9 +17,9 @@ internal sealed class ManualClock : TimeProvider
     }
 
     /// <summary>Waits until a timer is set, fires it, and returns its duration.</summary>
-    public async Task<TimeSpan> FireAsync(CancellationToken patience)
+    public async Task<TimeSpan> FireAsync(CancellationToken timeout)
     {
-        await _settings.WaitAsync(patience);
+        await _settings.WaitAsync(timeout);
         ManualTimer timer;
         lock (_gate)
         {

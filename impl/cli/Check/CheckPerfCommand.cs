@@ -9,9 +9,9 @@ internal static class CheckPerfCommand
 {
     private const int KeyBytes = 256;
     private const int ValueBytes = 1024;
-    private const double SlowestSecondsMax = 0.5;
-    private const double DeviationSecondsMax = 0.1;
-    private const double ThroughputMin = 0.9;
+    private const double MaxSlowestSeconds = 0.5;
+    private const double MaxDeviationSeconds = 0.1;
+    private const double MinThroughput = 0.9;
 
     public static Command Create(Terminal terminal, ClientFlags flags)
     {
@@ -50,9 +50,9 @@ internal static class CheckPerfCommand
 
     private static bool Judge(PutReport report, CheckLoad load, Terminal terminal)
     {
-        var isFast = report.PutsPerSecond / load.PutsPerSecond > ThroughputMin;
-        var isPrompt = report.SlowestSeconds <= SlowestSecondsMax;
-        var isSteady = report.DeviationSeconds <= DeviationSecondsMax;
+        var isFast = report.PutsPerSecond / load.PutsPerSecond > MinThroughput;
+        var isPrompt = report.SlowestSeconds <= MaxSlowestSeconds;
+        var isSteady = report.DeviationSeconds <= MaxDeviationSeconds;
         var isFaultless = report.ShowErrors(terminal);
         var throughput = (int)report.PutsPerSecond + 1;
         terminal.WriteLine(isFast

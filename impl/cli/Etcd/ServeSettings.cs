@@ -15,7 +15,7 @@ internal sealed class ServeSettings
     private const string BytesFlag = "--snapshot-bytes";
 
     /// <summary>From here on --snapshot-bytes is usually reached before this number of entries.</summary>
-    private const long EntriesMax = 1_000_000;
+    private const long MaxEntries = 1_000_000;
 
     private readonly FlagNames _names;
     private readonly SortedDictionary<string, Given> _given = new(StringComparer.Ordinal);
@@ -141,7 +141,7 @@ internal sealed class ServeSettings
 
         // An early release counted bytes. Such a value only means that snapshots are taken less often.
         if (_given.TryGetValue(CountFlag, out var count) && !_given.ContainsKey(BytesFlag)
-            && long.TryParse(count.Value, CultureInfo.InvariantCulture, out var entries) && entries >= EntriesMax)
+            && long.TryParse(count.Value, CultureInfo.InvariantCulture, out var entries) && entries >= MaxEntries)
         {
             _warnings.Add(
                 $"{count.Place}: this is a number of log entries, and {BytesFlag} is usually reached before so many; if"

@@ -26,12 +26,12 @@ internal static class MakeMirrorCommand
         {
             var (prefix, newPrefix) = syntax.ReadPrefixes(parsed);
             var from = syntax.ReadRevision(parsed);
-            var opsMax = syntax.ReadOpsMax(parsed);
+            var maxOps = syntax.MaxReadOps(parsed);
             using var destination = syntax.Connect(parsed, flags);
             using var client = flags.Connect(parsed);
             using var interrupts = new Interrupts();
             await using var target = new MirrorTarget(
-                destination, new RetryUntilReachable(terminal, "destination"), opsMax);
+                destination, new RetryUntilReachable(terminal, "destination"), maxOps);
             var source = new MirrorSource(client, new RetryUntilReachable(terminal, "source"), prefix, newPrefix);
             using var isOver = CancellationTokenSource.CreateLinkedTokenSource(interrupts.Token);
             var reports = ReportAsync(target, terminal, isOver);

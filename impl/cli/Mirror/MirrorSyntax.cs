@@ -24,7 +24,7 @@ internal sealed class MirrorSyntax
     {
         Description = "Copy only the changes from this revision on, not the existing keys",
     };
-    private readonly Option<int> _opsMax = new("--max-txn-ops")
+    private readonly Option<int> _maxOps = new("--max-txn-ops")
     {
         Description = "Maximum number of operations in a transaction at the destination",
         DefaultValueFactory = _ => 128,
@@ -47,7 +47,7 @@ internal sealed class MirrorSyntax
         _destination.AddTo(command);
         foreach (var option in (Option[])
         [
-            _prefix, _newPrefix, _isRooted, _revision, _opsMax, _authority, _certificate, _key, _isPlain, _user,
+            _prefix, _newPrefix, _isRooted, _revision, _maxOps, _authority, _certificate, _key, _isPlain, _user,
             _password,
         ])
         {
@@ -77,9 +77,9 @@ internal sealed class MirrorSyntax
     }
 
     /// <exception cref="CliException">The limit is too low for any change.</exception>
-    public int ReadOpsMax(ParseResult parsed)
+    public int MaxReadOps(ParseResult parsed)
     {
-        var most = parsed.GetValue(_opsMax);
+        var most = parsed.GetValue(_maxOps);
         return most > MirrorTarget.OpsOfSession
             ? most
             : throw CliException.BadArguments(

@@ -16,14 +16,14 @@ namespace Vigil.Cli.Mirror;
 /// </remarks>
 /// <param name="client">The client of the destination.</param>
 /// <param name="retry">Retries calls to the destination.</param>
-/// <param name="opsMax">The maximum number of operations in a transaction at the destination.</param>
-internal sealed class MirrorTarget(VigilClient client, RetryUntilReachable retry, int opsMax) : IAsyncDisposable
+/// <param name="maxOps">The maximum number of operations in a transaction at the destination.</param>
+internal sealed class MirrorTarget(VigilClient client, RetryUntilReachable retry, int maxOps) : IAsyncDisposable
 {
     /// <summary>The operations that a session adds to a transaction: a compare and a record.</summary>
     public const int OpsOfSession = 2;
 
     /// <summary>The maximum size of a transaction, below etcd's limit of 1.5 MiB for a request.</summary>
-    private const int BytesMax = 1024 * 1024;
+    private const int MaxBytes = 1024 * 1024;
 
     /// <summary>The TTL of the mark that identifies the destination.</summary>
     private static readonly TimeSpan MarkTime = TimeSpan.FromMinutes(1);
@@ -126,7 +126,7 @@ internal sealed class MirrorTarget(VigilClient client, RetryUntilReachable retry
     private async Task AddAsync(ByteString key, RequestOp op, int bytes, CancellationToken cancellationToken)
     {
         // A transaction can't change a key twice, but a revision with nested transactions can.
-        if (_pending.Success.Count + OpsOfSession >= opsMax || _bytes + bytes > BytesMax || _keys.Contains(key))
+        if (_pending.Success.Count + OpsOfSession >= maxOps || _bytes + bytes > MaxBytes || _keys.Contains(key))
         {
             await FlushAsync(cancellationToken);
         }

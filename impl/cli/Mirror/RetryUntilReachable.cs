@@ -11,7 +11,7 @@ internal sealed class RetryUntilReachable(Terminal terminal, string cluster)
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>The time after which it is checked whether the cluster answers.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Repeats a call until it is answered.</summary>
     /// <param name="call">The call, which must be safe to repeat.</param>
@@ -63,8 +63,8 @@ internal sealed class RetryUntilReachable(Terminal terminal, string cluster)
 
     private static async Task<bool> IsLateAsync(Task work)
     {
-        using var patience = LongTimers.CancelAfter(Patience, TimeProvider.System);
-        await work.WaitAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        using var timeout = LongTimers.CancelAfter(Timeout, TimeProvider.System);
+        await work.WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return !work.IsCompleted;
     }
 }

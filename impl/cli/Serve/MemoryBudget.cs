@@ -7,7 +7,7 @@ internal static class MemoryBudget
     public const string Flag = "--memory-budget";
 
     /// <summary>The smallest budget: the runtime, the log, and segments before their flush.</summary>
-    public const long BytesMin = 384 << 20;
+    public const long MinBytes = 384 << 20;
 
     /// <summary>The memory of the process outside its heap: code, stacks, and the collector's tables.</summary>
     private const long RuntimeBytes = 128 << 20;

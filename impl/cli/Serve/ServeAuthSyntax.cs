@@ -6,8 +6,8 @@ namespace Vigil.Cli.Serve;
 /// <summary>The flags of <c>serve</c> for authentication, the same as etcd's.</summary>
 internal sealed class ServeAuthSyntax
 {
-    private const int CostMin = 4;
-    private const int CostMax = 31;
+    private const int MinCost = 4;
+    private const int MaxCost = 31;
 
     private readonly Option<string> _token = ServeFlag.Text(
         TokenFlag.Name,
@@ -37,10 +37,10 @@ internal sealed class ServeAuthSyntax
         {
             Jwt = TokenFlag.Read(parsed.GetRequiredValue(_token)),
             TokenTtl = TimeSpan.FromSeconds(ServeFlag.AtLeastOne(_ttl.Name, parsed.GetValue(_ttl))),
-            BcryptCost = cost is >= CostMin and <= CostMax
+            BcryptCost = cost is >= MinCost and <= MaxCost
                 ? cost
                 : throw CliException.BadFlag(
-                    $"""invalid argument "{cost}" for "{_cost.Name}" flag: it must be from {CostMin} to {CostMax}"""),
+                    $"""invalid argument "{cost}" for "{_cost.Name}" flag: it must be from {MinCost} to {MaxCost}"""),
         };
     }
 }

@@ -19,7 +19,7 @@ internal sealed class ServeSyntax
     /// The maximum retention in hours: over ten thousand years, which is close to the maximum of
     /// <see cref="TimeSpan"/>.
     /// </summary>
-    private const long HoursMax = 100_000_000;
+    private const long MaxHours = 100_000_000;
 
     private readonly Option<string> _urls = ServeFlag.Text(
         "--listen-client-urls", "Where to listen for clients, separated by commas", "http://127.0.0.1:2379");
@@ -139,9 +139,9 @@ internal sealed class ServeSyntax
     public long? ReadBudget(ParseResult parsed) => parsed.GetValue(_budget) switch
     {
         0 => null,
-        >= MemoryBudget.BytesMin and var bytes => bytes,
+        >= MemoryBudget.MinBytes and var bytes => bytes,
         var bytes => throw CliException.BadFlag(
-            $"{MemoryBudget.Flag} is {bytes}: give at least {MemoryBudget.BytesMin} bytes, or 0 for no budget"),
+            $"{MemoryBudget.Flag} is {bytes}: give at least {MemoryBudget.MinBytes} bytes, or 0 for no budget"),
     };
 
     /// <inheritdoc cref="ServeObservingSyntax.ReadTraces"/>
@@ -159,7 +159,7 @@ internal sealed class ServeSyntax
         {
             "periodic" or "revision" when isNumber && number == 0 => null,
             "periodic" when isNumber => new PeriodicCompaction(
-                TimeSpan.FromHours(Math.Min(HoursMax, ServeFlag.AtLeastOne(Retention, number)))),
+                TimeSpan.FromHours(Math.Min(MaxHours, ServeFlag.AtLeastOne(Retention, number)))),
             "periodic" => new PeriodicCompaction(ServeFlag.Duration(Retention, retention)),
             "revision" when isNumber => new RevisionCompaction(ServeFlag.AtLeastOne(Retention, number)),
             "revision" => throw CliException.BadFlag(

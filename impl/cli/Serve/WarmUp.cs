@@ -15,7 +15,7 @@ namespace Vigil.Cli.Serve;
 /// </summary>
 internal static class WarmUp
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Runs the warm-up. If it fails, the first requests are slow, and nothing else.</summary>
     public static async Task RunAsync(CancellationToken cancellationToken)
@@ -27,8 +27,8 @@ internal static class WarmUp
             var url = $"unix://{Path.Combine(folder.FullName, "s")}";
             await using var host = await VigilHost.StartAsync(
                 new VigilServerOptions { ListenClientUrls = [url] }, cancellationToken);
-            using var patience = LongTimers.CancelAfter(Patience, TimeProvider.System);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, patience.Token);
+            using var timeout = LongTimers.CancelAfter(Timeout, TimeProvider.System);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
             await CallAsync(url, either.Token);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ListenException or RpcException

@@ -307,10 +307,10 @@ public sealed class Session : IAsyncDisposable
         await Task.Yield();
         _closing.Cancel();
         await _keeping;
-        using var patience = LongTimers.CancelAfter(_term, Client.Time);
+        using var timeout = LongTimers.CancelAfter(_term, Client.Time);
         try
         {
-            await Client.RetryForever.RevokeLeaseAsync(LeaseId, patience.Token);
+            await Client.RetryForever.RevokeLeaseAsync(LeaseId, timeout.Token);
         }
         catch (Exception e) when (IsOver(e))
         {

@@ -21,7 +21,7 @@ namespace Vigil.Core;
 public static class CommandFormat
 {
     /// <summary>The maximum size of a buffer that is kept for the next command, in bytes.</summary>
-    private const int KeptBytesMax = 64 << 10;
+    private const int MaxKeptBytes = 64 << 10;
 
     /// <summary>Each thread reuses its own buffer.</summary>
     [ThreadStatic]
@@ -47,7 +47,7 @@ public static class CommandFormat
         buffer.Advance(reserved);
         new CommandWriter(buffer).Write(command);
         var bytes = buffer.WrittenSpan.ToArray();
-        if (bytes.Length > KeptBytesMax)
+        if (bytes.Length > MaxKeptBytes)
         {
             _buffer = null;
         }

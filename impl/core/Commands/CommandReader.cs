@@ -9,7 +9,7 @@ namespace Vigil.Core;
 internal ref struct CommandReader(ReadOnlySpan<byte> bytes, byte[]? array, int offset)
 {
     /// <summary>More than any request can nest, and little enough for the stack.</summary>
-    private const int DepthMax = 200;
+    private const int MaxDepth = 200;
 
     private readonly int _length = bytes.Length;
     private ReadOnlySpan<byte> _rest = bytes;
@@ -33,7 +33,7 @@ internal ref struct CommandReader(ReadOnlySpan<byte> bytes, byte[]? array, int o
     {
         CommandFormat.Put => Put(),
         CommandFormat.Delete => Delete(),
-        CommandFormat.Txn when depth < DepthMax => new TxnOp(Compares(), Ops(depth + 1), Ops(depth + 1)),
+        CommandFormat.Txn when depth < MaxDepth => new TxnOp(Compares(), Ops(depth + 1), Ops(depth + 1)),
         CommandFormat.Range => Range(),
         _ => throw Damaged($"{kind} is not a kind of operation here"),
     };

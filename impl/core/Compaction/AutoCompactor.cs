@@ -24,7 +24,7 @@ public sealed class AutoCompactor : IDisposable
     public AutoCompactor(WatchableStore store, ICompactionPolicy policy, TimeProvider time)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(policy.Interval, TimeSpan.Zero, nameof(policy));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(policy.Interval, LongTimers.PartMax, nameof(policy));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(policy.Interval, LongTimers.MaxPart, nameof(policy));
         _store = store;
         _policy = policy;
         _time = time;

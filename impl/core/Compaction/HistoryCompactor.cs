@@ -80,10 +80,10 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
             ? (index, place)
             : null;
 
-    private void CompactSegment(int versionsMax)
+    private void CompactSegment(int maxVersions)
     {
         var bytes = 0L;
-        while (versionsMax-- > 0 && bytes < scale.MovedAtOnce && _moving?.TryDequeue(out var entry) == true)
+        while (maxVersions-- > 0 && bytes < scale.MovedAtOnce && _moving?.TryDequeue(out var entry) == true)
         {
             if (!entry.Version.Segment.IsInMemory)
             {

@@ -9,7 +9,7 @@ namespace Vigil.Core;
 /// </remarks>
 public sealed class PeriodicCompaction : ICompactionPolicy
 {
-    private static readonly TimeSpan BetweenMax = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxBetween = TimeSpan.FromHours(1);
 
     private readonly TimeSpan _period;
     private readonly TimeSpan _between;
@@ -27,7 +27,7 @@ public sealed class PeriodicCompaction : ICompactionPolicy
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(period, TimeSpan.Zero);
         _period = period;
-        _between = period < BetweenMax ? period : BetweenMax;
+        _between = period < MaxBetween ? period : MaxBetween;
         Interval = _between / 10;
     }
 

@@ -10,7 +10,7 @@ namespace Vigil.Core;
 /// has a checkpoint of it: a key may live longer than promised, but never shorter.
 /// </para>
 /// <para>
-/// The store ensures that every lease has at least <see cref="MvccStore.LeaseSecondsMin"/>
+/// The store ensures that every lease has at least <see cref="MvccStore.MinLeaseSeconds"/>
 /// (<see cref="MvccStore"/>).
 /// </para>
 /// <para>

@@ -35,8 +35,8 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
         return new FoundRange(op, now, revision) { Beyond = beyond };
     }
 
-    /// <summary>Visits up to <paramref name="keysMax"/> more keys of a range at a readable revision.</summary>
-    public FoundRange Collect(FoundRange found, int keysMax)
+    /// <summary>Visits up to <paramref name="maxKeys"/> more keys of a range at a readable revision.</summary>
+    public FoundRange Collect(FoundRange found, int maxKeys)
     {
         var (range, keep) = (found.Op.Range, found.Keep);
         var cursor = keyspace.Keys.Seek(
@@ -44,7 +44,7 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
         found.Next = null;
         while (cursor.TryNext(out var index) && range.Contains(index.Key))
         {
-            if (keysMax-- == 0)
+            if (maxKeys-- == 0)
             {
                 found.Next = index.Key;
                 break;

@@ -31,9 +31,9 @@ internal static class TxnCheck
         return isKnown ? StoreError.None : StoreError.InvalidSortOption;
     }
 
-    public static StoreError Txn(TxnOp txn, int opsMax)
+    public static StoreError Txn(TxnOp txn, int maxOps)
     {
-        var error = Shape(txn, opsMax);
+        var error = Shape(txn, maxOps);
         return error != StoreError.None ? error : Changes(txn);
     }
 
@@ -44,10 +44,10 @@ internal static class TxnCheck
             : StoreError.None;
 
     /// <summary>Checks everything except whether a key could be changed twice.</summary>
-    public static StoreError Shape(TxnOp txn, int opsMax)
+    public static StoreError Shape(TxnOp txn, int maxOps)
     {
         var ops = Math.Max(txn.Compares.Count, Math.Max(txn.Success.Count, txn.Failure.Count));
-        if (ops > opsMax)
+        if (ops > maxOps)
         {
             return StoreError.TooManyOps;
         }
@@ -60,11 +60,11 @@ internal static class TxnCheck
             }
         }
 
-        var error = Shape(txn.Success, opsMax - ops);
-        return error != StoreError.None ? error : Shape(txn.Failure, opsMax - ops);
+        var error = Shape(txn.Success, maxOps - ops);
+        return error != StoreError.None ? error : Shape(txn.Failure, maxOps - ops);
     }
 
-    private static StoreError Shape(IReadOnlyList<Op> ops, int opsMax)
+    private static StoreError Shape(IReadOnlyList<Op> ops, int maxOps)
     {
         foreach (var op in ops)
         {
@@ -73,7 +73,7 @@ internal static class TxnCheck
                 PutOp put => Put(put),
                 RangeOp range => Range(range),
                 DeleteRangeOp delete => delete.Range.Key.IsEmpty ? StoreError.EmptyKey : StoreError.None,
-                TxnOp nested => Shape(nested, opsMax),
+                TxnOp nested => Shape(nested, maxOps),
                 _ => StoreError.KeyNotFound,
             };
             if (error != StoreError.None)

@@ -2,7 +2,7 @@ namespace Vigil.Core;
 
 /// <summary>Executes puts, deletes and transactions. Each is validated, and creates at most one revision.</summary>
 /// <remarks>Guarded by the store's lock. Source: etcd <c>server/etcdserver/txn</c>.</remarks>
-internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCounts counts, int opsMax)
+internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCounts counts, int maxOps)
 {
     public Result<PutResult> Put(PutOp op)
     {
@@ -107,7 +107,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
 
     public Result<TxnResult> Txn(TxnOp txn)
     {
-        var error = TxnCheck.Txn(txn, opsMax);
+        var error = TxnCheck.Txn(txn, maxOps);
         if (error != StoreError.None)
         {
             return error;

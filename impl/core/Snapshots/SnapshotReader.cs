@@ -14,7 +14,7 @@ namespace Vigil.Core;
 internal sealed class SnapshotReader(long length, Action<Event> onEvent)
 {
     /// <summary>Leaves room in an array for the part that completes an item.</summary>
-    private const int ItemBytesMax = 2_000_000_000;
+    private const int MaxItemBytes = 2_000_000_000;
 
     private readonly List<LeaseInfo> _leases = [];
     private long _events;
@@ -62,7 +62,7 @@ internal sealed class SnapshotReader(long length, Action<Event> onEvent)
             {
                 // An item that is longer than the snapshot is damaged; don't wait for it.
                 var coming = Math.Max(0, length - SnapshotFormat.SumBytes - _given);
-                _trouble = item > Math.Min(rest.Length + coming, ItemBytesMax)
+                _trouble = item > Math.Min(rest.Length + coming, MaxItemBytes)
                     ? "The snapshot ends in the middle of an entry."
                     : null;
                 break;

@@ -42,14 +42,14 @@ internal sealed class SegmentMaintenance(StoreLock storeLock, MvccStore mvcc, Re
     /// Frees the files that are mostly garbage, by appending the rest of them again. Each step reads outside the
     /// store's lock, and holds it briefly.
     /// </summary>
-    /// <param name="bytesMax">The bytes of moved versions after which no further segment is begun.</param>
+    /// <param name="maxBytes">The bytes of moved versions after which no further segment is begun.</param>
     /// <returns>The bytes that were moved so far, after each step.</returns>
-    public IEnumerable<long> Compact(long bytesMax)
+    public IEnumerable<long> Compact(long maxBytes)
     {
         using var pin = pins.Take();
         var (reader, batch) = (new ValueReader(), new List<(KeyValue, KeyVersion)>());
         var (read, moved) = (0L, 0L);
-        while (moved < bytesMax && FindCompactable() is { } segment)
+        while (moved < maxBytes && FindCompactable() is { } segment)
         {
             foreach (var entry in segment.ReadIndex())
             {

@@ -7,7 +7,7 @@ namespace Vigil.Core;
 /// <remarks>Not thread-safe. Outside the store's lock, hold a pin: see <see cref="ReadPins"/>.</remarks>
 internal sealed class ValueReader
 {
-    private const int WindowBytesMax = 64 << 10;
+    private const int MaxWindowBytes = 64 << 10;
 
     /// <summary>The segment of the last value that came from a file, and where that value ended.</summary>
     private ValueSegment? _segment;
@@ -59,13 +59,13 @@ internal sealed class ValueReader
         (_segment, _end) = (segment, offset + stored.Length);
         if (offset < _windowed.From || _end > _windowed.To)
         {
-            if (!follows || stored.Length > WindowBytesMax / 4)
+            if (!follows || stored.Length > MaxWindowBytes / 4)
             {
                 segment.Read(offset, stored);
                 return;
             }
 
-            ReadAhead(segment, offset, Math.Min(WindowBytesMax, 4 * Math.Max(stored.Length, _window.Length)));
+            ReadAhead(segment, offset, Math.Min(MaxWindowBytes, 4 * Math.Max(stored.Length, _window.Length)));
         }
 
         _window.AsSpan((int)(offset - _windowed.From), stored.Length).CopyTo(stored);

@@ -7,7 +7,7 @@ namespace Vigil.Core;
 /// Contains only whole revisions. A revision that doesn't fit is rejected, unless the buffer is empty, because it
 /// would never fit. Allocates no memory until the first event. Guarded by the store's lock.
 /// </remarks>
-internal sealed class EventBuffer(int eventsMax, int bytesMax, WatchMemoryLimit? limit = null)
+internal sealed class EventBuffer(int maxEvents, int maxBytes, WatchMemoryLimit? limit = null)
 {
     private const int FirstLength = 4;
 
@@ -51,7 +51,7 @@ internal sealed class EventBuffer(int eventsMax, int bytesMax, WatchMemoryLimit?
     {
         var revision = added.Revision.Main;
         var isFirst = Count == 0 || FirstRevision == revision;
-        var isFull = !isFirst && (Count >= eventsMax || SizeBytes + added.SizeBytes > bytesMax);
+        var isFull = !isFirst && (Count >= maxEvents || SizeBytes + added.SizeBytes > maxBytes);
         if (isFull || limit?.TryMakeRoom(this, added.SizeBytes, mayExceedLimit: isFirst) == false)
         {
             RemoveRevision(revision);
@@ -72,9 +72,9 @@ internal sealed class EventBuffer(int eventsMax, int bytesMax, WatchMemoryLimit?
 
     /// <summary>Moves the oldest events to <paramref name="target"/>, in whole revisions.</summary>
     /// <param name="target">Overwritten; enlarged if a single revision needs more room.</param>
-    /// <param name="takeMax">The maximum number of events, unless the first revision alone has more.</param>
-    /// <param name="revisionMax">The last revision to move, inclusive.</param>
-    public int Drain(ref Event[] target, int takeMax, long revisionMax)
+    /// <param name="maxTake">The maximum number of events, unless the first revision alone has more.</param>
+    /// <param name="maxRevision">The last revision to move, inclusive.</param>
+    public int Drain(ref Event[] target, int maxTake, long maxRevision)
     {
         var taken = 0;
         var before = SizeBytes;
@@ -83,13 +83,13 @@ internal sealed class EventBuffer(int eventsMax, int bytesMax, WatchMemoryLimit?
             var next = At(0);
             var revision = next.Revision.Main;
             var isSameRevision = taken > 0 && target[taken - 1].Revision.Main == revision;
-            if (revision > revisionMax || (taken >= takeMax && !isSameRevision))
+            if (revision > maxRevision || (taken >= maxTake && !isSameRevision))
             {
                 break;
             }
 
             // Never split a revision: check that all of it fits before taking its first event.
-            if (!isSameRevision && taken > 0 && taken + LengthOfFirstRevision() > takeMax)
+            if (!isSameRevision && taken > 0 && taken + LengthOfFirstRevision() > maxTake)
             {
                 break;
             }

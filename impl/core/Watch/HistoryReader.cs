@@ -6,15 +6,15 @@ internal sealed class HistoryReader(Keyspace keyspace)
 {
     /// <summary>
     /// Copies matching events from history to the watcher's buffer, from its next revision on, until the buffer is
-    /// full, the current revision is reached, or <paramref name="stepsMax"/> revisions were examined.
+    /// full, the current revision is reached, or <paramref name="maxSteps"/> revisions were examined.
     /// </summary>
     /// <returns>
     /// The first revision that was not examined or did not fit; the current revision + 1 if there was none.
     /// </returns>
-    public long Read(Watcher watcher, int stepsMax) =>
-        watcher.Options.Range.IsSingle ? ReadKeyHistory(watcher, stepsMax) : ReadLog(watcher, stepsMax);
+    public long Read(Watcher watcher, int maxSteps) =>
+        watcher.Options.Range.IsSingle ? ReadKeyHistory(watcher, maxSteps) : ReadLog(watcher, maxSteps);
 
-    private long ReadKeyHistory(Watcher watcher, int stepsMax)
+    private long ReadKeyHistory(Watcher watcher, int maxSteps)
     {
         if (keyspace.Keys.Find(watcher.Options.Range.Key) is { } index)
         {
@@ -22,7 +22,7 @@ internal sealed class HistoryReader(Keyspace keyspace)
             for (var i = index.FirstAfter(watcher.NextRevision - 1); i < versions.Length; i++)
             {
                 var revision = versions[i].ModRevision;
-                var isCut = stepsMax-- <= 0 && versions[i - 1].ModRevision != revision;
+                var isCut = maxSteps-- <= 0 && versions[i - 1].ModRevision != revision;
                 if (isCut || !Offer(watcher, index, i))
                 {
                     return revision;
@@ -33,11 +33,11 @@ internal sealed class HistoryReader(Keyspace keyspace)
         return keyspace.CurrentRevision + 1;
     }
 
-    private long ReadLog(Watcher watcher, int stepsMax)
+    private long ReadLog(Watcher watcher, int maxSteps)
     {
         // Revision 1 may be requested, but has no changes.
         var first = Math.Max(watcher.NextRevision, MvccStore.FirstWriteRevision);
-        var last = Math.Min(keyspace.CurrentRevision, first + stepsMax - 1);
+        var last = Math.Min(keyspace.CurrentRevision, first + maxSteps - 1);
         for (var revision = first; revision <= last; revision++)
         {
             foreach (var (index, sub) in keyspace.Log[revision])

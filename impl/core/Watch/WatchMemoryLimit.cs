@@ -16,7 +16,7 @@ namespace Vigil.Core;
 /// can't be split. Guarded by the store's lock.
 /// </para>
 /// </remarks>
-internal sealed class WatchMemoryLimit(long bytesMax)
+internal sealed class WatchMemoryLimit(long maxBytes)
 {
     private EventBuffer? _leastRecentlyRead;
     private EventBuffer? _mostRecentlyRead;
@@ -47,7 +47,7 @@ internal sealed class WatchMemoryLimit(long bytesMax)
     /// <returns>False if there is no room.</returns>
     public bool TryMakeRoom(EventBuffer buffer, int bytes, bool mayExceedLimit)
     {
-        while (UsedBytes + bytes > bytesMax && _leastRecentlyRead is { } oldest)
+        while (UsedBytes + bytes > maxBytes && _leastRecentlyRead is { } oldest)
         {
             if (oldest == buffer)
             {
@@ -64,7 +64,7 @@ internal sealed class WatchMemoryLimit(long bytesMax)
             Evict(oldest);
         }
 
-        return UsedBytes + bytes <= bytesMax || mayExceedLimit;
+        return UsedBytes + bytes <= maxBytes || mayExceedLimit;
     }
 
     /// <summary>Updates the totals and the queue after a buffer has changed.</summary>

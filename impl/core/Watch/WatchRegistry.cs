@@ -170,9 +170,9 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
 
     private static string? GetRejectionReason(WatchStream stream, WatchOptions options)
     {
-        if (stream.Watchers.Count >= stream.WatchersMax)
+        if (stream.Watchers.Count >= stream.MaxWatchers)
         {
-            return $"vigil: a stream has {stream.WatchersMax} watches at most; open another";
+            return $"vigil: a stream has {stream.MaxWatchers} watches at most; open another";
         }
 
         if (options.StartRevision < 0)

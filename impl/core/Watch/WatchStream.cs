@@ -36,13 +36,13 @@ public sealed class WatchStream : IDisposable
     private int _batched;
 
     internal WatchStream(
-        StoreLock storeLock, WatchRegistry registry, WatchDelivery delivery, long number, int watchersMax)
+        StoreLock storeLock, WatchRegistry registry, WatchDelivery delivery, long number, int maxWatchers)
     {
         _lock = storeLock;
         _registry = registry;
         _delivery = delivery;
         Number = number;
-        WatchersMax = watchersMax;
+        MaxWatchers = maxWatchers;
     }
 
     /// <summary>Creates a watcher.</summary>
@@ -214,7 +214,7 @@ public sealed class WatchStream : IDisposable
     internal StreamAnswers Answers { get; } = new();
 
     /// <summary>The maximum number of watchers at a time.</summary>
-    internal int WatchersMax { get; }
+    internal int MaxWatchers { get; }
 
     /// <summary>Whether events have their previous pairs even if their watcher did not request them.</summary>
     internal bool HasAllPrevious { get; init; }
@@ -299,10 +299,10 @@ public sealed class WatchStream : IDisposable
         watcher.Turn.List?.Remove(watcher.Turn);
     }
 
-    internal ReadOnlyMemory<Event> Drain(Watcher watcher, int eventsMax)
+    internal ReadOnlyMemory<Event> Drain(Watcher watcher, int maxEvents)
     {
         // Release the events of the last response, and the memory that one large revision needed.
-        if (_batch.Length > eventsMax)
+        if (_batch.Length > maxEvents)
         {
             _batch = new Event[4];
         }
@@ -311,8 +311,8 @@ public sealed class WatchStream : IDisposable
             Array.Clear(_batch, 0, _batched);
         }
 
-        var revisionMax = Answers.Promised > 0 ? Answers.Promised : long.MaxValue;
-        var taken = watcher.Buffer.Drain(ref _batch, eventsMax, revisionMax);
+        var maxRevision = Answers.Promised > 0 ? Answers.Promised : long.MaxValue;
+        var taken = watcher.Buffer.Drain(ref _batch, maxEvents, maxRevision);
         Invariant.Holds(taken > 0, "The watcher's buffer returned no events.");
         _batched = taken;
         return _batch.AsMemory(0, taken);

@@ -12,7 +12,7 @@ namespace Vigil.Raft;
 /// </code>
 /// Invariant: <c>Match &lt; Next</c>.
 /// </remarks>
-internal sealed class Progress(long next, int inflightMax)
+internal sealed class Progress(long next, int maxInflight)
 {
     /// <summary>
     /// The last index at which the follower's durable log is known to match. Never decreases during a leadership.
@@ -46,7 +46,7 @@ internal sealed class Progress(long next, int inflightMax)
     public long ReadAck { get; set; }
 
     /// <summary>The unacknowledged messages in <see cref="ProgressState.Replicate"/>.</summary>
-    public Inflights Inflights { get; } = new(inflightMax);
+    public Inflights Inflights { get; } = new(maxInflight);
 
     /// <summary>Whether no entries may be sent to the follower now.</summary>
     public bool IsPaused => State switch

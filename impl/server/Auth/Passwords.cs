@@ -18,7 +18,7 @@ internal sealed class Passwords(IEntropy entropy, int cost, IPasswordWork work)
     private const int WholeDigits = 21;
 
     /// <summary>bcrypt ignores any further bytes.</summary>
-    private const int BytesMax = 72;
+    private const int MaxBytes = 72;
 
     private static readonly Regex Hash = new(@"^\$2[abxy]?\$(0[4-9]|[12][0-9]|3[01])\$[./A-Za-z0-9]{53}\z");
 
@@ -65,10 +65,10 @@ internal sealed class Passwords(IEntropy entropy, int cost, IPasswordWork work)
     /// <exception cref="Grpc.Core.RpcException">The password is longer than bcrypt supports.</exception>
     private Task<string> HashAsync(string password, CancellationToken cancellationToken)
     {
-        if (Encoding.UTF8.GetByteCount(password) > BytesMax)
+        if (Encoding.UTF8.GetByteCount(password) > MaxBytes)
         {
             throw new EtcdError(
-                Grpc.Core.StatusCode.Unknown, $"bcrypt: password length exceeds {BytesMax} bytes").ToException();
+                Grpc.Core.StatusCode.Unknown, $"bcrypt: password length exceeds {MaxBytes} bytes").ToException();
         }
 
         var salt = new StringBuilder($"$2a${cost:00}$");

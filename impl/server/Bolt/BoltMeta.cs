@@ -23,10 +23,10 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong Pages, ulong Tra
     public const int Bytes = 80;
 
     /// <summary>The minimum page size in bytes.</summary>
-    public const int PageSizeMin = 1024;
+    public const int MinPageSize = 1024;
 
     /// <summary>The maximum page size in bytes.</summary>
-    public const int PageSizeMax = 65536;
+    public const int MaxPageSize = 65536;
 
     private const uint Magic = 0xED0CDAED;
     private const uint Version = 2;
@@ -44,7 +44,7 @@ internal sealed record BoltMeta(int PageSize, ulong Root, ulong Pages, ulong Tra
         return BinaryPrimitives.ReadUInt32LittleEndian(meta) == Magic
             && BinaryPrimitives.ReadUInt32LittleEndian(meta[4..]) == Version
             && BinaryPrimitives.ReadUInt64LittleEndian(meta[56..]) == SumOf(meta[..56])
-            && size is >= PageSizeMin and <= PageSizeMax
+            && size is >= MinPageSize and <= MaxPageSize
             ? new BoltMeta(
                 (int)size,
                 BinaryPrimitives.ReadUInt64LittleEndian(meta[16..]),

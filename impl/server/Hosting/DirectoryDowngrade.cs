@@ -12,13 +12,13 @@ namespace Vigil.Server.Hosting;
 internal static class DirectoryDowngrade
 {
     /// <summary>Those builds read a snapshot into one array.</summary>
-    private const long SnapshotBytesMax = 2_000_000_000;
+    private const long MaxSnapshotBytes = 2_000_000_000;
 
     /// <summary>Converts a directory. If that is interrupted, this build still starts on it.</summary>
     /// <returns>The size of the snapshot in bytes; 0 if the member has not received one yet.</returns>
     /// <exception cref="StorageException">The directory is in use, has no member's data, or too much.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
-    public static async Task<long> RunAsync(IDisk disk, long bytesMax = SnapshotBytesMax)
+    public static async Task<long> RunAsync(IDisk disk, long maxBytes = MaxSnapshotBytes)
     {
         var identity = await LogOpener.IdentityAsync(disk)
             ?? throw new StorageException($"{disk.Name} has no member's data: give a member's --data-dir");
@@ -34,10 +34,10 @@ internal static class DirectoryDowngrade
             var state = MemberSnapshot.Of(snapshot);
             storage.Values.Attach(state.Store);
             var (length, parts) = state.Export();
-            if (length > bytesMax)
+            if (length > maxBytes)
             {
                 throw new StorageException(
-                    $"{disk.Name} has a snapshot of {length} bytes, and earlier builds read up to {bytesMax}: start the"
+                    $"{disk.Name} has a snapshot of {length} bytes, and earlier builds read up to {maxBytes}: start the"
                     + " member, delete keys and compact, then try again. Nothing was changed");
             }
 

@@ -210,8 +210,8 @@ internal sealed class DurableMember : IDisposable
 
     private static NodeOptions NodeOptionsOf(ClusterOptions cluster, ServerLimits limits) => new()
     {
-        CatchUpBytesMax = Math.Min(
-            new NodeOptions().CatchUpBytesMax,
+        MaxCatchUpBytes = Math.Min(
+            new NodeOptions().MaxCatchUpBytes,
             limits.MemoryBudgetBytes > 0 ? limits.MemoryBudgetBytes / 8 : long.MaxValue),
         TickInterval = cluster.HeartbeatInterval,
         ElectionTicks = (int)(cluster.ElectionTimeout / cluster.HeartbeatInterval),

@@ -12,14 +12,14 @@ namespace Vigil.Server.Hosting;
 /// </summary>
 /// <param name="time">The clock; only monotonic time matters.</param>
 /// <param name="logger">
-/// The logger, which gets at most <see cref="LinesMax"/> lines per second, so that a flood of calls does not flood
+/// The logger, which gets at most <see cref="MaxLines"/> lines per second, so that a flood of calls does not flood
 /// the log.
 /// </param>
 internal sealed class MalformedCalls(TimeProvider time, ILogger<MalformedCalls> logger)
 {
-    public const int LinesMax = 10;
+    public const int MaxLines = 10;
 
-    private readonly LineRate _rate = new(time, LinesMax, TimeSpan.FromSeconds(1));
+    private readonly LineRate _rate = new(time, MaxLines, TimeSpan.FromSeconds(1));
 
     /// <summary>Checks how an endpoint's calls end, if debug logging is enabled.</summary>
     public RequestDelegate Watch(RequestDelegate serve) => context =>

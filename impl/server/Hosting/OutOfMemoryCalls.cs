@@ -15,7 +15,7 @@ internal sealed partial class OutOfMemoryCalls(TimeProvider time, ILogger<OutOfM
 {
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(10);
 
-    private readonly LineRate _lines = new(time, linesMax: 1, Window);
+    private readonly LineRate _lines = new(time, maxLines: 1, Window);
 
     /// <summary>When a call was last refused; 0 for never.</summary>
     private long _last;

@@ -15,7 +15,7 @@ namespace Vigil.Server.Hosting;
 internal sealed class PeerChannels(PeerTls? tls = null) : IPeerConnector, IDisposable
 {
     /// <summary>The time limit for connecting to one address, including the TLS handshake.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>Guards <see cref="_channels"/>; no other lock is taken while it is held.</summary>
     private readonly object _gate = new();
@@ -63,7 +63,7 @@ internal sealed class PeerChannels(PeerTls? tls = null) : IPeerConnector, IDispo
         HttpHandler = new SocketsHttpHandler
         {
             ConnectCallback = (_, cancellationToken) => ConnectAsync(addresses, cancellationToken),
-            ConnectTimeout = addresses.Count * Patience,
+            ConnectTimeout = addresses.Count * TimeLimit,
             UseProxy = false,
             KeepAlivePingDelay = TimeSpan.FromSeconds(5),
             KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
@@ -80,7 +80,7 @@ internal sealed class PeerChannels(PeerTls? tls = null) : IPeerConnector, IDispo
     {
         for (var i = 0; ; i++)
         {
-            using var late = LongTimers.CancelAfter(Patience, TimeProvider.System);
+            using var late = LongTimers.CancelAfter(TimeLimit, TimeProvider.System);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
             try
             {

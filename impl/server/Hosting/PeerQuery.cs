@@ -10,7 +10,7 @@ namespace Vigil.Server.Hosting;
 internal sealed class PeerQuery(IPeerConnector peers, TimeProvider time)
 {
     /// <summary>The time-out for other members' answers; a live member answers much faster.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentQueue<string> _refusals = new();
 
@@ -21,8 +21,8 @@ internal sealed class PeerQuery(IPeerConnector peers, TimeProvider time)
     /// <returns>Null if the member can't be reached or refuses.</returns>
     public async Task<MembersAnswer?> AskAsync(Api.Member other, CancellationToken cancellationToken)
     {
-        using var patience = LongTimers.CancelAfter(Patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = LongTimers.CancelAfter(Timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             // No id is given, since it is not certain: a member that was added later has a different id than an

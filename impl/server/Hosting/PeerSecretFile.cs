@@ -7,7 +7,7 @@ namespace Vigil.Server.Hosting;
 internal static class PeerSecretFile
 {
     /// <summary>The maximum file size; a larger file was probably given by mistake.</summary>
-    private const int BytesMax = 64 << 10;
+    private const int MaxBytes = 64 << 10;
 
     private const string Remedy = "use at least 16 random bytes, such as those of openssl rand -hex 32, the same on all"
         + " members";
@@ -21,7 +21,7 @@ internal static class PeerSecretFile
         try
         {
             using var file = File.OpenRead(path);
-            if (file.Length > BytesMax)
+            if (file.Length > MaxBytes)
             {
                 throw new StartException(
                     $"--peer-secret-file {path} has {file.Length} bytes and is not a secret: {Remedy}");
@@ -39,7 +39,7 @@ internal static class PeerSecretFile
         return secret.Length switch
         {
             0 => throw new StartException($"--peer-secret-file {path} is empty: {Remedy}"),
-            < PeerSecret.BytesMin => throw new StartException(
+            < PeerSecret.MinBytes => throw new StartException(
                 $"--peer-secret-file {path} holds {secret.Length} bytes, which could be guessed: {Remedy}"),
             _ => new PeerSecret(secret),
         };

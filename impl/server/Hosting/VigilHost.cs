@@ -23,12 +23,12 @@ public sealed class VigilHost : IAsyncDisposable
 {
     private readonly WebApplication _app;
     private readonly VigilMember _member;
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _timeout;
     private int _isDisposed;
 
-    private VigilHost(WebApplication app, Listeners listeners, TimeSpan patience)
+    private VigilHost(WebApplication app, Listeners listeners, TimeSpan timeout)
     {
-        (_app, _patience, Warnings) = (app, patience, listeners.Warnings);
+        (_app, _timeout, Warnings) = (app, timeout, listeners.Warnings);
         _member = app.Services.GetRequiredService<VigilMember>();
         var addresses = app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>();
         string[] all = [.. addresses?.Addresses ?? []];
@@ -122,9 +122,9 @@ public sealed class VigilHost : IAsyncDisposable
             return;
         }
 
-        using (var patience = LongTimers.CancelAfter(_patience, TimeProvider.System))
+        using (var timeout = LongTimers.CancelAfter(_timeout, TimeProvider.System))
         {
-            await _member.HandOverAsync(patience.Token);
+            await _member.HandOverAsync(timeout.Token);
         }
 
         await _app.StopAsync(CancellationToken.None);

@@ -94,7 +94,7 @@ public static class VigilServices
     private static void AddSockets(IServiceCollection services)
     {
         services.AddSingleton(static provider => new OpenFiles(
-            OpenFiles.ReadMax(),
+            OpenFiles.MaxRead(),
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<OpenFiles>>()));
         var own = ServiceDescriptor.Singleton<IConnectionListenerFactory, SocketListeners>();
@@ -152,7 +152,7 @@ public static class VigilServices
         services.AddOptions<Grpc.AspNetCore.Server.GrpcServiceOptions<T>>()
             .Configure<IOptions<VigilServerOptions>>(static (grpc, options) =>
             {
-                grpc.MaxReceiveMessageSize = PeerBounds.MessageBytesMax(options.Value.Limits.RequestBytesMax);
+                grpc.MaxReceiveMessageSize = PeerBounds.MaxMessageBytes(options.Value.Limits.RequestBytesMax);
                 grpc.Interceptors.Add<OutOfMemoryCalls>();
             });
 

@@ -11,10 +11,10 @@ internal static class Fragmenter
 {
     /// <summary>The fragments in order; all but the last one are marked as incomplete.</summary>
     /// <param name="whole">The response, which is returned unchanged if it is small enough.</param>
-    /// <param name="bytesMax">The maximum size of a fragment in bytes; a single event may exceed it.</param>
-    public static IEnumerable<WatchResponse> Cut(WatchResponse whole, int bytesMax)
+    /// <param name="maxBytes">The maximum size of a fragment in bytes; a single event may exceed it.</param>
+    public static IEnumerable<WatchResponse> Cut(WatchResponse whole, int maxBytes)
     {
-        if (whole.CalculateSize() <= bytesMax)
+        if (whole.CalculateSize() <= maxBytes)
         {
             yield return whole;
             yield break;
@@ -26,7 +26,7 @@ internal static class Fragmenter
         foreach (var change in whole.Events)
         {
             var changeBytes = SizeOf(change);
-            if (part.Events.Count > 0 && bytes + changeBytes > bytesMax)
+            if (part.Events.Count > 0 && bytes + changeBytes > maxBytes)
             {
                 yield return part;
                 part = Part(whole);

@@ -5,9 +5,9 @@ namespace Vigil.Server;
 /// Thread-safe.
 /// </summary>
 /// <param name="time">The clock; only monotonic time matters.</param>
-/// <param name="linesMax">The maximum number of lines in each window.</param>
+/// <param name="maxLines">The maximum number of lines in each window.</param>
 /// <param name="window">The length of a window, which starts with its first line.</param>
-internal sealed class LineRate(TimeProvider time, int linesMax, TimeSpan window)
+internal sealed class LineRate(TimeProvider time, int maxLines, TimeSpan window)
 {
     /// <summary>Guards the fields below; no other lock is taken while it is held.</summary>
     private readonly object _gate = new();
@@ -28,7 +28,7 @@ internal sealed class LineRate(TimeProvider time, int linesMax, TimeSpan window)
                 (_windowBegan, _lines) = (time.GetTimestamp(), 0);
             }
 
-            if (_lines == linesMax)
+            if (_lines == maxLines)
             {
                 _leftOut++;
                 return null;

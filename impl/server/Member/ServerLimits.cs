@@ -21,11 +21,11 @@ public sealed record ServerLimits
     internal int TxnOpsMax { get; init; } = new Core.StoreOptions().TxnOpsMax;
 
     /// <summary>Overrides the size of fragments, in the simulation; otherwise null.</summary>
-    internal int? FragmentBytesMax { get; init; }
+    internal int? MaxFragmentBytes { get; init; }
 
     /// <summary>The maximum size of a fragment in bytes: that of a request on the wire, as in etcd.</summary>
     internal int FragmentBytes =>
-        FragmentBytesMax ?? (int)Math.Min(int.MaxValue, (long)RequestBytesMax + GrpcOverheadBytes);
+        MaxFragmentBytes ?? (int)Math.Min(int.MaxValue, (long)RequestBytesMax + GrpcOverheadBytes);
 
     /// <summary>
     /// The maximum size of a key in bytes; at least 1. By default, only <see cref="RequestBytesMax"/> limits it, as in

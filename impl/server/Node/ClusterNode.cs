@@ -307,7 +307,7 @@ internal sealed class ClusterNode : ICluster
     {
         if (!Membership.Contains(sender) && !Membership.IsRemoved(sender) && _senders.Find(sender) is { } member)
         {
-            _mailbox.Add(new PeerMet(member), _options.MessagesMax);
+            _mailbox.Add(new PeerMet(member), _options.MaxMessages);
         }
     }
 
@@ -326,7 +326,7 @@ internal sealed class ClusterNode : ICluster
     /// <summary>Passes a message from another member to the loop.</summary>
     /// <param name="mail">A message that <see cref="PeerRules"/> has accepted.</param>
     /// <returns>False if it was dropped.</returns>
-    internal bool Receive(PeerMessage mail) => _mailbox.Add(mail, _options.MessagesMax) == EnqueueResult.Taken;
+    internal bool Receive(PeerMessage mail) => _mailbox.Add(mail, _options.MaxMessages) == EnqueueResult.Taken;
 
     /// <summary>Describes the state of Raft. Call it only while nothing else runs: in the simulation.</summary>
     internal string Describe() =>
@@ -342,7 +342,7 @@ internal sealed class ClusterNode : ICluster
             Id = parts.Identity.MemberId,
             ElectionTicks = options.ElectionTicks,
             ReadMode = options.ReadMode,
-            CommittedBytesMax = options.AppliedBytesMax,
+            MaxCommittedBytes = options.AppliedBytesMax,
         },
         parts.Entropy,
         recovered.HardState,

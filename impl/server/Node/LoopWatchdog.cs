@@ -5,13 +5,13 @@ namespace Vigil.Server.Node;
 /// Thread-safe.
 /// </summary>
 /// <param name="time">Only its monotonic timestamps are used.</param>
-/// <param name="patience">The election time-out: after it the others may have elected another leader.</param>
-internal sealed class LoopWatchdog(TimeProvider time, TimeSpan patience)
+/// <param name="timeout">The election time-out: after it the others may have elected another leader.</param>
+internal sealed class LoopWatchdog(TimeProvider time, TimeSpan timeout)
 {
     private long _turnedAt = time.GetTimestamp();
 
     /// <summary>Whether the last iteration started longer ago than the election time-out.</summary>
-    public bool IsStalled => time.GetElapsedTime(Volatile.Read(ref _turnedAt)) > patience;
+    public bool IsStalled => time.GetElapsedTime(Volatile.Read(ref _turnedAt)) > timeout;
 
     /// <summary>Records that the loop starts an iteration.</summary>
     public void Turned() => Volatile.Write(ref _turnedAt, time.GetTimestamp());

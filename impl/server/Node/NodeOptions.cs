@@ -12,18 +12,18 @@ internal sealed record NodeOptions
     public int ElectionTicks { get; init; } = 10;
 
     /// <summary>The maximum number of waiting proposals; more are refused as too many requests. At least 1.</summary>
-    public int ProposalsMax { get; init; } = 5000;
+    public int MaxProposals { get; init; } = 5000;
 
     /// <summary>
     /// The maximum number of reads that wait for the loop; more are refused as too many requests. At least 1.
     /// </summary>
-    public int ReadsMax { get; init; } = 50_000;
+    public int MaxReads { get; init; } = 50_000;
 
     /// <summary>
     /// The maximum number of messages from other members that wait for the loop; more are dropped, as on any network.
     /// At least 1.
     /// </summary>
-    public int MessagesMax { get; init; } = 100_000;
+    public int MaxMessages { get; init; } = 100_000;
 
     /// <summary>
     /// The bytes of log or of values after which a snapshot is taken, unless the last manifest was larger. At least 1.
@@ -50,7 +50,7 @@ internal sealed record NodeOptions
     /// <summary>
     /// The most bytes of entries that a leader keeps for a follower that is behind, and at most an eighth of the store.
     /// </summary>
-    internal long CatchUpBytesMax { get; init; } = 256 << 20;
+    internal long MaxCatchUpBytes { get; init; } = 256 << 20;
 
     /// <summary>The size of the chunks in which a snapshot is sent to another member, in bytes. At least 1.</summary>
     public int ChunkBytes { get; init; } = 1 << 20;

@@ -92,8 +92,8 @@ internal sealed class CorruptionCheck(
     /// <returns>Null if the member can't be reached, is behind, or was compacted at another revision.</returns>
     private async Task<uint?> HashOfAsync(Api.Member other, HashResult own, TimeSpan timeout, CancellationToken ending)
     {
-        using var patience = LongTimers.CancelAfter(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, ending);
+        using var deadline = LongTimers.CancelAfter(timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, ending);
         try
         {
             var request = new HashCall { Cluster = member.Identity.ClusterId, Revision = own.HashRevision };

@@ -9,7 +9,7 @@ namespace Vigil.Interop.Fuzz.Messages;
 /// <param name="names">The ids that a member knows.</param>
 internal sealed class Maker(Random random, Names names)
 {
-    private const int DepthMax = 4;
+    private const int MaxDepth = 4;
     private const int Keys = 64;
 
     /// <summary>Generates a request.</summary>
@@ -22,7 +22,7 @@ internal sealed class Maker(Random random, Names names)
         foreach (var field in type.Fields.InDeclarationOrder())
         {
             var isLeftOut = field.ContainingOneof is null ? random.Next(4) == 0 : !chosen.Contains(field);
-            if (isLeftOut || field.IsMap || (depth >= DepthMax && field.FieldType == FieldType.Message))
+            if (isLeftOut || field.IsMap || (depth >= MaxDepth && field.FieldType == FieldType.Message))
             {
                 continue;
             }

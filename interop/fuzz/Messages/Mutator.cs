@@ -3,8 +3,8 @@ namespace Vigil.Interop.Fuzz.Messages;
 /// <summary>Turns valid bytes into almost valid ones.</summary>
 internal static class Mutator
 {
-    private const int RepeatsMax = 40;
-    private const int NestingMax = 300;
+    private const int MaxRepeats = 40;
+    private const int MaxNesting = 300;
 
     private static readonly ulong[] Extremes =
     [
@@ -128,7 +128,7 @@ internal static class Mutator
 
         var field = fields[random.Next(fields.Count)];
         var one = message[field.At..field.End];
-        var count = one.Length > 1000 ? 2 : random.Next(2, RepeatsMax);
+        var count = one.Length > 1000 ? 2 : random.Next(2, MaxRepeats);
         var many = Enumerable.Repeat(one, count).SelectMany(static bytes => bytes);
         return [.. message[..field.At], .. many, .. message[field.At..]];
     }
@@ -136,7 +136,7 @@ internal static class Mutator
     /// <summary>Adds a field of deeply nested groups or messages.</summary>
     private static byte[] Nested(byte[] message, Random random)
     {
-        var depth = random.Next(1, NestingMax);
+        var depth = random.Next(1, MaxNesting);
         var number = (byte)random.Next(1, 16);
         if (random.Next(2) == 0)
         {

@@ -6,9 +6,9 @@ namespace Vigil.Interop.Fuzz.Wire;
 /// <summary>A connection to a server, for several calls or for arbitrary bytes.</summary>
 internal sealed class Connection : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    private readonly CancellationTokenSource _patience = new(Patience);
+    private readonly CancellationTokenSource _timeout = new(Timeout);
     private readonly TcpClient _client = new() { NoDelay = true, LingerState = new LingerOption(true, 0) };
 
     private NetworkStream? _stream;
@@ -20,7 +20,7 @@ internal sealed class Connection : IDisposable
         var connection = new Connection();
         try
         {
-            await connection._client.ConnectAsync("127.0.0.1", port, connection._patience.Token);
+            await connection._client.ConnectAsync("127.0.0.1", port, connection._timeout.Token);
             connection._stream = connection._client.GetStream();
             return connection;
         }
@@ -43,7 +43,7 @@ internal sealed class Connection : IDisposable
         try
         {
             await Stream.WriteAsync(
-                (byte[])[.. Frames.Opening, .. calls.SelectMany(static call => call)], _patience.Token);
+                (byte[])[.. Frames.Opening, .. calls.SelectMany(static call => call)], _timeout.Token);
             while (waiting > 0)
             {
                 var (type, flags, stream, payload) = await ReadAsync();
@@ -51,11 +51,11 @@ internal sealed class Connection : IDisposable
                 var place = (stream - 1) / 2;
                 if (type == Frames.Settings && (flags & 1) == 0)
                 {
-                    await Stream.WriteAsync(Frames.Frame(Frames.Settings, Frames.Ack, 0, []), _patience.Token);
+                    await Stream.WriteAsync(Frames.Frame(Frames.Settings, Frames.Ack, 0, []), _timeout.Token);
                 }
                 else if (type == Frames.Ping && (flags & 1) == 0)
                 {
-                    await Stream.WriteAsync(Frames.Frame(Frames.Ping, Frames.Ack, 0, payload), _patience.Token);
+                    await Stream.WriteAsync(Frames.Frame(Frames.Ping, Frames.Ack, 0, payload), _timeout.Token);
                 }
                 else if (type == Frames.GoAway)
                 {
@@ -91,10 +91,10 @@ internal sealed class Connection : IDisposable
     {
         try
         {
-            await Stream.WriteAsync(bytes, _patience.Token);
+            await Stream.WriteAsync(bytes, _timeout.Token);
             _client.Client.Shutdown(SocketShutdown.Send);
             var buffer = new byte[4096];
-            while (await Stream.ReadAsync(buffer, _patience.Token) > 0)
+            while (await Stream.ReadAsync(buffer, _timeout.Token) > 0)
             {
                 // Any response is acceptable, as long as the connection ends.
             }
@@ -114,7 +114,7 @@ internal sealed class Connection : IDisposable
     public void Dispose()
     {
         _client.Dispose();
-        _patience.Dispose();
+        _timeout.Dispose();
     }
 
     private static void Close(Outcome[] outcomes, bool[] isOver)
@@ -128,9 +128,9 @@ internal sealed class Connection : IDisposable
     private async Task<(byte Type, byte Flags, int Stream, byte[] Payload)> ReadAsync()
     {
         var head = new byte[Frames.HeaderBytes];
-        await Stream.ReadExactlyAsync(head, _patience.Token);
+        await Stream.ReadExactlyAsync(head, _timeout.Token);
         var payload = new byte[(head[0] << 16) | (head[1] << 8) | head[2]];
-        await Stream.ReadExactlyAsync(payload, _patience.Token);
+        await Stream.ReadExactlyAsync(payload, _timeout.Token);
         return (head[3], head[4], BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(5)) & int.MaxValue, payload);
     }
 }

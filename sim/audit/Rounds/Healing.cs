@@ -5,17 +5,17 @@ namespace Vigil.Sim.Audit.Rounds;
 
 /// <summary>The end of a round, after all faults: final writes that every live watch must receive.</summary>
 internal sealed class Healing(
-    AuditServers servers, RoundClients clients, ExecutionHistory seen, TimeSpan patience)
+    AuditServers servers, RoundClients clients, ExecutionHistory seen, TimeSpan timeout)
 {
     /// <summary>
-    /// Waits until every live watch has received the final writes, or until the patience is exhausted.
+    /// Waits until every live watch has received the final writes, or until the time-out.
     /// </summary>
     /// <returns>The store's last revision; null when no server responds.</returns>
     public async Task<long?> ConvergeAsync()
     {
         long? final = null;
         var begin = TimeProvider.System.GetTimestamp();
-        while (TimeProvider.System.GetElapsedTime(begin) < patience)
+        while (TimeProvider.System.GetElapsedTime(begin) < timeout)
         {
             var puts = await clients.PutAllAsync();
             var deletes = await clients.DeleteAllAsync();
@@ -30,7 +30,7 @@ internal sealed class Healing(
             }
 
             while (!seen.Watches.All(watch => HasLast(watch, put.Revision, delete.Revision))
-                && TimeProvider.System.GetElapsedTime(begin) < patience)
+                && TimeProvider.System.GetElapsedTime(begin) < timeout)
             {
                 await Task.Delay(10);
             }

@@ -56,7 +56,7 @@ internal sealed class Round
         long? final = null;
         if (_complaints.Count == 0)
         {
-            final = await new Healing(_servers, _clients, _seen, _options.Patience).ConvergeAsync();
+            final = await new Healing(_servers, _clients, _seen, _options.Timeout).ConvergeAsync();
         }
 
         if (final is { } newest)
@@ -66,7 +66,7 @@ internal sealed class Round
         }
         else if (_complaints.Count == 0)
         {
-            _complaints.Add($"No member answered for {_options.Patience.TotalSeconds} s after all faults were healed.");
+            _complaints.Add($"No member answered for {_options.Timeout.TotalSeconds} s after all faults were healed.");
         }
 
         _history.End();
@@ -152,7 +152,7 @@ internal sealed class Round
                 return;
             }
 
-            if (TimeProvider.System.GetElapsedTime(begin) > _options.Patience)
+            if (TimeProvider.System.GetElapsedTime(begin) > _options.Timeout)
             {
                 var differ = string.Join(", ", hashes.Select(hash => hash is { } known ? $"{known:x8}" : "no answer"));
                 _violations.Add(new Violation(Law.MembersAgree, $"Members differ at revision {revision}: {differ}."));
@@ -187,7 +187,7 @@ internal sealed class Round
                 return;
             }
 
-            if (TimeProvider.System.GetElapsedTime(begin) > _options.Patience / 2 + 4 * TimeSpan.FromMilliseconds(
+            if (TimeProvider.System.GetElapsedTime(begin) > _options.Timeout / 2 + 4 * TimeSpan.FromMilliseconds(
                 _options.ProgressMs))
             {
                 missing.ForEach(one => Fail(one.Law, one.Text));

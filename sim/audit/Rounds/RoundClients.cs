@@ -23,7 +23,7 @@ internal sealed class RoundClients : IAsyncDisposable
     /// <summary>
     /// How long a client waits for the creation of its watches, some of which are neither created nor refused.
     /// </summary>
-    private static readonly TimeSpan WatchPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan WatchTimeout = TimeSpan.FromSeconds(2);
 
     private readonly List<SimClient> _all = [];
     private readonly List<GrpcChannel> _streams = [];
@@ -208,7 +208,7 @@ internal sealed class RoundClients : IAsyncDisposable
     {
         var begin = TimeProvider.System.GetTimestamp();
         while (_seen.Watches.Count(watch => watch.Client == client && watch.Items.Count > 0) < count
-            && TimeProvider.System.GetElapsedTime(begin) < WatchPatience)
+            && TimeProvider.System.GetElapsedTime(begin) < WatchTimeout)
         {
             await Task.Delay(1);
         }

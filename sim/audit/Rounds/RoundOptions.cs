@@ -7,7 +7,7 @@ internal sealed record RoundOptions
     /// How long watches and members may take to catch up after everything was healed. It is generous, because real
     /// machines are sometimes slow.
     /// </summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(20);
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>Known violations: the laws that are not checked.</summary>
     public IReadOnlyList<string> Except { get; init; } = [];

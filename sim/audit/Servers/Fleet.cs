@@ -12,12 +12,12 @@ internal sealed class Fleet : AuditServers
     /// <summary>
     /// How long a member may take to start serving, which is far more than starts and elections need.
     /// </summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Longer than a member's request timeout.</summary>
-    private static readonly TimeSpan ChangePatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(15);
 
-    private const int StartsMax = 3;
+    private const int MaxStarts = 3;
 
     private readonly ServerProgram _program;
     private readonly IReadOnlyDictionary<Setting, int> _settings;
@@ -78,7 +78,7 @@ internal sealed class Fleet : AuditServers
                 await fleet.DisposeAsync();
 
                 // Another program may take a port before its member listens.
-                if (attempt == StartsMax || !failure.Message.Contains("in use", StringComparison.Ordinal))
+                if (attempt == MaxStarts || !failure.Message.Contains("in use", StringComparison.Ordinal))
                 {
                     throw;
                 }
@@ -175,10 +175,10 @@ internal sealed class Fleet : AuditServers
                 return;
             }
 
-            if (TimeProvider.System.GetElapsedTime(begin) > Patience)
+            if (TimeProvider.System.GetElapsedTime(begin) > Timeout)
             {
                 throw new AuditException($"Member {process.Name} of {_program.Name} does not serve "
-                    + $"{Patience.TotalSeconds} s after it was started. Its log, {process.Log.Path}, ends with:\n"
+                    + $"{Timeout.TotalSeconds} s after it was started. Its log, {process.Log.Path}, ends with:\n"
                     + process.Log.LastLines);
             }
 
@@ -251,7 +251,7 @@ internal sealed class Fleet : AuditServers
                 await change();
                 return;
             }
-            catch (Grpc.Core.RpcException) when (TimeProvider.System.GetElapsedTime(begin) < ChangePatience)
+            catch (Grpc.Core.RpcException) when (TimeProvider.System.GetElapsedTime(begin) < ChangeTimeout)
             {
                 await Task.Delay(100);
             }

@@ -15,7 +15,7 @@ namespace Vigil.Sim.Audit.Servers;
 internal sealed record ServerProgram(
     string Name, IReadOnlyList<string> Command, IReadOnlyDictionary<Setting, string[]> Settings)
 {
-    private static readonly TimeSpan VersionPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan VersionTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly string[] Placeholders =
         ["{name}", "{data}", "{client}", "{peer}", "{advertised}", "{cluster}", "{state}"];
@@ -132,7 +132,7 @@ internal sealed record ServerProgram(
             return "";
         }
 
-        if (process.WaitForExit(VersionPatience))
+        if (process.WaitForExit(VersionTimeout))
         {
             return process.StandardOutput.ReadLine() ?? "";
         }

@@ -24,7 +24,7 @@ internal sealed class StoryShrinker(Func<AuditPlan, Task<bool>> fails, StoryShri
             isSmaller = false;
             foreach (var candidate in StoryShrinks.Of(smallest))
             {
-                if (options.IsOver() || Runs >= options.RunsMax)
+                if (options.IsOver() || Runs >= options.MaxRuns)
                 {
                     return smallest;
                 }
@@ -70,7 +70,7 @@ internal sealed record StoryShrinkerOptions
     public int Needed { get; init; } = 3;
 
     /// <summary>The maximum number of runs in total.</summary>
-    public int RunsMax { get; init; } = 1_000;
+    public int MaxRuns { get; init; } = 1_000;
 
     /// <summary>Called before each candidate; true to stop.</summary>
     public Func<bool> IsOver { get; init; } = static () => false;

@@ -42,7 +42,7 @@ internal static class TargetOptions
         Description = "The directory for the members' data and logs; a temporary one by default.",
     };
 
-    public static readonly Option<int> Patience = new("--patience")
+    public static readonly Option<int> Timeout = new("--patience")
     {
         Description = "The time that members have to recover after the last fault, in seconds.",
         DefaultValueFactory = static _ => 20,
@@ -62,7 +62,7 @@ internal static class TargetOptions
     /// <summary>Adds the options to a command.</summary>
     public static void AddTo(Command command)
     {
-        foreach (var option in new Option[] { Etcd, Vigil, Server, Endpoints, Wipe, DataDir, Patience, Strict, Except })
+        foreach (var option in new Option[] { Etcd, Vigil, Server, Endpoints, Wipe, DataDir, Timeout, Strict, Except })
         {
             command.Options.Add(option);
         }
@@ -88,14 +88,14 @@ internal static class TargetOptions
             throw new AuditException("Give one of --etcd, --vigil, --server and --endpoints.");
         }
 
-        if (parsed.GetValue(Patience) < 1)
+        if (parsed.GetValue(Timeout) < 1)
         {
             throw new AuditException("--patience must be at least 1.");
         }
 
         var options = new RoundOptions
         {
-            Patience = TimeSpan.FromSeconds(parsed.GetValue(Patience)),
+            Timeout = TimeSpan.FromSeconds(parsed.GetValue(Timeout)),
             IsStrict = parsed.GetValue(Strict),
             Except = Laws(parsed.GetValue(Except) ?? []),
         };

@@ -8,11 +8,11 @@ namespace Vigil.Sim.Cli.Exhaust;
 /// The Raft part of <c>sim exhaust</c>: explores a scope with three kinds of search, whose results must agree.
 /// </summary>
 /// <param name="scope">The scope.</param>
-/// <param name="executionsMax">
+/// <param name="maxExecutions">
 /// The maximum number of executions. The search by executions is skipped for scopes with more classes.
 /// </param>
-/// <param name="statesMax">The maximum number of states for the search by states.</param>
-internal sealed class RaftScopes(SmallScope scope, int executionsMax, int statesMax)
+/// <param name="maxStates">The maximum number of states for the search by states.</param>
+internal sealed class RaftScopes(SmallScope scope, int maxExecutions, int maxStates)
 {
     /// <summary>The names of the mutants of a node, on one line.</summary>
     public static string MutantNames => string.Join(", ", Mutants.Select(one => one.Name));
@@ -29,7 +29,7 @@ internal sealed class RaftScopes(SmallScope scope, int executionsMax, int states
     public int Run(RaftMutantCase? mutant)
     {
         var (plain, plainSeconds) = Timed(
-            () => SmallSearch.States(scope, mutant, statesMax, Shows("states"), reduces: false));
+            () => SmallSearch.States(scope, mutant, maxStates, Shows("states"), reduces: false));
         Print("states", plain, string.Create(
             CultureInfo.InvariantCulture,
             $"{plain.Visits:n0} states, {plain.Others:n0} of single nodes, {plainSeconds:n1} s; "
@@ -43,14 +43,14 @@ internal sealed class RaftScopes(SmallScope scope, int executionsMax, int states
         Print("classes", reduced, string.Create(
             CultureInfo.InvariantCulture,
             $"{reduced.Classes:n0} classes over {reduced.Visits:n0} states, {seconds:n1} s"));
-        if (reduced.Classes > (UInt128)executionsMax)
+        if (reduced.Classes > (UInt128)maxExecutions)
         {
-            Print("executions", $"not run: more classes than {executionsMax:n0}; -n takes another number");
+            Print("executions", $"not run: more classes than {maxExecutions:n0}; -n takes another number");
             return Compare(plain, reduced, null);
         }
 
         var (run, runSeconds) = Timed(
-            () => SmallSearch.Executions(scope, mutant, executionsMax, Shows("executions")));
+            () => SmallSearch.Executions(scope, mutant, maxExecutions, Shows("executions")));
         Print("executions", run, string.Create(
             CultureInfo.InvariantCulture,
             $"{run.Classes:n0} classes in {run.Visits:n0} executions, {run.Others:n0} cut short, {runSeconds:n1} s"));
@@ -66,7 +66,7 @@ internal sealed class RaftScopes(SmallScope scope, int executionsMax, int states
         foreach (var mutant in Mutants)
         {
             var (states, seconds) = Timed(
-                () => SmallSearch.States(scope, mutant, statesMax, Shows("states"), reduces: false));
+                () => SmallSearch.States(scope, mutant, maxStates, Shows("states"), reduces: false));
             if (states.Violation is { } violation)
             {
                 Print(mutant.Name, string.Create(

@@ -13,7 +13,7 @@ internal static class MuseumCommand
 {
     /// <summary>The maximum number of executions for shrinking. Those of a cluster take fifty times as long.</summary>
     private const int ShrinkExecutionsMax = 10_000;
-    private const int ClusterShrinkExecutionsMax = 1_500;
+    private const int MaxClusterShrinkExecutions = 1_500;
 
     private static readonly Option<int> SeedCount = new("--seeds")
     {
@@ -109,7 +109,7 @@ internal static class MuseumCommand
         {
             Executions = budget,
             ShrinkExecutions = static mutant =>
-                mutant.Setup == Setup.Server ? ShrinkExecutionsMax : ClusterShrinkExecutionsMax,
+                mutant.Setup == Setup.Server ? ShrinkExecutionsMax : MaxClusterShrinkExecutions,
             IsMuseum = true,
             Folder = folder,
         };

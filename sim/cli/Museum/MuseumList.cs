@@ -7,7 +7,7 @@ namespace Vigil.Sim.Cli.Museum;
 /// <summary>Formats the exhibits and their stories as Markdown.</summary>
 internal static class MuseumList
 {
-    private const int ColumnsMax = 120;
+    private const int MaxColumns = 120;
 
     /// <summary>Formats all exhibits.</summary>
     public static string Write()
@@ -48,7 +48,7 @@ internal static class MuseumList
         var columns = 0;
         foreach (var word in paragraph.Split(' '))
         {
-            if (columns > 0 && columns + 1 + word.Length > ColumnsMax)
+            if (columns > 0 && columns + 1 + word.Length > MaxColumns)
             {
                 text.AppendLine();
                 columns = 0;

@@ -93,7 +93,7 @@ internal sealed class MutantRunner(IReadOnlyList<Strategy> strategies, int searc
     private MutantRow RowOf(MutantCase mutant, int column, Action<Find> onFind)
     {
         var key = IsMuseum ? KnownEtcdBugs.All.First(bug => bug.Mutant == mutant).Key : mutant.Name;
-        var (strategy, budget) = (strategies[column], Executions ?? mutant.ExecutionsMax);
+        var (strategy, budget) = (strategies[column], Executions ?? mutant.MaxExecutions);
         var before = Folder?.Read(key, budget) ?? [];
         var isFirst = !before.Any(static find => find.Steps > 0);
         var finds = new List<Find>();
@@ -142,7 +142,7 @@ internal sealed class MutantRunner(IReadOnlyList<Strategy> strategies, int searc
         }
 
         var runs = 0;
-        var limits = new ShrinkLimits { ExecutionsMax = ShrinkExecutions(mutant), OnExecution = () => runs++ };
+        var limits = new ShrinkLimits { MaxExecutions = ShrinkExecutions(mutant), OnExecution = () => runs++ };
         var (smallest, _) = SweepFailures.Shrink(failure, new ActiveMutant(mutant.Name), limits);
         Save(() => ToSchedule().Write());
         Folder?.Write(find.Key, ToSchedule());

@@ -37,7 +37,7 @@ internal static class MutantsCommand
     private static readonly Option<int> ShrinkBudget = new("--shrink-executions")
     {
         Description = "The maximum number of executions to shrink a failure.",
-        DefaultValueFactory = static _ => new ShrinkLimits().ExecutionsMax,
+        DefaultValueFactory = static _ => new ShrinkLimits().MaxExecutions,
     };
 
     private static readonly Option<bool> OfClusters = new("--of-clusters")

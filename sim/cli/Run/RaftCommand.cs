@@ -131,7 +131,7 @@ internal static class RaftCommand
         work.AddRow("executions", $"{result.Executions:n0}", $"{result.Executions / seconds:n0}");
         work.AddRow("steps", $"{result.Steps:n0}", $"{result.Steps / seconds:n0}");
         work.AddRow("elections", $"{result.Elections:n0}", $"{result.Elections / seconds:n0}");
-        work.AddRow("longest healing", $"{result.HealingTicksMax:n0} ticks", "");
+        work.AddRow("longest healing", $"{result.MaxHealingTicks:n0} ticks", "");
         AnsiConsole.Write(work);
 
         var reached = new Table().Border(TableBorder.Rounded).AddColumns("reached", "times");

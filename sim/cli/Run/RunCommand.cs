@@ -219,7 +219,7 @@ internal static class RunCommand
 
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture, $"A law broke in execution {result.Executions}. Shrinking it …"));
-        var smallest = SweepFailures.Shrink(failure, mutants, executionsMax: 20_000);
+        var smallest = SweepFailures.Shrink(failure, mutants, maxExecutions: 20_000);
         var schedule = Schedule.Of(smallest, options.Mutant, result.FailureSeed, options.Strategy.ToString());
         var path = FailureFiles.Save(schedule);
         Console.WriteLine();

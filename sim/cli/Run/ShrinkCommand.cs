@@ -67,7 +67,7 @@ internal static class ShrinkCommand
             : path + ".small" + Ending;
     }
 
-    private static int Shrink(ReplayResult found, string target, int executionsMax, TimeSpan timeMax)
+    private static int Shrink(ReplayResult found, string target, int maxExecutions, TimeSpan maxTime)
     {
         if (found.Report.Holds)
         {
@@ -80,13 +80,13 @@ internal static class ShrinkCommand
         var canWrite = true;
         var done = 0L;
         var start = TimeProvider.System.GetTimestamp();
-        var (smallest, isMinimal) = Progress.Show(executionsMax, onProgress => SweepFailures.Shrink(
+        var (smallest, isMinimal) = Progress.Show(maxExecutions, onProgress => SweepFailures.Shrink(
             found.Report,
             mutants,
             new ShrinkLimits
             {
-                ExecutionsMax = executionsMax,
-                IsOver = () => timeMax > TimeSpan.Zero && TimeProvider.System.GetElapsedTime(start) >= timeMax,
+                MaxExecutions = maxExecutions,
+                IsOver = () => maxTime > TimeSpan.Zero && TimeProvider.System.GetElapsedTime(start) >= maxTime,
                 OnExecution = () => onProgress(++done, 0),
             },
             report => canWrite = canWrite && FailureFiles.Replace(target, found.Schedule.As(report))));
@@ -100,15 +100,15 @@ internal static class ShrinkCommand
         Console.Write(FailureText.Write(smallest, schedule, from.Size, target, ThisProgram.Name));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{done:n0} executions; {DescribeNextStep(isMinimal, gotSmaller, executionsMax)}."));
+            $"{done:n0} executions; {DescribeNextStep(isMinimal, gotSmaller, maxExecutions)}."));
         return ExitCodes.Broken;
     }
 
     /// <remarks>
     /// Resuming starts with the largest reductions again, so a low number of executions might never finish.
     /// </remarks>
-    private static string DescribeNextStep(bool isMinimal, bool gotSmaller, int executionsMax) =>
+    private static string DescribeNextStep(bool isMinimal, bool gotSmaller, int maxExecutions) =>
         isMinimal ? "it can't be shrunk further"
         : gotSmaller ? "the same command continues from here"
-        : $"nothing smaller was found; try -n {2L * executionsMax}";
+        : $"nothing smaller was found; try -n {2L * maxExecutions}";
 }

@@ -119,8 +119,8 @@ internal static class ScoreCommand
         var limits = new ScoreLimits(
             parsed.GetValue(Executions), parsed.GetValue(Cpu), parsed.GetValue(Workers),
             parsed.GetValue(Shrink), TimeSpan.FromSeconds(parsed.GetValue(Hang)));
-        if (limits is not { Executions: >= 1, CpuSeconds: null or >= 1, Workers: >= 1 and <= ThreadWorkers.CountMax }
-            || limits.ShrinkSeconds < 0 || limits.Patience < TimeSpan.FromSeconds(1) || parsed.GetValue(Sample) < 0)
+        if (limits is not { Executions: >= 1, CpuSeconds: null or >= 1, Workers: >= 1 and <= ThreadWorkers.MaxCount }
+            || limits.ShrinkSeconds < 0 || limits.Timeout < TimeSpan.FromSeconds(1) || parsed.GetValue(Sample) < 0)
         {
             return SearchOptions.ReportError(
                 "--executions, --cpu-seconds, --workers and --hang-seconds must be at least 1, --sample and "

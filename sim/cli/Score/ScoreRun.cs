@@ -11,8 +11,8 @@ namespace Vigil.Sim.Cli.Score;
 /// <param name="ShrinkSeconds">
 /// The CPU time for shrinking the story of a detected mutant, in seconds; 0 for no story.
 /// </param>
-/// <param name="Patience">The CPU time after which an execution counts as hung.</param>
-internal sealed record ScoreLimits(int Executions, int? CpuSeconds, int Workers, int ShrinkSeconds, TimeSpan Patience);
+/// <param name="Timeout">The CPU time after which an execution counts as hung.</param>
+internal sealed record ScoreLimits(int Executions, int? CpuSeconds, int Workers, int ShrinkSeconds, TimeSpan Timeout);
 
 /// <summary>Distributes mutants to worker processes and stores the results.</summary>
 internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limits)
@@ -45,7 +45,7 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
 
         onStep($"which seeds reach which mutant ({string.Join(", ", explored)} executions)");
         using var worker = Start(
-            limits.Patience, ["--explore", .. explored.Select(count => $"{count}")]);
+            limits.Timeout, ["--explore", .. explored.Select(count => $"{count}")]);
         var (_, isHung) = await worker.ReadAsync();
         return worker.ExitCode == ExitCodes.Held && !isHung && folder.ReadReach() is { } map
             ? map
@@ -68,7 +68,7 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
             ScoreWorker? worker = null;
             while (!stop.IsCancellationRequested && Next() is { } mutant)
             {
-                worker ??= Start(limits.Patience);
+                worker ??= Start(limits.Timeout);
                 var (result, isAlive) = await TryAsync(worker, mutant);
                 lock (_gate)
                 {
@@ -124,8 +124,8 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
         return (TrialResult.Ended(mutant.Id, mutant.Key, how, 0, seconds), false);
     }
 
-    private ScoreWorker Start(TimeSpan patience, params IEnumerable<string> more) => new(
-        folder, path, patience,
+    private ScoreWorker Start(TimeSpan timeout, params IEnumerable<string> more) => new(
+        folder, path, timeout,
         [
             "--executions", $"{limits.Executions}", "--shrink-seconds", $"{limits.ShrinkSeconds}",
             .. limits.CpuSeconds is { } seconds ? ["--cpu-seconds", $"{seconds}"] : Array.Empty<string>(), .. more,

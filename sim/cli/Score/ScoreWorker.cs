@@ -12,22 +12,22 @@ internal sealed class ScoreWorker : IDisposable
     /// <summary>
     /// Limits the heap, so that a mutant that allocates without bound can't exhaust the machine's memory.
     /// </summary>
-    public const string HeapBytesMax = "0x40000000";
+    public const string MaxHeapBytes = "0x40000000";
 
-    /// <summary>A process that uses no CPU time counts as hung after this many times the patience.</summary>
-    private const int WaitsMax = 10;
+    /// <summary>A process that uses no CPU time counts as hung after this many times the time-out.</summary>
+    private const int MaxWaits = 10;
 
     private readonly Process _process;
     private readonly Channel<string?> _lines = Channel.CreateUnbounded<string?>();
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _timeout;
 
     /// <param name="folder">The directory of the mutated build.</param>
     /// <param name="path">The directory's path.</param>
-    /// <param name="patience">The CPU time that the process may use without output.</param>
+    /// <param name="timeout">The CPU time that the process may use without output.</param>
     /// <param name="arguments">Additional command-line arguments.</param>
-    public ScoreWorker(ScoreFolder folder, string path, TimeSpan patience, params IEnumerable<string> arguments)
+    public ScoreWorker(ScoreFolder folder, string path, TimeSpan timeout, params IEnumerable<string> arguments)
     {
-        _patience = patience;
+        _timeout = timeout;
         var start = new ProcessStartInfo(
             "dotnet", [folder.Program, ScoreWorkerCommand.Name, "--folder", path, .. arguments])
         {
@@ -35,7 +35,7 @@ internal sealed class ScoreWorker : IDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        start.Environment["DOTNET_GCHeapHardLimit"] = HeapBytesMax;
+        start.Environment["DOTNET_GCHeapHardLimit"] = MaxHeapBytes;
         start.Environment["DOTNET_DbgEnableMiniDump"] = "0";
         _process = new Process { StartInfo = start };
         _process.OutputDataReceived += (_, line) => _lines.Writer.TryWrite(line.Data);
@@ -102,12 +102,12 @@ internal sealed class ScoreWorker : IDisposable
         var before = CpuTime();
         for (var waits = 1; ; waits++)
         {
-            using var patience = new CancellationTokenSource(_patience);
+            using var timeout = new CancellationTokenSource(_timeout);
             try
             {
-                return (await _lines.Reader.ReadAsync(patience.Token), IsHung: false);
+                return (await _lines.Reader.ReadAsync(timeout.Token), IsHung: false);
             }
-            catch (OperationCanceledException) when (CpuTime() - before >= _patience || waits == WaitsMax)
+            catch (OperationCanceledException) when (CpuTime() - before >= _timeout || waits == MaxWaits)
             {
                 return (null, IsHung: true);
             }

@@ -9,7 +9,7 @@ namespace Vigil.Sim.Cli.Score;
 internal sealed class UnitTests(string root, ScoreFolder folder, ScoreLimits limits, Action<string> onStep)
 {
     /// <summary>The maximum number of tests of a suite for one mutant.</summary>
-    private const int TestsMax = 50;
+    private const int MaxTests = 50;
 
     /// <summary>A whole suite may take this many times as long as an execution before it counts as hung.</summary>
     private const int SuiteTimeouts = 30;
@@ -67,7 +67,7 @@ internal sealed class UnitTests(string root, ScoreFolder folder, ScoreLimits lim
             suite,
             $"({string.Join('|', namespaces)})&Category!=Slow&Category!=Tools&Category!=Long",
             mutant: 0,
-            SuiteTimeouts * limits.Patience,
+            SuiteTimeouts * limits.Timeout,
             ("VIGIL_SCORE_REACH", log),
             ("VIGIL_SCORE_LAST", $"{folder.ReadCatalog().Max(static mutant => mutant.Id)}"));
         var reached = File.ReadLines(log).Select(static line => line.TrimEnd().Split(' '))
@@ -86,8 +86,8 @@ internal sealed class UnitTests(string root, ScoreFolder folder, ScoreLimits lim
     private string? KillerOf(SourceMutant mutant, Suite suite, List<Test> tests)
     {
         var names = tests.Where(test => test.Reached?.Contains(mutant.Id) ?? true)
-            .Take(TestsMax).Select(static test => test.Name).ToList();
-        var timeout = 2 * limits.Patience;
+            .Take(MaxTests).Select(static test => test.Name).ToList();
+        var timeout = 2 * limits.Timeout;
         if (names.Count == 0 || Run(suite, FilterOf(names), mutant.Id, timeout) is not { ExitCode: not 0 } run)
         {
             return null;
@@ -112,7 +112,7 @@ internal sealed class UnitTests(string root, ScoreFolder folder, ScoreLimits lim
                 "--", "xUnit.ParallelizeTestCollections=false", $"xUnit.StopOnFail={mutant > 0}",
             ]);
         start.Environment["VIGIL_SCORE_MUTANT"] = $"{mutant}";
-        start.Environment["DOTNET_GCHeapHardLimit"] = ScoreWorker.HeapBytesMax;
+        start.Environment["DOTNET_GCHeapHardLimit"] = ScoreWorker.MaxHeapBytes;
         Array.ForEach(variables, variable => start.Environment[variable.Name] = variable.Value);
         var (exitCode, output) = ScoreBuild.Run(start, timeout);
         var outcomes = (exitCode is not null && File.Exists(report) ? XDocument.Load(report).Descendants() : [])

@@ -12,7 +12,7 @@ namespace Vigil.Sim.Harness.Checks;
 internal sealed class DiskUsageCheck(LogStore store, DiskImage image)
 {
     /// <summary>The maximum overhead of an append beyond its data, both per append and per entry.</summary>
-    private const long OverheadMax = 1024;
+    private const long MaxOverhead = 1024;
 
     /// <summary>
     /// Bounds on the bytes appended since the last start: only the data, and the data with the maximum overhead.
@@ -25,7 +25,7 @@ internal sealed class DiskUsageCheck(LogStore store, DiskImage image)
     public void Appending(IReadOnlyCollection<Entry> entries)
     {
         var bytes = entries.Sum(entry => (long)entry.Data.Length);
-        _appending = (bytes, bytes + (OverheadMax * (1 + entries.Count)));
+        _appending = (bytes, bytes + (MaxOverhead * (1 + entries.Count)));
     }
 
     /// <summary>Records that the append has finished.</summary>

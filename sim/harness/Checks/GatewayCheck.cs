@@ -20,7 +20,7 @@ namespace Vigil.Sim.Harness.Checks;
 internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
 {
     /// <summary>Above this size a message takes longer to check than a whole execution takes to run.</summary>
-    private const int SmallBytesMax = 1_024;
+    private const int MaxSmallBytes = 1_024;
 
     private static readonly HashSet<string> Methods = [.. Routes.All.Values];
 
@@ -80,7 +80,7 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
 
     /// <summary>Every small message is checked, and the first large one of each type.</summary>
     private bool ShouldCheck(IMessage message) =>
-        message.CalculateSize() <= SmallBytesMax || _large.Add(message.Descriptor);
+        message.CalculateSize() <= MaxSmallBytes || _large.Add(message.Descriptor);
 
     /// <summary>A message with values that workloads don't have; null if its type has had one.</summary>
     private IMessage? FilledOnce(MessageDescriptor kind) =>

@@ -68,16 +68,16 @@ internal static class MemoryCheck
 
     /// <summary>Checks the counters that stores accumulated over all restarts.</summary>
     /// <param name="stats">The accumulated counters.</param>
-    /// <param name="buffersBytesMax">The limit on the bytes buffered for slow readers.</param>
+    /// <param name="maxBuffersBytes">The limit on the bytes buffered for slow readers.</param>
     /// <param name="fail">Called for each violation.</param>
-    public static void Check(StoreStats stats, long buffersBytesMax, Action<Law, string> fail)
+    public static void Check(StoreStats stats, long maxBuffersBytes, Action<Law, string> fail)
     {
-        if (stats.BufferedBytesPeak > buffersBytesMax)
+        if (stats.BufferedBytesPeak > maxBuffersBytes)
         {
             fail(
                 Law.MemoryBounded,
                 $"Events buffered for readers used {stats.BufferedBytesPeak} bytes, above the limit of "
-                + $"{buffersBytesMax}.");
+                + $"{maxBuffersBytes}.");
         }
 
         if (stats.StarvedTotal > 0)

@@ -28,10 +28,10 @@ internal sealed class VigilCluster
     private const string PeerMethods = "/vigil.peerpb.";
 
     /// <summary>Much longer than all work takes, including faults.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(20);
 
     /// <summary>Longer than a lease lives after a new leader has extended it to its full TTL.</summary>
-    private static readonly TimeSpan RestMax = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan MaxRest = TimeSpan.FromSeconds(120);
 
     private static readonly FaultOptions AllFaults = FaultOptions.Cluster with { Kinds = Enum.GetValues<FaultKind>() };
 
@@ -46,7 +46,7 @@ internal sealed class VigilCluster
         _draw = new WorkloadRandom(world.Scheduler.Choices);
         IsCalm = !_draw.Chance("has faults", 75);
         HasDrift = drifts && !IsCalm && _draw.Chance("has drift", 33);
-        _faults = IsCalm ? FaultOptions.None : HasDrift ? AllFaults : AllFaults with { DriftMax = 0 };
+        _faults = IsCalm ? FaultOptions.None : HasDrift ? AllFaults : AllFaults with { MaxDrift = 0 };
         var scope = WorkloadScope.OfCluster(1, 3, 3, 3) with { Faults = _faults, KnowsOnePercent = 0 };
         var options = WorkloadGenerator.DrawWorld(_draw, scope) with { UsesGateway = _draw.Chance("gateway", 15) };
         var plan = DrawPlan(options);
@@ -106,10 +106,10 @@ internal sealed class VigilCluster
         using var over = new CancellationTokenSource();
         var faults = _world.Test.Spawn("faults", () => injector.RunAsync(over.Token));
         var work = Task.WhenAll(clients.Select(static client => client.Completion));
-        if (await Task.WhenAny(work, Task.Delay(Patience, _world.Clock, over.Token)) != work)
+        if (await Task.WhenAny(work, Task.Delay(Timeout, _world.Clock, over.Token)) != work)
         {
             var waiting = clients.Select(static client => client.Describe()).Where(static text => text.Length > 0);
-            _world.Fail(Progress, $"after {Patience.TotalMinutes} minutes, {string.Join("; ", waiting)}");
+            _world.Fail(Progress, $"after {Timeout.TotalMinutes} minutes, {string.Join("; ", waiting)}");
         }
 
         over.Cancel();
@@ -159,10 +159,10 @@ internal sealed class VigilCluster
     public async Task CompactAsync()
     {
         var kv = new Api.KV.KVClient(_world.Network.Connect(_world.Test, Names[_draw.Below("member", Names.Count)]));
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(1), _world.Clock);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(1), _world.Clock);
         try
         {
-            var to = new CallOptions(cancellationToken: patience.Token);
+            var to = new CallOptions(cancellationToken: timeout.Token);
             var put = await kv.PutAsync(new() { Key = ByteString.CopyFromUtf8("compacted") }, to);
             await kv.CompactAsync(new() { Revision = put.Header.Revision }, to);
         }
@@ -182,14 +182,14 @@ internal sealed class VigilCluster
         return !IsCalm && _draw.Chance("small limits", 20)
             ? plan with
             {
-                Node = node with { ProposalsMax = 2, ReadsMax = 2 },
+                Node = node with { MaxProposals = 2, MaxReads = 2 },
                 Limits = plan.Limits with { WatchStreamsMax = 2 },
             }
             : plan with { Node = node };
     }
 
     private Task RestAsync(TimeSpan calm, int leases = 0) =>
-        new IdleWait(_host, _world.Network, _world.Clock, leases).WaitAsync(calm, RestMax);
+        new IdleWait(_host, _world.Network, _world.Clock, leases).WaitAsync(calm, MaxRest);
 
     private void Fail(Law law, string what) => _world.Fail(law.Name, what);
 }

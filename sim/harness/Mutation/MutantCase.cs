@@ -49,7 +49,7 @@ internal sealed record MutantCase(string Name, Setup Setup)
     public WorkloadScope SweepScope => (Setup == Setup.Server ? MutantScopes.OfServer : MutantScopes.OfClusters)[Scope];
 
     /// <summary>The number of executions after which a search gives up by default.</summary>
-    public int ExecutionsMax => IsOfSweep || Setup is Setup.Raft or Setup.Storage ? 1000 : 3000;
+    public int MaxExecutions => IsOfSweep || Setup is Setup.Raft or Setup.Storage ? 1000 : 3000;
 
     /// <summary>The first seed of the search with an index from 0; far enough from the next not to overlap.</summary>
     public static ulong SeedOf(int search, ulong first = 1) => unchecked(first + ((ulong)search * 1_000_003));

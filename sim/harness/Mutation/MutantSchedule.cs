@@ -21,7 +21,7 @@ internal static class MutantSchedule
     /// </summary>
     public static string Write(MutantCase mutant, MutantFind find, string strategy, int shrinkExecutions)
     {
-        var limits = new ShrinkLimits { ExecutionsMax = Math.Min(shrinkExecutions, ShrinkExecutionsMax) };
+        var limits = new ShrinkLimits { MaxExecutions = Math.Min(shrinkExecutions, ShrinkExecutionsMax) };
         var smallest = new Shrinker<IExecution>(find.Execution, Fails, limits).Shrink();
         var recorder = new EventRecorder(new ReplayChooser(smallest.Choices, isStrict: true));
         mutant.Run(recorder);

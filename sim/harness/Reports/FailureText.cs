@@ -7,7 +7,7 @@ namespace Vigil.Sim.Harness.Reports;
 /// <summary>Formats a failure report: the law, the seed, the story, and the command to replay it.</summary>
 internal static class FailureText
 {
-    private const int ViolationsMax = 5;
+    private const int MaxViolations = 5;
 
     /// <summary>The simulator as an installed tool.</summary>
     private const string Program = "vigil-sim";
@@ -21,7 +21,7 @@ internal static class FailureText
     public static string Write(
         ExecutionReport report, Schedule schedule, int from, string? path, string program = Program)
     {
-        var broken = report.Violations.CountBy(violation => (violation.Law, violation.Message)).Take(ViolationsMax)
+        var broken = report.Violations.CountBy(violation => (violation.Law, violation.Message)).Take(MaxViolations)
             .Select(alike => $"{alike.Key.Law.Name}: {alike.Key.Law.Guarantee}\n{alike.Key.Message}"
                 + (alike.Value > 1 ? $" ({alike.Value} times)" : ""));
 

@@ -24,7 +24,7 @@ public enum ReplayResultKind
 internal sealed record ReplayResult(ReplayResultKind Kind, ExecutionReport Report, Schedule Schedule, int Executions)
 {
     /// <summary>Half of the attempts stay close to the recorded order, in case only a small change is needed.</summary>
-    private const int DeviationsMax = 400;
+    private const int MaxDeviations = 400;
 
     /// <summary>The law that was broken in the recording; empty for none.</summary>
     public string Law { get; private init; } = "";
@@ -36,11 +36,11 @@ internal sealed record ReplayResult(ReplayResultKind Kind, ExecutionReport Repor
 
     /// <summary>Reproduces a recorded execution.</summary>
     /// <param name="schedule">The recording.</param>
-    /// <param name="executionsMax">
+    /// <param name="maxExecutions">
     /// The number of executions to search for the failure if the exact replay fails; 0 for none.
     /// </param>
     /// <exception cref="InvalidOperationException">This build does not have the recorded mutant.</exception>
-    public static ReplayResult Of(Schedule schedule, int executionsMax = 2000)
+    public static ReplayResult Of(Schedule schedule, int maxExecutions = 2000)
     {
         ExecutionReport? nearest = null;
         string? divergence = null;
@@ -58,7 +58,7 @@ internal sealed record ReplayResult(ReplayResultKind Kind, ExecutionReport Repor
         }
 
         var done = 1;
-        foreach (var chooser in Choosers(schedule, executionsMax))
+        foreach (var chooser in Choosers(schedule, maxExecutions))
         {
             done++;
             var report = schedule.Run(chooser);
@@ -81,15 +81,15 @@ internal sealed record ReplayResult(ReplayResultKind Kind, ExecutionReport Repor
         };
     }
 
-    private static IEnumerable<IChooser> Choosers(Schedule schedule, int executionsMax)
+    private static IEnumerable<IChooser> Choosers(Schedule schedule, int maxExecutions)
     {
-        for (var i = 0; i < executionsMax; i++)
+        for (var i = 0; i < maxExecutions; i++)
         {
             yield return i switch
             {
                 0 => new EventChooser(schedule.Order, schedule.Choices, deviation: null),
                 1 => new ReplayChooser(schedule.Choices, isStrict: false),
-                < DeviationsMax => new EventChooser(schedule.Order, schedule.Choices, new RandomWalk((ulong)i)),
+                < MaxDeviations => new EventChooser(schedule.Order, schedule.Choices, new RandomWalk((ulong)i)),
                 _ => new RandomWalk((ulong)i),
             };
         }

@@ -14,8 +14,8 @@ internal static class SweepFailures
     /// Shrinking was canceled. No partial result is returned, because it would depend on timing.
     /// </exception>
     public static ExecutionReport Shrink(
-        ExecutionReport failure, ActiveMutant mutants, int executionsMax, CancellationToken stop = default) =>
-        Shrink(failure, mutants, new ShrinkLimits { ExecutionsMax = executionsMax, Stop = stop }).Smallest;
+        ExecutionReport failure, ActiveMutant mutants, int maxExecutions, CancellationToken stop = default) =>
+        Shrink(failure, mutants, new ShrinkLimits { MaxExecutions = maxExecutions, Stop = stop }).Smallest;
 
     /// <summary>Shrinks an execution while the first law that it broke stays broken.</summary>
     /// <returns>The smallest failing execution found, and whether every smaller variant of it was tried.</returns>

@@ -13,7 +13,7 @@ namespace Vigil.Sim.Harness.Search;
 internal readonly record struct SweepVolume(TimeSpan Busy, long Acknowledged, long Elections, long BytesSynced)
 {
     /// <summary>An upper bound for real terms; a forged message may contain the maximum term.</summary>
-    private const long TermsMax = 1_000_000;
+    private const long MaxTerms = 1_000_000;
 
     /// <summary>The amounts of one execution.</summary>
     /// <param name="history">What the clients saw.</param>
@@ -25,7 +25,7 @@ internal readonly record struct SweepVolume(TimeSpan Busy, long Acknowledged, lo
         return new SweepVolume(
             busy,
             history.Operations.Count(operation => operation is { IsOfClient: true, Outcome.IsOk: true }),
-            Math.Min(TermsMax, cluster?.Members.Max(member => member.Node?.Status.Term) ?? 0),
+            Math.Min(MaxTerms, cluster?.Members.Max(member => member.Node?.Status.Term) ?? 0),
             cluster?.Members.Sum(member => member.Disk.BytesSynced) ?? 0);
     }
 

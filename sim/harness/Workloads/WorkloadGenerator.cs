@@ -30,7 +30,7 @@ internal static class WorkloadGenerator
     private static readonly int[] Syncs = [0, 5, 100];
     private static readonly int[] SnapshotChunks = [1024 * 1024, 64, 1000];
     private static readonly int[] Periods = [0, 0, 10_000, 40_000];
-    private static readonly int[] Patiences = [0, 0, 25_000];
+    private static readonly int[] RequestTimeouts = [0, 0, 25_000];
     private static readonly int[] FragmentSizes = [60, 1, 200];
     private static readonly int[] Segments = [1024 * 1024, 512, 4096];
 
@@ -46,7 +46,7 @@ internal static class WorkloadGenerator
         }
 
         var clients = new List<ClientScript>();
-        var count = 1 + draw.Below("clients", scope.ClientsMax);
+        var count = 1 + draw.Below("clients", scope.MaxClients);
         for (var client = 0; client < count; client++)
         {
             clients.Add(DrawScript(draw, world, scope, allowed));
@@ -121,7 +121,7 @@ internal static class WorkloadGenerator
             KeepEntries = draw.OneOf("keep", scope.Kept),
             ChunkBytes = draw.OneOf("chunk bytes", SnapshotChunks),
             SegmentBytes = draw.OneOf("segment", Segments),
-            PatienceMs = draw.OneOf("patience", Patiences),
+            RequestTimeoutMs = draw.OneOf("patience", RequestTimeouts),
             KeepsMs = draw.OneOf("keeps", Periods),
             KnowsOneMember = draw.Chance("knows one", scope.KnowsOnePercent),
             HasPeerSecret = draw.Chance("peer secret", scope.PeerSecretPercent),
@@ -341,8 +341,8 @@ internal static class WorkloadGenerator
 
     /// <summary>Draws how fast a clock runs.</summary>
     public static int DrawDrift(WorkloadRandom draw, FaultOptions options) =>
-        options.DriftMax > 0 && draw.Chance("drift", 20)
-            ? draw.Below("drift by", (2 * options.DriftMax) + 1) - options.DriftMax
+        options.MaxDrift > 0 && draw.Chance("drift", 20)
+            ? draw.Below("drift by", (2 * options.MaxDrift) + 1) - options.MaxDrift
             : 0;
 
     /// <summary>Draws which kinds of faults are possible, and then the faults.</summary>
@@ -376,7 +376,7 @@ internal static class WorkloadGenerator
         var isOfServer = kind is FaultKind.Pause or FaultKind.SlowProcess or FaultKind.ClockJump
             && draw.Chance("server", 75);
         var victim = isOfServer ? FaultStep.Server : draw.Below("victim", clients);
-        var after = draw.Below("after", options.AfterMax);
+        var after = draw.Below("after", options.MaxAfter);
         return kind == FaultKind.ClockJump
             ? new FaultStep(
                 kind, victim, after, draw.OneOf("jumps", options.JumpsMs) * (draw.Chance("back", 50) ? -1 : 1))

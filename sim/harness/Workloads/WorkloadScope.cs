@@ -6,7 +6,7 @@ namespace Vigil.Sim.Harness.Workloads;
 public sealed record WorkloadScope
 {
     /// <summary>The maximum number of clients; at least 1.</summary>
-    public int ClientsMax { get; init; } = 3;
+    public int MaxClients { get; init; } = 3;
 
     /// <summary>The maximum number of steps per client; at least 1.</summary>
     public int StepsMax { get; init; } = 14;
@@ -51,7 +51,7 @@ public sealed record WorkloadScope
 
     /// <summary>Clusters of the given sizes, with suitable clients and faults.</summary>
     public static WorkloadScope OfCluster(params IReadOnlyList<int> members) =>
-        new() { Members = members, ClientsMax = 8, Faults = FaultOptions.Cluster };
+        new() { Members = members, MaxClients = 8, Faults = FaultOptions.Cluster };
 
     /// <summary>
     /// The same scope at a production-like pace: clients write occasionally, and the cluster recovers from each fault

@@ -78,7 +78,8 @@ public sealed record WorldOptions
     public long QuotaBytes { get; init; }
 
     /// <summary>The client's request timeout in milliseconds; 0 for the library's default.</summary>
-    public int PatienceMs { get; init; }
+    [JsonPropertyName("patienceMs")]
+    public int RequestTimeoutMs { get; init; }
 
     /// <summary>
     /// The delay after which a client's user cancels every third call, in scheduler steps, or in units of 7 ms if
@@ -180,7 +181,7 @@ public sealed record WorldOptions
         ProgressInterval = TimeSpan.FromSeconds(15),
         RequestBytesMax = RequestBytesMax,
         KeyBytesMax = KeyBytesMax,
-        FragmentBytesMax = FragmentBytes == 0 ? null : FragmentBytes,
+        MaxFragmentBytes = FragmentBytes == 0 ? null : FragmentBytes,
         QuotaBytes = QuotaBytes > 0 ? QuotaBytes : IsSmall ? 0 : new ServerLimits().QuotaBytes,
     };
 

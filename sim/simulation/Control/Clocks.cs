@@ -11,7 +11,7 @@ namespace Vigil.Sim.Control;
 /// <param name="plan">The wall clock at its beginning, and whether code takes time.</param>
 internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
 {
-    private const int PatiencePolls = 10_000;
+    private const int TimeoutPolls = 10_000;
 
     /// <summary>How much time each further read adds.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(1);
@@ -51,7 +51,7 @@ internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
         // The clocks may be ahead of the timers by less than a tick.
         _shown = (_shown > Mine.Elapsed ? _shown : Mine.Elapsed) + Reading;
         (_looks, _step) = (_step == scheduler.Steps ? _looks + 1 : 0, scheduler.Steps);
-        if (plan.ReadingTakesTime ? _shown - Mine.Elapsed >= Tick : _looks > PatiencePolls)
+        if (plan.ReadingTakesTime ? _shown - Mine.Elapsed >= Tick : _looks > TimeoutPolls)
         {
             scheduler.StandStill(Tick);
         }

@@ -12,7 +12,7 @@ namespace Vigil.Sim.Control;
 internal sealed record ControlledResult(string Test, int Executions, long Steps)
 {
     /// <summary>The most warnings that are listed.</summary>
-    private const int WarningsMax = 3;
+    private const int MaxWarnings = 3;
 
     /// <summary>The number of executions, in words.</summary>
     public string Counted => Executions == 1 ? "1 execution"
@@ -50,9 +50,9 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     [
         .. Races.Select(static race => $"data race: {race}"),
         .. Races.Count > 0 ? [$"list those that are harmless in {KnownRaces.FileName}"] : Array.Empty<string>(),
-        .. Warnings.Take(IsRed ? 0 : WarningsMax).Select(static race => $"data race that did no harm here: {race}"),
-        .. Warnings.Count > WarningsMax && !IsRed
-            ? [string.Create(CultureInfo.InvariantCulture, $"{Warnings.Count - WarningsMax} more: --races lists them")]
+        .. Warnings.Take(IsRed ? 0 : MaxWarnings).Select(static race => $"data race that did no harm here: {race}"),
+        .. Warnings.Count > MaxWarnings && !IsRed
+            ? [string.Create(CultureInfo.InvariantCulture, $"{Warnings.Count - MaxWarnings} more: --races lists them")]
             : Array.Empty<string>(),
         .. Uncontrolled.Select(static what => $"not controlled by the search: {what}"),
         .. Restart is null ? [] : new[] { $"searched with fresh static fields, since {Restart}" },

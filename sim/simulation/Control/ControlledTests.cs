@@ -15,7 +15,7 @@ internal sealed class ControlledTests
     /// <summary>
     /// The time for a second search with fresh static fields, which is slow, if the first had no limit.
     /// </summary>
-    private static readonly TimeSpan RestartTimeMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxRestartTime = TimeSpan.FromSeconds(30);
 
     private readonly IReadOnlyList<string> _knownRaces;
     private readonly string _path;
@@ -99,7 +99,7 @@ internal sealed class ControlledTests
 
         if (!request.ResetsStatics)
         {
-            request = request with { ResetsStatics = true, Seed = seed, Time = request.Time ?? RestartTimeMax };
+            request = request with { ResetsStatics = true, Seed = seed, Time = request.Time ?? MaxRestartTime };
             (result, restart) = await SearchOnceAsync(request, onProgress, stop);
         }
 
@@ -132,10 +132,10 @@ internal sealed class ControlledTests
     /// <summary>Counts the schedules of a test, without stopping at failures.</summary>
     /// <param name="name">The test.</param>
     /// <param name="reduces">False to include equivalent schedules.</param>
-    /// <param name="executionsMax">The maximum number of executions.</param>
-    internal async Task<AllSchedules> CountAsync(string name, bool reduces, int executionsMax)
+    /// <param name="maxExecutions">The maximum number of executions.</param>
+    internal async Task<AllSchedules> CountAsync(string name, bool reduces, int maxExecutions)
     {
-        var request = RequestFor(name, new ScheduleOptions { Executions = executionsMax, FindsRaces = true }) with
+        var request = RequestFor(name, new ScheduleOptions { Executions = maxExecutions, FindsRaces = true }) with
         {
             ExhaustiveMode = reduces ? ExhaustiveMode.ClassesToTheEnd : ExhaustiveMode.AllToTheEnd,
         };

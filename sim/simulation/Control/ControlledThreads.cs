@@ -82,7 +82,7 @@ internal sealed class ControlledThreads : IThreads
     public Action<string, string>? OnTrace { get; set; }
 
     /// <inheritdoc/>
-    public bool Run(Scheduler scheduler, Task end, int stepsMax)
+    public bool Run(Scheduler scheduler, Task end, int maxSteps)
     {
         OnExecution?.Invoke();
         Test = null;
@@ -96,7 +96,7 @@ internal sealed class ControlledThreads : IThreads
         var sharing = trace is null && plan.Sites is { } sites ? new SharingDetector(scheduler, sites) : null;
         var observer = stop ?? sharing ?? (IStepObserver?)(trace is null ? null : new Narrator(trace));
         var threads = new ThreadScheduler(
-            scheduler, new Footprints(scheduler, plan.FootprintDetail), faults, observer, end, stepsMax);
+            scheduler, new Footprints(scheduler, plan.FootprintDetail), faults, observer, end, maxSteps);
         var chance = new Chance(scheduler.Choices, plan.HasUniqueGuids);
         _threads = threads;
         Controller.Current = new Hooks(

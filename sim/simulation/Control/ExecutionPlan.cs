@@ -14,7 +14,7 @@ internal sealed record ExecutionPlan
     /// Each lock needs a walk of the stack, which is slow in deep recursion. After this many frames in all, threads
     /// don't switch at locks any more.
     /// </summary>
-    public long FramesMax { get; init; } = long.MaxValue;
+    public long MaxFrames { get; init; } = long.MaxValue;
 
     /// <summary>Whether threads may switch before any use of a field or a collection in instrumented code.</summary>
     public bool Fields { get; init; }

@@ -16,7 +16,7 @@ internal sealed class HashCodes
     /// </summary>
     private const int IsHashCode = 0x0C000000;
 
-    private const int HashCodeMax = 0x03FFFFFF;
+    private const int MaxHashCode = 0x03FFFFFF;
 
     /// <summary>
     /// The header bits that are 0 while the object has neither a hash code nor a lock; the others are the garbage
@@ -43,7 +43,7 @@ internal sealed class HashCodes
         var type = item.GetType();
         var count = _given[type] = _given.GetValueOrDefault(type) + 1;
         var name = StepId.Mix(unchecked((uint)$"{type}".GetHashCode()), (ulong)count);
-        var code = Math.Max(1, (int)(name & HashCodeMax));
+        var code = Math.Max(1, (int)(name & MaxHashCode));
 
         fixed (byte* fields = &Unsafe.As<Fields>(item).First)
         {

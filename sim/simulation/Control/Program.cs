@@ -21,7 +21,7 @@ internal static class Program
     private const string BaseDirectory = "APP_CONTEXT_BASE_DIRECTORY";
 
     /// <summary>A test that takes longer without the simulation is taken to hang.</summary>
-    private static readonly TimeSpan PlainTimeMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxPlainTime = TimeSpan.FromSeconds(10);
 
     private static async Task<int> Main(string[] arguments)
     {
@@ -93,7 +93,7 @@ internal static class Program
             var running = Task.Run(load().Find(request.Test).RunAsync);
             return new WorkerAnswer
             {
-                FirstFailure = Task.WaitAny([running], PlainTimeMax) < 0
+                FirstFailure = Task.WaitAny([running], MaxPlainTime) < 0
                     ? "The test does not end."
                     : running.IsCompletedSuccessfully ? null : $"{running.Exception?.InnerException?.Message}",
             };

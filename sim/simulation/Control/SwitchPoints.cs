@@ -15,7 +15,7 @@ internal sealed class SwitchPoints
     public const string TimeSite = "pause-time";
 
     /// <summary>The longest time that the pauses of an execution take together, in milliseconds.</summary>
-    public const int PausedMax = 5;
+    public const int MaxPaused = 5;
 
     /// <summary>
     /// After this many uses in one step, the thread may be spinning until another one does something.
@@ -32,7 +32,7 @@ internal sealed class SwitchPoints
     /// After this many spins, threads are not paused at shared places any more: others may be spinning until they go
     /// on, which takes real time.
     /// </summary>
-    private const int SpinsMax = 20;
+    private const int MaxSpins = 20;
 
     private readonly ThreadScheduler _scheduler;
     private readonly Chance _chance;
@@ -66,15 +66,15 @@ internal sealed class SwitchPoints
     /// <summary>Whether <see cref="BeforeLock"/> is needed.</summary>
     public bool AreAtLocks => _plan.Locks;
 
-    private bool MayTakeTime => _plan.PausesTakeTime && _paused < PausedMax;
+    private bool MayTakeTime => _plan.PausesTakeTime && _paused < MaxPaused;
 
     private bool CouldOthersRun => _scheduler.HasOthers
-        || (MayTakeTime && _scheduler.Scheduler.IsDueWithin(TimeSpan.FromMilliseconds(PausedMax - _paused)));
+        || (MayTakeTime && _scheduler.Scheduler.IsDueWithin(TimeSpan.FromMilliseconds(MaxPaused - _paused)));
 
     /// <summary>Called before a thread enters a lock.</summary>
     public void BeforeLock(ControlledThread me, object monitor)
     {
-        if (TypeInitializers.IsRunning(me) || _frames >= _plan.FramesMax)
+        if (TypeInitializers.IsRunning(me) || _frames >= _plan.MaxFrames)
         {
             return;
         }
@@ -132,7 +132,7 @@ internal sealed class SwitchPoints
         (use.Kind == UseKind.Call ? _plan.Calls : _plan.Fields)
             ? !(_plan.Locks && use.Name == ThreadSafeCalls.Lock)
                 && _chance.Switches(use.Kind == UseKind.Call ? Chance.CallSite : Chance.FieldSite)
-            : _plan.Focus is { Count: > 0 } focus && use.IsIn(focus) && CouldOthersRun && _spins < SpinsMax
+            : _plan.Focus is { Count: > 0 } focus && use.IsIn(focus) && CouldOthersRun && _spins < MaxSpins
                 && _scheduler.Scheduler.Choices.Next(ChoiceKind.Step, use.Site, 2) == 1;
 
     private void Pause(ControlledThread me, object? owner, SharedUse use)
@@ -140,7 +140,7 @@ internal sealed class SwitchPoints
         var stopped = _races.Stop(owner, use);
         var part = use.Kind == UseKind.Call ? "" : use.What;
         var time =
-            MayTakeTime ? _scheduler.Scheduler.Choices.Next(ChoiceKind.Fault, TimeSite, PausedMax - _paused + 1) : 0;
+            MayTakeTime ? _scheduler.Scheduler.Choices.Next(ChoiceKind.Fault, TimeSite, MaxPaused - _paused + 1) : 0;
         if (time > 0)
         {
             _paused += time;

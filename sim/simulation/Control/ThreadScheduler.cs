@@ -14,7 +14,7 @@ namespace Vigil.Sim.Control;
 /// <see cref="FromOutside"/> and <see cref="WaitForEnd"/>.
 /// </remarks>
 internal sealed class ThreadScheduler(
-    Scheduler scheduler, Footprints footprints, FaultInjector faults, IStepObserver? observer, Task end, int stepsMax)
+    Scheduler scheduler, Footprints footprints, FaultInjector faults, IStepObserver? observer, Task end, int maxSteps)
 {
     /// <summary>How long a thread may take to unwind after the execution has ended.</summary>
     private static readonly TimeSpan UnwindTimeout = TimeSpan.FromSeconds(2);
@@ -25,13 +25,13 @@ internal sealed class ThreadScheduler(
     /// <summary>
     /// After this many fruitless waits for such locks, blocked threads are taken to be deadlocked at once.
     /// </summary>
-    private const int FruitlessWaitsMax = 5;
+    private const int MaxFruitlessWaits = 5;
 
     /// <summary>
     /// After this many yields without other progress, time advances, because that must be what the threads are
     /// waiting for.
     /// </summary>
-    private const int YieldsMax = 1000;
+    private const int MaxYields = 1000;
 
     /// <summary>
     /// After this many steps at one time, time advances although there is more to do, as it would in .NET: a loop of
@@ -276,14 +276,14 @@ internal sealed class ThreadScheduler(
 
         faults.BeforeStep();
         WakeUnblocked();
-        if ((_yields >= YieldsMax && scheduler.LetTimePass(IsYield))
+        if ((_yields >= MaxYields && scheduler.LetTimePass(IsYield))
             || (scheduler.StepsAtOneTime >= StepsAtOneTimeMax && scheduler.LetTimePass(static _ => true)))
         {
             _yields = 0;
         }
 
         if (_failure is null
-            && (scheduler.Begin(end, stepsMax) || (WaitForUncontrolledThreads() && scheduler.Begin(end, stepsMax))))
+            && (scheduler.Begin(end, maxSteps) || (WaitForUncontrolledThreads() && scheduler.Begin(end, maxSteps))))
         {
             footprints.Begin((scheduler.Chosen.State as Wakeup)?.ControlledThread);
             observer?.Began(scheduler.Chosen);
@@ -342,7 +342,7 @@ internal sealed class ThreadScheduler(
 
     private static bool WaitInRealTime(Func<bool> isDone)
     {
-        if (s_fruitlessWaits >= FruitlessWaitsMax)
+        if (s_fruitlessWaits >= MaxFruitlessWaits)
         {
             return false;
         }

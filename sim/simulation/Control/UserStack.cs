@@ -8,7 +8,7 @@ namespace Vigil.Sim.Control;
 /// <summary>Describes where a thread is in the user's code.</summary>
 internal static class UserStack
 {
-    private const int FramesMax = 6;
+    private const int MaxFrames = 6;
 
     /// <summary>The types between the hook and the code that enters the lock.</summary>
     private static readonly Type[] Locks = [typeof(Monitor), typeof(Lock)];
@@ -31,8 +31,8 @@ internal static class UserStack
     /// Says where the current thread waits: by the method of .NET that its code has called, if that says more.
     /// </summary>
     /// <param name="what">What it waits for inside that method; null when it only lets others run.</param>
-    /// <param name="framesMax">The maximum number of its own methods to name.</param>
-    public static string Waiting(string? what, int framesMax = FramesMax)
+    /// <param name="maxFrames">The maximum number of its own methods to name.</param>
+    public static string Waiting(string? what, int maxFrames = MaxFrames)
     {
         var inside = new StackTrace(fNeedFileInfo: false).GetFrames().Select(static frame => frame.GetMethod())
             .SkipWhile(static method => !CodeNames.IsOfFramework(method)).TakeWhile(CodeNames.IsOfFramework).ToList();
@@ -45,12 +45,12 @@ internal static class UserStack
             : what is null ? "yields"
             : inside.Exists(static method => method?.DeclaringType == typeof(Lock)) ? "waits for a lock"
             : $"waits for {what}";
-        return text + Here(framesMax);
+        return text + Here(maxFrames);
     }
 
     /// <summary>The innermost methods outside .NET and the simulation, with their lines.</summary>
-    /// <param name="framesMax">The maximum number of methods.</param>
-    public static string Here(int framesMax = FramesMax) => Frames().Take(framesMax).Select(Describe).ToList() is
+    /// <param name="maxFrames">The maximum number of methods.</param>
+    public static string Here(int maxFrames = MaxFrames) => Frames().Take(maxFrames).Select(Describe).ToList() is
         [_, ..] frames ? $", in {string.Join(", from ", frames)}" : "";
 
     /// <summary>

@@ -16,7 +16,7 @@ internal sealed class LearningSearch : ISearch
     private const double LearningRate = 0.3;
     private const double Discount = 0.7;
     private const double Cost = -1;
-    private const int StatesMax = 200_000;
+    private const int MaxStates = 200_000;
 
     private readonly Dictionary<ulong, Dictionary<string, double>> _values = [];
 
@@ -28,7 +28,7 @@ internal sealed class LearningSearch : ISearch
     {
         if (!_values.TryGetValue(state, out var values))
         {
-            if (_values.Count >= StatesMax)
+            if (_values.Count >= MaxStates)
             {
                 _values.Clear();
             }

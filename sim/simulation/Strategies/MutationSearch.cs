@@ -10,7 +10,7 @@ namespace Vigil.Sim.Strategies;
 internal sealed class MutationSearch : ISearch
 {
     private const int ChangesMax = 4;
-    private const int ParentsMax = 256;
+    private const int MaxParents = 256;
 
     private readonly Coverage _coverage = new();
     private readonly List<IReadOnlyList<Choice>> _parents = [];
@@ -28,7 +28,7 @@ internal sealed class MutationSearch : ISearch
     {
         if (chooser is Coverage.Observed { New: > 0 })
         {
-            if (_parents.Count == ParentsMax)
+            if (_parents.Count == MaxParents)
             {
                 _parents.RemoveAt(0);
             }

@@ -19,7 +19,7 @@ internal sealed class PortfolioSearch(IReadOnlyList<(string Name, ISearch Search
     private const double Fading = 0.98;
 
     /// <summary>The minimum share of each strategy: one that shows nothing new may still find the bug.</summary>
-    private const double ShareMin = 0.05;
+    private const double MinShare = 0.05;
 
     private readonly Coverage _coverage = new();
     private readonly double[] _new = new double[members.Count];
@@ -57,11 +57,11 @@ internal sealed class PortfolioSearch(IReadOnlyList<(string Name, ISearch Search
     {
         var yields = _new.Select((found, i) => found / _cost[i]).ToArray();
         var sum = yields.Sum();
-        var rest = 1 - (ShareMin * members.Count);
+        var rest = 1 - (MinShare * members.Count);
         var point = chance.Choose(ChoiceKind.Step, "", int.MaxValue) / (double)int.MaxValue;
         for (var i = 0; i < members.Count; i++)
         {
-            point -= ShareMin + (rest * (sum > 0 ? yields[i] / sum : 1.0 / members.Count));
+            point -= MinShare + (rest * (sum > 0 ? yields[i] / sum : 1.0 / members.Count));
             if (point < 0)
             {
                 return i;

@@ -16,14 +16,14 @@ namespace Vigil.Sim.Strategies;
 internal sealed class Profiled(Func<ulong, Profile, IChooser> make) : ISearch
 {
     /// <summary>The maximum delay. One more execution than this can be open at once.</summary>
-    public const int DelayMax = 64;
+    public const int MaxDelay = 64;
 
     private readonly Queue<int> _lengths = [];
     private Profile? _profile;
     private int _begun;
     private int _followed = 1;
 
-    public int EndedBefore(int place) => place - Math.Min(place / 2, DelayMax);
+    public int EndedBefore(int place) => place - Math.Min(place / 2, MaxDelay);
 
     public IChooser Begin(ulong seed)
     {

@@ -34,7 +34,7 @@ public static class Simulation
         ArgumentNullException.ThrowIfNull(test);
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Executions, 1, nameof(options));
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Workers, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Workers, ThreadWorkers.CountMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.Workers, ThreadWorkers.MaxCount);
         var tally = new SearchTally(options, test);
         SimulationResult? result = null;
         var hung = Watchdog.Run(options.StepTimeMax, () =>

@@ -15,7 +15,7 @@ internal sealed class TestExecution
 
     private readonly TaskCompletionSource _over = new();
     private readonly Scheduler _scheduler;
-    private readonly int _stepsMax;
+    private readonly int _maxSteps;
     private readonly Findings _findings;
     private readonly DivergenceChooser? _replay;
     private Broken? _broken;
@@ -37,7 +37,7 @@ internal sealed class TestExecution
         ChoiceStream choices, TestBounds bounds, TraceRecorder? trace, string name, DivergenceChooser? replay)
     {
         _replay = replay;
-        _stepsMax = bounds.StepsMax;
+        _maxSteps = bounds.StepsMax;
         _findings = new Findings(tracksExceptions: replay is not null);
         _scheduler = new Scheduler(choices) { StepsAtOneTimeMax = bounds.StepsAtOneTimeMax };
         World = new SimWorld(_scheduler, name, bounds.Link, trace, Break);
@@ -106,7 +106,7 @@ internal sealed class TestExecution
     public Broken? Run(Func<SimWorld, Task> test, ulong? seed)
     {
         Watchdog.Watch(_scheduler, seed);
-        _findings.Run(_scheduler, () => RunSteps(test, _stepsMax));
+        _findings.Run(_scheduler, () => RunSteps(test, _maxSteps));
         return _broken;
     }
 
@@ -120,16 +120,16 @@ internal sealed class TestExecution
         }
     }
 
-    private void RunSteps(Func<SimWorld, Task> test, int stepsMax)
+    private void RunSteps(Func<SimWorld, Task> test, int maxSteps)
     {
         _ = World.Test.Spawn(World.Test.Name, () => RunToEndAsync(test));
         try
         {
-            if (!_scheduler.Run(_over.Task, stepsMax))
+            if (!_scheduler.Run(_over.Task, maxSteps))
             {
                 _findings.AwaitWoken(() => _scheduler.HasEscaped);
-                var key = _scheduler.Steps >= stepsMax || _scheduler.IsTimeStuck ? Broken.StepLimit : Broken.Deadlock;
-                Break(_findings.Escape ?? new Broken(key, DescribeNoEnd(stepsMax)));
+                var key = _scheduler.Steps >= maxSteps || _scheduler.IsTimeStuck ? Broken.StepLimit : Broken.Deadlock;
+                Break(_findings.Escape ?? new Broken(key, DescribeNoEnd(maxSteps)));
             }
         }
         catch (UnreachableException escaped) when (_scheduler.Current is null)
@@ -192,13 +192,13 @@ internal sealed class TestExecution
         }
     }
 
-    private string DescribeNoEnd(int stepsMax)
+    private string DescribeNoEnd(int maxSteps)
     {
         string[] running = [.. World.Machines.Select(machine => machine.Describe()).Where(text => text.Length > 0)];
         var who = running.Length == 0 ? "nothing is running" : string.Join("; ", running);
         if (Scheduler.Threads is { } threads)
         {
-            return string.Join("\n   ", threads.Waiting.Prepend(_scheduler.Steps < stepsMax && !_scheduler.IsTimeStuck
+            return string.Join("\n   ", threads.Waiting.Prepend(_scheduler.Steps < maxSteps && !_scheduler.IsTimeStuck
                 ? "The test is deadlocked:"
                 : string.Create(
                     CultureInfo.InvariantCulture,
@@ -216,11 +216,11 @@ internal sealed class TestExecution
                     + $"or a delay. {who}.");
         }
 
-        if (_scheduler.Steps >= stepsMax)
+        if (_scheduler.Steps >= maxSteps)
         {
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"The test did not end within {stepsMax} steps and {_scheduler.Now.TotalSeconds:0} s of virtual time: "
+                $"The test did not end within {maxSteps} steps and {_scheduler.Now.TotalSeconds:0} s of virtual time: "
                     + $"{who}.");
         }
 

@@ -13,16 +13,16 @@ internal static class TestFailures
     /// The maximum number of executions to shrink a failure that shows only after a garbage collection, which is
     /// slow.
     /// </summary>
-    private const int SettledMax = 400;
+    private const int MaxSettled = 400;
 
     /// <summary>
     /// The maximum total number of steps to shrink a failure, so that one that uses up its step limit is not run
     /// 4,000 times.
     /// </summary>
-    private const int StepsInAllMax = 20_000_000;
+    private const int MaxStepsInAll = 20_000_000;
 
     /// <summary>The same limit when a step may be a thread switch.</summary>
-    private const int ThreadStepsInAllMax = 1_000_000;
+    private const int MaxThreadStepsInAll = 1_000_000;
 
     /// <summary>Shrinks a failing execution and describes it.</summary>
     public static SimulationFailure Shrink(
@@ -46,8 +46,8 @@ internal static class TestFailures
         }
 
         var settles = found.Broken?.Key.StartsWith(Broken.Unobserved, StringComparison.Ordinal) == true;
-        var executionsMax = Math.Min(options.ShrinkExecutionsMax, settles ? SettledMax : RepeatsMax(found));
-        var limits = new ShrinkLimits { ExecutionsMax = executionsMax, IsOver = isOver };
+        var maxExecutions = Math.Min(options.ShrinkExecutionsMax, settles ? MaxSettled : MaxRepeats(found));
+        var limits = new ShrinkLimits { MaxExecutions = maxExecutions, IsOver = isOver };
         var smallest = new Shrinker<TestReport>(found, Fails, limits).Shrink();
         return Describe(smallest, found, origin, test, execution);
 
@@ -75,7 +75,7 @@ internal static class TestFailures
                 chooser => isOver?.Invoke() != true && schedule.Run(test, chooser).Broken?.Key == found.Broken?.Key,
                 schedule.Seed);
             cause = found is { Broken.Key: not Broken.Uncontrolled, Divergence: null }
-                && ranking.ExecutionsMax <= RepeatsMax(found) ? ranking.Rank() : null;
+                && ranking.MaxExecutions <= MaxRepeats(found) ? ranking.Rank() : null;
         });
         return isOver?.Invoke() == true ? null : cause;
     }
@@ -105,8 +105,8 @@ internal static class TestFailures
         IsDeterministic = true,
     };
 
-    private static int RepeatsMax(TestReport found) =>
-        1 + ((Scheduler.Threads is null ? StepsInAllMax : ThreadStepsInAllMax) / (1 + found.Steps));
+    private static int MaxRepeats(TestReport found) =>
+        1 + ((Scheduler.Threads is null ? MaxStepsInAll : MaxThreadStepsInAll) / (1 + found.Steps));
 
     private static SimulationSchedule Origin(
         IReadOnlyList<Choice> choices, ulong hash, ulong seed, SimulationOptions options, string message)

@@ -17,9 +17,9 @@ public sealed class AnyBytesTests : IDisposable
     /// <summary>The argument <c>$'u\xff'</c>, as .NET passes it.</summary>
     private const string U = "u\udcff";
 
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
 
-    public void Dispose() => _patience.Dispose();
+    public void Dispose() => _timeout.Dispose();
 
     [SeededProperty]
     public bool Arbitrary_bytes_survive_a_round_trip_through_text(byte[] bytes) =>
@@ -50,7 +50,7 @@ public sealed class AnyBytesTests : IDisposable
             vigil get u --prefix --hex
             ETCDCTL_WATCH_RANGE_END=$'u\xfe' vigil watch
             """,
-            _patience.Token);
+            _timeout.Token);
         Assert.Equal("OK\nOK\nu\u00ff\nA\u0080\n\\x75\\xfe\n\\x42\n\\x75\\xff\n\\x41\\x80\n", output);
         Assert.Equal(
             (128, "Error: ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=\"u\\xfe\"\n"), (code, errors));
@@ -80,7 +80,7 @@ public sealed class AnyBytesTests : IDisposable
         Assert.Equal(
             (0, "SUCCESS\n\nOK\n\nu\u00fd\n\u00fc\n", ""),
             await RunAsync(host, Encoding.Latin1.GetBytes(script), ["txn"]));
-        Assert.Equal(1, (await client.GetAsync(KeySelector.Exactly([(byte)'u', 0xfd]), _patience.Token)).Count);
+        Assert.Equal(1, (await client.GetAsync(KeySelector.Exactly([(byte)'u', 0xfd]), _timeout.Token)).Count);
 
         async Task<string> OkAsync(params string[] words)
         {
@@ -95,16 +95,16 @@ public sealed class AnyBytesTests : IDisposable
     {
         await using var host = await StartAsync();
         using var client = VigilChannel.Connect(host.Urls[0]);
-        await using var session = await Session.OpenAsync(client, _patience.Token);
+        await using var session = await Session.OpenAsync(client, _timeout.Token);
         var name = ByteString.CopyFrom((byte)'u', 0xff);
-        await using (var held = await new DistributedMutex(session, name).LockAsync(_patience.Token))
+        await using (var held = await new DistributedMutex(session, name).LockAsync(_timeout.Token))
         {
             Assert.True(held.Key.Span.StartsWith((byte[])[(byte)'u', 0xff, (byte)'/']));
         }
 
         var election = new LeaderElection(session, name);
-        await using var leads = await election.CampaignAsync(name, _patience.Token);
-        Assert.Equal(name, (await election.LeaderAsync(_patience.Token))?.Value);
+        await using var leads = await election.CampaignAsync(name, _timeout.Token);
+        Assert.Equal(name, (await election.LeaderAsync(_timeout.Token))?.Value);
     }
 
     /// <summary>
@@ -133,7 +133,7 @@ public sealed class AnyBytesTests : IDisposable
     }
 
     private Task<VigilHost> StartAsync() => VigilHost.StartAsync(
-        new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _patience.Token);
+        new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
 
     /// <returns>The output is decoded as Latin-1.</returns>
     private static async Task<(int Code, string Output, string Errors)> RunAsync(

@@ -38,10 +38,10 @@ public sealed class ClusterScriptTests : IDisposable
         {
             RedirectStandardError = true,
         };
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         using var process = Process.Start(start) ?? throw new InvalidOperationException("bash could not be started.");
-        Assert.Equal("", await process.StandardError.ReadToEndAsync(patience.Token));
-        await process.WaitForExitAsync(patience.Token);
+        Assert.Equal("", await process.StandardError.ReadToEndAsync(timeout.Token));
+        await process.WaitForExitAsync(timeout.Token);
         Assert.Equal(0, process.ExitCode);
     }
 }

@@ -9,12 +9,12 @@ namespace Vigil.Tests.Impl.Cli;
 /// <summary>Every failure is reported in one line, with an exit code.</summary>
 public sealed class FailureTests : IDisposable
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private readonly string _folder = Directory.CreateTempSubdirectory("vigil-failures").FullName;
 
     public void Dispose()
     {
-        _patience.Dispose();
+        _timeout.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -31,7 +31,7 @@ public sealed class FailureTests : IDisposable
             Alarm = AlarmType.Nospace,
             MemberID = 7,
         };
-        await client.AlarmAsync(request, _patience.Token);
+        await client.AlarmAsync(request, _timeout.Token);
         (code, _, errors) = await FlagTests.RunAsync("--endpoints", host.Urls[0], "endpoint", "health");
         Assert.Equal(
             (1, $"{host.Urls[0]} is unhealthy: failed to commit proposal: Active Alarm(s): NOSPACE \n"
@@ -44,7 +44,7 @@ public sealed class FailureTests : IDisposable
     {
         var (code, output, errors) = await FlagTests.RunAsync(
             "--endpoints", "http://127.0.0.1:1", "--dial-timeout", "100ms", "lease", "keep-alive", "123")
-            .WaitAsync(_patience.Token);
+            .WaitAsync(_timeout.Token);
         Assert.Equal((0, "lease 0000000000000123 expired or revoked.\n"), (code, output));
         Assert.StartsWith("Warning: no server has answered for 1.1s", errors, StringComparison.Ordinal);
     }
@@ -54,7 +54,7 @@ public sealed class FailureTests : IDisposable
     {
         var host = await StartAsync();
         using var client = VigilChannel.Connect(host.Urls[0]);
-        var lease = await client.GrantLeaseAsync(TimeSpan.FromSeconds(2), _patience.Token);
+        var lease = await client.GrantLeaseAsync(TimeSpan.FromSeconds(2), _timeout.Token);
         using var output = Stream.Synchronized(new MemoryStream());
         using var errors = new StringWriter();
         var keeping = VigilCommand.RunAsync(
@@ -62,11 +62,11 @@ public sealed class FailureTests : IDisposable
             new Terminal(Stream.Null, output, errors));
         while (output.Length == 0)
         {
-            await Task.Delay(20, _patience.Token);
+            await Task.Delay(20, _timeout.Token);
         }
 
         await host.DisposeAsync();
-        Assert.Equal(0, await keeping.WaitAsync(_patience.Token));
+        Assert.Equal(0, await keeping.WaitAsync(_timeout.Token));
         Assert.StartsWith("Warning: no server has answered for 2s", errors.ToString(), StringComparison.Ordinal);
     }
 
@@ -75,10 +75,10 @@ public sealed class FailureTests : IDisposable
     {
         await using var host = await StartAsync();
         using var client = VigilChannel.Connect(host.Urls[0]);
-        await client.AddUserAsync("alice", "secret", _patience.Token);
-        await client.AddUserAsync("root", "right", _patience.Token);
-        await client.GrantRoleAsync("root", "root", _patience.Token);
-        await client.EnableAuthAsync(_patience.Token);
+        await client.AddUserAsync("alice", "secret", _timeout.Token);
+        await client.AddUserAsync("root", "right", _timeout.Token);
+        await client.GrantRoleAsync("root", "root", _timeout.Token);
+        await client.EnableAuthAsync(_timeout.Token);
         string[] flags = ["--rev", "1", "--prefix", "a/", "--dest-prefix", "b/"];
         var (code, _, errors) = await FlagTests.RunAsync(
             ["--endpoints", host.Urls[0], "--user", "alice:secret", "make-mirror", "127.0.0.1:1", .. flags]);
@@ -134,7 +134,7 @@ public sealed class FailureTests : IDisposable
     }
 
     private Task<VigilHost> StartAsync() => VigilHost.StartAsync(
-        new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _patience.Token);
+        new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
 
     private sealed class FailingOutput(Exception failure) : MemoryStream
     {

@@ -24,9 +24,9 @@ public sealed class FlagTests
     [InlineData("get\nword\n", "--write-out", "simple", "get", "get")]
     public async Task A_boolean_flag_takes_its_value_only_after_an_equals_sign(string printed, params string[] words)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, patience.Token);
+            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
         var data = new[] { ("a", "a"), ("ab", "ab"), ("true", "yes"), ("get", "word"), ("--prefix=true", "dash") };
         foreach (var (key, value) in data)
         {

@@ -9,9 +9,9 @@ namespace Vigil.Tests.Impl.Cli;
 /// <summary>How <c>lock</c> and <c>elect</c> end when they can't acquire the key or can't release it.</summary>
 public sealed class HeldKeyTests : IDisposable
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(100));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(100));
 
-    public void Dispose() => _patience.Dispose();
+    public void Dispose() => _timeout.Dispose();
 
     [Theory]
     [InlineData("session expired", "lock", "a")]
@@ -19,22 +19,22 @@ public sealed class HeldKeyTests : IDisposable
     public async Task Losing_the_session_while_waiting_is_an_error(string message, params string[] words)
     {
         await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _patience.Token);
+            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
         using var client = VigilChannel.Connect(host.Urls[0]);
-        await using var session = await Session.OpenAsync(client, _patience.Token);
-        await using var held = await new DistributedMutex(session, "a").LockAsync(_patience.Token);
+        await using var session = await Session.OpenAsync(client, _timeout.Token);
+        await using var held = await new DistributedMutex(session, "a").LockAsync(_timeout.Token);
         var waiting = FlagTests.RunAsync(["--endpoints", host.Urls[0], .. words]);
         long lease = 0;
         while (lease == 0)
         {
-            await Task.Delay(20, _patience.Token);
-            var line = await client.GetAsync(KeySelector.Prefix("a/"), _patience.Token);
+            await Task.Delay(20, _timeout.Token);
+            var line = await client.GetAsync(KeySelector.Prefix("a/"), _timeout.Token);
             lease = line.Kvs.FirstOrDefault(kv => kv.Lease != session.LeaseId)?.Lease ?? 0;
         }
 
-        await client.RevokeLeaseAsync(lease, _patience.Token);
+        await client.RevokeLeaseAsync(lease, _timeout.Token);
         await held.DisposeAsync();
-        Assert.Equal((1, "", $"Error: {message}\n"), await waiting.WaitAsync(_patience.Token));
+        Assert.Equal((1, "", $"Error: {message}\n"), await waiting.WaitAsync(_timeout.Token));
     }
 
     /// <summary>Separate processes, which can receive signals.</summary>
@@ -65,7 +65,7 @@ public sealed class HeldKeyTests : IDisposable
             wait $leader
             echo $?
             """,
-            _patience.Token);
+            _timeout.Token);
         Assert.True(output == "0 done\n143\n", $"{output}{errors}");
         Assert.Equal(0, code);
     }

@@ -65,7 +65,7 @@ public sealed class ObservingFlagTests
     public async Task An_OpenTelemetry_collector_receives_the_trace_of_a_put(LogLevel level)
     {
         using var log = new LogLines();
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         var url = $"http://127.0.0.1:{Ports.Next()}";
         var exports = Channel.CreateUnbounded<byte[]>();
         await using var collector = await CollectAsync(url, exports.Writer);
@@ -75,15 +75,15 @@ public sealed class ObservingFlagTests
                 ListenClientUrls = ["http://127.0.0.1:0"],
                 Logging = logging => logging.SetMinimumLevel(level).AddProvider(log),
             },
-            patience.Token);
+            timeout.Token);
         using (new TraceExport(new Uri(url), "etcd-of-a-test", "one", TraceExport.Million).Begin())
         {
             await using var client = VigilChannel.Connect(host.Urls[0]);
-            await client.PutAsync("greeting", "hello", patience.Token);
+            await client.PutAsync("greeting", "hello", timeout.Token);
         }
 
         // Disposing the exporter has flushed it.
-        var export = System.Text.Encoding.Latin1.GetString(await exports.Reader.ReadAsync(patience.Token));
+        var export = System.Text.Encoding.Latin1.GetString(await exports.Reader.ReadAsync(timeout.Token));
         Assert.Contains("etcd-of-a-test", export, StringComparison.Ordinal);
         Assert.Contains("etcdserverpb.KV/Put", export, StringComparison.Ordinal);
         Assert.DoesNotContain("greeting", export, StringComparison.Ordinal);

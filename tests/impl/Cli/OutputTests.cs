@@ -14,19 +14,19 @@ public sealed class OutputTests
     [InlineData("elect e --listen")]
     public async Task A_streaming_command_ends_at_the_first_event_after_its_pipe_closed(string command)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, patience.Token);
+            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
         using var client = VigilChannel.Connect(host.Urls[0]);
-        await client.PutAsync("a", "0", patience.Token);
-        await client.PutAsync("e/1", "0", patience.Token);
+        await client.PutAsync("a", "0", timeout.Token);
+        await client.PutAsync("e/1", "0", timeout.Token);
         var piped = VigilShell.RunAsync(
-            host.Urls[0], $"vigil {command} | head -n 1 >/dev/null; exit ${{PIPESTATUS[0]}}", patience.Token);
+            host.Urls[0], $"vigil {command} | head -n 1 >/dev/null; exit ${{PIPESTATUS[0]}}", timeout.Token);
         for (var i = 1; !piped.IsCompleted; i++)
         {
-            await client.PutAsync("a", $"{i}", patience.Token);
-            await client.PutAsync("e/1", $"{i}", patience.Token);
-            await Task.WhenAny(piped, Task.Delay(20, patience.Token));
+            await client.PutAsync("a", $"{i}", timeout.Token);
+            await client.PutAsync("e/1", $"{i}", timeout.Token);
+            await Task.WhenAny(piped, Task.Delay(20, timeout.Token));
         }
 
         Assert.Equal((141, "", ""), await piped);

@@ -12,13 +12,13 @@ public sealed class PasswordTests
     [Trait("Category", "Tools")]
     public async Task The_password_is_read_once_for_any_number_of_connections()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(100));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(100));
         await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, patience.Token);
+            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
         using var client = VigilChannel.Connect(host.Urls[0]);
-        await client.AddUserAsync("root", "right", patience.Token);
-        await client.GrantRoleAsync("root", "root", patience.Token);
-        await client.EnableAuthAsync(patience.Token);
+        await client.AddUserAsync("root", "right", timeout.Token);
+        await client.GrantRoleAsync("root", "root", timeout.Token);
+        await client.EnableAuthAsync(timeout.Token);
         var (code, output, errors) = await VigilShell.RunAsync(
             host.Urls[0],
             """
@@ -28,7 +28,7 @@ public sealed class PasswordTests
             printf 'right\n\nput a 1\n\n\n' | vigil --user root txn
             printf 'new\nright\n' | vigil --user root user add alice --interactive=false
             """,
-            patience.Token);
+            timeout.Token);
         Assert.True(code == 0, errors);
         Assert.Equal("SUCCESS\n\nOK\nUser alice created\n", output);
     }
@@ -38,9 +38,9 @@ public sealed class PasswordTests
     [Trait("Category", "Tools")]
     public async Task A_byte_order_mark_is_skipped_in_a_transaction_and_refused_in_a_password()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(100));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(100));
         await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, patience.Token);
+            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
         var (code, output, errors) = await VigilShell.RunAsync(
             host.Urls[0],
             """
@@ -48,7 +48,7 @@ public sealed class PasswordTests
             printf '\xff\xfem\0o\0d\0' | vigil txn
             printf '\xef\xbb\xbfsecret\n' | vigil user add alice --interactive=false
             """,
-            patience.Token);
+            timeout.Token);
         Assert.Equal((128, "SUCCESS\n\nOK\n"), (code, output));
         Assert.Contains("the input is UTF-16: save it as UTF-8", errors, StringComparison.Ordinal);
         Assert.Contains("the password begins with a byte order mark", errors, StringComparison.Ordinal);

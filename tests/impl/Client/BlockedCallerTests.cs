@@ -18,21 +18,21 @@ public sealed class BlockedCallerTests
     [InlineData(true)]
     public async Task Calls_complete_when_the_callers_synchronization_context_is_blocked(bool merges)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await using var host = await VigilHost.StartAsync(Server, patience.Token);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var host = await VigilHost.StartAsync(Server, timeout.Token);
         string[] urls = [.. host.Urls];
-        Assert.Equal(0, await Task.Run(() => Blocked.Run(() => UseAll(urls, merges, patience.Token))));
+        Assert.Equal(0, await Task.Run(() => Blocked.Run(() => UseAll(urls, merges, timeout.Token))));
     }
 
     [Fact]
     public async Task Calls_complete_on_an_exclusive_task_scheduler()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await using var host = await VigilHost.StartAsync(Server, patience.Token);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var host = await VigilHost.StartAsync(Server, timeout.Token);
         string[] urls = [.. host.Urls];
         var one = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
         await Task.Factory.StartNew(
-            () => UseAll(urls, merges: false, patience.Token), patience.Token, TaskCreationOptions.None, one);
+            () => UseAll(urls, merges: false, timeout.Token), timeout.Token, TaskCreationOptions.None, one);
     }
 
     [Fact]
@@ -63,53 +63,53 @@ public sealed class BlockedCallerTests
         }
     }
 
-    private static void UseAll(string[] urls, bool merges, CancellationToken patience)
+    private static void UseAll(string[] urls, bool merges, CancellationToken timeout)
     {
         var client = VigilChannel.Connect(
             urls, new VigilClientOptions { MergeWatches = merges }, new VigilChannelOptions());
-        Assert.Equal(2, Blocked.Get(client.PutAsync("k", "v", patience)).Header.Revision);
-        Assert.Equal("v", Blocked.Get(client.GetAsync("k", patience)).Kvs[0].Value.ToStringUtf8());
-        var watch = client.Watch(ClientWatchOptions.For("k") with { StartRevision = 2 }, patience);
+        Assert.Equal(2, Blocked.Get(client.PutAsync("k", "v", timeout)).Header.Revision);
+        Assert.Equal("v", Blocked.Get(client.GetAsync("k", timeout)).Kvs[0].Value.ToStringUtf8());
+        var watch = client.Watch(ClientWatchOptions.For("k") with { StartRevision = 2 }, timeout);
         Blocked.Wait(watch.RequestProgressAsync());
         var responses = watch.GetAsyncEnumerator(CancellationToken.None);
         Assert.True(Blocked.Get(responses.MoveNextAsync().AsTask()));
         Assert.Equal("v", responses.Current.Events[0].Kv.Value.ToStringUtf8());
         Blocked.Wait(responses.DisposeAsync().AsTask());
 
-        var lease = Blocked.Get(client.GrantLeaseAsync(TimeSpan.FromSeconds(60), patience)).ID;
-        Assert.Equal(60, Blocked.Get(client.KeepLeaseAliveOnceAsync(lease, patience)).TTL);
-        var renewals = client.KeepLeaseAliveAsync(lease, patience).GetAsyncEnumerator(CancellationToken.None);
+        var lease = Blocked.Get(client.GrantLeaseAsync(TimeSpan.FromSeconds(60), timeout)).ID;
+        Assert.Equal(60, Blocked.Get(client.KeepLeaseAliveOnceAsync(lease, timeout)).TTL);
+        var renewals = client.KeepLeaseAliveAsync(lease, timeout).GetAsyncEnumerator(CancellationToken.None);
         Assert.True(Blocked.Get(renewals.MoveNextAsync().AsTask()));
         Blocked.Wait(renewals.DisposeAsync().AsTask());
-        Blocked.Get(client.RevokeLeaseAsync(lease, patience));
+        Blocked.Get(client.RevokeLeaseAsync(lease, timeout));
 
-        var session = Blocked.Get(Session.OpenAsync(client, patience));
-        var held = Blocked.Get(new DistributedMutex(session, "m").LockAsync(patience));
+        var session = Blocked.Get(Session.OpenAsync(client, timeout));
+        var held = Blocked.Get(new DistributedMutex(session, "m").LockAsync(timeout));
         Blocked.Wait(held.DisposeAsync().AsTask());
-        var leads = Blocked.Get(new LeaderElection(session, "e").CampaignAsync("me", patience));
-        Blocked.Wait(leads.ProclaimAsync("still me", patience));
+        var leads = Blocked.Get(new LeaderElection(session, "e").CampaignAsync("me", timeout));
+        Blocked.Wait(leads.ProclaimAsync("still me", timeout));
         Blocked.Wait(leads.DisposeAsync().AsTask());
         var queue = new DistributedQueue(session, "q");
-        Blocked.Get(queue.EnqueueAsync("item"u8.ToArray(), patience));
-        Assert.Equal("item"u8.ToArray(), Blocked.Get(queue.DequeueAsync(patience)).ToArray());
+        Blocked.Get(queue.EnqueueAsync("item"u8.ToArray(), timeout));
+        Assert.Equal("item"u8.ToArray(), Blocked.Get(queue.DequeueAsync(timeout)).ToArray());
         var barrier = new DistributedBarrier(session, "b");
-        Assert.True(Blocked.Get(barrier.CloseAsync(patience)));
-        Blocked.Wait(barrier.OpenAsync(patience));
-        Blocked.Wait(barrier.WaitAsync(patience));
+        Assert.True(Blocked.Get(barrier.CloseAsync(timeout)));
+        Blocked.Wait(barrier.OpenAsync(timeout));
+        Blocked.Wait(barrier.WaitAsync(timeout));
         Blocked.Wait(new Stm(session).RunAsync(
-            async keys => keys.Put("copy", (await keys.GetAsync("k"))?.ToStringUtf8() ?? ""), patience));
+            async keys => keys.Put("copy", (await keys.GetAsync("k"))?.ToStringUtf8() ?? ""), timeout));
         Blocked.Wait(session.DisposeAsync().AsTask());
-        var cache = Blocked.Get(RangeCache.OpenAsync(client, "copy", patience));
-        var view = Blocked.Get(cache.WaitForAsync(cache.Current.Revision, patience));
+        var cache = Blocked.Get(RangeCache.OpenAsync(client, "copy", timeout));
+        var view = Blocked.Get(cache.WaitForAsync(cache.Current.Revision, timeout));
         Assert.Equal("v", view.Find("copy")?.Value.ToStringUtf8());
         Blocked.Wait(cache.DisposeAsync().AsTask());
-        var snapshot = client.SnapshotAsync(patience).GetAsyncEnumerator(CancellationToken.None);
+        var snapshot = client.SnapshotAsync(timeout).GetAsyncEnumerator(CancellationToken.None);
         Assert.True(Blocked.Get(snapshot.MoveNextAsync().AsTask()));
         Blocked.Wait(snapshot.DisposeAsync().AsTask());
-        Assert.Single(Blocked.Get(client.ListMembersAsync(patience)).Members);
+        Assert.Single(Blocked.Get(client.ListMembersAsync(timeout)).Members);
 
         // Must be the last call: the server advertises the address that it was configured with, which has port 0.
-        Assert.Single(Blocked.Get(client.SyncEndpointsAsync(patience)));
+        Assert.Single(Blocked.Get(client.SyncEndpointsAsync(timeout)));
         Blocked.Wait(client.DisposeAsync().AsTask());
     }
 }

@@ -15,11 +15,11 @@ public sealed class BusyServerTests
     [Fact]
     public async Task RetryForever_retries_a_transaction_that_an_overloaded_server_refused()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         var busy = new Busy(refusals: 3);
         var options = new VigilClientOptions { BackoffMin = TimeSpan.FromMilliseconds(1) };
         await using var client = new VigilClient([busy], options, TimeProvider.System, new OsEntropy());
-        var answer = await client.RetryForever.TxnAsync(new TxnRequest(), patience.Token);
+        var answer = await client.RetryForever.TxnAsync(new TxnRequest(), timeout.Token);
         Assert.Equal((true, 4), (answer.Succeeded, busy.Calls));
     }
 

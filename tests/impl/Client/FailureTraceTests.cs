@@ -15,19 +15,19 @@ public sealed class FailureTraceTests
     [Fact]
     public async Task A_refused_call_and_a_refused_cache_keep_their_stack_traces()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, patience.Token);
+            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
         using var channel = Direct.Channel(host.Urls[0]);
         var auth = new Auth.AuthClient(channel);
         await auth.UserAddAsync(new AuthUserAddRequest { Name = "root", Password = "r" });
         await auth.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = "root", Role = "root" });
         await auth.AuthEnableAsync(new AuthEnableRequest());
         await using var nobody = VigilChannel.Connect(host.Urls[0]);
-        var refusal = await Assert.ThrowsAnyAsync<RpcException>(() => nobody.GetAsync("a", patience.Token));
+        var refusal = await Assert.ThrowsAnyAsync<RpcException>(() => nobody.GetAsync("a", timeout.Token));
         Assert.Contains("SendOnceAsync", refusal.StackTrace, StringComparison.Ordinal);
         refusal = await Assert.ThrowsAnyAsync<RpcException>(
-            () => RangeCache.OpenAsync(nobody, KeySelector.Prefix("a"), patience.Token));
+            () => RangeCache.OpenAsync(nobody, KeySelector.Prefix("a"), timeout.Token));
         Assert.Contains("FollowAsync", refusal.StackTrace, StringComparison.Ordinal);
     }
 }

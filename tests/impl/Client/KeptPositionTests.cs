@@ -15,11 +15,11 @@ public sealed class KeptPositionTests : IDisposable
     [Fact]
     public async Task A_watch_resumes_after_the_last_processed_response()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, patience.Token);
+            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
         await using var client = VigilChannel.Connect(host.Urls[0]);
-        await client.PutAsync("orders/1", "new", patience.Token);
+        await client.PutAsync("orders/1", "new", timeout.Token);
 
         var orders = ClientWatchOptions.For(KeySelector.Prefix("orders/")) with
         {
@@ -28,7 +28,7 @@ public sealed class KeptPositionTests : IDisposable
             CursorStore = new FileCursorStore(_folder),
             CursorName = "orders",
         };
-        await foreach (var response in client.WatchAsync(orders, patience.Token))
+        await foreach (var response in client.WatchAsync(orders, timeout.Token))
         {
             if (response.Snapshot is null)
             {
@@ -36,11 +36,11 @@ public sealed class KeptPositionTests : IDisposable
             }
 
             Assert.Equal("orders/1", Assert.Single(response.Snapshot.Kvs).Key.ToStringUtf8());
-            await client.PutAsync("orders/2", "new", patience.Token);
+            await client.PutAsync("orders/2", "new", timeout.Token);
         }
 
         // The second response was not completely processed, so it is delivered again, but the snapshot is not.
-        await foreach (var response in client.WatchAsync(orders, patience.Token))
+        await foreach (var response in client.WatchAsync(orders, timeout.Token))
         {
             Assert.Null(response.Snapshot);
             Assert.Equal("orders/2", Assert.Single(response.Events).Kv.Key.ToStringUtf8());

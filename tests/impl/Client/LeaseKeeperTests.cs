@@ -12,39 +12,39 @@ public sealed class LeaseKeeperTests : IDisposable
     private static readonly RpcException Down = new(new Status(StatusCode.Unavailable, "down"));
 
     private readonly LeaseServer _server = new();
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
 
-    private CancellationToken Patience => _patience.Token;
+    private CancellationToken TimeLimit => _timeout.Token;
 
-    public void Dispose() => _patience.Dispose();
+    public void Dispose() => _timeout.Dispose();
 
     [Fact]
     public async Task Ten_thousand_leases_are_renewed_over_one_stream()
     {
         await using var client = Client();
         var renewals = Enumerable.Range(1, 10_000)
-            .Select(lease => client.KeepLeaseAliveOnceAsync(lease, Patience)).ToArray();
-        var call = await _server.AcceptAsync(Patience);
+            .Select(lease => client.KeepLeaseAliveOnceAsync(lease, TimeLimit)).ToArray();
+        var call = await _server.AcceptAsync(TimeLimit);
         for (var i = 0; i < renewals.Length; i++)
         {
-            var lease = await call.TakeAsync(Patience);
+            var lease = await call.TakeAsync(TimeLimit);
             call.Answer(lease, lease);
         }
 
         var answers = await Task.WhenAll(renewals);
         Assert.Equal(Enumerable.Range(1, 10_000).Select(lease => (long)lease), answers.Select(answer => answer.TTL));
         Assert.Equal(1, _server.Opened);
-        await call.Ended.WaitAsync(Patience);
+        await call.Ended.WaitAsync(TimeLimit);
     }
 
     [Fact]
     public async Task Answers_are_matched_to_leases_in_any_order()
     {
         await using var client = Client();
-        var one = client.KeepLeaseAliveOnceAsync(1, Patience);
-        var two = client.KeepLeaseAliveOnceAsync(2, Patience);
-        var call = await _server.AcceptAsync(Patience);
-        Assert.Equal((1, 2), (await call.TakeAsync(Patience), await call.TakeAsync(Patience)));
+        var one = client.KeepLeaseAliveOnceAsync(1, TimeLimit);
+        var two = client.KeepLeaseAliveOnceAsync(2, TimeLimit);
+        var call = await _server.AcceptAsync(TimeLimit);
+        Assert.Equal((1, 2), (await call.TakeAsync(TimeLimit), await call.TakeAsync(TimeLimit)));
         call.Answer(3, 30);
         call.Answer(2, 20);
         Assert.Equal(20, (await two).TTL);
@@ -59,14 +59,14 @@ public sealed class LeaseKeeperTests : IDisposable
     {
         await using var client = Client();
         using var stop = new CancellationTokenSource();
-        var other = client.KeepLeaseAliveOnceAsync(2, Patience);
+        var other = client.KeepLeaseAliveOnceAsync(2, TimeLimit);
         var givenUp = client.KeepLeaseAliveOnceAsync(1, stop.Token);
-        var call = await _server.AcceptAsync(Patience);
+        var call = await _server.AcceptAsync(TimeLimit);
         await stop.CancelAsync();
         var canceled = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => givenUp);
         Assert.Equal(stop.Token, canceled.CancellationToken);
 
-        var later = client.KeepLeaseAliveOnceAsync(1, Patience);
+        var later = client.KeepLeaseAliveOnceAsync(1, TimeLimit);
         call.Answer(1, 10);
         call.Answer(2, 20);
         Assert.Equal(20, (await other).TTL);
@@ -81,14 +81,14 @@ public sealed class LeaseKeeperTests : IDisposable
     public async Task Pending_renewals_move_to_a_new_stream_when_theirs_breaks(bool endsWell)
     {
         await using var client = Client();
-        var one = client.KeepLeaseAliveOnceAsync(1, Patience);
-        var two = client.KeepLeaseAliveOnceAsync(2, Patience);
-        var broken = await _server.AcceptAsync(Patience);
+        var one = client.KeepLeaseAliveOnceAsync(1, TimeLimit);
+        var two = client.KeepLeaseAliveOnceAsync(2, TimeLimit);
+        var broken = await _server.AcceptAsync(TimeLimit);
         broken.Break(endsWell ? null : Down);
-        var next = await _server.AcceptAsync(Patience);
+        var next = await _server.AcceptAsync(TimeLimit);
         for (var i = 0; i < 2; i++)
         {
-            next.Answer(await next.TakeAsync(Patience), 7);
+            next.Answer(await next.TakeAsync(TimeLimit), 7);
         }
 
         Assert.Equal((7, 7), ((await one).TTL, (await two).TTL));
@@ -99,9 +99,9 @@ public sealed class LeaseKeeperTests : IDisposable
     public async Task A_refused_stream_fails_all_pending_renewals()
     {
         await using var client = Client();
-        var one = client.KeepLeaseAliveOnceAsync(1, Patience);
-        var two = client.KeepLeaseAliveOnceAsync(2, Patience);
-        var call = await _server.AcceptAsync(Patience);
+        var one = client.KeepLeaseAliveOnceAsync(1, TimeLimit);
+        var two = client.KeepLeaseAliveOnceAsync(2, TimeLimit);
+        var call = await _server.AcceptAsync(TimeLimit);
         call.Break(new RpcException(new Status(StatusCode.PermissionDenied, "no")));
         foreach (var renewal in new[] { one, two })
         {
@@ -116,17 +116,17 @@ public sealed class LeaseKeeperTests : IDisposable
     {
         var clock = new ManualClock();
         await using var client = Client(clock);
-        var first = client.KeepLeaseAliveOnceAsync(1, Patience);
-        var silent = await _server.AcceptAsync(Patience);
-        Assert.Equal(1, await silent.TakeAsync(Patience));
-        Assert.Equal(TimeSpan.FromSeconds(5), await clock.FireAsync(Patience));
+        var first = client.KeepLeaseAliveOnceAsync(1, TimeLimit);
+        var silent = await _server.AcceptAsync(TimeLimit);
+        Assert.Equal(1, await silent.TakeAsync(TimeLimit));
+        Assert.Equal(TimeSpan.FromSeconds(5), await clock.FireAsync(TimeLimit));
         var late = await Assert.ThrowsAsync<RpcException>(() => first);
         Assert.Equal(StatusCode.DeadlineExceeded, late.StatusCode);
-        await silent.Ended.WaitAsync(Patience);
+        await silent.Ended.WaitAsync(TimeLimit);
 
-        var second = client.KeepLeaseAliveOnceAsync(1, Patience);
-        var next = await _server.AcceptAsync(Patience);
-        next.Answer(await next.TakeAsync(Patience), 7);
+        var second = client.KeepLeaseAliveOnceAsync(1, TimeLimit);
+        var next = await _server.AcceptAsync(TimeLimit);
+        next.Answer(await next.TakeAsync(TimeLimit), 7);
         Assert.Equal(7, (await second).TTL);
     }
 
@@ -134,19 +134,19 @@ public sealed class LeaseKeeperTests : IDisposable
     public async Task The_stream_is_closed_with_the_last_kept_lease()
     {
         await using var client = Client();
-        await using var kept = client.KeepLeaseAliveAsync(1, Patience).GetAsyncEnumerator(CancellationToken.None);
+        await using var kept = client.KeepLeaseAliveAsync(1, TimeLimit).GetAsyncEnumerator(CancellationToken.None);
         var first = kept.MoveNextAsync();
-        var call = await _server.AcceptAsync(Patience);
-        call.Answer(await call.TakeAsync(Patience), 60);
+        var call = await _server.AcceptAsync(TimeLimit);
+        call.Answer(await call.TakeAsync(TimeLimit), 60);
         Assert.True(await first);
         Assert.Equal(60, kept.Current.TTL);
 
-        var other = client.KeepLeaseAliveOnceAsync(2, Patience);
-        call.Answer(await call.TakeAsync(Patience), 0);
+        var other = client.KeepLeaseAliveOnceAsync(2, TimeLimit);
+        call.Answer(await call.TakeAsync(TimeLimit), 0);
         Assert.Equal(0, (await other).TTL);
         Assert.False(call.Ended.IsCompleted);
         await kept.DisposeAsync();
-        await call.Ended.WaitAsync(Patience);
+        await call.Ended.WaitAsync(TimeLimit);
         Assert.Equal(1, _server.Opened);
     }
 
@@ -158,14 +158,14 @@ public sealed class LeaseKeeperTests : IDisposable
         var renewals = 0;
         var server = Task.Run(async () =>
         {
-            var call = await _server.AcceptAsync(Patience);
-            call.Answer(await call.TakeAsync(Patience), 150 * 86_400);
-            Assert.Equal(TimeSpan.FromDays(24), await clock.FireAsync(Patience));
-            Assert.Equal(TimeSpan.FromDays(24), await clock.FireAsync(Patience));
-            Assert.Equal(TimeSpan.FromDays(2), await clock.FireAsync(Patience));
-            call.Answer(await call.TakeAsync(Patience), 0);
+            var call = await _server.AcceptAsync(TimeLimit);
+            call.Answer(await call.TakeAsync(TimeLimit), 150 * 86_400);
+            Assert.Equal(TimeSpan.FromDays(24), await clock.FireAsync(TimeLimit));
+            Assert.Equal(TimeSpan.FromDays(24), await clock.FireAsync(TimeLimit));
+            Assert.Equal(TimeSpan.FromDays(2), await clock.FireAsync(TimeLimit));
+            call.Answer(await call.TakeAsync(TimeLimit), 0);
         });
-        await foreach (var renewal in client.KeepLeaseAliveAsync(1, Patience))
+        await foreach (var renewal in client.KeepLeaseAliveAsync(1, TimeLimit))
         {
             renewals++;
         }
@@ -182,7 +182,7 @@ public sealed class LeaseKeeperTests : IDisposable
         using var other = new CancellationTokenSource();
         await using var kept = client.KeepLeaseAliveAsync(1, given.Token).GetAsyncEnumerator(other.Token);
         var first = kept.MoveNextAsync().AsTask();
-        await _server.AcceptAsync(Patience);
+        await _server.AcceptAsync(TimeLimit);
         await other.CancelAsync();
         var canceled = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
         Assert.Equal(other.Token, canceled.CancellationToken);

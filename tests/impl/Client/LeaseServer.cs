@@ -15,7 +15,7 @@ internal sealed class LeaseServer : CallInvoker
     public int Opened => Volatile.Read(ref _opened);
 
     /// <summary>Waits for the next stream.</summary>
-    public ValueTask<LeaseCall> AcceptAsync(CancellationToken patience) => _calls.Reader.ReadAsync(patience);
+    public ValueTask<LeaseCall> AcceptAsync(CancellationToken timeout) => _calls.Reader.ReadAsync(timeout);
 
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options)
@@ -64,7 +64,7 @@ internal sealed class LeaseCall : IClientStreamWriter<LeaseKeepAliveRequest>, IA
     public WriteOptions? WriteOptions { get; set; }
 
     /// <summary>Waits for the next renewal and returns its lease.</summary>
-    public ValueTask<long> TakeAsync(CancellationToken patience) => _requests.Reader.ReadAsync(patience);
+    public ValueTask<long> TakeAsync(CancellationToken timeout) => _requests.Reader.ReadAsync(timeout);
 
     public void Answer(long leaseId, long seconds) =>
         Assert.True(_answers.Writer.TryWrite(new LeaseKeepAliveResponse { ID = leaseId, TTL = seconds }));

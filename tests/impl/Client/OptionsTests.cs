@@ -99,14 +99,14 @@ public sealed class OptionsTests
     [Fact]
     public async Task Durations_beyond_the_maximum_timer_duration_work()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var host = await VigilHost.StartAsync(
             new VigilServerOptions
             {
                 ListenClientUrls = ["http://127.0.0.1:0"],
                 Limits = new ServerLimits { ProgressInterval = Long },
             },
-            patience.Token);
+            timeout.Token);
         await using var client = VigilChannel.Connect(
             host.Urls,
             new VigilClientOptions { RequestTimeout = Long, BackoffMax = TimeSpan.MaxValue },
@@ -117,9 +117,9 @@ public sealed class OptionsTests
                 KeepAliveTimeout = Long,
                 ReconnectPauseMax = Long,
             });
-        Assert.Equal(2, (await client.PutAsync("k", "v", patience.Token)).Header.Revision);
+        Assert.Equal(2, (await client.PutAsync("k", "v", timeout.Token)).Header.Revision);
         var options = ClientWatchOptions.For("k") with { StartRevision = 2, ProgressNotify = true };
-        await foreach (var response in client.WatchAsync(options, patience.Token))
+        await foreach (var response in client.WatchAsync(options, timeout.Token))
         {
             Assert.Equal("v", Assert.Single(response.Events).Kv.Value.ToStringUtf8());
             break;

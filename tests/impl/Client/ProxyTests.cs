@@ -25,9 +25,9 @@ public sealed class ProxyTests : IDisposable
     [InlineData("all_proxy")]
     public async Task Plain_text_connections_bypass_the_proxy(string variable)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, patience.Token);
+            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
         using var put = Vigil(variable, "--endpoints", host.Urls[0], "put", "greeting", "hello");
         Assert.Equal((0, "OK\n", ""), put.End());
         using var get = Vigil(variable, "--endpoints", host.Urls[0], "get", "greeting");
@@ -39,7 +39,7 @@ public sealed class ProxyTests : IDisposable
     [Fact]
     public async Task TLS_connections_bypass_the_proxy()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
         using var get = Vigil("https_proxy", "--endpoints", $"https://{server.LocalEndpoint}", "get", "greeting");
@@ -47,8 +47,8 @@ public sealed class ProxyTests : IDisposable
         do
         {
             // The client probes the server with an empty connection first.
-            using var connection = await server.AcceptTcpClientAsync(patience.Token);
-            _ = await connection.GetStream().ReadAtLeastAsync(first, 1, throwOnEndOfStream: false, patience.Token);
+            using var connection = await server.AcceptTcpClientAsync(timeout.Token);
+            _ = await connection.GetStream().ReadAtLeastAsync(first, 1, throwOnEndOfStream: false, timeout.Token);
         }
         while (first[0] == 0);
 

@@ -235,12 +235,12 @@ public sealed class RecipeExamples
 
     private async Task RunAsync(Func<VigilClient, CancellationToken, Task> use)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         await using var host = _isRunning ? null : await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, patience.Token);
+            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
         _url = host?.Urls[0] ?? _url;
         await using var client = VigilChannel.Connect(_url);
-        await client.DeleteAsync(KeySelector.All, patience.Token);
-        await use(client, patience.Token);
+        await client.DeleteAsync(KeySelector.All, timeout.Token);
+        await use(client, timeout.Token);
     }
 }

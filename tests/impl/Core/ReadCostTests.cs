@@ -27,12 +27,12 @@ public sealed class ReadCostTests
     [Fact]
     public void A_page_or_a_count_of_the_current_revision_does_not_visit_the_other_keys()
     {
-        Check(new RangeOp(KeyRange.All) { Limit = 1 }, Keys, visitedMax: 2);
-        Check(new RangeOp(KeyRange.From(Key(1000))) { Limit = Page }, Keys - 1000, visitedMax: Page + 1);
-        Check(new RangeOp(KeyRange.Prefix("key/2")) { Limit = Page, Revision = _filled }, 1000, visitedMax: Page + 1);
-        Check(new RangeOp(KeyRange.All) { CountOnly = true }, Keys, visitedMax: 1);
-        Check(new RangeOp(new KeyRange(Key(7), Key(70))) { CountOnly = true }, 63, visitedMax: 1);
-        Check(new RangeOp(new KeyRange(Key(70), Key(7))) { CountOnly = true }, 0, visitedMax: 1);
+        Check(new RangeOp(KeyRange.All) { Limit = 1 }, Keys, maxVisited: 2);
+        Check(new RangeOp(KeyRange.From(Key(1000))) { Limit = Page }, Keys - 1000, maxVisited: Page + 1);
+        Check(new RangeOp(KeyRange.Prefix("key/2")) { Limit = Page, Revision = _filled }, 1000, maxVisited: Page + 1);
+        Check(new RangeOp(KeyRange.All) { CountOnly = true }, Keys, maxVisited: 1);
+        Check(new RangeOp(new KeyRange(Key(7), Key(70))) { CountOnly = true }, 63, maxVisited: 1);
+        Check(new RangeOp(new KeyRange(Key(70), Key(7))) { CountOnly = true }, 0, maxVisited: 1);
     }
 
     [Fact]
@@ -41,12 +41,12 @@ public sealed class ReadCostTests
         _store.DeleteRange(new DeleteRangeOp(KeyRange.Prefix("key/00")));
         _store.Put(new PutOp("key/0000", "again"));
         _store.Put(new PutOp("key/x", "new"));
-        Check(new RangeOp(KeyRange.All) { Limit = Page, Revision = _filled }, Keys, visitedMax: Page + 1 + (2 * 102));
+        Check(new RangeOp(KeyRange.All) { Limit = Page, Revision = _filled }, Keys, maxVisited: Page + 1 + (2 * 102));
         Check(
             new RangeOp(KeyRange.Prefix("key/4")) { CountOnly = true, Revision = _filled },
             1000,
-            visitedMax: 1 + (2 * 102));
-        Check(new RangeOp(KeyRange.All) { CountOnly = true }, Keys - 98, visitedMax: 1);
+            maxVisited: 1 + (2 * 102));
+        Check(new RangeOp(KeyRange.All) { CountOnly = true }, Keys - 98, maxVisited: 1);
     }
 
     [Fact]
@@ -64,13 +64,13 @@ public sealed class ReadCostTests
             [Keys - 999, Keys, Keys], txn.Responses.OfType<RangeResult>().Select(found => (int)found.Count));
     }
 
-    private void Check(RangeOp op, long count, int visitedMax)
+    private void Check(RangeOp op, long count, int maxVisited)
     {
         var before = _store.ReadStats().VisitedTotal;
         var found = _store.Range(op).Value;
         Assert.Equal(count, found.Count);
         Assert.Equal(op is { Limit: > 0 } && count > op.Limit, found.More);
-        Assert.InRange(_store.ReadStats().VisitedTotal - before, 0, visitedMax);
+        Assert.InRange(_store.ReadStats().VisitedTotal - before, 0, maxVisited);
     }
 
     private static Bytes Key(int number) => $"key/{number:d4}";

@@ -17,25 +17,25 @@ public sealed class DamagedDatabaseTests
     [Trait("Category", "Tools")]
     public async Task A_damaged_database_is_refused_or_read_correctly()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var etcd = await EtcdMember.StartAsync();
         for (var i = 0; i < 150; i++)
         {
-            await etcd.Client.PutAsync($"key/{i:000}", new string('v', 40), patience.Token);
+            await etcd.Client.PutAsync($"key/{i:000}", new string('v', 40), timeout.Token);
         }
 
         var path = await etcd.SaveAsync();
-        var whole = await File.ReadAllBytesAsync(path, patience.Token);
-        var expected = await Backup.ReadAsync(path, SumCheck.Required, patience.Token);
+        var whole = await File.ReadAllBytesAsync(path, timeout.Token);
+        var expected = await Backup.ReadAsync(path, SumCheck.Required, timeout.Token);
         var (refused, found) = (0, 0);
         for (var at = 0; at < whole.Length; at += Step)
         {
             var copy = (byte[])whole.Clone();
             copy[at] ^= (byte)(1 << (at % 8));
-            await File.WriteAllBytesAsync(path, copy, patience.Token);
+            await File.WriteAllBytesAsync(path, copy, timeout.Token);
             await Assert.ThrowsAsync<InvalidDataException>(
-                () => Backup.ReadAsync(path, SumCheck.Required, patience.Token));
-            if (await TryAsync(path, patience.Token) is { } backup)
+                () => Backup.ReadAsync(path, SumCheck.Required, timeout.Token));
+            if (await TryAsync(path, timeout.Token) is { } backup)
             {
                 // Without the checksum a changed key or value can't be detected, and free pages don't matter. But no
                 // version may be missing or made up.
@@ -55,15 +55,15 @@ public sealed class DamagedDatabaseTests
     [Trait("Category", "Tools")]
     public async Task A_truncated_database_is_refused()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var etcd = await EtcdMember.StartAsync();
-        await etcd.Client.PutAsync("a", "1", patience.Token);
+        await etcd.Client.PutAsync("a", "1", timeout.Token);
         var path = await etcd.SaveAsync();
-        var whole = await File.ReadAllBytesAsync(path, patience.Token);
+        var whole = await File.ReadAllBytesAsync(path, timeout.Token);
         for (var length = 0; length < whole.Length - 32; length += 509)
         {
-            await File.WriteAllBytesAsync(path, whole[..length], patience.Token);
-            Assert.Null(await TryAsync(path, patience.Token));
+            await File.WriteAllBytesAsync(path, whole[..length], timeout.Token);
+            Assert.Null(await TryAsync(path, timeout.Token));
             var (code, _, errors) = await EtcdMember.TryAsync("migrate", path, "--data-dir", etcd.In("vigil"));
             Assert.Equal(1, code);
             Assert.StartsWith($"Error: {path}: ", errors, StringComparison.Ordinal);

@@ -34,24 +34,24 @@ public sealed class EtcdMigrationTests
     [InlineData(Compacted.AtLastDelete)]
     public async Task A_migrated_member_answers_like_the_original_etcd(Compacted compacted)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var etcd = await EtcdMember.StartAsync();
-        var from = await FillAsync(etcd.Client, compacted, patience.Token);
+        var from = await FillAsync(etcd.Client, compacted, timeout.Token);
         var file = await etcd.SaveAsync();
-        await CompareHashesAsync(etcd.Client, file, from, patience.Token);
-        var expected = await Content.OfAsync(etcd.Client, from, patience.Token);
+        await CompareHashesAsync(etcd.Client, file, from, timeout.Token);
+        var expected = await Content.OfAsync(etcd.Client, from, timeout.Token);
         var printed = await EtcdMember.RunAsync(
             "snapshot", "restore", file, "--data-dir", etcd.In("restored"), "--name", "r");
         Assert.Contains("restored to", printed, StringComparison.Ordinal);
-        await using var restored = await EtcdMember.ServeAsync(etcd.In("restored"), "r", patience.Token);
+        await using var restored = await EtcdMember.ServeAsync(etcd.In("restored"), "r", timeout.Token);
         using var client = VigilChannel.Connect(restored.Urls[0]);
-        Assert.Equal(expected, await Content.OfAsync(client, from, patience.Token));
+        Assert.Equal(expected, await Content.OfAsync(client, from, timeout.Token));
         if (compacted != Compacted.Never)
         {
             var options = ClientWatchOptions.For(KeySelector.All) with { StartRevision = from - 1 };
             var refusal = await Assert.ThrowsAsync<WatchCompactedException>(async () =>
             {
-                await foreach (var response in client.WatchAsync(options, patience.Token))
+                await foreach (var response in client.WatchAsync(options, timeout.Token))
                 {
                     Assert.Empty(response.Events);
                 }
@@ -68,117 +68,117 @@ public sealed class EtcdMigrationTests
     [InlineData(Compacted.AtLastDelete)]
     public async Task An_etcd_restored_from_an_export_answers_like_one_with_the_same_writes(Compacted compacted)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var original = await EtcdMember.StartAsync();
-        var from = await FillAsync(original.Client, compacted, patience.Token);
+        var from = await FillAsync(original.Client, compacted, timeout.Token);
         var file = await original.SaveAsync();
         await EtcdMember.RunAsync("migrate", file, "--data-dir", original.In("vigil"));
-        await using var vigil = await EtcdMember.ServeAsync(original.In("vigil"), "m0", patience.Token);
+        await using var vigil = await EtcdMember.ServeAsync(original.In("vigil"), "m0", timeout.Token);
         await using var etcd = await EtcdMember.RestoreAsync(vigil.Urls[0]);
         Assert.Equal(
-            (await original.Client.HashKvAsync(0, patience.Token)).Hash,
-            (await etcd.Client.HashKvAsync(0, patience.Token)).Hash);
+            (await original.Client.HashKvAsync(0, timeout.Token)).Hash,
+            (await etcd.Client.HashKvAsync(0, timeout.Token)).Hash);
         Assert.Equal(
-            await Content.OfAsync(original.Client, from, patience.Token),
-            await Content.OfAsync(etcd.Client, from, patience.Token));
+            await Content.OfAsync(original.Client, from, timeout.Token),
+            await Content.OfAsync(etcd.Client, from, timeout.Token));
 
         // Its pages are split, merged and freed like any.
-        var deleted = await etcd.Client.DeleteAsync(KeySelector.Prefix("many/"), patience.Token);
+        var deleted = await etcd.Client.DeleteAsync(KeySelector.Prefix("many/"), timeout.Token);
         Assert.Equal(500, deleted.Deleted);
         await etcd.Client.CompactAsync(
-            new CompactionRequest { Revision = deleted.Header.Revision, Physical = true }, patience.Token);
-        await etcd.Client.DefragmentAsync(patience.Token);
-        Assert.Equal(5, (await etcd.Client.GetAsync(KeySelector.All, patience.Token)).Count);
+            new CompactionRequest { Revision = deleted.Header.Revision, Physical = true }, timeout.Token);
+        await etcd.Client.DefragmentAsync(timeout.Token);
+        Assert.Equal(5, (await etcd.Client.GetAsync(KeySelector.All, timeout.Token)).Count);
     }
 
     [Fact]
     [Trait("Category", "Tools")]
     public async Task Keys_leases_and_users_of_Vigil_are_restored_by_etcd()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await using var vigil = await VigilHost.StartForTestAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var vigil = await VigilHost.StartForTestAsync(timeout.Token);
         using var root = As(vigil.Urls[0], "root", "secret");
-        var from = await FillAsync(root, Compacted.AtPut, patience.Token);
-        await root.AddUserAsync("root", "secret", patience.Token);
-        await root.GrantRoleAsync("root", "root", patience.Token);
-        await root.AddUserAsync("alice", "wonder", patience.Token);
-        await root.AddRoleAsync("app", patience.Token);
-        await root.GrantPermissionAsync("app", Permission.Types.Type.Read, KeySelector.Prefix("many/"), patience.Token);
-        await root.GrantRoleAsync("alice", "app", patience.Token);
-        await root.EnableAuthAsync(patience.Token);
+        var from = await FillAsync(root, Compacted.AtPut, timeout.Token);
+        await root.AddUserAsync("root", "secret", timeout.Token);
+        await root.GrantRoleAsync("root", "root", timeout.Token);
+        await root.AddUserAsync("alice", "wonder", timeout.Token);
+        await root.AddRoleAsync("app", timeout.Token);
+        await root.GrantPermissionAsync("app", Permission.Types.Type.Read, KeySelector.Prefix("many/"), timeout.Token);
+        await root.GrantRoleAsync("alice", "app", timeout.Token);
+        await root.EnableAuthAsync(timeout.Token);
 
         await using var etcd = await EtcdMember.RestoreAsync(vigil.Urls[0], "--user", "root:secret");
         using var newRoot = As(etcd.Url, "root", "secret");
         Assert.Equal(
-            await Content.OfAsync(root, from, patience.Token), await Content.OfAsync(newRoot, from, patience.Token));
+            await Content.OfAsync(root, from, timeout.Token), await Content.OfAsync(newRoot, from, timeout.Token));
         using var alice = As(etcd.Url, "alice", "wonder");
-        Assert.Equal(1, (await alice.GetAsync("many/000", patience.Token)).Count);
-        await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => alice.GetAsync("large", patience.Token));
-        await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => etcd.Client.GetAsync("many/000", patience.Token));
+        Assert.Equal(1, (await alice.GetAsync("many/000", timeout.Token)).Count);
+        await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => alice.GetAsync("large", timeout.Token));
+        await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => etcd.Client.GetAsync("many/000", timeout.Token));
     }
 
     [Fact]
     [Trait("Category", "Tools")]
     public async Task Users_can_log_in_after_the_migration()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var etcd = await EtcdMember.StartAsync();
-        await etcd.Client.PutAsync("app/a", "1", patience.Token);
-        await etcd.Client.AddUserAsync("root", "secret", patience.Token);
-        await etcd.Client.GrantRoleAsync("root", "root", patience.Token);
-        await etcd.Client.AddUserAsync("ci", password: null, patience.Token);
+        await etcd.Client.PutAsync("app/a", "1", timeout.Token);
+        await etcd.Client.AddUserAsync("root", "secret", timeout.Token);
+        await etcd.Client.GrantRoleAsync("root", "root", timeout.Token);
+        await etcd.Client.AddUserAsync("ci", password: null, timeout.Token);
         await EtcdMember.RunAsync("--endpoints", etcd.Url, "role", "add", "app");
         await EtcdMember.RunAsync(
             "--endpoints", etcd.Url, "role", "grant-permission", "app", "read", "app/", "--prefix");
-        await etcd.Client.AddUserAsync("alice", "wonder", patience.Token);
-        await etcd.Client.GrantRoleAsync("alice", "app", patience.Token);
-        await etcd.Client.EnableAuthAsync(patience.Token);
+        await etcd.Client.AddUserAsync("alice", "wonder", timeout.Token);
+        await etcd.Client.GrantRoleAsync("alice", "app", timeout.Token);
+        await etcd.Client.EnableAuthAsync(timeout.Token);
         var file = await etcd.SaveAsync("--user", "root:secret");
         using var root = As(etcd.Url, "root", "secret");
-        var expected = await Content.OfAsync(root, 1, patience.Token);
+        var expected = await Content.OfAsync(root, 1, timeout.Token);
 
         var printed = await EtcdMember.RunAsync("migrate", file, "--data-dir", etcd.In("vigil"));
         Assert.Contains("3 users, 1 roles", printed, StringComparison.Ordinal);
-        await using var vigil = await EtcdMember.ServeAsync(etcd.In("vigil"), "m0", patience.Token);
+        await using var vigil = await EtcdMember.ServeAsync(etcd.In("vigil"), "m0", timeout.Token);
         using var newRoot = As(vigil.Urls[0], "root", "secret");
-        Assert.Equal(expected, await Content.OfAsync(newRoot, 1, patience.Token));
-        var status = await newRoot.GetAuthStatusAsync(patience.Token);
+        Assert.Equal(expected, await Content.OfAsync(newRoot, 1, timeout.Token));
+        var status = await newRoot.GetAuthStatusAsync(timeout.Token);
         Assert.Equal((true, 8UL), (status.Enabled, status.AuthRevision));
         using var alice = As(vigil.Urls[0], "alice", "wonder");
-        Assert.Equal(1, (await alice.GetAsync("app/a", patience.Token)).Count);
-        await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => alice.PutAsync("app/a", "2", patience.Token));
+        Assert.Equal(1, (await alice.GetAsync("app/a", timeout.Token)).Count);
+        await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => alice.PutAsync("app/a", "2", timeout.Token));
         using var nobody = VigilChannel.Connect(vigil.Urls[0]);
-        await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => nobody.GetAsync("app/a", patience.Token));
+        await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => nobody.GetAsync("app/a", timeout.Token));
     }
 
     [Fact]
     [Trait("Category", "Tools")]
     public async Task A_data_directory_can_be_migrated_only_after_etcd_has_stopped()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var etcd = await EtcdMember.StartAsync();
-        await etcd.Client.PutAsync("a", "1", patience.Token);
+        await etcd.Client.PutAsync("a", "1", timeout.Token);
         var (code, _, errors) = await EtcdMember.TryAsync("migrate", etcd.DataDir, "--data-dir", etcd.In("vigil"));
         Assert.Equal(1, code);
         Assert.Contains("is in use by etcd: stop etcd first", errors, StringComparison.Ordinal);
         Assert.False(Directory.Exists(etcd.In("vigil")));
-        await FillAsync(etcd.Client, Compacted.Never, patience.Token);
-        var last = (await etcd.Client.GetAsync("a", patience.Token)).Header.Revision;
-        var expected = await Content.OfAsync(etcd.Client, 1, patience.Token);
+        await FillAsync(etcd.Client, Compacted.Never, timeout.Token);
+        var last = (await etcd.Client.GetAsync("a", timeout.Token)).Header.Revision;
+        var expected = await Content.OfAsync(etcd.Client, 1, timeout.Token);
 
         // etcd 3.4 does not record for a lease grant how far its database has advanced.
-        await etcd.Client.GrantLeaseAsync(TimeSpan.FromHours(1), patience.Token);
-        await etcd.Client.DeleteAsync("missing", patience.Token);
+        await etcd.Client.GrantLeaseAsync(TimeSpan.FromHours(1), timeout.Token);
+        await etcd.Client.DeleteAsync("missing", timeout.Token);
         var isThere = new Compare { Key = Utf8("missing"), Target = Compare.Types.CompareTarget.Version, Version = 1 };
         await etcd.Client.TxnAsync(
-            new TxnRequest { Compare = { isThere }, Success = { Put("missing", "1") } }, patience.Token);
+            new TxnRequest { Compare = { isThere }, Success = { Put("missing", "1") } }, timeout.Token);
         await etcd.StopAsync();
 
         await EtcdMember.RunAsync("migrate", etcd.DataDir, "--data-dir", etcd.In("vigil"));
-        await using var vigil = await EtcdMember.ServeAsync(etcd.In("vigil"), "m0", patience.Token);
+        await using var vigil = await EtcdMember.ServeAsync(etcd.In("vigil"), "m0", timeout.Token);
         using var client = VigilChannel.Connect(vigil.Urls[0]);
-        Assert.Equal(3, (await client.ListLeasesAsync(patience.Token)).Leases.Count);
-        Assert.Equal(WithoutLeases(expected), WithoutLeases(await Content.OfAsync(client, 1, patience.Token, last)));
+        Assert.Equal(3, (await client.ListLeasesAsync(timeout.Token)).Leases.Count);
+        Assert.Equal(WithoutLeases(expected), WithoutLeases(await Content.OfAsync(client, 1, timeout.Token, last)));
 
         static IEnumerable<string> WithoutLeases(string content) =>
             content.Split('\n').Where(line => !line.StartsWith("lease ", StringComparison.Ordinal));
@@ -188,10 +188,10 @@ public sealed class EtcdMigrationTests
     [Trait("Category", "Tools")]
     public async Task A_database_that_lags_behind_its_log_is_refused()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var etcd = await EtcdMember.StartAsync("--backend-batch-interval", "1h");
-        await etcd.Client.PutAsync("a", "1", patience.Token);
-        await etcd.Client.DeleteAsync("a", patience.Token);
+        await etcd.Client.PutAsync("a", "1", timeout.Token);
+        await etcd.Client.DeleteAsync("a", timeout.Token);
         await etcd.KillAsync();
         var (code, _, errors) = await EtcdMember.TryAsync("migrate", etcd.DataDir, "--data-dir", etcd.In("vigil"));
         Assert.Equal(1, code);

@@ -22,58 +22,58 @@ public sealed class LateCopyTests
     [Fact]
     public async Task A_delayed_duplicate_write_changes_nothing()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await using var host = await StartAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var host = await StartAsync(timeout.Token);
         using var channel = Direct.Channel(host.Urls[0]);
         var network = new SlowNetwork();
         await using var client = new VigilClient(
             [channel.Intercept(network)], new VigilClientOptions(), TimeProvider.System, new OsEntropy());
         var key = ByteString.CopyFromUtf8("a");
-        await using (var target = new MirrorTarget(client, new RetryUntilReachable(Silent, "destination"), opsMax: 128))
+        await using (var target = new MirrorTarget(client, new RetryUntilReachable(Silent, "destination"), maxOps: 128))
         {
             foreach (var value in (string[])["older", "newer"])
             {
-                await target.PutAsync(key, ByteString.CopyFromUtf8(value), patience.Token);
-                await target.FlushAsync(patience.Token);
+                await target.PutAsync(key, ByteString.CopyFromUtf8(value), timeout.Token);
+                await target.FlushAsync(timeout.Token);
             }
 
             await network.DeliverAsync();
-            Assert.Equal("newer", (await client.GetAsync("a", patience.Token)).Kvs[0].Value.ToStringUtf8());
+            Assert.Equal("newer", (await client.GetAsync("a", timeout.Token)).Kvs[0].Value.ToStringUtf8());
 
             // As many keys as fit in a transaction besides the session's own.
             for (var i = 0; i < 300; i++)
             {
-                await target.PutAsync(ByteString.CopyFromUtf8($"b{i}"), key, patience.Token);
+                await target.PutAsync(ByteString.CopyFromUtf8($"b{i}"), key, timeout.Token);
             }
 
-            await target.FlushAsync(patience.Token);
+            await target.FlushAsync(timeout.Token);
             Assert.Equal(302, target.Written);
         }
 
-        Assert.Equal(301, (await client.GetAsync(KeySelector.Prefix(""), patience.Token)).Count);
+        Assert.Equal(301, (await client.GetAsync(KeySelector.Prefix(""), timeout.Token)).Count);
     }
 
     [Fact]
     public async Task The_internal_keys_of_sessions_are_not_mirrored()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await using var from = await StartAsync(patience.Token);
-        await using var to = await StartAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var from = await StartAsync(timeout.Token);
+        await using var to = await StartAsync(timeout.Token);
         using var source = VigilChannel.Connect(from.Urls[0]);
         using var destination = VigilChannel.Connect(to.Urls[0]);
-        await using var session = await Session.OpenAsync(source, patience.Token);
+        await using var session = await Session.OpenAsync(source, timeout.Token);
         var put = new PutRequest { Key = ByteString.CopyFromUtf8("a"), Value = ByteString.CopyFromUtf8("1") };
         await session.CommitAsync(
-            new TxnRequest { Success = { new RequestOp { RequestPut = put } } }, patience.Token);
-        Assert.Equal(2, (await source.GetAsync(KeySelector.Prefix(""), patience.Token)).Count);
+            new TxnRequest { Success = { new RequestOp { RequestPut = put } } }, timeout.Token);
+        Assert.Equal(2, (await source.GetAsync(KeySelector.Prefix(""), timeout.Token)).Count);
         await using (var target = new MirrorTarget(
-            destination, new RetryUntilReachable(Silent, "destination"), opsMax: 3))
+            destination, new RetryUntilReachable(Silent, "destination"), maxOps: 3))
         {
             await new MirrorSource(source, new RetryUntilReachable(Silent, "source"), "", "")
-                .CopyAsync(target, patience.Token);
+                .CopyAsync(target, timeout.Token);
         }
 
-        var arrived = await destination.GetAsync(KeySelector.Prefix(""), patience.Token);
+        var arrived = await destination.GetAsync(KeySelector.Prefix(""), timeout.Token);
         Assert.Equal("a", Assert.Single(arrived.Kvs).Key.ToStringUtf8());
     }
 

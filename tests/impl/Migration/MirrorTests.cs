@@ -22,33 +22,33 @@ public sealed class MirrorTests
     [InlineData(false)]
     public async Task Existing_keys_and_later_changes_are_mirrored(bool isToEtcd)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var etcd = await EtcdMember.StartAsync();
-        await using var vigil = await StartAsync(patience.Token);
+        await using var vigil = await StartAsync(timeout.Token);
         using var client = VigilChannel.Connect(vigil.Urls[0]);
         var (source, destination) = isToEtcd ? (client, etcd.Client) : (etcd.Client, client);
         foreach (var part in Enumerable.Range(0, 2500).Chunk(100))
         {
             var puts = part.Select(i => Put($"a/{i:0000}", $"{i}"));
-            await source.TxnAsync(new TxnRequest { Success = { puts } }, patience.Token);
+            await source.TxnAsync(new TxnRequest { Success = { puts } }, timeout.Token);
         }
 
-        await source.PutAsync("b", "not this one", patience.Token);
-        var target = new MirrorTarget(destination, new RetryUntilReachable(Silent, "destination"), opsMax: 40);
+        await source.PutAsync("b", "not this one", timeout.Token);
+        var target = new MirrorTarget(destination, new RetryUntilReachable(Silent, "destination"), maxOps: 40);
         var mirror = new MirrorSource(source, new RetryUntilReachable(Silent, "source"), "a/", "copy/");
-        await mirror.CopyAsync(target, patience.Token);
+        await mirror.CopyAsync(target, timeout.Token);
         Assert.Equal(2500, target.Written);
         Assert.Equal(
-            await KeysAsync(source, "a/", patience.Token), await KeysAsync(destination, "copy/", patience.Token));
+            await KeysAsync(source, "a/", timeout.Token), await KeysAsync(destination, "copy/", timeout.Token));
 
-        using var isOver = CancellationTokenSource.CreateLinkedTokenSource(patience.Token);
-        var copied = (await destination.GetAsync("copy/", patience.Token)).Header.Revision;
-        var seen = WatchAsync(destination, copied + 1, patience.Token);
+        using var isOver = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token);
+        var copied = (await destination.GetAsync("copy/", timeout.Token)).Header.Revision;
+        var seen = WatchAsync(destination, copied + 1, timeout.Token);
         var following = mirror.FollowAsync(mirror.Revision + 1, target, isOver.Token);
-        await source.PutAsync("a/0001", "changed", patience.Token);
-        await source.DeleteAsync(KeySelector.Prefix("a/1"), patience.Token);
-        await source.TxnAsync(new TxnRequest { Success = { Put("a/x", "1"), Put("a/y", "2") } }, patience.Token);
-        var end = await source.PutAsync("a/~end", "", patience.Token);
+        await source.PutAsync("a/0001", "changed", timeout.Token);
+        await source.DeleteAsync(KeySelector.Prefix("a/1"), timeout.Token);
+        await source.TxnAsync(new TxnRequest { Success = { Put("a/x", "1"), Put("a/y", "2") } }, timeout.Token);
+        var end = await source.PutAsync("a/~end", "", timeout.Token);
         var changes = await seen;
         Assert.Equal(1 + 1000 + 2 + 1, changes.Count);
         Assert.Equal("copy/0001", changes[0].Kv.Key.ToStringUtf8());
@@ -56,7 +56,7 @@ public sealed class MirrorTests
         // The changes of one revision stay together.
         Assert.Equal(changes[^3].Kv.ModRevision, changes[^2].Kv.ModRevision);
         Assert.Equal(
-            await KeysAsync(source, "a/", patience.Token), await KeysAsync(destination, "copy/", patience.Token));
+            await KeysAsync(source, "a/", timeout.Token), await KeysAsync(destination, "copy/", timeout.Token));
         await isOver.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => following);
         Assert.InRange(mirror.Revision, end.Header.Revision - 1, end.Header.Revision);
@@ -65,32 +65,32 @@ public sealed class MirrorTests
     [Fact]
     public async Task A_mirror_survives_outages_and_reports_compacted_changes()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await using var from = await StartAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var from = await StartAsync(timeout.Token);
         using var source = VigilChannel.Connect(from.Urls[0]);
-        await source.PutAsync("a", "1", patience.Token);
-        await source.PutAsync("a", "2", patience.Token);
+        await source.PutAsync("a", "1", timeout.Token);
+        await source.PutAsync("a", "2", timeout.Token);
         using var errors = new StringWriter();
-        var to = await StartAsync(patience.Token);
+        var to = await StartAsync(timeout.Token);
         var url = to.Urls[0];
         using var destination = VigilChannel.Connect(
             [url], new VigilClientOptions { RequestTimeout = TimeSpan.FromSeconds(1) }, new VigilChannelOptions());
         await to.DisposeAsync();
         var target = new MirrorTarget(
-            destination, new RetryUntilReachable(Silent with { Error = errors }, "destination"), opsMax: 1);
+            destination, new RetryUntilReachable(Silent with { Error = errors }, "destination"), maxOps: 1);
         var mirror = new MirrorSource(source, new RetryUntilReachable(Silent, "source"), "", "");
-        var copying = mirror.CopyAsync(target, patience.Token);
+        var copying = mirror.CopyAsync(target, timeout.Token);
         while (!errors.ToString().Contains("The destination does not answer", StringComparison.Ordinal))
         {
-            await Task.Delay(20, patience.Token);
+            await Task.Delay(20, timeout.Token);
         }
 
-        await using var again = await StartAsync(patience.Token, url);
+        await using var again = await StartAsync(timeout.Token, url);
         await copying;
-        Assert.Equal("2", (await destination.GetAsync("a", patience.Token)).Kvs[0].Value.ToStringUtf8());
+        Assert.Equal("2", (await destination.GetAsync("a", timeout.Token)).Kvs[0].Value.ToStringUtf8());
         Assert.Contains("The destination answers again", errors.ToString(), StringComparison.Ordinal);
 
-        await source.CompactAsync(3, patience.Token);
+        await source.CompactAsync(3, timeout.Token);
         var (code, _, message) = await EtcdMember.TryAsync(
             "--endpoints", from.Urls[0], "make-mirror", "--rev", "2", url);
         Assert.Equal(1, code);
@@ -102,15 +102,15 @@ public sealed class MirrorTests
     [InlineData("--prefix", "a/", "--dest-prefix", "a/copy/")]
     public async Task A_mirror_that_would_copy_its_own_output_is_refused(params string[] flags)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await using var host = await StartAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var host = await StartAsync(timeout.Token);
         using var client = VigilChannel.Connect(host.Urls[0]);
-        var put = await client.PutAsync("a/1", "1", patience.Token);
+        var put = await client.PutAsync("a/1", "1", timeout.Token);
         var (code, _, errors) = await EtcdMember
-            .TryAsync(["--endpoints", host.Urls[0], "make-mirror", host.Urls[0], .. flags]).WaitAsync(patience.Token);
+            .TryAsync(["--endpoints", host.Urls[0], "make-mirror", host.Urls[0], .. flags]).WaitAsync(timeout.Token);
         Assert.Equal(128, code);
         Assert.StartsWith("Error: the destination is the source itself", errors, StringComparison.Ordinal);
-        Assert.Equal(put.Header.Revision, (await client.GetAsync("a/1", patience.Token)).Header.Revision);
+        Assert.Equal(put.Header.Revision, (await client.GetAsync("a/1", timeout.Token)).Header.Revision);
     }
 
     /// <summary>Two etcd clusters started with default settings have the same cluster id.</summary>
@@ -118,7 +118,7 @@ public sealed class MirrorTests
     [Trait("Category", "Tools")]
     public async Task Different_clusters_with_the_same_id_are_distinguished()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         await using var one = await EtcdMember.StartAsync();
         await using var other = await EtcdMember.StartAsync();
         Assert.False(await IsEndlessAsync(one, other, "", ""));
@@ -128,21 +128,21 @@ public sealed class MirrorTests
 
         Task<bool> IsEndlessAsync(EtcdMember from, EtcdMember to, string prefix, string newPrefix) =>
             new MirrorSource(from.Client, new RetryUntilReachable(Silent, "source"), prefix, newPrefix).IsEndlessAsync(
-                new MirrorTarget(to.Client, new RetryUntilReachable(Silent, "destination"), opsMax: 1), patience.Token);
+                new MirrorTarget(to.Client, new RetryUntilReachable(Silent, "destination"), maxOps: 1), timeout.Token);
     }
 
     [Fact]
     public async Task The_destination_has_its_own_credentials()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await using var from = await StartAsync(patience.Token);
-        await using var to = await StartAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var from = await StartAsync(timeout.Token);
+        await using var to = await StartAsync(timeout.Token);
         using var source = VigilChannel.Connect(from.Urls[0]);
-        await source.PutAsync("a", "1", patience.Token);
+        await source.PutAsync("a", "1", timeout.Token);
         using var destination = VigilChannel.Connect(to.Urls[0]);
-        await destination.AddUserAsync("root", "right", patience.Token);
-        await destination.GrantRoleAsync("root", "root", patience.Token);
-        await destination.EnableAuthAsync(patience.Token);
+        await destination.AddUserAsync("root", "right", timeout.Token);
+        await destination.GrantRoleAsync("root", "root", timeout.Token);
+        await destination.EnableAuthAsync(timeout.Token);
         await RefusedAsync("user name is empty");
         await RefusedAsync("authentication failed", "--dest-user", "root:wrong");
         await RefusedAsync("authentication failed", "--dest-user", "root", "--dest-password", "wrong");

@@ -164,19 +164,19 @@ public sealed class ProofTests
         var number = calls.Number;
         var recorded = FirstOf(Secret, number, caller: 0, sequence: 1);
         Assert.Equal(CallStanding.Proven, calls.Open(recorded, "Send").Standing);
-        for (var caller = 1; caller < AuthenticatedCalls.CallersMax; caller++)
+        for (var caller = 1; caller < AuthenticatedCalls.MaxCallers; caller++)
         {
             Assert.Equal(CallStanding.Proven, calls.Open(FirstOf(Secret, number, caller, 1), "Send").Standing);
         }
 
         Assert.Equal(CallStanding.Replayed, calls.Open(recorded, "Send").Standing);
-        var last = FirstOf(Secret, number, AuthenticatedCalls.CallersMax, 1);
+        var last = FirstOf(Secret, number, AuthenticatedCalls.MaxCallers, 1);
         Assert.Equal(CallStanding.Stale, calls.Open(last, "Send").Standing);
         Assert.NotEqual(number, calls.Number);
         Assert.Equal(CallStanding.Stale, calls.Open(recorded, "Send").Standing);
         Assert.Equal(
             CallStanding.Proven,
-            calls.Open(FirstOf(Secret, calls.Number, AuthenticatedCalls.CallersMax, 1), "Send").Standing);
+            calls.Open(FirstOf(Secret, calls.Number, AuthenticatedCalls.MaxCallers, 1), "Send").Standing);
     }
 
     /// <summary>An entropy source that always returns the same bytes is the worst case.</summary>

@@ -49,7 +49,7 @@ public sealed class RaftLogTests
     public void A_slice_has_at_least_one_entry_even_above_the_size_limit()
     {
         var log = LogOf(1, 1, 1);
-        Assert.Single(log.Slice(1, 3, sizeMax: 1));
+        Assert.Single(log.Slice(1, 3, maxSize: 1));
         Assert.Equal(3, log.Slice(1, 3).Count);
     }
 

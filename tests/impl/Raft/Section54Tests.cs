@@ -61,7 +61,7 @@ public sealed class Section54Tests
     [Fact]
     public void An_entry_of_an_older_term_is_not_committed_by_counting_replicas()
     {
-        var bench = RaftBench.Of(3, Plain with { MessageBytesMax = 1 });
+        var bench = RaftBench.Of(3, Plain with { MaxMessageBytes = 1 });
         bench.Seed(1, 3, 2);
         bench.Do(1, node => node.Campaign());
         while (!(bench[1].ProgressOf(2)?.Match >= 2) && bench.TryDeliver(m => m.To == 2 || m.From == 2))

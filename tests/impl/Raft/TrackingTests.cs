@@ -48,7 +48,7 @@ public sealed class TrackingTests
         Gen.Choose(0, 999).ListOf().ToArbitrary(),
         acts =>
         {
-            var progress = new Progress(next: 10, inflightMax: 3);
+            var progress = new Progress(next: 10, maxInflight: 3);
             foreach (var act in acts)
             {
                 var before = progress.Match;
@@ -65,7 +65,7 @@ public sealed class TrackingTests
     [Fact]
     public void Probing_pauses_until_the_follower_answers()
     {
-        var progress = new Progress(next: 10, inflightMax: 3);
+        var progress = new Progress(next: 10, maxInflight: 3);
         Assert.False(progress.IsPaused);
         progress.Sent(entries: 1, last: 10);
         Assert.True(progress.IsPaused);
@@ -76,7 +76,7 @@ public sealed class TrackingTests
     [Fact]
     public void A_rejection_moves_back_to_the_hint_and_a_stale_one_is_ignored()
     {
-        var progress = new Progress(next: 10, inflightMax: 3);
+        var progress = new Progress(next: 10, maxInflight: 3);
         Assert.True(progress.TryBack(rejected: 9, hint: 4));
         Assert.Equal(5, progress.Next);
         Assert.False(progress.TryBack(rejected: 9, hint: 2));
@@ -86,7 +86,7 @@ public sealed class TrackingTests
     [Fact]
     public void After_a_snapshot_probing_continues_behind_it()
     {
-        var progress = new Progress(next: 10, inflightMax: 3);
+        var progress = new Progress(next: 10, maxInflight: 3);
         progress.BecomeSnapshot(40);
         Assert.True(progress.IsPaused);
         progress.BecomeProbe();
@@ -96,7 +96,7 @@ public sealed class TrackingTests
     [Fact]
     public void After_a_failed_snapshot_probing_continues_at_the_match_index()
     {
-        var progress = new Progress(next: 10, inflightMax: 3);
+        var progress = new Progress(next: 10, maxInflight: 3);
         progress.BecomeSnapshot(40);
         progress.SnapshotFailed();
         progress.BecomeProbe();

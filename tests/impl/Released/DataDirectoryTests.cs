@@ -82,7 +82,7 @@ public sealed class DataDirectoryTests
                 Assert.Equal((true, 2), (member.ValueFiles.Count > 0, FormatOf(member.Disk)));
             }
         });
-        Assert.True(scheduler.Run(end, stepsMax: 100_000));
+        Assert.True(scheduler.Run(end, maxSteps: 100_000));
         Assert.Null(end.Exception);
         Assert.Empty(failures);
         return killedWith;

@@ -42,7 +42,7 @@ public sealed class DowngradeTests
     [Fact]
     public void More_data_than_earlier_builds_read_are_refused() => WithStoppedMember(static disk =>
     {
-        var refused = OnDisk.Try(disk, static one => DirectoryDowngrade.RunAsync(one, bytesMax: 1000));
+        var refused = OnDisk.Try(disk, static one => DirectoryDowngrade.RunAsync(one, maxBytes: 1000));
         var message = Assert.IsType<StorageException>(refused).Message;
         Assert.Contains("earlier builds read up to 1000", message, StringComparison.Ordinal);
         Assert.Equal((2, true), StateOf(disk));

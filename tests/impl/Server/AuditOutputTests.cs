@@ -10,13 +10,13 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>The audit log on the standard output of <c>vigil serve</c>.</summary>
 public sealed class AuditOutputTests : IDisposable
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(120));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(120));
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-output-");
     private readonly string _url = $"http://127.0.0.1:{Ports.Next()}";
 
     public void Dispose()
     {
-        _patience.Dispose();
+        _timeout.Dispose();
         _folder.Delete(recursive: true);
     }
 
@@ -31,7 +31,7 @@ public sealed class AuditOutputTests : IDisposable
         server.Signal("TERM");
         Assert.Equal(0, server.End().ExitCode);
         Assert.Collection(
-            await File.ReadAllLinesAsync(file, _patience.Token),
+            await File.ReadAllLinesAsync(file, _timeout.Token),
             line => Assert.StartsWith("vigil ", line, StringComparison.Ordinal),
             line => Assert.StartsWith("The data are in memory", line, StringComparison.Ordinal),
             line => Assert.Contains("KV/Put", line, StringComparison.Ordinal));
@@ -50,7 +50,7 @@ public sealed class AuditOutputTests : IDisposable
         {
             // The reader ends soon after its last line, but what is written until then does not fail.
             await PutAsync();
-            var page = new Scrape(await http.GetStringAsync(new Uri($"{_url}/metrics"), _patience.Token));
+            var page = new Scrape(await http.GetStringAsync(new Uri($"{_url}/metrics"), _timeout.Token));
             lost = page.Sum("vigil_audit_lines_lost_total");
         }
         while (lost == 0);
@@ -65,6 +65,6 @@ public sealed class AuditOutputTests : IDisposable
     private async Task PutAsync()
     {
         await using var client = VigilChannel.Connect(_url);
-        await client.PutAsync("a", "", _patience.Token);
+        await client.PutAsync("a", "", _timeout.Token);
     }
 }

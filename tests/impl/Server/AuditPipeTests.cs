@@ -12,11 +12,11 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>An audit log that goes to a pipe whose reader is slow, or does not read.</summary>
 public sealed class AuditPipeTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(120));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(120));
     private readonly AnonymousPipeServerStream _pipe = new(PipeDirection.In);
     private VigilHost? _host;
 
-    private CancellationToken Token => _patience.Token;
+    private CancellationToken Token => _timeout.Token;
 
     private string Url => _host?.Urls[0] ?? throw new InvalidOperationException("The server has not started.");
 
@@ -40,7 +40,7 @@ public sealed class AuditPipeTests : IAsyncLifetime
             await _host.DisposeAsync();
         }
 
-        _patience.Dispose();
+        _timeout.Dispose();
     }
 
     /// <summary>

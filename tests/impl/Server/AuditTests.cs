@@ -14,11 +14,11 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>The audit log: which user changed what.</summary>
 public sealed class AuditTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-audit-");
     private VigilHost? _host;
 
-    private CancellationToken Token => _patience.Token;
+    private CancellationToken Token => _timeout.Token;
 
     private string File => Path.Combine(_folder.FullName, "audit.json");
 
@@ -33,7 +33,7 @@ public sealed class AuditTests : IAsyncLifetime
             await _host.DisposeAsync();
         }
 
-        _patience.Dispose();
+        _timeout.Dispose();
         _folder.Delete(recursive: true);
     }
 

@@ -18,11 +18,11 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>Authentication and permissions on a real server.</summary>
 public sealed class AuthTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-auth-");
     private readonly List<VigilHost> _hosts = [];
 
-    private CancellationToken Token => _patience.Token;
+    private CancellationToken Token => _timeout.Token;
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -33,7 +33,7 @@ public sealed class AuthTests : IAsyncLifetime
             await host.DisposeAsync();
         }
 
-        _patience.Dispose();
+        _timeout.Dispose();
         _folder.Delete(recursive: true);
     }
 

@@ -14,8 +14,8 @@ public sealed class BackupTests
     [Fact]
     public async Task A_backup_after_a_compaction_does_not_contain_overwritten_or_deleted_values()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        var token = patience.Token;
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        var token = timeout.Token;
         var options = new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] };
         await using var host = await VigilHost.StartAsync(options, token);
         await using var client = VigilChannel.Connect(

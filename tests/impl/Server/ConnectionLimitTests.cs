@@ -26,9 +26,9 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     private const int EnhanceYourCalm = 11;
 
     /// <summary>The frame size that Kestrel advertises, which is RFC 9113's default.</summary>
-    private const int FrameBytesMax = 16 * 1024;
+    private const int MaxFrameBytes = 16 * 1024;
 
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(30));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(30));
     private readonly FakeTimeProvider _time = new();
     private WebApplication? _app;
 
@@ -43,27 +43,27 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
             await _app.DisposeAsync();
         }
 
-        _patience.Dispose();
+        _timeout.Dispose();
     }
 
     /// <summary>The frame's header is enough: its payload is never sent, so that no memory is needed for it.</summary>
     [Theory]
-    [InlineData(RawHttp2.Headers, FrameBytesMax + 1)]
+    [InlineData(RawHttp2.Headers, MaxFrameBytes + 1)]
     [InlineData(RawHttp2.Headers, 0xFFFFFF)]
     [InlineData(RawHttp2.Settings, 0xFFFFFC)]
     [InlineData(0x63, 0xFFFFFF)]
     public async Task A_first_frame_above_the_advertised_size_is_refused_by_its_header(byte type, int length)
     {
-        using var raw = await RawHttp2.ConnectAsync(Url, _patience.Token);
-        await raw.SendAsync(RawHttp2.Head(type, RawHttp2.EndHeaders, stream: 1, length), _patience.Token);
+        using var raw = await RawHttp2.ConnectAsync(Url, _timeout.Token);
+        await raw.SendAsync(RawHttp2.Head(type, RawHttp2.EndHeaders, stream: 1, length), _timeout.Token);
         Assert.Equal(FrameSizeError, await GoAwayAsync(raw));
     }
 
     [Fact]
     public async Task A_first_frame_of_the_advertised_size_is_accepted()
     {
-        using var raw = await RawHttp2.ConnectAsync(Url, _patience.Token);
-        await raw.SendAsync(RawHttp2.Frame(0x63, 0, 0, new byte[FrameBytesMax]), _patience.Token);
+        using var raw = await RawHttp2.ConnectAsync(Url, _timeout.Token);
+        await raw.SendAsync(RawHttp2.Frame(0x63, 0, 0, new byte[MaxFrameBytes]), _timeout.Token);
         Assert.Matches("grpc-status.0", await CallAsync(raw, 1));
     }
 
@@ -77,19 +77,19 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
         await using var app = await StartAsync(clock);
         using var client = new TcpClient();
         var url = new Uri(app.Urls.Single());
-        await client.ConnectAsync(url.Host, url.Port, _patience.Token);
-        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(start), _patience.Token);
-        Assert.Equal(TimeSpan.FromSeconds(10), await clock.FireAsync(_patience.Token));
+        await client.ConnectAsync(url.Host, url.Port, _timeout.Token);
+        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(start), _timeout.Token);
+        Assert.Equal(TimeSpan.FromSeconds(10), await clock.FireAsync(_timeout.Token));
         Assert.Equal(0, await ReadAsync(client.GetStream()));
     }
 
     [Fact]
     public async Task A_client_that_rapidly_resets_its_streams_is_disconnected()
     {
-        using var raw = await RawHttp2.ConnectAsync(Url, _patience.Token);
-        await raw.SendAsync([.. Resets(1, ResetRate.ResetsMax + 1), .. Ping()], _patience.Token);
+        using var raw = await RawHttp2.ConnectAsync(Url, _timeout.Token);
+        await raw.SendAsync([.. Resets(1, ResetRate.MaxResets + 1), .. Ping()], _timeout.Token);
         Assert.Equal(EnhanceYourCalm, await GoAwayAsync(raw));
-        await Assert.ThrowsAnyAsync<IOException>(() => raw.ReadAsync(_patience.Token));
+        await Assert.ThrowsAnyAsync<IOException>(() => raw.ReadAsync(_timeout.Token));
     }
 
     /// <summary>
@@ -102,14 +102,14 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     [InlineData(0x3FFFFFFF, 0x3FFFFFFF, 0x3FFFFFFF)]
     public async Task A_client_that_makes_the_server_reset_its_streams_is_disconnected(params int[] updates)
     {
-        using var raw = await RawHttp2.ConnectAsync(Url, _patience.Token);
-        await raw.SendAsync(Many(1, ResetRate.ResetsMax + 1, Provoke), _patience.Token);
-        for (var resets = 0; resets <= ResetRate.ResetsMax;)
+        using var raw = await RawHttp2.ConnectAsync(Url, _timeout.Token);
+        await raw.SendAsync(Many(1, ResetRate.MaxResets + 1, Provoke), _timeout.Token);
+        for (var resets = 0; resets <= ResetRate.MaxResets;)
         {
-            resets += (await raw.ReadAsync(_patience.Token)).Type == RawHttp2.ResetStream ? 1 : 0;
+            resets += (await raw.ReadAsync(_timeout.Token)).Type == RawHttp2.ResetStream ? 1 : 0;
         }
 
-        await raw.SendAsync(Ping(), _patience.Token);
+        await raw.SendAsync(Ping(), _timeout.Token);
         Assert.Equal(EnhanceYourCalm, await GoAwayAsync(raw));
 
         byte[] Provoke(int stream) => [.. Open(stream), .. updates.SelectMany(by => Widen(stream, by))];
@@ -118,11 +118,11 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     [Fact]
     public async Task A_client_that_resets_few_streams_per_second_stays_connected()
     {
-        using var raw = await RawHttp2.ConnectAsync(Url, _patience.Token);
+        using var raw = await RawHttp2.ConnectAsync(Url, _timeout.Token);
         for (var second = 0; second < 3; second++)
         {
             await raw.SendAsync(
-                [.. Resets(1 + (2 * second * ResetRate.ResetsMax), ResetRate.ResetsMax), .. Ping()], _patience.Token);
+                [.. Resets(1 + (2 * second * ResetRate.MaxResets), ResetRate.MaxResets), .. Ping()], _timeout.Token);
             await AnsweredAsync(raw);
             _time.Advance(TimeSpan.FromSeconds(1));
         }
@@ -132,12 +132,12 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     [Fact]
     public async Task Many_long_lived_streams_may_be_reset_at_once()
     {
-        const int Streams = (2 * ResetRate.ResetsMax) + 1;
-        using var raw = await RawHttp2.ConnectAsync(Url, _patience.Token);
-        await raw.SendAsync([.. Many(1, Streams, Open), .. Ping()], _patience.Token);
+        const int Streams = (2 * ResetRate.MaxResets) + 1;
+        using var raw = await RawHttp2.ConnectAsync(Url, _timeout.Token);
+        await raw.SendAsync([.. Many(1, Streams, Open), .. Ping()], _timeout.Token);
         await AnsweredAsync(raw);
         _time.Advance(TimeSpan.FromSeconds(2));
-        await raw.SendAsync([.. Many(1, Streams, Reset), .. Ping()], _patience.Token);
+        await raw.SendAsync([.. Many(1, Streams, Reset), .. Ping()], _timeout.Token);
         await AnsweredAsync(raw);
     }
 
@@ -148,13 +148,13 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     [InlineData(1000)]
     public async Task Resets_are_counted_however_the_frames_are_split(int part)
     {
-        using var raw = await RawHttp2.ConnectAsync(Url, _patience.Token);
+        using var raw = await RawHttp2.ConnectAsync(Url, _timeout.Token);
 
         // Nothing follows the header of the stream that is one too many: the server would answer that with a reset,
         // which may overtake the GOAWAY frame.
-        foreach (var piece in Resets(1, ResetRate.ResetsMax + 1)[..^4].Chunk(part))
+        foreach (var piece in Resets(1, ResetRate.MaxResets + 1)[..^4].Chunk(part))
         {
-            await raw.SendAsync(piece, _patience.Token);
+            await raw.SendAsync(piece, _timeout.Token);
         }
 
         Assert.Equal(EnhanceYourCalm, await GoAwayAsync(raw));
@@ -165,22 +165,22 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     public async Task An_idle_client_that_pings_too_often_is_disconnected()
     {
         await using var app = await StartAsync(_time, TimeSpan.FromSeconds(5));
-        using var raw = await RawHttp2.ConnectAsync(new Uri(app.Urls.Single()), _patience.Token);
+        using var raw = await RawHttp2.ConnectAsync(new Uri(app.Urls.Single()), _timeout.Token);
         for (var i = 0; i < 5; i++)
         {
             await CallAsync(raw, 1 + (2 * i));
-            await raw.SendAsync(Ping(), _patience.Token);
+            await raw.SendAsync(Ping(), _timeout.Token);
             await AnsweredAsync(raw);
         }
 
         for (var i = 0; i < 5; i++)
         {
             _time.Advance(TimeSpan.FromSeconds(5));
-            await raw.SendAsync(Ping(), _patience.Token);
+            await raw.SendAsync(Ping(), _timeout.Token);
             await AnsweredAsync(raw);
         }
 
-        await raw.SendAsync([.. Ping(), .. Ping(), .. Ping()], _patience.Token);
+        await raw.SendAsync([.. Ping(), .. Ping(), .. Ping()], _timeout.Token);
         Assert.Equal(EnhanceYourCalm, await GoAwayAsync(raw));
     }
 
@@ -188,9 +188,9 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     [Fact]
     public async Task Headers_above_the_limit_end_only_their_own_stream()
     {
-        using var raw = await RawHttp2.ConnectAsync(Url, _patience.Token);
-        await raw.SendAsync(Long(stream: 1, fields: 5), _patience.Token);
-        var (type, _, stream, payload) = await raw.ReadAsync(_patience.Token);
+        using var raw = await RawHttp2.ConnectAsync(Url, _timeout.Token);
+        await raw.SendAsync(Long(stream: 1, fields: 5), _timeout.Token);
+        var (type, _, stream, payload) = await raw.ReadAsync(_timeout.Token);
         Assert.Equal((RawHttp2.Headers, 1), (type, stream));
         Assert.Contains("431", Encoding.Latin1.GetString(payload), StringComparison.Ordinal);
         Assert.Matches("grpc-status.0", await CallAsync(raw, 3));
@@ -202,8 +202,8 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     [Fact]
     public async Task Headers_above_twice_the_limit_end_the_connection()
     {
-        using var raw = await RawHttp2.ConnectAsync(Url, _patience.Token);
-        await raw.SendAsync(Long(stream: 1, fields: 9), _patience.Token);
+        using var raw = await RawHttp2.ConnectAsync(Url, _timeout.Token);
+        await raw.SendAsync(Long(stream: 1, fields: 9), _timeout.Token);
         Assert.Equal(1, await GoAwayAsync(raw));
     }
 
@@ -232,7 +232,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     {
         var block = RawHttp2.Block(
             Path, [.. Enumerable.Range(0, fields).Select(i => RawHttp2.Field($"x{i}", new string('x', 8000)))]);
-        var parts = block.Chunk(FrameBytesMax).ToArray();
+        var parts = block.Chunk(MaxFrameBytes).ToArray();
         return
         [
             .. parts.SelectMany((part, i) => RawHttp2.Frame(
@@ -246,7 +246,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     private Task<string> CallAsync(RawHttp2 raw, int stream)
     {
         var message = new RangeRequest { Key = ByteString.CopyFromUtf8("a") }.ToByteArray();
-        return raw.CallAsync(stream, Path, "x", message, isDressed: false, _patience.Token);
+        return raw.CallAsync(stream, Path, "x", message, isDressed: false, _timeout.Token);
     }
 
     /// <summary>The error code with which the server closes the connection; fails if it answers a ping first.</summary>
@@ -254,7 +254,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     {
         while (true)
         {
-            var (type, _, _, payload) = await raw.ReadAsync(_patience.Token);
+            var (type, _, _, payload) = await raw.ReadAsync(_timeout.Token);
             Assert.NotEqual(RawHttp2.Ping, type);
             if (type == RawHttp2.GoAway)
             {
@@ -265,7 +265,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
 
     private async Task AnsweredAsync(RawHttp2 raw)
     {
-        while ((await raw.ReadAsync(_patience.Token)).Type is var type && type != RawHttp2.Ping)
+        while ((await raw.ReadAsync(_timeout.Token)).Type is var type && type != RawHttp2.Ping)
         {
             Assert.NotEqual(RawHttp2.GoAway, type);
         }
@@ -275,7 +275,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     {
         try
         {
-            return await stream.ReadAsync(new byte[1], _patience.Token);
+            return await stream.ReadAsync(new byte[1], _timeout.Token);
         }
         catch (IOException)
         {
@@ -283,7 +283,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
         }
     }
 
-    private async Task<WebApplication> StartAsync(TimeProvider time, TimeSpan pingPauseMin = default)
+    private async Task<WebApplication> StartAsync(TimeProvider time, TimeSpan minPingPause = default)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -294,13 +294,13 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
             {
                 listen.Protocols = HttpProtocols.Http2;
                 var http = kestrel.ApplicationServices.GetRequiredService<Http1Listener>();
-                ClientListener.Use(listen, http, time, pingPauseMin);
+                ClientListener.Use(listen, http, time, minPingPause);
             });
         });
         builder.Services.AddVigil();
         var app = builder.Build();
         app.MapVigil();
-        await app.StartAsync(_patience.Token);
+        await app.StartAsync(_timeout.Token);
         return app;
     }
 }

@@ -15,12 +15,12 @@ public sealed class FragmenterTests
     public Property Fragments_keep_the_size_limit_and_contain_all_events(byte[] sizes, PositiveInt limit)
     {
         var whole = Whole(sizes);
-        var bytesMax = limit.Get % 700;
-        var parts = Fragmenter.Cut(whole, bytesMax).ToList();
+        var maxBytes = limit.Get % 700;
+        var parts = Fragmenter.Cut(whole, maxBytes).ToList();
         var joined = parts[0].Clone();
         joined.Events.Add(parts.Skip(1).SelectMany(part => part.Events));
         joined.Fragment = false;
-        var keepsLimit = parts.All(part => part.CalculateSize() <= bytesMax || part.Events.Count <= 1);
+        var keepsLimit = parts.All(part => part.CalculateSize() <= maxBytes || part.Events.Count <= 1);
         var isMarked = parts.SkipLast(1).All(part => part.Fragment) && !parts[^1].Fragment;
         return joined.Equals(whole).Label("they do not add up")
             .And(keepsLimit.Label("one is over the limit"))
@@ -32,13 +32,13 @@ public sealed class FragmenterTests
     [SeededProperty(MaxTest = 1000)]
     public Property Responses_are_split_into_as_few_fragments_as_possible(byte[] sizes, PositiveInt limit)
     {
-        var bytesMax = limit.Get % 700;
-        var parts = Fragmenter.Cut(Whole(sizes), bytesMax).ToList();
+        var maxBytes = limit.Get % 700;
+        var parts = Fragmenter.Cut(Whole(sizes), maxBytes).ToList();
         return parts.Zip(parts.Skip(1)).All(pair =>
         {
             var longer = pair.First.Clone();
             longer.Events.Add(pair.Second.Events[0]);
-            return longer.CalculateSize() > bytesMax;
+            return longer.CalculateSize() > maxBytes;
         }).ToProperty();
     }
 

@@ -21,20 +21,20 @@ public sealed class HostingTests
     [Fact]
     public async Task A_server_can_be_started_and_stopped_in_process()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         var options = new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] };
-        await using var host = await VigilHost.StartAsync(options, patience.Token);
+        await using var host = await VigilHost.StartAsync(options, timeout.Token);
         await using var client = VigilChannel.Connect(host.Urls[0]);
-        await client.PutAsync("greeting", "hello", patience.Token);
+        await client.PutAsync("greeting", "hello", timeout.Token);
 
-        var read = await client.GetAsync("greeting", patience.Token);
+        var read = await client.GetAsync("greeting", timeout.Token);
         Assert.Equal("hello", Assert.Single(read.Kvs).Value.ToStringUtf8());
     }
 
     [Fact]
     public async Task Vigil_can_be_added_to_an_existing_ASP_NET_Core_host()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel =>
@@ -42,34 +42,34 @@ public sealed class HostingTests
         builder.Services.AddVigil(options => options.Name = "embedded");
         await using var app = builder.Build();
         app.MapVigil();
-        await app.StartAsync(patience.Token);
+        await app.StartAsync(timeout.Token);
 
         await using var client = VigilChannel.Connect(app.Urls.Single());
-        Assert.Equal(2, (await client.PutAsync("greeting", "hello", patience.Token)).Header.Revision);
-        await app.StopAsync(patience.Token);
+        Assert.Equal(2, (await client.PutAsync("greeting", "hello", timeout.Token)).Header.Revision);
+        await app.StopAsync(timeout.Token);
     }
 
     [Fact]
     public async Task An_application_serves_its_own_endpoints_next_to_the_store()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         await using var app = ColorsApp.Build(webPort: 0, clientPort: 0);
-        await app.StartAsync(patience.Token);
+        await app.StartAsync(timeout.Token);
         string[] urls = [.. app.Urls];
         await using var client = VigilChannel.Connect(urls[1]);
         using var people = Direct.Http();
         people.BaseAddress = new Uri(urls[0]);
         using var put = await people.PutAsync(
-            new Uri("/colors/sky?value=blue", UriKind.Relative), content: null, patience.Token);
+            new Uri("/colors/sky?value=blue", UriKind.Relative), content: null, timeout.Token);
         Assert.Equal(HttpStatusCode.NoContent, put.StatusCode);
 
-        var read = await client.GetAsync("colors/sky", patience.Token);
+        var read = await client.GetAsync("colors/sky", timeout.Token);
         Assert.Equal("blue", Assert.Single(read.Kvs).Value.ToStringUtf8());
-        await client.PutAsync("colors/sky", "grey", patience.Token);
-        Assert.Equal("grey", await people.GetStringAsync(new Uri("/colors/sky", UriKind.Relative), patience.Token));
-        using var none = await people.GetAsync(new Uri("/colors/grass", UriKind.Relative), patience.Token);
+        await client.PutAsync("colors/sky", "grey", timeout.Token);
+        Assert.Equal("grey", await people.GetStringAsync(new Uri("/colors/sky", UriKind.Relative), timeout.Token));
+        using var none = await people.GetAsync(new Uri("/colors/grass", UriKind.Relative), timeout.Token);
         Assert.Equal(HttpStatusCode.NotFound, none.StatusCode);
-        await app.StopAsync(patience.Token);
+        await app.StopAsync(timeout.Token);
     }
 
     /// <summary>
@@ -78,20 +78,20 @@ public sealed class HostingTests
     [Fact]
     public async Task Peer_calls_are_refused_at_client_URLs()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         var folder = Directory.CreateTempSubdirectory("vigil-hosting-");
         try
         {
             await using var app = Build(options => options.DataDir = folder.FullName);
-            await app.StartAsync(patience.Token);
+            await app.StartAsync(timeout.Token);
             using var channel = Direct.Channel(app.Urls.Single());
             var refusal = await Assert.ThrowsAsync<RpcException>(() => new Peer.PeerClient(channel)
-                .MembersAsync(new MembersCall(), cancellationToken: patience.Token).ResponseAsync);
+                .MembersAsync(new MembersCall(), cancellationToken: timeout.Token).ResponseAsync);
             Assert.Equal(StatusCode.Unimplemented, refusal.StatusCode);
             Assert.StartsWith("vigil: this is a client URL", refusal.Status.Detail, StringComparison.Ordinal);
             await using var client = VigilChannel.Connect(app.Urls.Single());
-            Assert.Equal(2, (await client.PutAsync("greeting", "hello", patience.Token)).Header.Revision);
-            await app.StopAsync(patience.Token);
+            Assert.Equal(2, (await client.PutAsync("greeting", "hello", timeout.Token)).Header.Revision);
+            await app.StopAsync(timeout.Token);
         }
         finally
         {

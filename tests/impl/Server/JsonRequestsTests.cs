@@ -11,7 +11,7 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>Requests to the JSON gateway that are malformed, hostile, or arrive in pieces.</summary>
 public sealed class JsonRequestsTests
 {
-    private const int BytesMax = 4 << 20;
+    private const int MaxBytes = 4 << 20;
 
     /// <summary>A recursive parser would overflow the stack and end the process.</summary>
     [Theory]
@@ -30,8 +30,8 @@ public sealed class JsonRequestsTests
     }
 
     [Theory]
-    [InlineData(JsonFaults.DepthMax - 1, true)]
-    [InlineData(JsonFaults.DepthMax, false)]
+    [InlineData(JsonFaults.MaxDepth - 1, true)]
+    [InlineData(JsonFaults.MaxDepth, false)]
     public async Task Unknown_fields_have_the_same_depth_limit(int depth, bool isTaken)
     {
         var pipe = Pipe(MemoryPool<byte>.Shared);
@@ -156,7 +156,7 @@ public sealed class JsonRequestsTests
         return Assert.IsType<RangeRequest>(await Read(pipe).NextAsync(isAlone: true, default));
     }
 
-    private static JsonRequests Read(Pipe pipe) => new(pipe.Reader, RangeRequest.Descriptor, BytesMax);
+    private static JsonRequests Read(Pipe pipe) => new(pipe.Reader, RangeRequest.Descriptor, MaxBytes);
 
     /// <summary>What is written is read within the call that writes it.</summary>
     private static Pipe Pipe(MemoryPool<byte> pool) => new(new PipeOptions(

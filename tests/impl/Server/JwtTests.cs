@@ -17,7 +17,7 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>JSON Web Tokens: signed by one member, accepted by every member that has the key.</summary>
 public sealed class JwtTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-jwt-");
     private readonly List<VigilHost> _hosts = [];
 
@@ -30,7 +30,7 @@ public sealed class JwtTests : IAsyncLifetime
             await host.DisposeAsync();
         }
 
-        _patience.Dispose();
+        _timeout.Dispose();
         _folder.Delete(recursive: true);
     }
 
@@ -226,7 +226,7 @@ public sealed class JwtTests : IAsyncLifetime
                 ListenClientUrls = ["http://127.0.0.1:0"],
                 Auth = new AuthOptions { BcryptCost = 4, Jwt = jwt },
             },
-            _patience.Token);
+            _timeout.Token);
         _hosts.Add(host);
         using var channel = Direct.Channel(host.Urls[0]);
         var auth = new Auth.AuthClient(channel);

@@ -17,18 +17,18 @@ public sealed class LastStatusTests : IAsyncLifetime
     private const int Rounds = 50;
     private const string Watch = "/etcdserverpb.Watch/Watch";
 
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private VigilHost? _host;
 
     private VigilHost Host => _host ?? throw new InvalidOperationException("The server has not started.");
 
     public async Task InitializeAsync() => _host = await VigilHost.StartAsync(
-        new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _patience.Token);
+        new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
 
     public async Task DisposeAsync()
     {
         await Host.DisposeAsync();
-        _patience.Dispose();
+        _timeout.Dispose();
     }
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class LastStatusTests : IAsyncLifetime
     {
         using var raw = await FullAsync(path);
         var stopping = Host.DisposeAsync();
-        while (await raw.ReadAsync(_patience.Token) is var (type, _, _, _) && type != RawHttp2.GoAway)
+        while (await raw.ReadAsync(_timeout.Token) is var (type, _, _, _) && type != RawHttp2.GoAway)
         {
             Assert.NotEqual(RawHttp2.ResetStream, type);
         }
@@ -67,16 +67,16 @@ public sealed class LastStatusTests : IAsyncLifetime
     public async Task A_client_that_closes_its_connection_below_a_watch_gets_an_ordinary_end(bool isEmbedded)
     {
         await using var app = HostingTests.Build(static _ => { });
-        await app.StartAsync(_patience.Token);
+        await app.StartAsync(_timeout.Token);
         for (var i = 0; i < Rounds; i++)
         {
             using var raw = await RawHttp2.ConnectAsync(
-                new Uri(isEmbedded ? app.Urls.Single() : Host.Urls[0]), _patience.Token);
+                new Uri(isEmbedded ? app.Urls.Single() : Host.Urls[0]), _timeout.Token);
             await OpenAsync(raw, Watch, new WatchRequest
             {
                 CreateRequest = new WatchCreateRequest { Key = ByteString.CopyFromUtf8("a") },
             });
-            while ((await raw.ReadAsync(_patience.Token)).Type != RawHttp2.Data)
+            while ((await raw.ReadAsync(_timeout.Token)).Type != RawHttp2.Data)
             {
                 // The headers.
             }
@@ -86,7 +86,7 @@ public sealed class LastStatusTests : IAsyncLifetime
             {
                 while (true)
                 {
-                    await raw.ReadAsync(_patience.Token);
+                    await raw.ReadAsync(_timeout.Token);
                 }
             });
         }
@@ -105,21 +105,21 @@ public sealed class LastStatusTests : IAsyncLifetime
                 ListenClientUrls = ["http://127.0.0.1:0"],
                 Http = new HttpOptions { PingInterval = TimeSpan.FromSeconds(1) },
             },
-            _patience.Token);
+            _timeout.Token);
         await using var client = VigilChannel.Connect(host.Urls[0]);
-        using var raw = await RawHttp2.ConnectAsync(new Uri(host.Urls[0]), _patience.Token);
-        await raw.SendAsync(RawHttp2.Frame(RawHttp2.Settings, 0, 0, [0, 4, 0, 0, 0, 100]), _patience.Token);
+        using var raw = await RawHttp2.ConnectAsync(new Uri(host.Urls[0]), _timeout.Token);
+        await raw.SendAsync(RawHttp2.Frame(RawHttp2.Settings, 0, 0, [0, 4, 0, 0, 0, 100]), _timeout.Token);
         await OpenAsync(raw, Watch, new WatchRequest
         {
             CreateRequest = new WatchCreateRequest { Key = ByteString.CopyFromUtf8("a") },
         });
-        await client.PutAsync("a", new string('x', 1000), _patience.Token);
+        await client.PutAsync("a", new string('x', 1000), _timeout.Token);
         for (var pings = 0; pings < 9;)
         {
-            var (type, _, _, payload) = await raw.ReadAsync(_patience.Token);
+            var (type, _, _, payload) = await raw.ReadAsync(_timeout.Token);
             if (type == RawHttp2.Ping)
             {
-                await raw.SendAsync(RawHttp2.Frame(RawHttp2.Ping, 1, 0, payload), _patience.Token);
+                await raw.SendAsync(RawHttp2.Frame(RawHttp2.Ping, 1, 0, payload), _timeout.Token);
                 pings++;
             }
         }
@@ -129,18 +129,18 @@ public sealed class LastStatusTests : IAsyncLifetime
     private async Task<RawHttp2> FullAsync(string path)
     {
         await using var client = VigilChannel.Connect(Host.Urls[0]);
-        var raw = await RawHttp2.ConnectAsync(new Uri(Host.Urls[0]), _patience.Token);
+        var raw = await RawHttp2.ConnectAsync(new Uri(Host.Urls[0]), _timeout.Token);
         IMessage request = path == Watch
             ? new WatchRequest
             {
                 CreateRequest = new WatchCreateRequest { Key = ByteString.CopyFromUtf8("a/1"), StartRevision = 2 },
             }
             : new LeaderRequest { Name = ByteString.CopyFromUtf8("a") };
-        await client.PutAsync("a/1", new string('x', ValueBytes), _patience.Token);
+        await client.PutAsync("a/1", new string('x', ValueBytes), _timeout.Token);
         await OpenAsync(raw, path, request);
         for (var read = 0; read < ushort.MaxValue;)
         {
-            var (type, _, _, payload) = await raw.ReadAsync(_patience.Token);
+            var (type, _, _, payload) = await raw.ReadAsync(_timeout.Token);
             read += type == RawHttp2.Data ? payload.Length : 0;
         }
 
@@ -156,7 +156,7 @@ public sealed class LastStatusTests : IAsyncLifetime
                 .. RawHttp2.Frame(RawHttp2.Headers, RawHttp2.EndHeaders, 1, RawHttp2.Block(path)),
                 .. RawHttp2.Frame(RawHttp2.Data, path == Watch ? (byte)0 : RawHttp2.EndStream, 1, body),
             ],
-            _patience.Token);
+            _timeout.Token);
     }
 
     /// <summary>Opens the window and returns the stream's trailers.</summary>
@@ -169,7 +169,7 @@ public sealed class LastStatusTests : IAsyncLifetime
                 .. RawHttp2.Frame(RawHttp2.WindowUpdate, 0, 0, more),
                 .. RawHttp2.Frame(RawHttp2.WindowUpdate, 0, 1, more),
             ],
-            _patience.Token);
-        return await raw.EndAsync(1, _patience.Token);
+            _timeout.Token);
+        return await raw.EndAsync(1, _timeout.Token);
     }
 }

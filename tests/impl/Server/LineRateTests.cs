@@ -10,7 +10,7 @@ public sealed class LineRateTests
     public void Lines_above_the_rate_are_dropped_and_counted_in_the_next_line()
     {
         var time = new FakeTimeProvider();
-        var rate = new LineRate(time, linesMax: 2, TimeSpan.FromSeconds(10));
+        var rate = new LineRate(time, maxLines: 2, TimeSpan.FromSeconds(10));
         Assert.Equal([0L, 0L, null, null, null], Take(5));
         time.Advance(TimeSpan.FromSeconds(9));
         Assert.Equal([null], Take(1));

@@ -19,7 +19,7 @@ namespace Vigil.Tests.Impl.Server;
 /// </summary>
 public sealed class MalformedTests : IDisposable
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-malformed-");
     private readonly LogLines _log = new();
 
@@ -46,7 +46,7 @@ public sealed class MalformedTests : IDisposable
     public void Dispose()
     {
         _log.Dispose();
-        _patience.Dispose();
+        _timeout.Dispose();
         _folder.Delete(recursive: true);
     }
 
@@ -67,13 +67,13 @@ public sealed class MalformedTests : IDisposable
     public async Task Malformed_headers_are_logged_at_debug_level_only()
     {
         await using var host = await StartAsync();
-        using var raw = await RawHttp2.ConnectAsync(new Uri(host.Urls[0]), _patience.Token);
-        await raw.SendAsync(RawHttp2.Frame(RawHttp2.Headers, RawHttp2.EndHeaders, 1, [0x80]), _patience.Token);
+        using var raw = await RawHttp2.ConnectAsync(new Uri(host.Urls[0]), _timeout.Token);
+        await raw.SendAsync(RawHttp2.Frame(RawHttp2.Headers, RawHttp2.EndHeaders, 1, [0x80]), _timeout.Token);
         await Assert.ThrowsAnyAsync<IOException>(async () =>
         {
             while (true)
             {
-                await raw.ReadAsync(_patience.Token);
+                await raw.ReadAsync(_timeout.Token);
             }
         });
         Assert.DoesNotContain(_log.Lines, IsLoud);
@@ -91,7 +91,7 @@ public sealed class MalformedTests : IDisposable
     public async Task An_exception_from_outside_the_services_is_logged_at_debug_level()
     {
         var pipe = new Pipe();
-        var reading = pipe.Reader.ReadAsync(_patience.Token).AsTask();
+        var reading = pipe.Reader.ReadAsync(_timeout.Token).AsTask();
         await pipe.Writer.CompleteAsync(new IOException());
         var theirs = await reading.ContinueWith(
             static read => read.Exception?.InnerException, TaskScheduler.Default);
@@ -164,10 +164,10 @@ public sealed class MalformedTests : IDisposable
     {
         await using var app = await StartPeersAsync();
         using var channel = Direct.Channel(app.Urls.Single());
-        using var send = new Peer.PeerClient(channel).Send(cancellationToken: _patience.Token);
+        using var send = new Peer.PeerClient(channel).Send(cancellationToken: _timeout.Token);
         var entry = new RaftEntry { Data = ByteString.CopyFrom(new byte[2 << 20]) };
         var message = new RaftMessage { Entries = { entry } };
-        await send.RequestStream.WriteAsync(new RaftBatch { Messages = { message, message } }, _patience.Token);
+        await send.RequestStream.WriteAsync(new RaftBatch { Messages = { message, message } }, _timeout.Token);
         var refusal = await Assert.ThrowsAsync<RpcException>(() => send.ResponseAsync);
         Assert.Equal("etcdserver: cluster ID mismatch", refusal.Status.Detail);
     }
@@ -188,14 +188,14 @@ public sealed class MalformedTests : IDisposable
 
     private async Task<string> SendAsync(string url, string path, byte[] body)
     {
-        using var raw = await RawHttp2.ConnectAsync(new Uri(url), _patience.Token);
+        using var raw = await RawHttp2.ConnectAsync(new Uri(url), _timeout.Token);
         await raw.SendAsync(
             [
                 .. RawHttp2.Frame(RawHttp2.Headers, RawHttp2.EndHeaders, 1, RawHttp2.Block(path)),
                 .. RawHttp2.Frame(RawHttp2.Data, RawHttp2.EndStream, 1, body),
             ],
-            _patience.Token);
-        return await raw.EndAsync(1, _patience.Token);
+            _timeout.Token);
+        return await raw.EndAsync(1, _timeout.Token);
     }
 
     /// <summary>Without the frameworks' own lines for each request.</summary>
@@ -209,7 +209,7 @@ public sealed class MalformedTests : IDisposable
                 logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
             },
         },
-        _patience.Token);
+        _timeout.Token);
 
     private async Task<WebApplication> StartPeersAsync()
     {
@@ -226,7 +226,7 @@ public sealed class MalformedTests : IDisposable
         builder.Services.AddVigil(options => options.DataDir = _folder.FullName);
         var app = builder.Build();
         app.MapVigil();
-        await app.StartAsync(_patience.Token);
+        await app.StartAsync(_timeout.Token);
         return app;
     }
 }

@@ -18,7 +18,7 @@ public sealed partial class MetricsTests : IAsyncLifetime
     /// <summary>Files with expressions over metrics.</summary>
     private static readonly string[] Readers = ["deploy/prometheus/alerts.yaml", ".ci/metrics"];
 
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-metrics-");
     private readonly HttpClient _http = Direct.Http();
     private readonly List<VigilHost> _hosts = [];
@@ -33,7 +33,7 @@ public sealed partial class MetricsTests : IAsyncLifetime
         }
 
         _http.Dispose();
-        _patience.Dispose();
+        _timeout.Dispose();
         _folder.Delete(recursive: true);
     }
 
@@ -51,7 +51,7 @@ public sealed partial class MetricsTests : IAsyncLifetime
         await StartTwoAsync();
         await using (var client = VigilChannel.Connect(_hosts[1].Urls[0]))
         {
-            await client.PutAsync("greeting", "hello", _patience.Token);
+            await client.PutAsync("greeting", "hello", _timeout.Token);
         }
 
         // Wait until the other member has answered a probe: then all metrics are present.
@@ -92,24 +92,24 @@ public sealed partial class MetricsTests : IAsyncLifetime
         var host = await StartAsync(new VigilServerOptions());
         await using (var client = VigilChannel.Connect(host.Urls[0]))
         {
-            await client.PutAsync("greeting", "hello", _patience.Token);
-            await client.PutAsync("greeting", "again", _patience.Token);
-            await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => client.PutAsync("", "hello", _patience.Token));
+            await client.PutAsync("greeting", "hello", _timeout.Token);
+            await client.PutAsync("greeting", "again", _timeout.Token);
+            await Assert.ThrowsAsync<Grpc.Core.RpcException>(() => client.PutAsync("", "hello", _timeout.Token));
         }
 
         foreach (var body in new[] { "{\"key\":\"YQ==\"}", "{}" })
         {
             using var json = new StringContent(body);
-            using var answer = await _http.PostAsync(new Uri($"{host.Urls[0]}/v3/kv/put"), json, _patience.Token);
+            using var answer = await _http.PostAsync(new Uri($"{host.Urls[0]}/v3/kv/put"), json, _timeout.Token);
         }
 
         // A client's cancellation is not a server error.
         using (var channel = Direct.Channel(host.Urls[0]))
-        using (var watch = new Api.Watch.WatchClient(channel).Watch(cancellationToken: _patience.Token))
+        using (var watch = new Api.Watch.WatchClient(channel).Watch(cancellationToken: _timeout.Token))
         {
             await watch.RequestStream.WriteAsync(
-                new Api.WatchRequest { CreateRequest = new Api.WatchCreateRequest() }, _patience.Token);
-            Assert.True(await watch.ResponseStream.MoveNext(_patience.Token));
+                new Api.WatchRequest { CreateRequest = new Api.WatchCreateRequest() }, _timeout.Token);
+            Assert.True(await watch.ResponseStream.MoveNext(_timeout.Token));
         }
 
         var page = await ReadAsync(host, page => page.Sum("grpc_server_handled_total", "etcdserverpb.Watch") > 0);
@@ -134,7 +134,7 @@ public sealed partial class MetricsTests : IAsyncLifetime
         meter.CreateObservableGauge("second", static () => 2L);
         for (var i = 0; i < 2; i++)
         {
-            Assert.Equal(2, new Scrape(await page.ReadAsync(_patience.Token)).Sum("second"));
+            Assert.Equal(2, new Scrape(await page.ReadAsync(_timeout.Token)).Sum("second"));
         }
 
         Assert.Single(log.Lines, line => line.Contains("metrics can't be read", StringComparison.Ordinal));
@@ -176,7 +176,7 @@ public sealed partial class MetricsTests : IAsyncLifetime
         var (one, other) = (await StartAsync(new VigilServerOptions()), await StartAsync(new VigilServerOptions()));
         await using (var client = VigilChannel.Connect(one.Urls[0]))
         {
-            await client.PutAsync("greeting", "hello", _patience.Token);
+            await client.PutAsync("greeting", "hello", _timeout.Token);
         }
 
         Assert.Equal(1, (await ReadAsync(one.Urls[0])).Sum("grpc_server_started_total"));
@@ -205,13 +205,13 @@ public sealed partial class MetricsTests : IAsyncLifetime
     private async Task<VigilHost> StartAsync(VigilServerOptions options)
     {
         var host = await VigilHost.StartAsync(
-            options with { ListenClientUrls = ["http://127.0.0.1:0"] }, _patience.Token);
+            options with { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
         _hosts.Add(host);
         return host;
     }
 
     private async Task<Scrape> ReadAsync(string url) =>
-        new(await _http.GetStringAsync(new Uri($"{url}/metrics"), _patience.Token));
+        new(await _http.GetStringAsync(new Uri($"{url}/metrics"), _timeout.Token));
 
     private async Task<Scrape> ReadAsync(VigilHost host, Func<Scrape, bool> isThere)
     {

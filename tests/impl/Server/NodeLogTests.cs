@@ -14,14 +14,14 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>What a durable member logs.</summary>
 public sealed class NodeLogTests : IDisposable
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-log-");
     private readonly LogLines _log = new();
 
     public void Dispose()
     {
         _log.Dispose();
-        _patience.Dispose();
+        _timeout.Dispose();
         _folder.Delete(recursive: true);
     }
 
@@ -66,11 +66,11 @@ public sealed class NodeLogTests : IDisposable
                 Logging = _log.To,
                 Observing = new ObservingOptions { SlowApply = TimeSpan.Zero, SlowCall = TimeSpan.Zero },
             },
-            _patience.Token))
+            _timeout.Token))
         {
             await using var client = VigilChannel.Connect(host.Urls[0]);
-            var revision = (await client.PutAsync("a-key", "a-value", _patience.Token)).Header.Revision;
-            await client.CompactAsync(revision, _patience.Token);
+            var revision = (await client.PutAsync("a-key", "a-value", _timeout.Token)).Header.Revision;
+            await client.CompactAsync(revision, _timeout.Token);
             using var channel = Direct.Channel(host.Urls[0]);
             var maintenance = new Maintenance.MaintenanceClient(channel);
             foreach (var action in new[]
@@ -80,7 +80,7 @@ public sealed class NodeLogTests : IDisposable
             {
                 await maintenance.AlarmAsync(
                     new AlarmRequest { Action = action, Alarm = AlarmType.Nospace, MemberID = 0xa1 },
-                    cancellationToken: _patience.Token);
+                    cancellationToken: _timeout.Token);
             }
         }
 

@@ -56,7 +56,7 @@ public sealed class OpenFilesTests
 
     [Fact]
     public void This_process_has_a_limit_on_systems_with_descriptors() =>
-        Assert.Equal(OperatingSystem.IsWindows(), OpenFiles.ReadMax() is null);
+        Assert.Equal(OperatingSystem.IsWindows(), OpenFiles.MaxRead() is null);
 
     private OpenFiles Create(long? max) => new(
         max, _time, LoggerFactory.Create(logging => logging.AddProvider(_log)).CreateLogger<OpenFiles>());

@@ -15,7 +15,7 @@ public sealed class PagesTests : IAsyncLifetime
     private const string AllReady =
         "[+]data_corruption ok\n[+]serializable_read ok\n[+]linearizable_read ok\n[+]non_learner ok\nok\n";
 
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-pages-");
     private readonly HttpClient _http = Direct.Http();
     private VigilHost? _host;
@@ -32,7 +32,7 @@ public sealed class PagesTests : IAsyncLifetime
         }
 
         _http.Dispose();
-        _patience.Dispose();
+        _timeout.Dispose();
         _folder.Delete(recursive: true);
     }
 
@@ -43,7 +43,7 @@ public sealed class PagesTests : IAsyncLifetime
     {
         await StartAsync(new VigilServerOptions { Http = new HttpOptions { HasJsonGateway = isServed } });
         using var request = new StringContent("{\"key\":\"YQ==\"}");
-        using var range = await _http.PostAsync(new Uri($"{Url}/v3/kv/range"), request, _patience.Token);
+        using var range = await _http.PostAsync(new Uri($"{Url}/v3/kv/range"), request, _timeout.Token);
         Assert.Equal(answer, range.StatusCode);
         Assert.Equal((HttpStatusCode.OK, "ok\n"), await GetAsync("/livez"));
     }
@@ -64,9 +64,9 @@ public sealed class PagesTests : IAsyncLifetime
     {
         await StartAsync(new VigilServerOptions { EtcdVersion = "3.6.1" });
         Assert.Equal((HttpStatusCode.OK, body), await GetAsync(page));
-        using var head = await _http.SendAsync(new HttpRequestMessage(HttpMethod.Head, Url + page), _patience.Token);
+        using var head = await _http.SendAsync(new HttpRequestMessage(HttpMethod.Head, Url + page), _timeout.Token);
         Assert.Equal((HttpStatusCode.OK, body.Length), (head.StatusCode, (int?)head.Content.Headers.ContentLength));
-        using var post = await _http.PostAsync(new Uri(Url + page), content: null, _patience.Token);
+        using var post = await _http.PostAsync(new Uri(Url + page), content: null, _timeout.Token);
         Assert.Equal(HttpStatusCode.MethodNotAllowed, post.StatusCode);
     }
 
@@ -98,7 +98,7 @@ public sealed class PagesTests : IAsyncLifetime
         var maintenance = new Maintenance.MaintenanceClient(channel);
         await maintenance.AlarmAsync(
             new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = alarm, MemberID = 1 },
-            cancellationToken: _patience.Token);
+            cancellationToken: _timeout.Token);
         var (status, body) = await GetAsync(page);
         Assert.Equal(reason is null ? HttpStatusCode.OK : HttpStatusCode.ServiceUnavailable, status);
         Assert.Equal(reason ?? body, body);
@@ -135,11 +135,11 @@ public sealed class PagesTests : IAsyncLifetime
         var metrics = $"http://127.0.0.1:{Ports.Next()}";
         await StartAsync(new VigilServerOptions { Http = new HttpOptions { ListenMetricsUrls = [metrics] } });
         Assert.StartsWith(
-            "# HELP etcd_", await _http.GetStringAsync(new Uri($"{metrics}/metrics"), _patience.Token),
+            "# HELP etcd_", await _http.GetStringAsync(new Uri($"{metrics}/metrics"), _timeout.Token),
             StringComparison.Ordinal);
-        Assert.Equal(AllReady, await _http.GetStringAsync(new Uri($"{metrics}/readyz?verbose"), _patience.Token));
+        Assert.Equal(AllReady, await _http.GetStringAsync(new Uri($"{metrics}/readyz?verbose"), _timeout.Token));
         using var call = await _http.PostAsync(
-            new Uri($"{metrics}/etcdserverpb.KV/Range"), new ByteArrayContent([]), _patience.Token);
+            new Uri($"{metrics}/etcdserverpb.KV/Range"), new ByteArrayContent([]), _timeout.Token);
         Assert.Equal(HttpStatusCode.NotFound, call.StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await GetAsync("/metrics")).Status);
     }
@@ -149,10 +149,10 @@ public sealed class PagesTests : IAsyncLifetime
     {
         var http = $"http://127.0.0.1:{Ports.Next()}";
         await StartAsync(new VigilServerOptions { Http = new HttpOptions { ListenClientHttpUrls = [http] } });
-        Assert.Equal("ok\n", await _http.GetStringAsync(new Uri($"{http}/readyz"), _patience.Token));
+        Assert.Equal("ok\n", await _http.GetStringAsync(new Uri($"{http}/readyz"), _timeout.Token));
         Assert.Equal(HttpStatusCode.NotFound, (await GetAsync("/readyz")).Status);
         await using var client = VigilChannel.Connect(Url);
-        await client.PutAsync("greeting", "hello", _patience.Token);
+        await client.PutAsync("greeting", "hello", _timeout.Token);
     }
 
     [Theory]
@@ -178,7 +178,7 @@ public sealed class PagesTests : IAsyncLifetime
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, $"{(hasOwnPlace ? http : Url)}/health");
             request.Headers.Host = host;
-            using var answer = await _http.SendAsync(request, _patience.Token);
+            using var answer = await _http.SendAsync(request, _timeout.Token);
             Assert.Equal(status, answer.StatusCode);
         }
     }
@@ -191,13 +191,13 @@ public sealed class PagesTests : IAsyncLifetime
         for (var i = 0; i < 2; i++)
         {
             await using var host = await VigilHost.StartAsync(
-                new VigilServerOptions { ListenClientUrls = [$"unix://{path}"] }, _patience.Token);
+                new VigilServerOptions { ListenClientUrls = [$"unix://{path}"] }, _timeout.Token);
             await using var client = VigilChannel.Connect($"unix://{path}");
-            await client.PutAsync("greeting", "hello", _patience.Token);
+            await client.PutAsync("greeting", "hello", _timeout.Token);
             var refusal = await Assert.ThrowsAsync<ListenException>(() => VigilHost.StartAsync(
-                new VigilServerOptions { ListenClientUrls = [$"unix://{path}"] }, _patience.Token));
+                new VigilServerOptions { ListenClientUrls = [$"unix://{path}"] }, _timeout.Token));
             Assert.Contains("another server listens there, or the file", refusal.Message, StringComparison.Ordinal);
-            await client.PutAsync("greeting", "hello", _patience.Token);
+            await client.PutAsync("greeting", "hello", _timeout.Token);
             await host.DisposeAsync();
             using var left = new System.Net.Sockets.Socket(
                 System.Net.Sockets.AddressFamily.Unix, System.Net.Sockets.SocketType.Stream, default);
@@ -217,15 +217,15 @@ public sealed class PagesTests : IAsyncLifetime
         using var http = Direct.Http(RawHttp2.AnyCertificate);
         http.DefaultRequestVersion = new Version(version);
         http.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
-        Assert.Equal(AllReady, await http.GetStringAsync(new Uri($"{server.Url}/readyz?verbose"), _patience.Token));
+        Assert.Equal(AllReady, await http.GetStringAsync(new Uri($"{server.Url}/readyz?verbose"), _timeout.Token));
     }
 
     private async Task StartAsync(VigilServerOptions options) => _host = await VigilHost.StartAsync(
-        options with { ListenClientUrls = ["http://127.0.0.1:0"] }, _patience.Token);
+        options with { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
 
     private async Task<(HttpStatusCode Status, string Body)> GetAsync(string page)
     {
-        using var answer = await _http.GetAsync(new Uri(Url + page), _patience.Token);
-        return (answer.StatusCode, await answer.Content.ReadAsStringAsync(_patience.Token));
+        using var answer = await _http.GetAsync(new Uri(Url + page), _timeout.Token);
+        return (answer.StatusCode, await answer.Content.ReadAsStringAsync(_timeout.Token));
     }
 }

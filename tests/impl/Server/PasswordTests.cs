@@ -19,7 +19,7 @@ public sealed class PasswordTests : IAsyncLifetime
 
     private static readonly string[] Tried = ["", "old", "new", "secret"];
 
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private VigilHost? _host;
 
     public async Task InitializeAsync()
@@ -30,7 +30,7 @@ public sealed class PasswordTests : IAsyncLifetime
                 ListenClientUrls = ["http://127.0.0.1:0"],
                 Auth = new AuthOptions { BcryptCost = 4 },
             },
-            _patience.Token);
+            _timeout.Token);
         await CallAsync(auth => auth.UserAddAsync(new AuthUserAddRequest { Name = "root", Password = "r" }));
         await CallAsync(auth => auth.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = "root", Role = "root" }));
     }
@@ -42,7 +42,7 @@ public sealed class PasswordTests : IAsyncLifetime
             await _host.DisposeAsync();
         }
 
-        _patience.Dispose();
+        _timeout.Dispose();
     }
 
     [Theory]
@@ -95,7 +95,7 @@ public sealed class PasswordTests : IAsyncLifetime
     public async Task A_stored_hash_of_no_password_opens_nothing(string password, string stored)
     {
         var passwords = new Passwords(new Vigil.Seams.Hosting.OsEntropy(), 4, SynchronousPasswordWork.Instance);
-        Assert.False(await passwords.VerifyAsync(password, stored, _patience.Token));
+        Assert.False(await passwords.VerifyAsync(password, stored, _timeout.Token));
     }
 
     private async Task OpensOnlyWithAsync(string? password)

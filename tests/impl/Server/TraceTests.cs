@@ -15,7 +15,7 @@ public sealed class TraceTests : IAsyncLifetime
 {
     private const int Members = 3;
 
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-traces-");
     private readonly List<VigilHost> _hosts = [];
 
@@ -36,7 +36,7 @@ public sealed class TraceTests : IAsyncLifetime
                         InitialCluster = string.Join(',', peers.Select((peer, number) => $"m{number}={peer}")),
                     },
                 },
-                _patience.Token));
+                _timeout.Token));
         }
     }
 
@@ -47,7 +47,7 @@ public sealed class TraceTests : IAsyncLifetime
             await host.DisposeAsync();
         }
 
-        _patience.Dispose();
+        _timeout.Dispose();
         _folder.Delete(recursive: true);
     }
 
@@ -75,13 +75,13 @@ public sealed class TraceTests : IAsyncLifetime
         await new KV.KVClient(channel).PutAsync(
             new PutRequest { Key = ByteString.CopyFromUtf8("greeting"), Value = ByteString.CopyFromUtf8("hello") },
             new Metadata { { "traceparent", $"00-{parent.TraceId}-{parent.SpanId}-01" } },
-            cancellationToken: _patience.Token);
+            cancellationToken: _timeout.Token);
 
         // The last member may apply the entry after the client was answered.
         var seen = new List<Activity>();
         while (seen.Count < 2 + (2 * Members))
         {
-            seen.Add(await ended.Reader.ReadAsync(_patience.Token));
+            seen.Add(await ended.Reader.ReadAsync(_timeout.Token));
         }
 
         var call = Assert.Single(seen, activity => activity.OperationName == "etcdserverpb.KV/Put");

@@ -17,27 +17,27 @@ namespace Vigil.Tests.Impl.Server;
 public sealed class TxnOpsTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-txn-");
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
 
     public void Dispose()
     {
         _folder.Delete(recursive: true);
-        _patience.Dispose();
+        _timeout.Dispose();
     }
 
     [Fact]
     public async Task A_lower_operation_limit_does_not_affect_committed_transactions()
     {
-        await WithServerAsync(opsMax: 1000, async client =>
-            Assert.True((await client.TxnAsync(Puts(500), _patience.Token)).Succeeded));
-        await WithServerAsync(opsMax: 128, async client =>
+        await WithServerAsync(maxOps: 1000, async client =>
+            Assert.True((await client.TxnAsync(Puts(500), _timeout.Token)).Succeeded));
+        await WithServerAsync(maxOps: 128, async client =>
         {
-            Assert.Equal(500, (await client.GetAsync(KeySelector.All, _patience.Token)).Count);
-            var refusal = await Assert.ThrowsAsync<RpcException>(() => client.TxnAsync(Puts(129), _patience.Token));
+            Assert.Equal(500, (await client.GetAsync(KeySelector.All, _timeout.Token)).Count);
+            var refusal = await Assert.ThrowsAsync<RpcException>(() => client.TxnAsync(Puts(129), _timeout.Token));
             Assert.True(EtcdErrors.TooManyOps.Is(refusal));
         });
-        await WithServerAsync(opsMax: 1000, async client =>
-            Assert.Equal(2, (await client.GetAsync(KeySelector.All, _patience.Token)).Header.Revision));
+        await WithServerAsync(maxOps: 1000, async client =>
+            Assert.Equal(2, (await client.GetAsync(KeySelector.All, _timeout.Token)).Header.Revision));
     }
 
     private static TxnRequest Puts(int count) => new()
@@ -51,16 +51,16 @@ public sealed class TxnOpsTests : IDisposable
         },
     };
 
-    private async Task WithServerAsync(int opsMax, Func<VigilClient, Task> work)
+    private async Task WithServerAsync(int maxOps, Func<VigilClient, Task> work)
     {
         var options = new VigilServerOptions
         {
             DataDir = Path.Combine(_folder.FullName, "data"),
             ListenClientUrls = ["http://127.0.0.1:0"],
             Cluster = new ClusterOptions { ListenPeerUrls = [$"http://127.0.0.1:{Ports.Next()}"] },
-            Store = new StoreOptions { TxnOpsMax = opsMax },
+            Store = new StoreOptions { TxnOpsMax = maxOps },
         };
-        await using var host = await VigilHost.StartAsync(options, _patience.Token);
+        await using var host = await VigilHost.StartAsync(options, _timeout.Token);
         await using var client = VigilChannel.Connect(host.Urls[0]);
         await work(client);
     }

@@ -12,7 +12,7 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>A complete server, called the way other clients call it.</summary>
 public sealed class WireTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private readonly LogLines _log = new();
     private VigilHost? _host;
     private GrpcChannel? _channel;
@@ -24,7 +24,7 @@ public sealed class WireTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         var options = new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"], Logging = _log.To };
-        _host = await VigilHost.StartAsync(options, _patience.Token);
+        _host = await VigilHost.StartAsync(options, _timeout.Token);
         _channel = Direct.Channel(_host.Urls[0]);
     }
 
@@ -32,7 +32,7 @@ public sealed class WireTests : IAsyncLifetime
     {
         _channel?.Dispose();
         await Host.DisposeAsync();
-        _patience.Dispose();
+        _timeout.Dispose();
         _log.Dispose();
     }
 
@@ -48,16 +48,16 @@ public sealed class WireTests : IAsyncLifetime
         var message = new RangeRequest { Key = ByteString.CopyFromUtf8("a") }.ToByteArray();
         foreach (var isDressed in new[] { false, true })
         {
-            using var raw = await RawHttp2.ConnectAsync(new Uri(Host.Urls[0]), _patience.Token);
+            using var raw = await RawHttp2.ConnectAsync(new Uri(Host.Urls[0]), _timeout.Token);
             const string Path = "/etcdserverpb.KV/Range";
             Assert.Matches(
-                "grpc-status.0", await raw.CallAsync(1, Path, authority, message, isDressed, _patience.Token));
+                "grpc-status.0", await raw.CallAsync(1, Path, authority, message, isDressed, _timeout.Token));
 
             // The same authority again, now by its index in the dynamic table. The response refers to its table, too: a
             // new second adds a date in front of "grpc-status: 0".
             Assert.Matches(
                 "^[\u00be\u00bf]$",
-                await raw.CallAsync(3, Path, authority: null, message, isDressed, _patience.Token));
+                await raw.CallAsync(3, Path, authority: null, message, isDressed, _timeout.Token));
         }
     }
 
@@ -90,10 +90,10 @@ public sealed class WireTests : IAsyncLifetime
             () => health.CheckAsync(new HealthCheckRequest { Service = "nobody" }).ResponseAsync);
         Assert.Equal(StatusCode.NotFound, refusal.StatusCode);
         using var watch = health.Watch(all);
-        Assert.True(await watch.ResponseStream.MoveNext(_patience.Token));
+        Assert.True(await watch.ResponseStream.MoveNext(_timeout.Token));
         Assert.Equal(HealthCheckResponse.Types.ServingStatus.Serving, watch.ResponseStream.Current.Status);
         await Host.DisposeAsync();
-        var end = await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(_patience.Token));
+        var end = await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(_timeout.Token));
         Assert.Equal(EtcdErrors.Stopped.Message, end.Status.Detail);
     }
 
@@ -110,8 +110,8 @@ public sealed class WireTests : IAsyncLifetime
     public async Task A_malformed_message_is_a_client_error_and_is_not_logged(
         string path, string message)
     {
-        using var raw = await RawHttp2.ConnectAsync(new Uri(Host.Urls[0]), _patience.Token);
-        var end = await raw.CallAsync(1, path, "x", Convert.FromHexString(message), false, _patience.Token);
+        using var raw = await RawHttp2.ConnectAsync(new Uri(Host.Urls[0]), _timeout.Token);
+        var end = await raw.CallAsync(1, path, "x", Convert.FromHexString(message), false, _timeout.Token);
         Assert.Matches("grpc-status.3", end);
         Assert.Contains("is not a valid", end, StringComparison.Ordinal);
         Assert.DoesNotContain(_log.Lines, line => line.Contains("Grpc", StringComparison.Ordinal));

@@ -15,15 +15,15 @@ internal static class OnDisk
     public static readonly StorageIdentity Identity = new(0xC1, 0xA1);
     public static readonly StorageOptions Small = new() { SegmentBytes = 2048 };
 
-    /// <summary>Runs the code until it ends or the process is killed after <paramref name="stepsMax"/> steps.</summary>
+    /// <summary>Runs the code until it ends or the process is killed after <paramref name="maxSteps"/> steps.</summary>
     /// <returns>The exception that it threw; null if none.</returns>
-    public static Exception? Try(DiskImage image, Func<IDisk, Task> body, int stepsMax = int.MaxValue)
+    public static Exception? Try(DiskImage image, Func<IDisk, Task> body, int maxSteps = int.MaxValue)
     {
         var scheduler = new Scheduler(new ChoiceStream(new ReplayChooser([], isStrict: false)));
         var process = scheduler.NewProcess("member");
         Exception? failure = null;
         process.OnFailure = (_, thrown) => failure = thrown;
-        scheduler.Run(process.Spawn("main", () => body(new SimDisk(process, image))), stepsMax);
+        scheduler.Run(process.Spawn("main", () => body(new SimDisk(process, image))), maxSteps);
         process.Kill();
         return failure;
     }

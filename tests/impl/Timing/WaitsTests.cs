@@ -11,9 +11,9 @@ public sealed class WaitsTests : IDisposable
     private static readonly double[] Parts = [24, 24, 24, 24, 4];
 
     private readonly ManualClock _clock = new();
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(30));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(30));
 
-    public void Dispose() => _patience.Dispose();
+    public void Dispose() => _timeout.Dispose();
 
     [Fact]
     public async Task A_wait_beyond_the_maximum_timer_duration_uses_several_timers()
@@ -22,10 +22,10 @@ public sealed class WaitsTests : IDisposable
         foreach (var part in Parts)
         {
             Assert.False(wait.IsCompleted);
-            Assert.Equal(TimeSpan.FromDays(part), await _clock.FireAsync(_patience.Token));
+            Assert.Equal(TimeSpan.FromDays(part), await _clock.FireAsync(_timeout.Token));
         }
 
-        await wait.WaitAsync(_patience.Token);
+        await wait.WaitAsync(_timeout.Token);
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class WaitsTests : IDisposable
         foreach (var part in Parts)
         {
             Assert.False(late.IsCancellationRequested);
-            Assert.Equal(TimeSpan.FromDays(part), await _clock.FireAsync(_patience.Token));
+            Assert.Equal(TimeSpan.FromDays(part), await _clock.FireAsync(_timeout.Token));
         }
 
         Assert.True(late.IsCancellationRequested);
@@ -47,15 +47,15 @@ public sealed class WaitsTests : IDisposable
         using var stop = new CancellationTokenSource();
         var wait = LongTimers.DelayAsync(TimeSpan.MaxValue, _clock, stop.Token);
         await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => wait.WaitAsync(_patience.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => wait.WaitAsync(_timeout.Token));
     }
 
     [Fact]
     public async Task A_short_wait_uses_one_timer()
     {
         var wait = LongTimers.DelayAsync(TimeSpan.FromSeconds(7), _clock, CancellationToken.None);
-        Assert.Equal(TimeSpan.FromSeconds(7), await _clock.FireAsync(_patience.Token));
-        await wait.WaitAsync(_patience.Token);
+        Assert.Equal(TimeSpan.FromSeconds(7), await _clock.FireAsync(_timeout.Token));
+        await wait.WaitAsync(_timeout.Token);
     }
 
     [Theory]

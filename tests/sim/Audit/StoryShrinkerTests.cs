@@ -31,7 +31,7 @@ public sealed class StoryShrinkerTests
         var shrinker = new StoryShrinker(
             story => Task.FromResult(Has<CompactStep>(story) && Has<WatchStep>(story)
                 && story.Faults.Any(fault => fault.Kind == AuditFaultKind.Kill)),
-            new StoryShrinkerOptions { RunsMax = 10_000 });
+            new StoryShrinkerOptions { MaxRuns = 10_000 });
         var smallest = await shrinker.ShrinkAsync(Large);
         Assert.Equal(3, smallest.Size);
         Assert.Equal(1, smallest.Members);
@@ -70,7 +70,7 @@ public sealed class StoryShrinkerTests
     {
         var run = 0;
         var shrinker = new StoryShrinker(
-            _ => Task.FromResult(run++ % 2 == 0), new StoryShrinkerOptions { RunsMax = 10_000, Tries = 3, Needed = 3 });
+            _ => Task.FromResult(run++ % 2 == 0), new StoryShrinkerOptions { MaxRuns = 10_000, Tries = 3, Needed = 3 });
         Assert.Same(Large, await shrinker.ShrinkAsync(Large));
     }
 
@@ -78,7 +78,7 @@ public sealed class StoryShrinkerTests
     public async Task Shrinking_stops_when_its_runs_are_used_up()
     {
         var shrinker = new StoryShrinker(
-            _ => Task.FromResult(true), new StoryShrinkerOptions { RunsMax = 6, Tries = 2, Needed = 2 });
+            _ => Task.FromResult(true), new StoryShrinkerOptions { MaxRuns = 6, Tries = 2, Needed = 2 });
         await shrinker.ShrinkAsync(Large);
         Assert.InRange(shrinker.Runs, 6, 7);
     }

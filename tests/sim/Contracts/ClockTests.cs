@@ -11,7 +11,7 @@ public sealed class ClockTests
     /// <remarks>
     /// .NET's timers count in ticks of the system, which are 4 ms on most Linux kernels, 16 ms on Windows.
     /// </remarks>
-    private static readonly TimeSpan TickMax = TimeSpan.FromMilliseconds(16);
+    private static readonly TimeSpan MaxTick = TimeSpan.FromMilliseconds(16);
 
     [Theory]
     [BothSides]
@@ -37,7 +37,7 @@ public sealed class ClockTests
             var due = TimeSpan.FromMilliseconds(tenths / 10.0);
             var begin = machine.Clock.GetTimestamp();
             await Task.Delay(due, machine.Clock);
-            Assert.True(machine.Clock.GetElapsedTime(begin) > due - TickMax);
+            Assert.True(machine.Clock.GetElapsedTime(begin) > due - MaxTick);
         }
     });
 

@@ -11,7 +11,7 @@ namespace Vigil.Tests.Sim.Control;
 public sealed class ExhaustTests
 {
     private const string Programs = "Vigil.Fixtures.Threads";
-    private const int ExecutionsMax = 3000;
+    private const int MaxExecutions = 3000;
 
     /// <summary>
     /// One-time work of the runtime, such as initializing a static field, may touch anything, so an execution that
@@ -19,7 +19,7 @@ public sealed class ExhaustTests
     /// </summary>
     private const int FirstTimes = 2;
 
-    private static readonly ScheduleOptions Options = new() { Executions = ExecutionsMax };
+    private static readonly ScheduleOptions Options = new() { Executions = MaxExecutions };
 
     private static readonly Lazy<Task<ControlledTests>> Small = TestAssembly.Open(Programs);
 
@@ -58,8 +58,8 @@ public sealed class ExhaustTests
     {
         var programs = await Small.Value;
         var name = $"{Programs}.SmallPrograms.{program}";
-        var all = await programs.CountAsync(name, reduces: false, ExecutionsMax);
-        var some = await programs.CountAsync(name, reduces: true, ExecutionsMax);
+        var all = await programs.CountAsync(name, reduces: false, MaxExecutions);
+        var some = await programs.CountAsync(name, reduces: true, MaxExecutions);
         Assert.True(all.IsComplete && some.IsComplete);
         Assert.Equal(ends, all.Ends.Count);
         Assert.Equal(all.Ends, some.Ends);

@@ -11,7 +11,7 @@ namespace Vigil.Tests.Sim.Control;
 [Trait("Category", "Slow")]
 public sealed class UnchangedTests
 {
-    private const int ExecutionsMax = 1000;
+    private const int MaxExecutions = 1000;
 
     /// <summary>The samples' own output folder, with the package versions that they were built with.</summary>
     private static readonly string Assembly = TestAssembly.PathOf("Vigil.Samples.Unchanged");
@@ -26,7 +26,7 @@ public sealed class UnchangedTests
     [InlineData("CouponsTests.No_two_coupons_are_the_same", "Assert.NotEqual() Failure")]
     public async Task A_bug_is_found_and_replays_in_a_fresh_process(string test, string message)
     {
-        var result = await (await Samples.Value).SearchAsync(NameOf(test, isFixed: false), ExecutionsMax);
+        var result = await (await Samples.Value).SearchAsync(NameOf(test, isFixed: false), MaxExecutions);
         Assert.NotNull(result.Failure);
         Assert.Contains(message, result.Failure.Message, StringComparison.Ordinal);
         Assert.Null(result.Failure.Doubt);
@@ -40,9 +40,9 @@ public sealed class UnchangedTests
     [InlineData("CouponsTests.No_two_coupons_are_the_same")]
     public async Task The_fixed_version_of_each_sample_passes(string test)
     {
-        var result = await (await Samples.Value).SearchAsync(NameOf(test, isFixed: true), ExecutionsMax);
+        var result = await (await Samples.Value).SearchAsync(NameOf(test, isFixed: true), MaxExecutions);
         Assert.Null(result.Failure?.Text);
-        Assert.Equal(ExecutionsMax, result.Executions);
+        Assert.Equal(MaxExecutions, result.Executions);
     }
 
     [Fact]
@@ -50,12 +50,12 @@ public sealed class UnchangedTests
     {
         var samples = await Samples.Value;
         var test = NameOf("StockTests.The_last_item_is_sold_once", isFixed: false);
-        Assert.Null((await samples.SearchAsync(test, ExecutionsMax)).Failure?.Text);
-        var found = await samples.SearchAsync(test, ExecutionsMax, switchesAtLocks: true);
+        Assert.Null((await samples.SearchAsync(test, MaxExecutions)).Failure?.Text);
+        var found = await samples.SearchAsync(test, MaxExecutions, switchesAtLocks: true);
         Assert.NotNull(found.Failure);
         Assert.Null(found.Failure.Doubt);
         test = NameOf("StockTests.The_last_item_is_sold_once", isFixed: true);
-        Assert.Null((await samples.SearchAsync(test, ExecutionsMax, switchesAtLocks: true)).Failure?.Text);
+        Assert.Null((await samples.SearchAsync(test, MaxExecutions, switchesAtLocks: true)).Failure?.Text);
     }
 
     [Fact]
@@ -63,13 +63,13 @@ public sealed class UnchangedTests
     {
         var samples = await Samples.Value;
         var test = NameOf("PaymentsTests.No_payment_is_charged_twice", isFixed: false);
-        Assert.Null((await samples.SearchAsync(test, ExecutionsMax)).Failure?.Text);
-        var found = await samples.SearchAsync(test, ExecutionsMax, faults: Vigil.Sim.Control.Faults.Http);
+        Assert.Null((await samples.SearchAsync(test, MaxExecutions)).Failure?.Text);
+        var found = await samples.SearchAsync(test, MaxExecutions, faults: Vigil.Sim.Control.Faults.Http);
         Assert.Contains("Assert.Equal() Failure", found.Failure?.Message, StringComparison.Ordinal);
         Assert.Contains("FAULT the response to PUT /payments/", found.Failure?.Text, StringComparison.Ordinal);
         Assert.Null(found.Failure?.Doubt);
         test = NameOf("PaymentsTests.No_payment_is_charged_twice", isFixed: true);
-        var searched = await samples.SearchAsync(test, ExecutionsMax, faults: Vigil.Sim.Control.Faults.Http);
+        var searched = await samples.SearchAsync(test, MaxExecutions, faults: Vigil.Sim.Control.Faults.Http);
         Assert.Null(searched.Failure?.Text);
     }
 
@@ -83,10 +83,10 @@ public sealed class UnchangedTests
     public async Task A_data_race_is_reported_with_both_locations(string test, string race)
     {
         var samples = await Samples.Value;
-        var found = await samples.SearchAsync(NameOf(test, isFixed: false), ExecutionsMax, findsRaces: true);
+        var found = await samples.SearchAsync(NameOf(test, isFixed: false), MaxExecutions, findsRaces: true);
         Assert.Contains(race, found.Races);
         Assert.Null(found.Failure?.Doubt);
-        var withoutBug = await samples.SearchAsync(NameOf(test, isFixed: true), ExecutionsMax, findsRaces: true);
+        var withoutBug = await samples.SearchAsync(NameOf(test, isFixed: true), MaxExecutions, findsRaces: true);
         Assert.Empty(withoutBug.Races);
         Assert.Null(withoutBug.Failure?.Text);
     }
@@ -109,8 +109,8 @@ public sealed class UnchangedTests
     {
         var samples = await Samples.Value;
         var test = NameOf("VisitsTests.Every_visit_is_counted", isFixed: false);
-        Assert.Null((await samples.SearchAsync(test, ExecutionsMax)).Failure?.Text);
-        Assert.NotNull((await samples.SearchAsync(test, ExecutionsMax, findsRaces: true)).Failure);
+        Assert.Null((await samples.SearchAsync(test, MaxExecutions)).Failure?.Text);
+        Assert.NotNull((await samples.SearchAsync(test, MaxExecutions, findsRaces: true)).Failure);
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class UnchangedTests
     public async Task A_failure_can_be_replayed_and_explained_from_its_schedule_file()
     {
         var test = NameOf("CouponsTests.No_two_coupons_are_the_same", isFixed: false);
-        var found = await (await Samples.Value).SearchAsync(test, ExecutionsMax);
+        var found = await (await Samples.Value).SearchAsync(test, MaxExecutions);
         using var file = TemporaryFile.With(found.Failure?.Schedule ?? "", ".schedule.json");
         var (exitCode, output, _) = SimProcessRun.Run("replay", file.Path);
         Assert.Equal(1, exitCode);

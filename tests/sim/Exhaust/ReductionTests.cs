@@ -32,7 +32,7 @@ public sealed class ReductionTests
     private static ExhaustResult Search(string name, bool reduces)
     {
         var program = ProgramList.All.First(entry => entry.Name == name).Program;
-        return Exhaustion.Run(Run, executionsMax: 400_000, reduces: reduces);
+        return Exhaustion.Run(Run, maxExecutions: 400_000, reduces: reduces);
 
         (ulong Class, string? Failure) Run(ChoiceStream choices)
         {

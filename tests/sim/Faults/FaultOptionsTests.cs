@@ -19,7 +19,7 @@ public sealed class FaultOptionsTests
     [MemberData(nameof(Kinds))]
     public void Only_the_kinds_that_are_allowed_are_drawn(FaultKind kind)
     {
-        var scope = new WorkloadScope { Faults = new FaultOptions { Kinds = [kind], DriftMax = 0 } };
+        var scope = new WorkloadScope { Faults = new FaultOptions { Kinds = [kind], MaxDrift = 0 } };
         var drawn = 0;
         for (var seed = 0UL; seed < 50; seed++)
         {

@@ -75,7 +75,7 @@ public sealed class FrozenDiskTests(ITestOutputHelper output)
             KnowsOneMember = true,
             ThinksMs = 200,
             RestsMs = 200,
-            PatienceMs = 1_000,
+            RequestTimeoutMs = 1_000,
             RequiresLeader = true,
         };
         return new Workload(world, [.. clients], faults);

@@ -104,7 +104,7 @@ public sealed partial class MergeLaws
             merge.Add(SweepFile.Read(SweepFile.Write(part)));
         }
 
-        Assert.True(merge.Answer.BrokenCount > SweepTotals.FailuresMax);
+        Assert.True(merge.Answer.BrokenCount > SweepTotals.MaxFailures);
         Assert.All(merge.Answer.Failures.CountBy(failure => failure.Law), law => Assert.InRange(law.Value, 1, 10));
         return Encoding.UTF8.GetString(SweepFile.WriteMerged(plan, merge.Answer));
     }

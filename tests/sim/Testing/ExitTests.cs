@@ -54,7 +54,7 @@ public sealed class ExitTests
         var source = new TaskCompletionSource();
         var gate = new SemaphoreSlim(0);
         var orders = Channel.CreateUnbounded<int>();
-        using var patience = new CancellationTokenSource();
+        using var timeout = new CancellationTokenSource();
         switch (exit)
         {
             case "Task.Run":
@@ -77,8 +77,8 @@ public sealed class ExitTests
                 _ = new CancellationTokenSource(TimeSpan.FromHours(1));
                 break;
             case "CancelAsync":
-                patience.Token.Register(static () => { });
-                _ = patience.CancelAsync();
+                timeout.Token.Register(static () => { });
+                _ = timeout.CancelAsync();
                 break;
             case "ContinueWith":
                 _ = Task.CompletedTask.ContinueWith(static _ => { }, TaskScheduler.Default);
@@ -91,7 +91,7 @@ public sealed class ExitTests
                 source.SetResult();
                 break;
             case "SemaphoreSlim":
-                _ = Waiting(async () => await gate.WaitAsync(patience.Token));
+                _ = Waiting(async () => await gate.WaitAsync(timeout.Token));
                 await process.Delay(TimeSpan.FromSeconds(1));
                 gate.Release();
                 break;

@@ -47,8 +47,8 @@ public sealed class FailureTests
         "client, main: TaskCanceledException",
         MessageOf(world => world.Start("client", async process =>
         {
-            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(1), process.Clock);
-            await Task.Delay(TimeSpan.FromHours(1), process.Clock, patience.Token);
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(1), process.Clock);
+            await Task.Delay(TimeSpan.FromHours(1), process.Clock, timeout.Token);
         }).Completion),
         StringComparison.Ordinal);
 

@@ -40,8 +40,8 @@ public sealed class OrdinaryCodeTests
         var reader = world.Start("reader", async process =>
         {
             using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(300), process.Clock);
-            using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1), process.Clock);
-            while (read.Length < 6 && await ticks.WaitForNextTickAsync(patience.Token))
+            using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1), process.Clock);
+            while (read.Length < 6 && await ticks.WaitForNextTickAsync(timeout.Token))
             {
                 while (channel.Reader.TryRead(out var name))
                 {
@@ -78,15 +78,15 @@ public sealed class OrdinaryCodeTests
 
     private static async Task InsteadAsync(MachineProcess process, SemaphoreSlim gate, Channel<int> orders)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1), process.Clock);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1), process.Clock);
         await gate.WaitAsync();
         var enter = EnterAsync();
         await Assert.ThrowsAsync<TimeoutException>(
-            () => enter.WaitAsync(TimeSpan.FromSeconds(1), process.Clock, patience.Token));
-        var again = enter.WaitAsync(TimeSpan.FromSeconds(9), process.Clock, patience.Token);
+            () => enter.WaitAsync(TimeSpan.FromSeconds(1), process.Clock, timeout.Token));
+        var again = enter.WaitAsync(TimeSpan.FromSeconds(9), process.Clock, timeout.Token);
         var reader = process.Spawn("reader", async () =>
         {
-            while (await orders.Reader.WaitToReadAsync(patience.Token))
+            while (await orders.Reader.WaitToReadAsync(timeout.Token))
             {
                 while (orders.Reader.TryRead(out var order))
                 {
@@ -105,7 +105,7 @@ public sealed class OrdinaryCodeTests
             left.Remove(await Task.WhenAny(left));
         }
 
-        patience.Cancel();
+        timeout.Cancel();
 
         async Task EnterAsync() => await gate.WaitAsync();
     }

@@ -75,7 +75,7 @@ public sealed class TestPageTests
             world.Check(false, "the end");
             return Task.CompletedTask;
         }));
-        Assert.Equal((PageData.MomentsMax, 5001 - PageData.MomentsMax), (page.Moments.Count, page.LeftOut));
+        Assert.Equal((PageData.MaxMoments, 5001 - PageData.MaxMoments), (page.Moments.Count, page.LeftOut));
         Assert.Equal([(5000, "note 5000"), (5001, "the end")], page.Story.TakeLast(2).Select(l => (l.Number, l.What)));
     }
 

@@ -42,12 +42,12 @@ public sealed class FeedbackTests
         var eager = new EagerWorkers();
         var places = eager.InOrder(
             Searches.Create(strategy),
-            4 * Profiled.DelayMax,
+            4 * Profiled.MaxDelay,
             static place => (ulong)place,
             static (place, _) => place,
             static _ => []);
-        Assert.Equal(Enumerable.Range(0, 4 * Profiled.DelayMax), places);
-        Assert.Equal(Profiled.DelayMax + 1, eager.OpenMost);
+        Assert.Equal(Enumerable.Range(0, 4 * Profiled.MaxDelay), places);
+        Assert.Equal(Profiled.MaxDelay + 1, eager.OpenMost);
     }
 
     [Fact]

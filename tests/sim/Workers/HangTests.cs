@@ -32,7 +32,7 @@ public sealed class HangTests
             released?.Wait();
             return Task.CompletedTask;
         });
-        Assert.True(scheduler.Run(end, stepsMax: 10));
+        Assert.True(scheduler.Run(end, maxSteps: 10));
         return place;
     }
 }

@@ -7,7 +7,7 @@ namespace Vigil.Tests.Sim.Workers;
 /// <summary>Several threads return the same results in the same order as one, and stop when the caller does.</summary>
 public sealed class WorkerTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     [Theory]
     [InlineData(1)]
@@ -30,7 +30,7 @@ public sealed class WorkerTests
             Assert.True(place >= 0, "The first result came only with the others.");
         }
 
-        int WaitUnlessFirst(int place) => place == 0 || isTaken.Wait(Patience) ? place : -1;
+        int WaitUnlessFirst(int place) => place == 0 || isTaken.Wait(Timeout) ? place : -1;
     }
 
     [Theory]
@@ -66,7 +66,7 @@ public sealed class WorkerTests
     public void Two_workers_run_concurrently()
     {
         using var meeting = new Barrier(2);
-        Assert.All(ThreadWorkers.Of(2).InOrder(2, _ => meeting.SignalAndWait(Patience)), Assert.True);
+        Assert.All(ThreadWorkers.Of(2).InOrder(2, _ => meeting.SignalAndWait(Timeout)), Assert.True);
     }
 
     [Theory]
@@ -90,7 +90,7 @@ public sealed class WorkerTests
         {
             if (place == 3 && count > 1)
             {
-                Assert.True(later.Wait(Patience));
+                Assert.True(later.Wait(Timeout));
             }
 
             if (place > 3)

@@ -9,8 +9,8 @@ namespace Vigil.Server.Hosting.Gateway;
 /// <summary>Binds gRPC services as calls that take and return JSON.</summary>
 /// <param name="watch">Observes the calls.</param>
 /// <param name="audit">Records changes in the audit log; null for none.</param>
-/// <param name="bytesMax">The maximum size of a request in its binary format.</param>
-internal sealed class HttpCalls(CallWatch watch, AuditInterceptor? audit, long bytesMax) : ServiceBinderBase
+/// <param name="maxBytes">The maximum size of a request in its binary format.</param>
+internal sealed class HttpCalls(CallWatch watch, AuditInterceptor? audit, long maxBytes) : ServiceBinderBase
 {
     private readonly Dictionary<string, RequestDelegate> _all = new(StringComparer.Ordinal);
 
@@ -127,5 +127,5 @@ internal sealed class HttpCalls(CallWatch watch, AuditInterceptor? audit, long b
 
     private JsonRequests RequestsOf<TRequest>(HttpContext http)
         where TRequest : class =>
-        new(http.Request.BodyReader, ((IMessage)Activator.CreateInstance<TRequest>()).Descriptor, bytesMax);
+        new(http.Request.BodyReader, ((IMessage)Activator.CreateInstance<TRequest>()).Descriptor, maxBytes);
 }

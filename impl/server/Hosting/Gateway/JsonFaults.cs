@@ -6,7 +6,7 @@ internal static class JsonFaults
     /// <summary>
     /// The maximum nesting depth, which bounds the stack of recursive parsers. Go's library allows 10,000.
     /// </summary>
-    public const int DepthMax = 64;
+    public const int MaxDepth = 64;
 
     private const string Digits = "0123456789";
     private const string Hex = "0123456789abcdefABCDEF";
@@ -27,7 +27,7 @@ internal static class JsonFaults
         {
             case null:
                 return null;
-            case '{' or '[' when depth == DepthMax:
+            case '{' or '[' when depth == MaxDepth:
                 return At(text, at, "exceeded max depth");
             case '{':
                 return Items(text, ref at, depth + 1, '}', "object key:value pair");

@@ -11,13 +11,13 @@ namespace Vigil.Server.Hosting.Gateway;
 /// <summary>Reads the consecutive JSON messages of a request. Not thread-safe.</summary>
 /// <param name="body">The request's body.</param>
 /// <param name="kind">The type of the messages.</param>
-/// <param name="bytesMax">The maximum size of a message in its binary format.</param>
-internal sealed class JsonRequests(PipeReader body, MessageDescriptor kind, long bytesMax)
+/// <param name="maxBytes">The maximum size of a message in its binary format.</param>
+internal sealed class JsonRequests(PipeReader body, MessageDescriptor kind, long maxBytes)
 {
     private static readonly JsonReaderOptions Several = new()
     {
         AllowMultipleValues = true,
-        MaxDepth = JsonFaults.DepthMax,
+        MaxDepth = JsonFaults.MaxDepth,
     };
 
     /// <summary>Reads the next message; null if there is none.</summary>
@@ -43,7 +43,7 @@ internal sealed class JsonRequests(PipeReader body, MessageDescriptor kind, long
                 }
 
                 // JSON (Base64) takes at most half as much space again as the binary format.
-                if (text.Length > 2 * bytesMax)
+                if (text.Length > 2 * maxBytes)
                 {
                     throw TooLarge(text.Length);
                 }
@@ -113,11 +113,11 @@ internal sealed class JsonRequests(PipeReader body, MessageDescriptor kind, long
         }
 
         var bytes = message.CalculateSize();
-        return bytes <= bytesMax ? message : throw TooLarge(bytes);
+        return bytes <= maxBytes ? message : throw TooLarge(bytes);
     }
 
     private static RpcException Invalid(string why) => new(new Status(StatusCode.InvalidArgument, why));
 
     private RpcException TooLarge(long bytes) => new(new Status(
-        StatusCode.ResourceExhausted, $"grpc: received message larger than max ({bytes} vs. {bytesMax})"));
+        StatusCode.ResourceExhausted, $"grpc: received message larger than max ({bytes} vs. {maxBytes})"));
 }

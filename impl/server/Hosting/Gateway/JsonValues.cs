@@ -15,7 +15,7 @@ namespace Vigil.Server.Hosting.Gateway;
 internal static class JsonValues
 {
     /// <summary>The number of characters that an error repeats of an invalid value.</summary>
-    private const int ShownMax = 100;
+    private const int MaxShown = 100;
 
     /// <summary>Parses a message.</summary>
     /// <param name="value">The JSON value.</param>
@@ -104,6 +104,6 @@ internal static class JsonValues
         var text = value.GetRawText();
         return new FormatException(
             $"proto: invalid value for {field.FieldType.ToString().ToLowerInvariant()} field {field.Name}: "
-            + (text.Length <= ShownMax ? text : $"{text[..ShownMax]}…"));
+            + (text.Length <= MaxShown ? text : $"{text[..MaxShown]}…"));
     }
 }

@@ -16,7 +16,7 @@ internal static class WebSocketCall
     private const string Bearer = "Bearer";
 
     /// <summary>The time that a client gets to confirm the end of the call.</summary>
-    private static readonly TimeSpan ClosePatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Accepts the WebSocket, and makes it the bodies of the request and its response.</summary>
     /// <param name="http">The request to upgrade.</param>
@@ -53,8 +53,8 @@ internal static class WebSocketCall
         finally
         {
             await requests.Reader.CompleteAsync();
-            using var patience = LongTimers.CancelAfter(ClosePatience, time);
-            await using var late = patience.Token.Register(closed.Cancel);
+            using var timeout = LongTimers.CancelAfter(CloseTimeout, time);
+            await using var late = timeout.Token.Register(closed.Cancel);
             await receiving;
         }
     }

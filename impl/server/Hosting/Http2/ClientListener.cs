@@ -19,19 +19,19 @@ internal static class ClientListener
     private static ReadOnlySpan<byte> Http2 => "PRI "u8;
 
     /// <summary>The time in which a client has to send its first bytes.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Adds the middleware in front of Kestrel's own HTTP/2.</summary>
     /// <param name="listen">The listener for clients.</param>
     /// <param name="http">Serves HTTP/1.1 clients.</param>
     /// <param name="time">The host's clock.</param>
-    /// <param name="pingPauseMin">The minimum time between a client's pings; zero for none.</param>
+    /// <param name="minPingPause">The minimum time between a client's pings; zero for none.</param>
     /// <param name="traffic">Counts the bytes of gRPC clients; null for no counting.</param>
     public static void Use(
         ListenOptions listen,
         Http1Listener http,
         TimeProvider time,
-        TimeSpan pingPauseMin = default,
+        TimeSpan minPingPause = default,
         ClientTraffic? traffic = null) =>
         listen.Use(next => async connection =>
         {
@@ -54,7 +54,7 @@ internal static class ClientListener
             }
 
             await BoundAsync(
-                connection, time, new PingRate(time, pingPauseMin), traffic, next,
+                connection, time, new PingRate(time, minPingPause), traffic, next,
                 static input => new RepairingReader(input));
         });
 
@@ -83,9 +83,9 @@ internal static class ClientListener
     /// <summary>Whether the client speaks HTTP/2; null if it disconnected or took too long.</summary>
     private static async Task<bool?> IsHttp2Async(ConnectionContext connection, TimeProvider time)
     {
-        using var patience = LongTimers.CancelAfter(Patience, time);
+        using var timeout = LongTimers.CancelAfter(Timeout, time);
         using var ending =
-            CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed, patience.Token);
+            CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed, timeout.Token);
         var input = connection.Transport.Input;
         try
         {

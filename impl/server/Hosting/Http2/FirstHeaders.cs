@@ -11,7 +11,7 @@ internal sealed class FirstHeaders
     /// The maximum size of an examined frame: that which Kestrel advertises, which is the minimum of RFC 9113.
     /// Kestrel refuses longer ones by their header, which must therefore be passed on without buffering the payload.
     /// </summary>
-    private const int FrameBytesMax = 16 * 1024;
+    private const int MaxFrameBytes = 16 * 1024;
 
     private const byte Headers = 1;
     private const byte Padded = 0x8;
@@ -45,7 +45,7 @@ internal sealed class FirstHeaders
         {
             var header = input.Slice(taken, FrameHeaders.Bytes).ToArray();
             var length = (header[0] << 16) | (header[1] << 8) | header[2];
-            if (length > FrameBytesMax)
+            if (length > MaxFrameBytes)
             {
                 ArePassed = true;
                 break;

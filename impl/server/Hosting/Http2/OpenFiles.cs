@@ -17,13 +17,13 @@ namespace Vigil.Server.Hosting.Http2;
 internal sealed class OpenFiles(long? max, TimeProvider time, ILogger<OpenFiles> logger)
 {
     /// <summary>The number of files that are kept for other purposes than connections, if the limit allows.</summary>
-    private const int ReserveMax = 256;
+    private const int MaxReserve = 256;
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
-    private readonly long _reserve = Math.Min(ReserveMax, (max ?? long.MaxValue) / 4);
-    private readonly LineRate _warnings = new(time, linesMax: 1, Window);
-    private readonly LineRate _refusals = new(time, linesMax: 1, Window);
+    private readonly long _reserve = Math.Min(MaxReserve, (max ?? long.MaxValue) / 4);
+    private readonly LineRate _warnings = new(time, maxLines: 1, Window);
+    private readonly LineRate _refusals = new(time, maxLines: 1, Window);
 
     /// <summary>
     /// The number of connections that each port gets in any case, so that a flood of clients does not cut off other
@@ -33,7 +33,7 @@ internal sealed class OpenFiles(long? max, TimeProvider time, ILogger<OpenFiles>
 
     /// <summary>Reads the limit of this process. .NET raises the soft limit to the hard one when it starts.</summary>
     /// <returns>Null if there is none.</returns>
-    public static long? ReadMax() =>
+    public static long? MaxRead() =>
         !OperatingSystem.IsWindows() && GetLimit(OperatingSystem.IsLinux() ? 7 : 8, out var limit) == 0
             && limit.Soft <= int.MaxValue
             ? (long)limit.Soft

@@ -8,10 +8,10 @@ namespace Vigil.Server.Hosting.Http2;
 /// client since the last one: clients also ping to measure the bandwidth of a connection that they read from.
 /// </remarks>
 /// <param name="time">The clock; only monotonic time matters.</param>
-/// <param name="pauseMin">The minimum time between two pings; zero for none.</param>
-internal sealed class PingRate(TimeProvider time, TimeSpan pauseMin)
+/// <param name="minPause">The minimum time between two pings; zero for none.</param>
+internal sealed class PingRate(TimeProvider time, TimeSpan minPause)
 {
-    private const int EarlyMax = 2;
+    private const int MaxEarly = 2;
 
     /// <summary>The size of the answer to a ping: a frame with eight bytes.</summary>
     private const int AnswerBytes = FrameHeaders.Bytes + 8;
@@ -25,10 +25,10 @@ internal sealed class PingRate(TimeProvider time, TimeSpan pauseMin)
     /// <returns>False if the client has exceeded the limit.</returns>
     public bool TryPing(long written)
     {
-        var isEarly = _last is { } last && time.GetElapsedTime(last) < pauseMin;
+        var isEarly = _last is { } last && time.GetElapsedTime(last) < minPause;
         var wasSilent = written - _written <= AnswerBytes;
         (_last, _written) = (time.GetTimestamp(), written);
         _early = !wasSilent ? 0 : isEarly ? _early + 1 : _early;
-        return _early <= EarlyMax;
+        return _early <= MaxEarly;
     }
 }

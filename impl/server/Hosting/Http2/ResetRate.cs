@@ -12,7 +12,7 @@ namespace Vigil.Server.Hosting.Http2;
 internal sealed class ResetRate(TimeProvider time)
 {
     /// <summary>The maximum number of resets of young streams in a window.</summary>
-    public const int ResetsMax = 1000;
+    public const int MaxResets = 1000;
 
     /// <summary>The reason for disconnecting a client that exceeds it, in ASCII.</summary>
     public const string Refusal = "vigil: too many streams were reset right after they were opened";
@@ -43,7 +43,7 @@ internal sealed class ResetRate(TimeProvider time)
     public bool TryReset(int stream)
     {
         Turn();
-        return stream <= _highestBefore || ++_resets <= ResetsMax;
+        return stream <= _highestBefore || ++_resets <= MaxResets;
     }
 
     /// <summary>Counts resets by the server that the client provoked.</summary>
@@ -52,7 +52,7 @@ internal sealed class ResetRate(TimeProvider time)
     {
         Turn();
         _resets = (int)Math.Min(int.MaxValue / 2, (long)_resets + count);
-        return _resets <= ResetsMax;
+        return _resets <= MaxResets;
     }
 
     private void Turn()

@@ -42,7 +42,7 @@ internal sealed class BoltFile
 
         // Only the first meta page tells where the second one is; without it, all page sizes are tried.
         var (from, to) = newest is null
-            ? (BoltMeta.PageSizeMin, BoltMeta.PageSizeMax)
+            ? (BoltMeta.MinPageSize, BoltMeta.MaxPageSize)
             : (newest.PageSize, newest.PageSize);
         for (var size = from; size <= to; size *= 2)
         {

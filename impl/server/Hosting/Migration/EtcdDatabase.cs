@@ -197,7 +197,7 @@ internal sealed class EtcdDatabase
         }
 
         var isKnown = id != 0 && id == Number(item with { Value = item.Key });
-        return isKnown && seconds is >= 1 and <= MvccStore.LeaseSecondsMax
+        return isKnown && seconds is >= 1 and <= MvccStore.MaxLeaseSeconds
             ? new LeaseInfo(id, seconds)
             : throw new FormatException("There can't be such a lease.");
     }

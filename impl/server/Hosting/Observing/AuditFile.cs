@@ -16,7 +16,7 @@ internal sealed class AuditFile(ObservingOptions options, Action<string> onUnrot
     private Stream? _file;
 
     /// <summary>The length at which the file is rotated.</summary>
-    private long _bytesMax = options.AuditLogBytesMax;
+    private long _maxBytes = options.AuditLogBytesMax;
 
     /// <summary>Opens the file, if it is not open.</summary>
     /// <exception cref="IOException">It can't be written.</exception>
@@ -29,7 +29,7 @@ internal sealed class AuditFile(ObservingOptions options, Action<string> onUnrot
     public void Write(ReadOnlySpan<byte> line)
     {
         var file = Open();
-        if (file.CanSeek && file.Position > 0 && file.Position + line.Length > _bytesMax)
+        if (file.CanSeek && file.Position > 0 && file.Position + line.Length > _maxBytes)
         {
             file = Rotate(file);
         }
@@ -50,11 +50,11 @@ internal sealed class AuditFile(ObservingOptions options, Action<string> onUnrot
         try
         {
             Rename();
-            _bytesMax = options.AuditLogBytesMax;
+            _maxBytes = options.AuditLogBytesMax;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            _bytesMax = bytes + options.AuditLogBytesMax;
+            _maxBytes = bytes + options.AuditLogBytesMax;
             onUnrotated(e.Message);
         }
 

@@ -17,7 +17,7 @@ internal sealed class AuditInterceptor(VigilMember host, AuditLog log, TimeProvi
     /// <summary>
     /// The maximum size of an unauthenticated, refused request in the log; of a larger one only the size is logged.
     /// </summary>
-    private const int StrangeBytesMax = 1000;
+    private const int MaxStrangeBytes = 1000;
 
     private static readonly JsonWriterOptions Options =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -25,7 +25,7 @@ internal sealed class AuditInterceptor(VigilMember host, AuditLog log, TimeProvi
     /// <summary>
     /// Limits the lines for unauthenticated, refused requests, which must not push other lines out of the log.
     /// </summary>
-    private readonly LineRate _strange = new(time, linesMax: 10, TimeSpan.FromSeconds(1));
+    private readonly LineRate _strange = new(time, maxLines: 10, TimeSpan.FromSeconds(1));
 
     /// <inheritdoc/>
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
@@ -107,7 +107,7 @@ internal sealed class AuditInterceptor(VigilMember host, AuditLog log, TimeProvi
             json.WriteString("client", AddressOf(context));
             json.WriteString("method", context.Method[1..]);
             json.WritePropertyName("request");
-            if (isStrange && request.CalculateSize() is var bytes and > StrangeBytesMax)
+            if (isStrange && request.CalculateSize() is var bytes and > MaxStrangeBytes)
             {
                 json.WriteStartObject();
                 json.WriteNumber("bytes", bytes);

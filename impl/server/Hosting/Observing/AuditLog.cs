@@ -16,13 +16,13 @@ namespace Vigil.Server.Hosting.Observing;
 internal sealed partial class AuditLog : IHostedLifecycleService, IDisposable
 {
     /// <summary>The maximum size of the lines that wait to be written; a single line may be longer.</summary>
-    private const long WaitingBytesMax = 16 << 20;
+    private const long MaxWaitingBytes = 16 << 20;
 
     /// <summary>The time that a call waits for its line.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The time that the end of the process waits for the last lines.</summary>
-    private static readonly TimeSpan PatienceAtEnd = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeoutAtEnd = TimeSpan.FromSeconds(5);
 
     private readonly BlockingCollection<Line> _lines = [];
     private readonly string? _path;
@@ -50,7 +50,7 @@ internal sealed partial class AuditLog : IHostedLifecycleService, IDisposable
         IOptions<VigilServerOptions> options, IMeterFactory meters, TimeProvider time, ILogger<AuditLog> logger)
     {
         (_path, _time, _logger) = (options.Value.Observing.AuditLog, time, logger);
-        _reports = new LineRate(time, linesMax: 1, TimeSpan.FromMinutes(1));
+        _reports = new LineRate(time, maxLines: 1, TimeSpan.FromMinutes(1));
         _file = new AuditFile(options.Value.Observing, IsUnrotated);
         Instruments.Of(meters).CreateObservableCounter(
             "vigil_audit_lines_lost_total", () => Interlocked.Read(ref _lost), null,
@@ -69,7 +69,7 @@ internal sealed partial class AuditLog : IHostedLifecycleService, IDisposable
 
         var line = new Line(text, lost);
         var waiting = Interlocked.Add(ref _waitingBytes, text.Length);
-        if ((waiting > WaitingBytesMax && waiting > text.Length) || !TryAdd(line))
+        if ((waiting > MaxWaitingBytes && waiting > text.Length) || !TryAdd(line))
         {
             Interlocked.Add(ref _waitingBytes, -text.Length);
             Lose(line, "lines are written more slowly than they arrive");
@@ -83,7 +83,7 @@ internal sealed partial class AuditLog : IHostedLifecycleService, IDisposable
 
         try
         {
-            await line.Written.Task.WaitAsync(Patience, _time);
+            await line.Written.Task.WaitAsync(Timeout, _time);
         }
         catch (TimeoutException)
         {
@@ -129,7 +129,7 @@ internal sealed partial class AuditLog : IHostedLifecycleService, IDisposable
         _lines.CompleteAdding();
         try
         {
-            await _writing.WaitAsync(PatienceAtEnd, _time, cancellationToken);
+            await _writing.WaitAsync(TimeoutAtEnd, _time, cancellationToken);
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {

@@ -20,7 +20,7 @@ internal sealed class NodeTraces
     /// The number of entries to remember. An applied entry is not forgotten at once, since it may still have to be
     /// sent to members that are behind.
     /// </summary>
-    private const int KnownMax = 1000;
+    private const int MaxKnown = 1000;
 
     private readonly ConcurrentDictionary<(ulong Origin, ulong Sequence), ActivityContext> _known = new();
 
@@ -111,7 +111,7 @@ internal sealed class NodeTraces
 
         _isUsed = true;
         _order.Enqueue(key);
-        if (_order.Count > KnownMax && _order.TryDequeue(out var oldest))
+        if (_order.Count > MaxKnown && _order.TryDequeue(out var oldest))
         {
             _known.TryRemove(oldest, out _);
         }

@@ -44,8 +44,8 @@ internal sealed class PeerProbe(VigilMember host, TimeProvider time, IMeterFacto
 
     private async Task ProbeAsync(ClusterNode node, Api.Member member, CancellationToken stopping)
     {
-        using var patience = LongTimers.CancelAfter(Pause, time);
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, stopping);
+        using var timeout = LongTimers.CancelAfter(Pause, time);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         try
         {
             var client = new Peer.PeerClient(node.Parts.Connector.Connect(member));

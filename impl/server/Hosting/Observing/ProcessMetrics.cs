@@ -28,7 +28,7 @@ internal static class ProcessMetrics
             return;
         }
 
-        var limit = FilesMax();
+        var limit = MaxFiles();
         foreach (var (used, most) in new[] { ("process_open_fds", "process_max_fds"), ("os_fd_used", "os_fd_limit") })
         {
             meter.CreateObservableGauge(
@@ -51,7 +51,7 @@ internal static class ProcessMetrics
     }
 
     /// <summary>The soft limit; the maximum number if it is <c>unlimited</c>.</summary>
-    private static long FilesMax()
+    private static long MaxFiles()
     {
         var line = File.ReadLines(Limits).First(line => line.StartsWith("Max open files", StringComparison.Ordinal));
         var soft = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[3];

@@ -19,7 +19,7 @@ namespace Vigil.Server.Hosting.Tls;
 internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files, string trusted)
 {
     /// <summary>The time-out of the TLS handshake.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private readonly CipherSuitesPolicy? _ciphers = CipherSuites.PolicyOf(options.CipherSuites);
     private readonly HostResolver _resolver = new();
@@ -49,7 +49,7 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
             : [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
-            HandshakeTimeout = Patience,
+            HandshakeTimeout = Timeout,
             OnConnection = hello =>
                 ValueTask.FromResult(Answer(hello.Connection.RemoteEndPoint, protocols, refusals)),
         });

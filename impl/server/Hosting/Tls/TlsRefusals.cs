@@ -8,7 +8,7 @@ namespace Vigil.Server.Hosting.Tls;
 internal sealed class TlsRefusals(ILogger logger, TimeProvider time)
 {
     /// <summary>The maximum number of messages per hour about refused connections, which anyone can cause.</summary>
-    private const int RefusalsMax = 100;
+    private const int MaxRefusals = 100;
 
     private static readonly TimeSpan Window = TimeSpan.FromHours(1);
 
@@ -18,12 +18,12 @@ internal sealed class TlsRefusals(ILogger logger, TimeProvider time)
     private long _windowBegan = time.GetTimestamp();
 
     /// <summary>Logs a refused connection, up to the limit.</summary>
-    public void Add(string refusal) => Add(refusal, RefusalsMax);
+    public void Add(string refusal) => Add(refusal, MaxRefusals);
 
     /// <summary>Logs a problem of this member, regardless of the limit.</summary>
     public void Warn(string warning) => Add(warning, int.MaxValue);
 
-    private void Add(string text, int textsMax)
+    private void Add(string text, int maxTexts)
     {
         lock (_gate)
         {
@@ -33,7 +33,7 @@ internal sealed class TlsRefusals(ILogger logger, TimeProvider time)
                 _texts.Clear();
             }
 
-            if (_texts.Count >= textsMax || !_texts.Add(text))
+            if (_texts.Count >= maxTexts || !_texts.Add(text))
             {
                 return;
             }

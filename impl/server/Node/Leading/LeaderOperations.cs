@@ -242,10 +242,10 @@ internal sealed class LeaderOperations(
         }
     }
 
-    private ValueTask<T> PostAsync<T>(Waiter<T> question, TimeSpan patience, CancellationToken cancellationToken) =>
+    private ValueTask<T> PostAsync<T>(Waiter<T> question, TimeSpan timeout, CancellationToken cancellationToken) =>
         waiters.WaitAsync(
             question,
-            patience,
-            waiter => mailbox.Add((INodeMail)waiter, options.ProposalsMax).ThrowIfRejected(),
+            timeout,
+            waiter => mailbox.Add((INodeMail)waiter, options.MaxProposals).ThrowIfRejected(),
             cancellationToken);
 }

@@ -23,7 +23,7 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
     /// The renewals after a checkpoint that are written one by one; each further entry is for all leases of a TTL. The
     /// renewals of a stream wait for each other, so thousands of entries would let its last leases expire.
     /// </summary>
-    private const int SingleRenewalsMax = 32;
+    private const int MaxSingleRenewals = 32;
 
     /// <summary>The index of a checkpoint that Raft has not accepted yet.</summary>
     private const long NotProposed = long.MaxValue;
@@ -84,7 +84,7 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
     }
 
     private LeaseTimes Renewed(long id, long seconds) =>
-        new() { Term = _term, Renewed = id, RenewedSeconds = ++_renewals > SingleRenewalsMax ? seconds : 0 };
+        new() { Term = _term, Renewed = id, RenewedSeconds = ++_renewals > MaxSingleRenewals ? seconds : 0 };
 
     /// <remarks>Earlier builds see only the alarm request, which changes nothing.</remarks>
     private static Proposal ProposalOf(LeaseTimes checkpoint) =>

@@ -196,7 +196,7 @@ internal sealed class ReplicatedState(
         CheckVersion(snapshot.Head.Version, known);
         if (snapshot.Head.Members.Any(member => member.ID == 0)
             || snapshot.Store.Metadata.Leases.Any(
-                lease => lease.Id == 0 || lease.Seconds is < 1 or > MvccStore.LeaseSecondsMax))
+                lease => lease.Id == 0 || lease.Seconds is < 1 or > MvccStore.MaxLeaseSeconds))
         {
             throw new InvalidDataException("The member's snapshot has a member or a lease that can't exist.");
         }

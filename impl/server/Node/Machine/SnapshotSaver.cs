@@ -177,19 +177,19 @@ internal sealed class SnapshotSaver(
         var usual = KeepFrom(index, index + 1 - options.KeepEntries, options.KeepBytes);
 
         // A follower that is sent a large store must find the entries after it, or it would need another snapshot.
-        var bytesMax = Math.Min(options.CatchUpBytesMax, machine.Store.SizeBytes / 8);
+        var maxBytes = Math.Min(options.MaxCatchUpBytes, machine.Store.SizeBytes / 8);
         return raft.Conf.Voters.Concat(raft.Conf.Learners).Select(raft.ProgressOf).OfType<Progress>()
             .Select(static one => one.State == ProgressState.Replicate ? one.Match + 1
                 : Math.Max(one.Next, one.PendingSnapshot + 1))
-            .Where(needed => needed < usual && KeepFrom(index, needed, bytesMax) == needed)
+            .Where(needed => needed < usual && KeepFrom(index, needed, maxBytes) == needed)
             .Append(usual).Min();
     }
 
     /// <summary>The first entry from <paramref name="wanted"/> on after which at most so many bytes follow.</summary>
-    private long KeepFrom(long index, long wanted, long bytesMax)
+    private long KeepFrom(long index, long wanted, long maxBytes)
     {
         var (first, bytes) = (index + 1, 0L);
-        while (first > Math.Max(raft.Log.First, wanted) && (bytes += raft.Log[first - 1].Size) <= bytesMax)
+        while (first > Math.Max(raft.Log.First, wanted) && (bytes += raft.Log[first - 1].Size) <= maxBytes)
         {
             first--;
         }

@@ -12,20 +12,20 @@ internal static class PeerBounds
     public const int BatchBytes = 1 << 20;
 
     /// <summary>
-    /// The lower bound of <see cref="MessageBytesMax"/>: members may be configured with different request sizes and
+    /// The lower bound of <see cref="MaxMessageBytes"/>: members may be configured with different request sizes and
     /// must still be able to communicate.
     /// </summary>
-    private const long LeastMax = 64 << 20;
+    private const long MaxLeast = 64 << 20;
 
     /// <summary>
     /// The maximum size in bytes of a message to the peer port: a nearly full batch, plus a nearly full message, plus
     /// an entry of the largest request; doubled for overhead. Chunks of a snapshot are smaller.
     /// </summary>
-    /// <param name="requestBytesMax">See <see cref="ServerLimits.RequestBytesMax"/>.</param>
-    public static int MessageBytesMax(int requestBytesMax)
+    /// <param name="maxRequestBytes">See <see cref="ServerLimits.RequestBytesMax"/>.</param>
+    public static int MaxMessageBytes(int maxRequestBytes)
     {
-        var most = BatchBytes + new RaftOptions { Id = 1 }.MessageBytesMax
-            + requestBytesMax + ServerLimits.GrpcOverheadBytes;
-        return (int)Math.Min(int.MaxValue, Math.Max(LeastMax, 2 * most));
+        var most = BatchBytes + new RaftOptions { Id = 1 }.MaxMessageBytes
+            + maxRequestBytes + ServerLimits.GrpcOverheadBytes;
+        return (int)Math.Min(int.MaxValue, Math.Max(MaxLeast, 2 * most));
     }
 }

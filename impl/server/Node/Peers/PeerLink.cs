@@ -16,7 +16,7 @@ internal sealed class PeerLink(
     ulong cluster, Api.Member self, Api.Member member, CallInvoker invoker, NodeOptions options, TimeProvider time)
 {
     /// <summary>The maximum number of waiting messages; more only accumulate for a member that is down.</summary>
-    private const int MessagesMax = 4096;
+    private const int MaxMessages = 4096;
 
     /// <summary>A placeholder that makes the link send a batch without messages.</summary>
     private static readonly Message Greeting = new() { Kind = default, To = 0 };
@@ -51,10 +51,10 @@ internal sealed class PeerLink(
     /// <summary>Cancelled when the link stops.</summary>
     public CancellationToken Ending => _ending.Token;
 
-    public void Add(Message message) => _waiting.Add(message, MessagesMax);
+    public void Add(Message message) => _waiting.Add(message, MaxMessages);
 
     /// <summary>Sends an empty batch: if this member was removed, the other one answers so.</summary>
-    public void Greet() => _waiting.Add(Greeting, MessagesMax);
+    public void Greet() => _waiting.Add(Greeting, MaxMessages);
 
     public void Stop()
     {

@@ -8,7 +8,7 @@ namespace Vigil.Server.Node.Peers;
 /// <param name="onForged">See <see cref="NodeParts.OnForged"/>.</param>
 internal sealed class PeerRefusals(TimeProvider time, Action<string, bool>? onForged)
 {
-    private readonly LineRate _lines = new(time, linesMax: 1, TimeSpan.FromSeconds(10));
+    private readonly LineRate _lines = new(time, maxLines: 1, TimeSpan.FromSeconds(10));
     private long _count;
     private long _skipped;
 

@@ -20,7 +20,7 @@ internal static class PeerRules
     /// The highest valid term and index: more than elections and writes can ever reach, and low enough that additions
     /// do not overflow.
     /// </summary>
-    public const long NumberMax = 1L << 62;
+    public const long MaxNumber = 1L << 62;
 
     /// <summary>Validates a message.</summary>
     /// <param name="message">The received message; the data of a snapshot is not checked here.</param>
@@ -45,7 +45,7 @@ internal static class PeerRules
     public static long Prepare(Message message, Snapshot snapshot, WatchableStore store, NodeOptions options)
     {
         // The snapshot's last entry was committed, so its term is not above the leader's.
-        Refuse(snapshot.Index is < 1 or > NumberMax, $"no entry has the index {snapshot.Index}");
+        Refuse(snapshot.Index is < 1 or > MaxNumber, $"no entry has the index {snapshot.Index}");
         Refuse(
             snapshot.Term < 1 || snapshot.Term > message.Term,
             $"a leader of term {message.Term} has no snapshot of term {snapshot.Term}");
@@ -67,7 +67,7 @@ internal static class PeerRules
         var isPassedOn = message.Kind is MessageKind.Propose or MessageKind.ReadIndex or MessageKind.TransferLeader;
         var mayBeNew = message is { Kind: MessageKind.PreVoteReply, Reject: true };
         Refuse(
-            isPassedOn ? message.Term != 0 : message.Term < (mayBeNew ? 0 : 1) || message.Term > NumberMax,
+            isPassedOn ? message.Term != 0 : message.Term < (mayBeNew ? 0 : 1) || message.Term > MaxNumber,
             $"a message of kind {message.Kind} has no term {message.Term}");
 
         // Index 0 stands for an empty log.
@@ -115,7 +115,7 @@ internal static class PeerRules
         }
     }
 
-    private static bool IsIndex(long index) => index is >= 0 and <= NumberMax;
+    private static bool IsIndex(long index) => index is >= 0 and <= MaxNumber;
 
     private static bool IsAscending(IReadOnlyList<ulong> ids)
     {

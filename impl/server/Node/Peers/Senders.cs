@@ -82,7 +82,7 @@ internal sealed class Senders(
             return await waiters.WaitAsync(
                 new SenderQuestion(id),
                 options.ElectionTimeout,
-                waiter => mailbox.Add((SenderQuestion)waiter, options.MessagesMax).ThrowIfRejected(),
+                waiter => mailbox.Add((SenderQuestion)waiter, options.MaxMessages).ThrowIfRejected(),
                 ending);
         }
         catch (RpcException)
@@ -123,8 +123,8 @@ internal sealed class Senders(
 
     private async Task<MembersAnswer?> MembersOfAsync(Api.Member other, CancellationToken ending)
     {
-        using var patience = new CancellationTokenSource(options.TickInterval, parts.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, ending);
+        using var timeout = new CancellationTokenSource(options.TickInterval, parts.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ending);
         try
         {
             var client = new Peer.PeerClient(parts.Connector.Connect(other));

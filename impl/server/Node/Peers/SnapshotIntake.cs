@@ -16,7 +16,7 @@ namespace Vigil.Server.Node.Peers;
 internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale)
 {
     /// <summary>The maximum size of a snapshot in bytes: a terabyte.</summary>
-    private const long BytesMax = 1L << 40;
+    private const long MaxBytes = 1L << 40;
 
     private PeerStream? _current;
 
@@ -33,9 +33,9 @@ internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale)
     public async Task<ISnapshotState> TakeAsync(
         IAsyncStreamReader<SnapshotChunk> parts, long size, CancellationToken ending)
     {
-        if (size < 0 || size > BytesMax)
+        if (size < 0 || size > MaxBytes)
         {
-            throw new InvalidDataException($"No snapshot has {size} bytes; the most is {BytesMax}.");
+            throw new InvalidDataException($"No snapshot has {size} bytes; the most is {MaxBytes}.");
         }
 
         using var stream = new PeerStream(ending);

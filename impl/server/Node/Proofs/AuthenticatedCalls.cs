@@ -26,7 +26,7 @@ internal enum CallStanding
 internal sealed class AuthenticatedCalls(PeerSecret secret, ProofNumbers numbers)
 {
     /// <summary>The maximum number of tracked callers. A caller is one connection from another member.</summary>
-    public const int CallersMax = 1024;
+    public const int MaxCallers = 1024;
 
     /// <summary>Guards the fields below; no other lock is taken while it is held.</summary>
     private readonly object _gate = new();
@@ -86,7 +86,7 @@ internal sealed class AuthenticatedCalls(PeerSecret secret, ProofNumbers numbers
 
             if (!_callers.TryGetValue(caller, out var window))
             {
-                if (_callers.Count == CallersMax)
+                if (_callers.Count == MaxCallers)
                 {
                     _callers.Clear();
                     _number = numbers.Next();

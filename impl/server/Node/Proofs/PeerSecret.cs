@@ -8,7 +8,7 @@ namespace Vigil.Server.Node.Proofs;
 internal sealed class PeerSecret
 {
     /// <summary>The minimum length in bytes, so that the secret can't be guessed.</summary>
-    public const int BytesMin = 16;
+    public const int MinBytes = 16;
 
     /// <summary>The size of a proof in bytes: HMAC-SHA256.</summary>
     public const int ProofBytes = HMACSHA256.HashSizeInBytes;
@@ -16,13 +16,13 @@ internal sealed class PeerSecret
     private readonly byte[] _key;
 
     /// <summary>Creates a secret from a copy of the bytes.</summary>
-    /// <param name="key">The secret; at least <see cref="BytesMin"/> bytes.</param>
+    /// <param name="key">The secret; at least <see cref="MinBytes"/> bytes.</param>
     /// <exception cref="ArgumentException">The key is too short.</exception>
     public PeerSecret(ReadOnlySpan<byte> key)
     {
-        if (key.Length < BytesMin)
+        if (key.Length < MinBytes)
         {
-            throw new ArgumentException($"A secret has at least {BytesMin} bytes.", nameof(key));
+            throw new ArgumentException($"A secret has at least {MinBytes} bytes.", nameof(key));
         }
 
         _key = key.ToArray();

@@ -181,7 +181,7 @@ internal sealed class Proposals
 
     private async ValueTask<ApplyResult> ProposeAsync(PendingProposal pending, CancellationToken cancellationToken)
     {
-        if (Interlocked.Increment(ref _count) > _options.ProposalsMax)
+        if (Interlocked.Increment(ref _count) > _options.MaxProposals)
         {
             Interlocked.Decrement(ref _count);
             throw EtcdErrors.RequestTooManyRequests.ToException();
@@ -209,7 +209,7 @@ internal sealed class Proposals
     /// the count of waiting callers.
     /// </remarks>
     private void Post(Waiter<ApplyResult> waiter) =>
-        _mailbox.Add((PendingProposal)waiter, _options.ProposalsMax).ThrowIfRejected();
+        _mailbox.Add((PendingProposal)waiter, _options.MaxProposals).ThrowIfRejected();
 
     private void Sweep()
     {

@@ -156,7 +156,7 @@ internal sealed class Reads
         _unconfirmed.Clear();
     }
 
-    private void Post(Waiter<bool> waiter) => _mailbox.Add((PendingRead)waiter, _options.ReadsMax).ThrowIfRejected();
+    private void Post(Waiter<bool> waiter) => _mailbox.Add((PendingRead)waiter, _options.MaxReads).ThrowIfRejected();
 
     private sealed record ReadRound(IReadOnlyList<PendingRead> Readers)
     {

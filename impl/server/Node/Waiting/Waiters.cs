@@ -32,15 +32,15 @@ internal sealed class Waiters(TimeProvider time)
 
     /// <summary>Sends a request with <paramref name="post"/> and waits for its answer.</summary>
     /// <param name="waiter">A new waiter.</param>
-    /// <param name="patience">The time-out.</param>
+    /// <param name="timeout">The time-out.</param>
     /// <param name="post">
     /// Sends the request. Called once, unless the member has stopped; throws if it can't send.
     /// </param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public async ValueTask<T> WaitAsync<T>(
-        Waiter<T> waiter, TimeSpan patience, Action<Waiter<T>> post, CancellationToken cancellationToken)
+        Waiter<T> waiter, TimeSpan timeout, Action<Waiter<T>> post, CancellationToken cancellationToken)
     {
-        Enter(waiter, patience);
+        Enter(waiter, timeout);
         try
         {
             post(waiter);
@@ -60,10 +60,10 @@ internal sealed class Waiters(TimeProvider time)
     }
 
     /// <summary>Registers a waiter; after <see cref="Close"/> its wait ends at once.</summary>
-    public void Enter(IWaiter waiter, TimeSpan patience)
+    public void Enter(IWaiter waiter, TimeSpan timeout)
     {
         var now = time.GetTimestamp();
-        waiter.Times = (now, now + (long)(patience.TotalSeconds * time.TimestampFrequency));
+        waiter.Times = (now, now + (long)(timeout.TotalSeconds * time.TimestampFrequency));
         Exception end;
         lock (_gate)
         {

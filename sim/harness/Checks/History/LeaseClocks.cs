@@ -18,7 +18,7 @@ internal sealed class LeaseClocks(int drift)
     {
         if (operation.Request is LeaseGrantRequest grant)
         {
-            var seconds = Math.Clamp(grant.Seconds, LeaseGrantRequest.SecondsMin, LeaseGrantRequest.SecondsMax);
+            var seconds = Math.Clamp(grant.Seconds, LeaseGrantRequest.MinSeconds, LeaseGrantRequest.SecondsMax);
             ClocksOf(grant.Id).Add(new Clock(operation) { Until = End(seconds, operation.InvokedAt) });
         }
     }

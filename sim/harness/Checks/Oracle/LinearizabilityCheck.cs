@@ -121,7 +121,7 @@ internal sealed class LinearizabilityCheck
             sweep,
             evidence,
             _history.FinalRevision is not null,
-            _options.SearchStepsMax,
+            _options.MaxSearchSteps,
             mayLeaveKeys: _leniency == LeaseLeniency.LeavesKeys);
         var failure = replay.Run();
         return new Certificate

@@ -13,5 +13,5 @@ public sealed record OracleOptions
     /// The maximum number of model steps to spend on wrong guesses, in addition to ten per operation. Beyond it the
     /// verdict is undecided. Not negative.
     /// </summary>
-    public long SearchStepsMax { get; init; } = 2_000_000;
+    public long MaxSearchSteps { get; init; } = 2_000_000;
 }

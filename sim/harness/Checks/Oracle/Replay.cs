@@ -24,7 +24,7 @@ internal sealed class Replay
     private readonly int[] _writers;
     private readonly Stack<ReplayGuess> _guesses = [];
     private readonly List<(long Revision, int Operation)> _pinned = [];
-    private readonly long _searchStepsMax;
+    private readonly long _maxSearchSteps;
     private State _state;
     private long _revision = 1;
     private long _frontier;
@@ -35,7 +35,7 @@ internal sealed class Replay
         RevisionSweep sweep,
         WatchEvidence? watches,
         bool isFinal,
-        long searchStepsMax,
+        long maxSearchSteps,
         bool mayLeaveKeys)
     {
         _operations = operations;
@@ -49,7 +49,7 @@ internal sealed class Replay
         _changes = new IReadOnlyList<Change>[sweep.LastRevision + 1];
         Array.Fill(_changes, []);
         _writers = (int[])sweep.WriteAt.Clone();
-        _searchStepsMax = searchStepsMax + (10L * operations.Count);
+        _maxSearchSteps = maxSearchSteps + (10L * operations.Count);
     }
 
     /// <summary>The number of model steps spent on revisions that had been reached before.</summary>
@@ -213,7 +213,7 @@ internal sealed class Replay
                 continue;
             }
 
-            if (SearchSteps > _searchStepsMax)
+            if (SearchSteps > _maxSearchSteps)
             {
                 IsUndecided = true;
                 return false;

@@ -13,7 +13,7 @@ internal sealed class ExpectedCalls(
     string server, TimeProvider clock, Metadata? headers, Action<Law, string> fail)
 {
     /// <summary>Longer than a member's request timeout.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Makes a call that must succeed.</summary>
     /// <param name="start">Starts the call.</param>
@@ -42,11 +42,11 @@ internal sealed class ExpectedCalls(
         Func<TResponse, bool> isRight)
         where TResponse : class
     {
-        using var patience = new CancellationTokenSource(Patience, clock);
+        using var timeout = new CancellationTokenSource(Timeout, clock);
         object end = "no answer";
         try
         {
-            using var stream = start(new CallOptions(headers, cancellationToken: patience.Token));
+            using var stream = start(new CallOptions(headers, cancellationToken: timeout.Token));
             await stream.RequestStream.WriteAsync(request);
             if (await stream.ResponseStream.MoveNext(default))
             {
@@ -115,10 +115,10 @@ internal sealed class ExpectedCalls(
     public async Task<object> EndOfAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> start)
         where T : class
     {
-        using var patience = new CancellationTokenSource(Patience, clock);
+        using var timeout = new CancellationTokenSource(Timeout, clock);
         try
         {
-            using var call = start(new CallOptions(headers, cancellationToken: patience.Token));
+            using var call = start(new CallOptions(headers, cancellationToken: timeout.Token));
             return await call.ResponseAsync;
         }
         catch (RpcException failure)

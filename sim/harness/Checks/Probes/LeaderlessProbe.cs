@@ -13,7 +13,7 @@ namespace Vigil.Sim.Harness.Checks.Probes;
 internal sealed class LeaderlessProbe : IDisposable
 {
     /// <summary>Longer than the member's streams take to end, and than the probe waits for that.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(180);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(180);
 
     private static readonly Metadata WantsLeader = new() { { "hasleader", "true" } };
     private static readonly RangeRequest Local = new()
@@ -23,7 +23,7 @@ internal sealed class LeaderlessProbe : IDisposable
     };
 
     private readonly CallInvoker _server;
-    private readonly CancellationTokenSource _patience;
+    private readonly CancellationTokenSource _timeout;
     private readonly Task<object> _watch;
     private readonly Task<object> _renewals;
 
@@ -35,9 +35,9 @@ internal sealed class LeaderlessProbe : IDisposable
     private LeaderlessProbe(CallInvoker server, TimeProvider clock)
     {
         _server = server;
-        _patience = new CancellationTokenSource(Patience, clock);
+        _timeout = new CancellationTokenSource(Timeout, clock);
         _watch = ExpectedCalls.EndOfAsync(
-            new Watch.WatchClient(server).Watch(WantsLeader, cancellationToken: _patience.Token), new WatchRequest());
+            new Watch.WatchClient(server).Watch(WantsLeader, cancellationToken: _timeout.Token), new WatchRequest());
         _renewals = ExpectedCalls.EndOfAsync(Renew(), new LeaseKeepAliveRequest(), _hasBegun.SetResult);
     }
 
@@ -69,10 +69,10 @@ internal sealed class LeaderlessProbe : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _patience.Dispose();
+    public void Dispose() => _timeout.Dispose();
 
     private AsyncDuplexStreamingCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> Renew() =>
-        new Lease.LeaseClient(_server).LeaseKeepAlive(WantsLeader, cancellationToken: _patience.Token);
+        new Lease.LeaseClient(_server).LeaseKeepAlive(WantsLeader, cancellationToken: _timeout.Token);
 
     /// <summary>
     /// Checks that a deposed leader that does not know it yet does not report what only the current leader can know.
@@ -105,7 +105,7 @@ internal sealed class LeaderlessProbe : IDisposable
     {
         // A member without space refuses puts immediately, but accepts deletions.
         var delete = new DeleteRangeRequest { Key = Local.Key };
-        var ends = Enumerable.Range(0, ClusterPlan.ProposalsMax + 1)
+        var ends = Enumerable.Range(0, ClusterPlan.MaxProposals + 1)
             .Select(_ => calls.EndOfAsync(to => new KV.KVClient(_server).DeleteRangeAsync(delete, to)))
             .ToList();
         var refused = 0;
@@ -122,7 +122,7 @@ internal sealed class LeaderlessProbe : IDisposable
             }
         }
 
-        if (refused is 0 or > ClusterPlan.ProposalsMax / 2)
+        if (refused is 0 or > ClusterPlan.MaxProposals / 2)
         {
             calls.Fail($"has refused {refused} of {ends.Count} writes for too many requests");
         }

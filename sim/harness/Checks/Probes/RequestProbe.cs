@@ -12,7 +12,7 @@ namespace Vigil.Sim.Harness.Checks.Probes;
 /// <remarks>Source: etcd <c>server/etcdserver/api/v3rpc/key.go</c>, <c>txn.go</c>, <c>lessor.go</c>.</remarks>
 internal sealed class RequestProbe(CallInvoker server, ExpectedCalls calls, ServerLimits limits)
 {
-    private const int OperationsMax = 128;
+    private const int MaxOperations = 128;
 
     /// <summary>An ID that no lease of an execution has, because those are counted from 1.</summary>
     private const long NoLease = 1L << 40;
@@ -55,7 +55,7 @@ internal sealed class RequestProbe(CallInvoker server, ExpectedCalls calls, Serv
         var put = new RequestOp { RequestPut = new PutRequest { Key = Key, Value = Value } };
         var delete = new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = Key } };
         var range = new RequestOp { RequestRange = new RangeRequest { Key = Key } };
-        var most = new TxnRequest { Failure = { Enumerable.Repeat(range, OperationsMax) } };
+        var most = new TxnRequest { Failure = { Enumerable.Repeat(range, MaxOperations) } };
         (RequestOp[], EtcdError)[] refused =
         [
             ([put, put], EtcdErrors.DuplicateKey),

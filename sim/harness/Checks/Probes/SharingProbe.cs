@@ -19,7 +19,7 @@ namespace Vigil.Sim.Harness.Checks.Probes;
 internal sealed class SharingProbe(
     ChoiceStream choices, TimeProvider clock, VigilClientOptions bounds, Action<Law, string> fail)
 {
-    private const int KeysMax = 3;
+    private const int MaxKeys = 3;
 
     /// <summary>How long the slow reader pauses after a response, including the creation, in milliseconds.</summary>
     private const int RestMs = 5_000;
@@ -54,12 +54,12 @@ internal sealed class SharingProbe(
 
         var range = RangeOf(second);
         var wanted = new List<int>();
-        for (var key = -EdgeCaseKeys.Count; key <= KeysMax; key++)
+        for (var key = -EdgeCaseKeys.Count; key <= MaxKeys; key++)
         {
             await WriteAsync(new PutStep(key, PrevKv: false), second.NoPut ? 0 : CountOf(key));
         }
 
-        var deleted = draw.Below("deleted", KeysMax);
+        var deleted = draw.Below("deleted", MaxKeys);
         await WriteAsync(
             new DeleteStep(deleted, Count: 2, PrevKv: false),
             second.NoDelete ? 0 : CountOf(deleted) + CountOf(deleted + 1));
@@ -105,7 +105,7 @@ internal sealed class SharingProbe(
     }
 
     private static WatchStep Draw(WorkloadRandom draw) =>
-        new(draw.Below("key", EdgeCaseKeys.Count + KeysMax) - EdgeCaseKeys.Count, 1 + draw.Below("width", 3), Back: 0)
+        new(draw.Below("key", EdgeCaseKeys.Count + MaxKeys) - EdgeCaseKeys.Count, 1 + draw.Below("width", 3), Back: 0)
         {
             PrevKv = draw.Chance("prev", 30),
             NoPut = draw.Chance("noput", 10),

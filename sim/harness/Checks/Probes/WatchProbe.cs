@@ -15,15 +15,15 @@ internal sealed class WatchProbe(CallInvoker server, ExpectedCalls calls, TimePr
     private const long Chosen = 7;
 
     /// <summary>Longer than a healthy server takes to respond.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private static readonly ByteString Key = ByteString.CopyFromUtf8("probe");
 
     /// <summary>Creates valid and invalid watches, and cancels them.</summary>
     public async Task RunAsync()
     {
-        using var patience = new CancellationTokenSource(Patience, clock);
-        using var stream = new Watch.WatchClient(server).Watch(cancellationToken: patience.Token);
+        using var timeout = new CancellationTokenSource(Timeout, clock);
+        using var stream = new Watch.WatchClient(server).Watch(cancellationToken: timeout.Token);
         try
         {
             await AskAsync(stream, Create(0), IsCreated);

@@ -74,8 +74,8 @@ internal sealed class ClientFactory(
             SharedBytesMax = world.BuffersBytesMax < 1_000 ? 1 : new VigilClientOptions().SharedBytesMax,
             RequireLeader = world.RequiresLeader,
         };
-        options = world.PatienceMs > 0
-            ? options with { RequestTimeout = TimeSpan.FromMilliseconds(world.PatienceMs) }
+        options = world.RequestTimeoutMs > 0
+            ? options with { RequestTimeout = TimeSpan.FromMilliseconds(world.RequestTimeoutMs) }
             : options;
         return number % 2 == 0
             ? options

@@ -4,9 +4,9 @@ namespace Vigil.Sim.Harness.Clusters.Clients;
 
 /// <summary>Reassembles fragmented watch responses and checks that they were only fragmented where necessary.</summary>
 /// <param name="isWanted">Whether the stream's watches requested fragments.</param>
-/// <param name="bytesMax">The maximum size of a fragment in bytes, unless it contains a single event.</param>
+/// <param name="maxBytes">The maximum size of a fragment in bytes, unless it contains a single event.</param>
 /// <param name="fail">Called for each violation.</param>
-internal sealed class FragmentJoiner(bool isWanted, int bytesMax, Action<Law, string> fail)
+internal sealed class FragmentJoiner(bool isWanted, int maxBytes, Action<Law, string> fail)
 {
     /// <summary>The fragments received so far of an incomplete response; null between responses.</summary>
     private Api.WatchResponse? _joining;
@@ -19,9 +19,9 @@ internal sealed class FragmentJoiner(bool isWanted, int bytesMax, Action<Law, st
     public Api.WatchResponse? Join(Api.WatchResponse part)
     {
         var bytes = part.CalculateSize();
-        if (isWanted && bytes > bytesMax && part.Events.Count > 1)
+        if (isWanted && bytes > maxBytes && part.Events.Count > 1)
         {
-            Fail($"{bytes} bytes with {part.Events.Count} events arrived in one response; the limit is {bytesMax}");
+            Fail($"{bytes} bytes with {part.Events.Count} events arrived in one response; the limit is {maxBytes}");
         }
 
         if (part.Fragment && !isWanted)
@@ -59,9 +59,9 @@ internal sealed class FragmentJoiner(bool isWanted, int bytesMax, Action<Law, st
         }
 
         var next = new Api.WatchResponse { Events = { part.Events[0] } }.CalculateSize();
-        if (_lastBytes + next <= bytesMax)
+        if (_lastBytes + next <= maxBytes)
         {
-            Fail($"a fragment of {_lastBytes} bytes had room for {next} more; the limit is {bytesMax}");
+            Fail($"a fragment of {_lastBytes} bytes had room for {next} more; the limit is {maxBytes}");
         }
     }
 

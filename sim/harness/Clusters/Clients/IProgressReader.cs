@@ -7,7 +7,7 @@ internal interface IProgressReader
     /// Readers that pause longer than this between responses, in milliseconds, are not checked for timely
     /// notifications.
     /// </summary>
-    const int RestMsMax = 1_000;
+    const int MaxRestMs = 1_000;
 
     /// <summary>Called when writes and faults have ended.</summary>
     void CalmBegins();

@@ -23,17 +23,17 @@ internal sealed class SimInspector(
     /// The maximum number of seconds by which a server may extend a TTL, either at the grant or after an election.
     /// Both follow from its timeouts.
     /// </summary>
-    private const long GraceMax = 30;
+    private const long MaxGrace = 30;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Performs one check. A server that does not respond in time is not judged.</summary>
     public async Task CheckAsync(StatusStep step)
     {
         var member = step.Member % servers.Names.Count;
         var server = network.Connect(process, servers.Names[member]);
-        using var patience = new CancellationTokenSource(Patience, process.Clock);
-        var options = new CallOptions(cancellationToken: patience.Token);
+        using var timeout = new CancellationTokenSource(Timeout, process.Clock);
+        var options = new CallOptions(cancellationToken: timeout.Token);
         try
         {
             await (step.What switch
@@ -43,7 +43,7 @@ internal sealed class SimInspector(
                 StatusKind.Leases => CheckLeasesAsync(new Api.Lease.LeaseClient(server), member, options),
                 StatusKind.Lease => CheckLeaseAsync(
                     new Api.Lease.LeaseClient(server), member, leases.Find(step.Lease), options),
-                StatusKind.Snapshot => CheckSnapshotAsync(patience.Token),
+                StatusKind.Snapshot => CheckSnapshotAsync(timeout.Token),
                 StatusKind.Room => DefragmentAsync(new Api.Maintenance.MaintenanceClient(server), options),
                 _ => throw Invariant.Unreachable("Unknown kind of status."),
             });
@@ -120,13 +120,13 @@ internal sealed class SimInspector(
         // As in etcd, the remaining TTL of a lease that has expired but not ended yet is negative.
 
         var keys = lease.Keys.Select(ModelMapping.FromApi).ToList();
-        Check(IsGrantOf(lease.GrantedTTL, leases.TimesOf(id)) && lease.TTL <= lease.GrantedTTL + GraceMax, lease);
+        Check(IsGrantOf(lease.GrantedTTL, leases.TimesOf(id)) && lease.TTL <= lease.GrantedTTL + MaxGrace, lease);
         Check(keys.TrueForAll(leases.KeysOf(id).Contains) && keys.Distinct().Count() == keys.Count, lease);
     }
 
     /// <summary>The TTL was requested, or is the server's minimum if that is larger.</summary>
     private static bool IsGrantOf(long granted, IReadOnlySet<long> requested) => requested.Contains(granted)
-        || (granted <= GraceMax && requested.Any(seconds => seconds < granted));
+        || (granted <= MaxGrace && requested.Any(seconds => seconds < granted));
 
     private async Task CheckSnapshotAsync(CancellationToken stop)
     {

@@ -22,7 +22,7 @@ internal sealed class SimOperator(
     SimInspector inspector,
     Func<int, Task> moveLeader)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Executes one step.</summary>
     /// <param name="step">The step.</param>
@@ -72,13 +72,13 @@ internal sealed class SimOperator(
     private async Task HashAsync(int member, long revision)
     {
         var name = servers.Names[member];
-        using var patience = new CancellationTokenSource(Patience, process.Clock);
+        using var timeout = new CancellationTokenSource(Timeout, process.Clock);
         try
         {
             var endpoint = new Api.Maintenance.MaintenanceClient(network.Connect(process, name));
             using var call = endpoint.HashKVAsync(
                 new Api.HashKVRequest { Revision = Math.Max(0, revision) },
-                new CallOptions(cancellationToken: patience.Token));
+                new CallOptions(cancellationToken: timeout.Token));
             var answer = await call.ResponseAsync;
             history.Hash(new HashRecord(
                 name, Math.Max(0, revision), Math.Max(0, answer.CompactRevision), answer.HashRevision, answer.Hash)

@@ -96,7 +96,7 @@ internal sealed class StreamConsumer(
 
     public void CheckNotified(long newest, bool answersRequests)
     {
-        foreach (var (id, record) in _isOver || step.Watches[0].RestMs > IProgressReader.RestMsMax ? [] : _live)
+        foreach (var (id, record) in _isOver || step.Watches[0].RestMs > IProgressReader.MaxRestMs ? [] : _live)
         {
             if (_wantProgress.Contains(record) && !_heard.Contains(record) && record.Request.StartRevision <= newest)
             {

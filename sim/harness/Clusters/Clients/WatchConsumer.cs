@@ -114,7 +114,7 @@ internal sealed class WatchConsumer(
     public void CheckNotified(long newest, bool answersRequests)
     {
         // A reader in a long pause only reconnects after it.
-        var isAwake = step.RestMs <= IProgressReader.RestMsMax;
+        var isAwake = step.RestMs <= IProgressReader.MaxRestMs;
         _isHealthy = isAwake && Pacing is not null;
         if (step.ProgressNotify && isAwake && !IsOver
             && request.StartRevision <= newest && _responses == _responsesBeforeCalm)

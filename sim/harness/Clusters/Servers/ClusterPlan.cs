@@ -75,7 +75,7 @@ internal sealed record ClusterPlan(
     /// <summary>
     /// More proposals than the clients of an execution can have pending, but few enough to reach in a test.
     /// </summary>
-    public const int ProposalsMax = 100;
+    public const int MaxProposals = 100;
 
     /// <summary>A few sectors: most batches overwrite preallocated zeros, and some don't fit.</summary>
     private const int FillBytes = 4096;
@@ -84,7 +84,7 @@ internal sealed record ClusterPlan(
     public NodeOptions NodeOf(string name) => Node with
     {
         Version = VersionOf?.Invoke(name) ?? Node.Version,
-        LeaseGrace = name == OlderMember ? TimeSpan.FromSeconds(MvccStore.LeaseSecondsMax) : Node.LeaseGrace,
+        LeaseGrace = name == OlderMember ? TimeSpan.FromSeconds(MvccStore.MaxLeaseSeconds) : Node.LeaseGrace,
     };
 
     public static ClusterPlan Of(
@@ -97,7 +97,7 @@ internal sealed record ClusterPlan(
         {
             SnapshotAfterBytes = world.SnapshotAfterBytes,
             AppliedBytesMax = world.AppliedBytesMax,
-            ProposalsMax = ProposalsMax,
+            MaxProposals = MaxProposals,
             KeepEntries = world.KeepEntries,
             ChunkBytes = world.ChunkBytes,
             ReadMode = mutants.Reads,

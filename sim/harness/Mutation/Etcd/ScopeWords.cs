@@ -30,7 +30,7 @@ internal static class ScopeWords
 
         words.AddRange(scope.StepsMax > new WorkloadScope().StepsMax ? ["longer scripts"] : []);
         words.AddRange(scope.StepsMax < new WorkloadScope().StepsMax ? ["shorter scripts"] : []);
-        words.AddRange(scope.ClientsMax < new WorkloadScope().ClientsMax ? ["fewer clients"] : []);
+        words.AddRange(scope.MaxClients < new WorkloadScope().MaxClients ? ["fewer clients"] : []);
         words.AddRange(scope.SnapshotSizes.SequenceEqual(new WorkloadScope().SnapshotSizes) ? [] : ["small snapshots"]);
         words.AddRange(
             scope.KnowsOnePercent > new WorkloadScope().KnowsOnePercent ? ["clients that know one member"] : []);

@@ -12,7 +12,7 @@ internal sealed record ReachMap(
     /// The maximum number of seeds to keep per setup and mutant. A mutant reached this often will be reached by
     /// further seeds too.
     /// </summary>
-    public const int SeedsMax = 64;
+    public const int MaxSeeds = 64;
 
     /// <summary>The seeds that reach a mutant in a setup; empty for none.</summary>
     public IReadOnlyList<ulong> Of(Setup setup, int mutant) =>
@@ -70,7 +70,7 @@ internal sealed record ReachMap(
                 seeds.Add(id, here = []);
             }
 
-            if (here.Count < SeedsMax)
+            if (here.Count < MaxSeeds)
             {
                 here.Add(seed);
             }

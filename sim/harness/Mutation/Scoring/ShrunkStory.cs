@@ -8,7 +8,7 @@ namespace Vigil.Sim.Harness.Mutation.Scoring;
 internal static class ShrunkStory
 {
     /// <summary>Truncates stories that could not be shrunk enough for a table.</summary>
-    public const int LinesMax = 60;
+    public const int MaxLines = 60;
 
     /// <summary>Shrinks an execution with the mutant still active, and formats its story.</summary>
     /// <param name="run">An execution that broke a law.</param>
@@ -22,7 +22,7 @@ internal static class ShrunkStory
             { Raft: { } raft } => RaftFailure.Shrink(raft, ScoredRun.RaftAlone, raft.Violations[0].Law, isOver).Trace,
             _ => [],
         };
-        return lines.Count <= LinesMax ? lines : [.. lines.Take(LinesMax), $"… {lines.Count - LinesMax:n0} more lines"];
+        return lines.Count <= MaxLines ? lines : [.. lines.Take(MaxLines), $"… {lines.Count - MaxLines:n0} more lines"];
     }
 
     private static IReadOnlyList<string> OfSystem(ExecutionReport report, Func<bool> isOver)

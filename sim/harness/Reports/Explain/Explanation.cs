@@ -16,7 +16,7 @@ internal static class Explanation
     /// <summary>
     /// The number of moments that a person can read. Beyond it, heartbeats without new information are omitted.
     /// </summary>
-    private const int ReadableMax = 300;
+    private const int MaxReadable = 300;
 
     /// <summary>Replays a schedule, and creates the data of its page.</summary>
     /// <param name="schedule">The schedule, which must fit this build.</param>
@@ -73,13 +73,13 @@ internal static class Explanation
     /// </summary>
     private static IReadOnlyList<Moment> Keep(IReadOnlyList<Moment> moments, int target)
     {
-        var kept = moments.Count <= ReadableMax ? moments : [.. moments.Where(moment => !moment.IsRoutine)];
-        if (moments.Count == kept.Count && moments.Count <= PageData.MomentsMax)
+        var kept = moments.Count <= MaxReadable ? moments : [.. moments.Where(moment => !moment.IsRoutine)];
+        if (moments.Count == kept.Count && moments.Count <= PageData.MaxMoments)
         {
             return moments;
         }
 
-        var room = PageData.MomentsMax - moments.Count(moment => moment.Message < 0);
+        var room = PageData.MaxMoments - moments.Count(moment => moment.Message < 0);
         var last = target < 0 ? moments.Count : target;
         var messages = kept.Where(moment => moment.Message >= 0)
             .OrderBy(moment => Math.Abs(last - moment.Id))

@@ -14,7 +14,7 @@ namespace Vigil.Sim.Harness.Search.Sweeps;
 /// </remarks>
 internal static class ShardSweep
 {
-    private const int ShrinkingMax = 20_000;
+    private const int MaxShrinking = 20_000;
 
     /// <summary>Runs until the shard is finished or stopped.</summary>
     /// <param name="part">The progress so far, to which each execution is added.</param>
@@ -73,7 +73,7 @@ internal static class ShardSweep
     {
         try
         {
-            return SweepFailures.Shrink(report, mutants, ShrinkingMax, stop);
+            return SweepFailures.Shrink(report, mutants, MaxShrinking, stop);
         }
         catch (OperationCanceledException)
         {

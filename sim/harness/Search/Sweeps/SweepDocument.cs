@@ -127,7 +127,7 @@ internal sealed record SweepDocument(
             Demand(
                 Law.All.Any(known => known.Name == law) && times > 0, $"law '{law}', broken {times} times, is invalid");
             var kept = Failures.Count(failure => failure.Law == law);
-            Demand(kept == Math.Min(times, SweepTotals.FailuresMax), $"it has {kept} failures of {law}, of {times}");
+            Demand(kept == Math.Min(times, SweepTotals.MaxFailures), $"it has {kept} failures of {law}, of {times}");
             answer.Broken.Add(law, times);
         }
 

@@ -6,7 +6,7 @@ namespace Vigil.Sim.Harness.Search.Sweeps;
 /// <param name="isPartialAllowed">True to merge the available parts even if some are missing or incomplete.</param>
 internal sealed class SweepMerge(bool isPartialAllowed)
 {
-    private const int NamesMax = 20;
+    private const int MaxNames = 20;
 
     private ShardResult? _first;
     private int _last;
@@ -41,8 +41,8 @@ internal sealed class SweepMerge(bool isPartialAllowed)
         {
             var there = ordered.Select(shard => shard.Index).ToHashSet();
             var missing = Enumerable.Range(1, count).Where(index => !there.Contains(index)).ToArray();
-            var names = string.Join(", ", missing.Take(NamesMax).Select(index => $"{index}/{count}"))
-                + (missing.Length > NamesMax ? " …" : "");
+            var names = string.Join(", ", missing.Take(MaxNames).Select(index => $"{index}/{count}"))
+                + (missing.Length > MaxNames ? " …" : "");
             throw new SweepMergeException(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{missing.Length} of {count} shards are missing: {names}. Run them, or merge the others with "

@@ -9,7 +9,7 @@ namespace Vigil.Sim.Harness.Search.Sweeps;
 internal class SweepTotals
 {
     /// <summary>The maximum number of failures to keep per law: those with the first seeds.</summary>
-    public const int FailuresMax = 10;
+    public const int MaxFailures = 10;
 
     /// <summary>The totals.</summary>
     public SweepCounts Counts { get; set; }
@@ -41,7 +41,7 @@ internal class SweepTotals
     public long BrokenCount => Broken.Values.Sum();
 
     /// <summary>True when another failure of this law would be kept.</summary>
-    public bool Keeps(string law) => Broken.GetValueOrDefault(law) < FailuresMax;
+    public bool Keeps(string law) => Broken.GetValueOrDefault(law) < MaxFailures;
 
     /// <summary>Estimates whether continuing the search is worthwhile.</summary>
     /// <param name="strategy">The strategy that was used.</param>
@@ -82,7 +82,7 @@ internal class SweepTotals
         foreach (var failure in next.Failures)
         {
             var before = kept.GetValueOrDefault(failure.Law);
-            if (before < FailuresMax)
+            if (before < MaxFailures)
             {
                 kept[failure.Law] = before + 1;
                 Failures.Add(failure);

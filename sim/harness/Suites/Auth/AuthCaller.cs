@@ -10,7 +10,7 @@ namespace Vigil.Sim.Harness.Suites.Auth;
 internal sealed class AuthCaller(string user, SimNetwork network, SimProcess process)
 {
     /// <summary>Longer than an election plus a request's own timeout.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     public string User => user;
 
@@ -24,7 +24,7 @@ internal sealed class AuthCaller(string user, SimNetwork network, SimProcess pro
     /// <returns>The error; null when the call succeeded.</returns>
     public async Task<RpcException?> CallAsync(string member, Func<CallInvoker, CallOptions, Task> send)
     {
-        using var late = LongTimers.CancelAfter(Patience, Process.Clock);
+        using var late = LongTimers.CancelAfter(Timeout, Process.Clock);
         var headers = new Metadata();
         if (Token is not null)
         {

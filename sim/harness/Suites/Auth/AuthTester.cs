@@ -21,7 +21,7 @@ internal sealed class AuthTester(
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
     /// <summary>The number of pauses to wait for a member that is down, which is longer than most outages.</summary>
-    private const int PausesMax = 1000;
+    private const int MaxPauses = 1000;
 
     private readonly AuthRequests _requests = new(world.Choose);
     private (int Credentials, int Epoch) _shown = (-1, -1);
@@ -51,7 +51,7 @@ internal sealed class AuthTester(
 
         var stays = _silent is not null && world.Choose("stays", 4) > 0;
         var to = stays && _silent is not null ? _silent : member();
-        for (var i = 0; i < PausesMax && stays && !cluster.IsRunning(to); i++)
+        for (var i = 0; i < MaxPauses && stays && !cluster.IsRunning(to); i++)
         {
             await Task.Delay(Pause, caller.Process.Clock);
         }

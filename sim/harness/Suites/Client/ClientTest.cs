@@ -26,7 +26,7 @@ internal sealed class ClientTest
     /// The maximum number of callbacks that a running watch may register: it has one stream, whose calls observe the
     /// user's tokens through a few linked ones.
     /// </summary>
-    private const int RegistrationsMax = 8;
+    private const int MaxRegistrations = 8;
 
     /// <summary>Longer than the longest pause, timeout and keep-alive interval.</summary>
     private static readonly TimeSpan Healed = TimeSpan.FromSeconds(60);
@@ -165,7 +165,7 @@ internal sealed class ClientTest
 
         await Task.Delay(Soon, _world.Clock);
         _watches.ForEach(watch => watch.CheckServed());
-        if (_watches.Max(static watch => (int?)watch.Registrations) is > RegistrationsMax and var waiting)
+        if (_watches.Max(static watch => (int?)watch.Registrations) is > MaxRegistrations and var waiting)
         {
             Fail($"a watch has {waiting} registrations with its user's tokens: one leaked per stream");
         }

@@ -7,7 +7,7 @@ namespace Vigil.Sim.Harness.Suites.Client;
 /// Tracks what one watch should deliver according to the client library's documentation, and what it has delivered.
 /// </summary>
 internal sealed class ExpectedWatchEvents(
-    FakeServers servers, ClientWatchOptions options, long splitBytesMax, Action<string> fail)
+    FakeServers servers, ClientWatchOptions options, long maxSplitBytes, Action<string> fail)
 {
     private readonly WatchCreateRequest _wanted = options.ToRequest(options.StartRevision).CreateRequest;
 
@@ -68,9 +68,9 @@ internal sealed class ExpectedWatchEvents(
     /// <summary>Checks a response.</summary>
     public void Take(WatchResponse response)
     {
-        if (response.Fragment || servers.Watches.BytesOf(response) > splitBytesMax)
+        if (response.Fragment || servers.Watches.BytesOf(response) > maxSplitBytes)
         {
-            fail($"a watch whose fragments may come to {splitBytesMax} bytes got {response}");
+            fail($"a watch whose fragments may come to {maxSplitBytes} bytes got {response}");
         }
 
         var isFirst = _isFirst && !response.Created;

@@ -19,7 +19,7 @@ internal sealed class FakeWatches(
     private readonly List<long> _split = [];
 
     /// <summary>The largest total size of a split response in bytes; 0 when none was split.</summary>
-    public long SplitBytesMax => _split.DefaultIfEmpty(0).Max();
+    public long MaxSplitBytes => _split.DefaultIfEmpty(0).Max();
 
     /// <summary>
     /// The total size of a split response, identified by the number in its header; 0 for one that was not split.

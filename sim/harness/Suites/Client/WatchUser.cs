@@ -11,7 +11,7 @@ internal sealed class WatchUser(
     VigilClient client,
     SimProcess process,
     FakeServers servers,
-    long splitBytesMax,
+    long maxSplitBytes,
     Func<string, int, int> below,
     Action<string> fail)
 {
@@ -40,7 +40,7 @@ internal sealed class WatchUser(
         await ReaderPauses.YieldAsync(below("late", 20));
         var options = Draw();
         MayRead = options.SnapshotFirst || options.FromLastRevision || options.Resync;
-        _owed = new ExpectedWatchEvents(servers, options, splitBytesMax, fail);
+        _owed = new ExpectedWatchEvents(servers, options, maxSplitBytes, fail);
         try
         {
             do
@@ -69,7 +69,7 @@ internal sealed class WatchUser(
         {
             // A watch that reads the range fails if the range can't be read.
             var isTooLarge = failure.StatusCode == StatusCode.ResourceExhausted
-                && servers.Watches.SplitBytesMax > splitBytesMax;
+                && servers.Watches.MaxSplitBytes > maxSplitBytes;
             Check(client.IsMerging || MayRead || isTooLarge || servers.ResponseFaults.IsFinal(failure.Status), failure);
         }
         finally

@@ -23,7 +23,7 @@ namespace Vigil.Sim.Harness.Suites.Peers;
 internal sealed class HostilePeer(
     ClusterHost cluster, SimNetwork network, HistoryRecorder history, SimProcess process)
 {
-    private const int MessagesMax = 3;
+    private const int MaxMessages = 3;
 
     /// <summary>An ID that no member has: those are hashes or random numbers.</summary>
     private const ulong UnknownId = 0xBAD;
@@ -40,7 +40,7 @@ internal sealed class HostilePeer(
 
     private readonly HostileWire _wire = new(cluster, network, process);
 
-    /// <summary>Sends up to <see cref="MessagesMax"/> messages to a member.</summary>
+    /// <summary>Sends up to <see cref="MaxMessages"/> messages to a member.</summary>
     public async Task StrikeAsync(MemberHost victim, CancellationToken stop)
     {
         cluster.IsUnderAttack = true;
@@ -48,7 +48,7 @@ internal sealed class HostilePeer(
             $"a process that is not a member sends forged and recorded messages to {victim.Name}",
             FaultEffect.Strikes,
             victim.Name);
-        for (var left = 1 + process.Next("hostile.count", MessagesMax); left > 0; left--)
+        for (var left = 1 + process.Next("hostile.count", MaxMessages); left > 0; left--)
         {
             if (stop.IsCancellationRequested || victim.Node is not { } node)
             {

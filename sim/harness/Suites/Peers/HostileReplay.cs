@@ -13,8 +13,8 @@ namespace Vigil.Sim.Harness.Suites.Peers;
 /// </remarks>
 internal sealed class HostileReplay(Wiretap tap, HostileWire wire, SimProcess process)
 {
-    private const int RequestsMax = 4;
-    private const int TimesMax = 2;
+    private const int MaxRequests = 4;
+    private const int MaxTimes = 2;
 
     /// <summary>Replays some of the recorded messages, if there are any.</summary>
     /// <param name="victim">The recipient, unless the messages go to the original one.</param>
@@ -30,7 +30,7 @@ internal sealed class HostileReplay(Wiretap tap, HostileWire wire, SimProcess pr
 
         var place = process.Next("hostile.recorded", recorded.Count);
         var first = recorded[place];
-        var length = 1 + process.Next("hostile.length", HostileWire.IsStream(first.Method) ? RequestsMax : 1);
+        var length = 1 + process.Next("hostile.length", HostileWire.IsStream(first.Method) ? MaxRequests : 1);
         byte[][] requests =
         [
             .. recorded.Skip(place).Where(request => ReferenceEquals(request.Call, first.Call)).Take(length)
@@ -42,7 +42,7 @@ internal sealed class HostileReplay(Wiretap tap, HostileWire wire, SimProcess pr
             return;
         }
 
-        for (var left = 1 + process.Next("hostile.times", TimesMax); left > 0; left--)
+        for (var left = 1 + process.Next("hostile.times", MaxTimes); left > 0; left--)
         {
             await wire.SendAsync(member, first.Method, requests, stop, isRecorded: true);
         }

@@ -14,7 +14,7 @@ internal sealed class HostileWire(ClusterHost cluster, SimNetwork network, SimPr
     /// <summary>The method that requests a member's number, which is the first step of a proof.</summary>
     public const string Challenge = ProvenPeer + nameof(Challenge);
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
     private static readonly Marshaller<byte[]> Bytes = Marshallers.Create(static bytes => bytes, static bytes => bytes);
 
     /// <summary>Whether a method has a stream of requests.</summary>
@@ -38,8 +38,8 @@ internal sealed class HostileWire(ClusterHost cluster, SimNetwork network, SimPr
         CancellationToken stop,
         bool isRecorded = false)
     {
-        using var patience = new CancellationTokenSource(Patience, process.Clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, stop);
+        using var timeout = new CancellationTokenSource(Timeout, process.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
         try
         {
             await CallAsync(network.Connect(process, member), method, requests, either.Token);

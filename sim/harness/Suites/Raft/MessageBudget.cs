@@ -16,7 +16,7 @@ internal sealed class MessageBudget(Action<string> fail)
     /// How often a leader may resend entries that a follower already has: only in the first message, before the
     /// follower has responded.
     /// </summary>
-    private const int RepeatedMax = 1;
+    private const int MaxRepeated = 1;
 
     private readonly Dictionary<long, ulong> _leaders = [];
     private readonly Dictionary<(ulong Follower, long Term), int> _refusals = [];
@@ -82,7 +82,7 @@ internal sealed class MessageBudget(Action<string> fail)
     {
         if (message is { Kind: MessageKind.Append, Entries: [var first, ..] } && message.Term > _healedTerm
             && log.Matches(message.Index, message.LogTerm) && log.Matches(first.Index, first.Term)
-            && Count(_repeated, message.To, message.Term) > RepeatedMax)
+            && Count(_repeated, message.To, message.Term) > MaxRepeated)
         {
             fail($"n{message.To} was sent {message}, though it already had these entries");
         }

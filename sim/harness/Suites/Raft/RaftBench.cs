@@ -10,7 +10,7 @@ namespace Vigil.Sim.Harness.Suites.Raft;
 /// </remarks>
 internal sealed class RaftBench : IEntropy
 {
-    private const int StabilizeMax = 10_000;
+    private const int MaxStabilize = 10_000;
 
     private readonly SortedDictionary<ulong, RaftMember> _members = [];
     private readonly SortedDictionary<ulong, List<Entry>> _applied = [];
@@ -184,7 +184,7 @@ internal sealed class RaftBench : IEntropy
     /// <summary>Delivers messages until none are in flight.</summary>
     public void Stabilize()
     {
-        for (var left = StabilizeMax; TryDeliver(static _ => true); left--)
+        for (var left = MaxStabilize; TryDeliver(static _ => true); left--)
         {
             Invariant.Holds(left > 0, "An idle cluster converges.");
         }

@@ -9,10 +9,10 @@ namespace Vigil.Sim.Harness.Suites.Raft;
 internal sealed class RaftConvergence(RaftCluster cluster, RaftMachines machines, RaftClients clients)
 {
     /// <summary>The maximum number of election timeouts until the cluster converges.</summary>
-    private const int TimeoutsMax = 60;
+    private const int MaxTimeouts = 60;
 
     /// <summary>The maximum number of steps in the whole healing phase.</summary>
-    private const int HealingStepsMax = 40_000;
+    private const int MaxHealingSteps = 40_000;
 
     /// <summary>The percentage of executions that lose a voter.</summary>
     private const int LossPercent = 30;
@@ -52,9 +52,9 @@ internal sealed class RaftConvergence(RaftCluster cluster, RaftMachines machines
         RaftNode[] nodes = [.. cluster.Up.Select(member => member.Node).OfType<RaftNode>()];
         cluster.MessageBudget.Begin(
             nodes.Max(static node => node.Term), nodes.SelectMany(static node => TermsOf(node.Log)).Distinct().Count());
-        var stepsMax = cluster.Steps + HealingStepsMax;
-        var ticksMax = TimeoutsMax * cluster.Settings.ElectionTicks;
-        for (HealingTicks = 1; HealingTicks <= ticksMax && cluster.Steps < stepsMax && !cluster.IsOver; HealingTicks++)
+        var maxSteps = cluster.Steps + MaxHealingSteps;
+        var maxTicks = MaxTimeouts * cluster.Settings.ElectionTicks;
+        for (HealingTicks = 1; HealingTicks <= maxTicks && cluster.Steps < maxSteps && !cluster.IsOver; HealingTicks++)
         {
             var conf = LatestConf();
             foreach (var member in cluster.Members.Where(one => cluster.Settings.CheckQuorum || IsNeeded(one.Id, conf)))
@@ -175,8 +175,8 @@ internal sealed class RaftConvergence(RaftCluster cluster, RaftMachines machines
         var lost = isLeader ? leader : cluster.Find(conf.Voters.First(voter => voter != leader.Id));
         machines.Crash(lost, "for good");
         (_lastProposal, _lastTerm) = (0, 0);
-        var ticksMax = HealingTicks + (TimeoutsMax * cluster.Settings.ElectionTicks);
-        for (; HealingTicks <= ticksMax && !cluster.IsOver; HealingTicks++)
+        var maxTicks = HealingTicks + (MaxTimeouts * cluster.Settings.ElectionTicks);
+        for (; HealingTicks <= maxTicks && !cluster.IsOver; HealingTicks++)
         {
             foreach (var member in cluster.Up.Where(member => conf.Contains(member.Id)).ToArray())
             {
@@ -197,7 +197,7 @@ internal sealed class RaftConvergence(RaftCluster cluster, RaftMachines machines
         {
             cluster.Oracle.Broken(
                 RaftLaw.Available,
-                $"n{lost.Id} is lost, but the other members of {conf} commit nothing in {TimeoutsMax} time-outs");
+                $"n{lost.Id} is lost, but the other members of {conf} commit nothing in {MaxTimeouts} time-outs");
         }
     }
 }

@@ -8,15 +8,15 @@ namespace Vigil.Sim.Harness.Suites.Raft;
 /// <summary>Formats a failure: the law, the shortest trace found, and the command to replay it.</summary>
 internal static class RaftFailure
 {
-    private const int ShrinkMax = 3_000;
+    private const int MaxShrink = 3_000;
 
     /// <summary>Limits the trace, because a cluster that never settles repeats itself indefinitely.</summary>
-    private const int LinesMax = 2_000;
+    private const int MaxLines = 2_000;
 
     /// <summary>Shrinks an execution while the same law stays broken, and records the trace of the result.</summary>
     public static RaftReport Shrink(RaftReport failure, RaftScope scope, RaftLaw law, Func<bool>? isOver = null)
     {
-        var limits = new ShrinkLimits { ExecutionsMax = ShrinkMax, IsOver = isOver };
+        var limits = new ShrinkLimits { MaxExecutions = MaxShrink, IsOver = isOver };
         var smallest = new Shrinker<RaftReport>(failure, Fails, limits).Shrink();
         return RaftSweep.Replay(smallest.Choices, scope with { KeepsTrace = true });
 
@@ -52,7 +52,7 @@ internal static class RaftFailure
                     .. report.Trace.TakeWhile(line => line != end).Append(end)
                         .Select(line => (line, line.StartsWith("BROKEN", StringComparison.Ordinal))),
                 ],
-                LinesMax)
+                MaxLines)
             + Section("replay", command);
     }
 }

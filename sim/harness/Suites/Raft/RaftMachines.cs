@@ -13,7 +13,7 @@ namespace Vigil.Sim.Harness.Suites.Raft;
 internal sealed class RaftMachines(RaftCluster cluster)
 {
     /// <summary>The maximum number of deliveries and work items that may follow from one tick.</summary>
-    private const int DrainMax = 5_000;
+    private const int MaxDrain = 5_000;
 
     /// <summary>The number of node starts, which distinguishes restarts in place of a clock.</summary>
     private long _starts;
@@ -27,9 +27,9 @@ internal sealed class RaftMachines(RaftCluster cluster)
             PreVote = cluster.Settings.PreVote,
             CheckQuorum = cluster.Settings.CheckQuorum || cluster.Scope.ReadMode == ReadMode.Lease,
             ReadMode = cluster.Scope.ReadMode,
-            MessageBytesMax = cluster.Settings.MessageBytesMax,
-            InflightMax = cluster.Settings.InflightMax,
-            CommittedBytesMax = cluster.Settings.CommittedBytesMax,
+            MaxMessageBytes = cluster.Settings.MaxMessageBytes,
+            MaxInflight = cluster.Settings.MaxInflight,
+            MaxCommittedBytes = cluster.Settings.MaxCommittedBytes,
         };
         var numbers = cluster.Scope.NumbersReadsFromOne
             ? RaftMember.FromOne()
@@ -364,7 +364,7 @@ internal sealed class RaftMachines(RaftCluster cluster)
     /// <summary>Processes all pending work and messages, oldest first.</summary>
     public void Drain()
     {
-        for (var left = DrainMax; left > 0 && !cluster.IsOver; left--)
+        for (var left = MaxDrain; left > 0 && !cluster.IsOver; left--)
         {
             if (cluster.Members.Find(member => member.Node?.HasReady == true) is { } busy)
             {

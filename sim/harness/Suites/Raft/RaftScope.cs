@@ -65,11 +65,11 @@ internal sealed record RaftSettings
 
     public required bool CheckQuorum { get; init; }
 
-    public required long MessageBytesMax { get; init; }
+    public required long MaxMessageBytes { get; init; }
 
-    public required int InflightMax { get; init; }
+    public required int MaxInflight { get; init; }
 
-    public required long CommittedBytesMax { get; init; }
+    public required long MaxCommittedBytes { get; init; }
 
     /// <summary>The percentage of rounds with a fault.</summary>
     public required int FaultPercent { get; init; }
@@ -106,9 +106,9 @@ internal sealed record RaftSettings
             ElectionTicks = Pick("raft.election-ticks", 4, 3, 6),
             PreVote = Pick("raft.pre-vote", 1, 1, 0) == 1,
             CheckQuorum = Pick("raft.check-quorum", 1, 1, 0) == 1,
-            MessageBytesMax = Pick("raft.message-bytes", 1 << 20, 1, 1, 80),
-            InflightMax = Pick("raft.inflight", 256, 1, 3),
-            CommittedBytesMax = Pick("raft.committed-bytes", 1 << 20, 1),
+            MaxMessageBytes = Pick("raft.message-bytes", 1 << 20, 1, 1, 80),
+            MaxInflight = Pick("raft.inflight", 256, 1, 3),
+            MaxCommittedBytes = Pick("raft.committed-bytes", 1 << 20, 1),
             FaultPercent = Pick("raft.unrest", 30, 60, 90),
             DropPercent = Pick("raft.drops", 0, 0, 5, 20),
             RepeatPercent = Pick("raft.repeats", 0, 0, 10),
@@ -131,10 +131,10 @@ internal sealed record RaftSettings
                 ElectionTicks = 3,
                 HoldPercent = 20,
                 DropPercent = 0,
-                MessageBytesMax = 1 << 20,
+                MaxMessageBytes = 1 << 20,
                 CheckQuorum = false,
             },
-            RaftFocus.Rivals => settings with { Rounds = 40, MessageBytesMax = 1, DropPercent = 30, HoldPercent = 0 },
+            RaftFocus.Rivals => settings with { Rounds = 40, MaxMessageBytes = 1, DropPercent = 30, HoldPercent = 0 },
             RaftFocus.Reads => settings with { CheckQuorum = false, HoldPercent = 15 },
             RaftFocus.LateReads => settings with
             {
@@ -144,7 +144,7 @@ internal sealed record RaftSettings
                 HoldPercent = 30,
                 RepeatPercent = 10,
                 CheckQuorum = false,
-                MessageBytesMax = 1 << 20,
+                MaxMessageBytes = 1 << 20,
                 Drifts = false,
                 WarmStart = true,
             },

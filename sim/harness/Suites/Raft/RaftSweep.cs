@@ -31,7 +31,7 @@ internal sealed record RaftSweepOptions
 /// <param name="Executions">The number of executions, including the failing one.</param>
 /// <param name="Steps">The number of steps.</param>
 /// <param name="Elections">The number of terms in which there was a leader.</param>
-/// <param name="HealingTicksMax">The maximum number of ticks that a cluster needed to converge.</param>
+/// <param name="MaxHealingTicks">The maximum number of ticks that a cluster needed to converge.</param>
 /// <param name="Coverage">How often each coverage point was reached.</param>
 /// <param name="Elapsed">The real time that it took.</param>
 /// <param name="Failure">The first execution that broke a law; null when all held.</param>
@@ -40,7 +40,7 @@ internal sealed record RaftSweepResult(
     int Executions,
     long Steps,
     long Elections,
-    int HealingTicksMax,
+    int MaxHealingTicks,
     IReadOnlyList<long> Coverage,
     TimeSpan Elapsed,
     RaftReport? Failure,

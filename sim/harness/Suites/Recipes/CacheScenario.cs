@@ -13,7 +13,7 @@ namespace Vigil.Sim.Harness.Suites.Recipes;
 /// </summary>
 internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRecipeScenario
 {
-    private const int KeysMax = 3;
+    private const int MaxKeys = 3;
 
     private long _written;
 
@@ -57,7 +57,7 @@ internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRec
     {
         for (var left = 3 + world.Choose("writes", 8); left > 0; left--)
         {
-            var key = worker.Shared($"c/{world.Choose("key", KeysMax)}");
+            var key = worker.Shared($"c/{world.Choose("key", MaxKeys)}");
             try
             {
                 var revision = world.Choose("kind of write", 4) switch

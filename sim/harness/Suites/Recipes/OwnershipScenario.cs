@@ -84,11 +84,11 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
             && (kind != RecipeKind.ReaderWriterLock || world.Choose("writes", 2) == 1);
 
         // A worker that gives up and asks again would hide a wait that never ends.
-        using var patience = world.Choose("gives up", 2) == 1 ? worker.Patience(20) : new CancellationTokenSource();
+        using var timeout = world.Choose("gives up", 2) == 1 ? worker.Timeout(20) : new CancellationTokenSource();
         LockHandle? held;
         try
         {
-            held = await _holders.WaitAsync(AcquireAsync(worker, session, isAlone, patience.Token), isAlone);
+            held = await _holders.WaitAsync(AcquireAsync(worker, session, isAlone, timeout.Token), isAlone);
         }
         catch (OperationCanceledException)
         {
@@ -135,20 +135,20 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
     }
 
     private async Task<LockHandle?> AcquireAsync(
-        RecipeWorker worker, Session session, bool isAlone, CancellationToken patience)
+        RecipeWorker worker, Session session, bool isAlone, CancellationToken timeout)
     {
         var name = worker.Shared(Name);
         return kind switch
         {
             RecipeKind.Mutex when world.Choose("tries", 4) == 0 =>
-                await new DistributedMutex(session, name).TryLockAsync(patience),
-            RecipeKind.Mutex => await new DistributedMutex(session, name).LockAsync(patience),
-            RecipeKind.Election => await new LeaderElection(session, name).CampaignAsync("0", patience),
+                await new DistributedMutex(session, name).TryLockAsync(timeout),
+            RecipeKind.Mutex => await new DistributedMutex(session, name).LockAsync(timeout),
+            RecipeKind.Election => await new LeaderElection(session, name).CampaignAsync("0", timeout),
             RecipeKind.Semaphore when world.Choose("tries", 4) == 3 =>
-                await new DistributedSemaphore(session, name, Places).TryAcquireAsync(patience),
-            RecipeKind.Semaphore => await new DistributedSemaphore(session, name, Places).AcquireAsync(patience),
-            _ when isAlone => await new DistributedReaderWriterLock(session, name).WriteLockAsync(patience),
-            _ => await new DistributedReaderWriterLock(session, name).ReadLockAsync(patience),
+                await new DistributedSemaphore(session, name, Places).TryAcquireAsync(timeout),
+            RecipeKind.Semaphore => await new DistributedSemaphore(session, name, Places).AcquireAsync(timeout),
+            _ when isAlone => await new DistributedReaderWriterLock(session, name).WriteLockAsync(timeout),
+            _ => await new DistributedReaderWriterLock(session, name).ReadLockAsync(timeout),
         };
     }
 

@@ -66,11 +66,11 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
 
     private async Task TakeAsync(RecipeWorker worker, Session session)
     {
-        using var patience = worker.Patience(20);
+        using var timeout = worker.Timeout(20);
         _changed = cluster.Now;
         try
         {
-            var bytes = await new DistributedQueue(session, worker.Shared(Name)).DequeueAsync(patience.Token);
+            var bytes = await new DistributedQueue(session, worker.Shared(Name)).DequeueAsync(timeout.Token);
             var item = Encoding.UTF8.GetString(bytes.Span);
             _changed = cluster.Now;
             world.Reach(RecipeTest.Used);

@@ -199,12 +199,12 @@ internal sealed class RecipeWorker
     }
 
     /// <summary>Pauses, until a few latencies after a whole second: so the calls of workers often overlap.</summary>
-    /// <param name="secondsMax">The exclusive maximum.</param>
-    public Task RestAsync(int secondsMax) => _world.Choose("rest", secondsMax) is > 0 and var seconds
+    /// <param name="maxSeconds">The exclusive maximum.</param>
+    public Task RestAsync(int maxSeconds) => _world.Choose("rest", maxSeconds) is > 0 and var seconds
         ? _process.Delay(TimeSpan.FromSeconds(seconds, _world.Choose("late", 20) - _cluster.Now.Milliseconds))
         : Task.CompletedTask;
 
     /// <summary>Creates a token that is canceled after a random number of seconds; at least 1.</summary>
-    public CancellationTokenSource Patience(int secondsMax) =>
-        new((1 + _world.Choose("patience", secondsMax)) * Second, _process.Clock);
+    public CancellationTokenSource Timeout(int maxSeconds) =>
+        new((1 + _world.Choose("patience", maxSeconds)) * Second, _process.Clock);
 }

@@ -22,7 +22,7 @@ internal sealed class OperatorTest(SimWorld world, VigilCluster cluster)
 
     private const string UrlPrefix = "http://nobody-";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Runs one execution.</summary>
     public static async Task RunAsync(SimWorld world)
@@ -53,9 +53,9 @@ internal sealed class OperatorTest(SimWorld world, VigilCluster cluster)
         {
             // Whole seconds, so that operators often act at the same time.
             await process.Delay(TimeSpan.FromSeconds(world.Choose("rest", 2)));
-            using var patience = new CancellationTokenSource(Patience, process.Clock);
+            using var timeout = new CancellationTokenSource(Timeout, process.Clock);
             var member = members[world.Choose("member", members.Length)];
-            var to = new CallOptions(cancellationToken: patience.Token);
+            var to = new CallOptions(cancellationToken: timeout.Token);
             try
             {
                 await (world.Choose("subject", 4) switch

@@ -25,8 +25,8 @@ internal sealed class RetryingCaller(SimWorld world, VigilCluster cluster, Machi
             {
                 // Giving up and asking again would hide a call that is never answered.
                 var seconds = cluster.IsCalm ? 3600 : 1 + (5 * ((world.Choose("patience", 3) + failures) % 3));
-                using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(seconds), process.Clock);
-                return await call(_members[_member], new CallOptions(cancellationToken: patience.Token));
+                using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(seconds), process.Clock);
+                return await call(_members[_member], new CallOptions(cancellationToken: timeout.Token));
             }
             catch (RpcException failure)
             {

@@ -16,7 +16,7 @@ internal sealed class StorageTest
     /// <summary>The mark that an existing store was opened and checked.</summary>
     public const string Opened = nameof(Opened);
 
-    private const int LivesMax = 6;
+    private const int MaxLives = 6;
 
     private readonly SimWorld _world;
     private readonly DiskImage _image = new("disk");
@@ -42,7 +42,7 @@ internal sealed class StorageTest
     public static async Task RunAsync(SimWorld world)
     {
         var test = new StorageTest(world);
-        for (var lives = 2 + test.Below("lives", LivesMax - 1); lives > 0; lives--)
+        for (var lives = 2 + test.Below("lives", MaxLives - 1); lives > 0; lives--)
         {
             await test.LiveAsync(1 + test.Below("steps", 160));
         }
@@ -131,7 +131,7 @@ internal sealed class StorageTest
         if (Below("killed", 4) >= (_truth.IsCreated ? 3 : 2))
         {
             _ = process.Spawn(
-                "kill", () => StorageUser.KillSoonAsync(process, Below, stepsMax: _truth.IsCreated ? 40 : 15));
+                "kill", () => StorageUser.KillSoonAsync(process, Below, maxSteps: _truth.IsCreated ? 40 : 15));
         }
 
         using var store = await BeginAsync(disk, options);

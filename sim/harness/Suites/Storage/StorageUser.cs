@@ -27,10 +27,10 @@ internal sealed class StorageUser(
         {
             // Deletions and replacements are short, and are the most vulnerable to a kill.
             var operation = below("operation", 16);
-            var (odds, stepsMax) = operation < 12 ? (16, 12) : operation < 14 ? (2, 4) : (3, 12);
+            var (odds, maxSteps) = operation < 12 ? (16, 12) : operation < 14 ? (2, 4) : (3, 12);
             if (below("killed", odds) == odds - 1)
             {
-                _ = process.Spawn("kill", () => KillSoonAsync(process, below, stepsMax));
+                _ = process.Spawn("kill", () => KillSoonAsync(process, below, maxSteps));
             }
 
             await DoAsync(operation);
@@ -41,9 +41,9 @@ internal sealed class StorageUser(
     }
 
     /// <summary>Kills the process within the next few steps.</summary>
-    public static async Task KillSoonAsync(SimProcess process, Func<string, int, int> below, int stepsMax)
+    public static async Task KillSoonAsync(SimProcess process, Func<string, int, int> below, int maxSteps)
     {
-        for (var steps = below("soon", stepsMax); steps >= 0; steps--)
+        for (var steps = below("soon", maxSteps); steps >= 0; steps--)
         {
             await Task.Yield();
         }

@@ -4,14 +4,14 @@ namespace Vigil.Sim.Harness.Workloads.Faults;
 public sealed record FaultOptions
 {
     /// <summary>No faults.</summary>
-    public static readonly FaultOptions None = new() { StepsMax = 0, DriftMax = 0 };
+    public static readonly FaultOptions None = new() { StepsMax = 0, MaxDrift = 0 };
 
     /// <summary>The faults for clusters.</summary>
     public static readonly FaultOptions Cluster = new()
     {
         Kinds = [.. Enum.GetValues<FaultKind>().Where(kind => kind < FaultKind.ChangeBesideMove)],
         StepsMax = 6,
-        AfterMax = 250,
+        MaxAfter = 250,
         DurationsMs = [500, 3_000, 6_000, 20_000],
     };
 
@@ -29,7 +29,7 @@ public sealed record FaultOptions
     public int StepsMax { get; init; } = 4;
 
     /// <summary>The exclusive maximum of the number of steps to yield before each fault; at least 1.</summary>
-    public int AfterMax { get; init; } = 60;
+    public int MaxAfter { get; init; } = 60;
 
     /// <summary>The candidate delays before the next fault of a cluster, in milliseconds of virtual time.</summary>
     public IReadOnlyList<int> WaitsMs { get; init; } = [0, 500, 2_500, 4_000, 8_000];
@@ -46,5 +46,5 @@ public sealed record FaultOptions
     public IReadOnlyList<int> JumpsMs { get; init; } = [1_500, 3_600_000];
 
     /// <summary>The maximum clock drift, in parts per thousand; 0 for synchronous clocks. Below 1000.</summary>
-    public int DriftMax { get; init; } = 100;
+    public int MaxDrift { get; init; } = 100;
 }

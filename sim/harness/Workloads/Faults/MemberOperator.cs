@@ -15,7 +15,7 @@ internal sealed class MemberOperator(ClusterHost cluster, SimNetwork network, Si
     /// <summary>The maximum number of attempts.</summary>
     private const int AttemptsMax = 12;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -145,8 +145,8 @@ internal sealed class MemberOperator(ClusterHost cluster, SimNetwork network, Si
         CancellationToken stop)
         where T : class
     {
-        using var patience = new CancellationTokenSource(Patience, caller.Clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, stop);
+        using var timeout = new CancellationTokenSource(Timeout, caller.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop);
         try
         {
             using var call = request(

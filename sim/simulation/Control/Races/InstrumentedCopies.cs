@@ -15,7 +15,7 @@ namespace Vigil.Sim.Control.Races;
 internal sealed class InstrumentedCopies(string folder, bool tellsAll)
 {
     /// <summary>Larger assemblies, such as compilers, would take minutes.</summary>
-    private const int MegabytesMax = 12;
+    private const int MaxMegabytes = 12;
 
     private const string Mark = "vigil-sim";
 
@@ -52,9 +52,9 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
 
     private string Load(FileInfo file, bool isOwn)
     {
-        if (file.Length > MegabytesMax << 20)
+        if (file.Length > MaxMegabytes << 20)
         {
-            throw new NotSupportedException($"It is larger than {MegabytesMax} MB.");
+            throw new NotSupportedException($"It is larger than {MaxMegabytes} MB.");
         }
 
         var name = Path.GetFileNameWithoutExtension(file.Name);

@@ -124,9 +124,9 @@ internal sealed class SharedUseWriter
     private Instruction NumberOf(SharedUse use)
     {
         _uses.Add(use);
-        return _uses.Count <= SharedUses.CountMax
+        return _uses.Count <= SharedUses.MaxCount
             ? OpCodes.Ldc_I4.ToInstruction(_first + _uses.Count - 1)
-            : throw new NotSupportedException($"It uses fields in more than {SharedUses.CountMax} places.");
+            : throw new NotSupportedException($"It uses fields in more than {SharedUses.MaxCount} places.");
     }
 
     private static SharedUse? UseOf(Instruction instruction, MethodDef method, bool isVolatile, string where) =>

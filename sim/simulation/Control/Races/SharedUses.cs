@@ -10,7 +10,7 @@ namespace Vigil.Sim.Control.Races;
 internal static class SharedUses
 {
     /// <summary>The maximum number of uses in an assembly.</summary>
-    public const int CountMax = 1 << IndexBits;
+    public const int MaxCount = 1 << IndexBits;
 
     private const int IndexBits = 19;
     private const int Slots = 1 << (31 - IndexBits);
@@ -19,7 +19,7 @@ internal static class SharedUses
     private static readonly Dictionary<string, int> Numbers = new(StringComparer.Ordinal);
 
     /// <summary>The use with a number.</summary>
-    public static SharedUse Find(int number) => BySlot[number >> IndexBits]?[number & (CountMax - 1)]
+    public static SharedUse Find(int number) => BySlot[number >> IndexBits]?[number & (MaxCount - 1)]
         ?? throw new InvalidOperationException("Instrumented code was loaded without its table of uses.");
 
     /// <summary>The number for the first use of an assembly that has not been added yet.</summary>

@@ -21,7 +21,7 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
     private const int RememberedPerStep = 12;
 
     /// <summary>A step that is more causes away than this counts as unrelated.</summary>
-    private const int CausesMax = 200;
+    private const int MaxCauses = 200;
 
     private readonly Dictionary<StepId, int> _numbers = [];
     private readonly List<(int Cause, long Sequence, Lane Lane)> _steps = [];
@@ -31,7 +31,7 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
     /// <inheritdoc/>
     public void Began(Step step)
     {
-        if ((scheduler.Now - _now).TotalMilliseconds > SwitchPoints.PausedMax)
+        if ((scheduler.Now - _now).TotalMilliseconds > SwitchPoints.MaxPaused)
         {
             _latest.Clear();
         }
@@ -76,7 +76,7 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
     /// <summary>Whether a step follows from what the earlier step did after its use.</summary>
     private bool HasLedTo(Seen earlier, int step)
     {
-        for (var causes = 0; causes < CausesMax && step > earlier.Step; causes++)
+        for (var causes = 0; causes < MaxCauses && step > earlier.Step; causes++)
         {
             var (cause, sequence, lane) = _steps[step];
             if (lane == _steps[earlier.Step].Lane || (cause == earlier.Step && sequence >= earlier.Posted))

@@ -14,7 +14,7 @@ namespace Vigil.Sim.Control.Reports;
 internal static class FailureReport
 {
     /// <summary>The number of lines up to which a story, or the output, is told in full.</summary>
-    private const int LinesMax = 40;
+    private const int MaxLines = 40;
 
     /// <summary>The number of lines that a longer one keeps at its end, and around each one that decides.</summary>
     private const int LastLines = 12;
@@ -77,8 +77,8 @@ internal static class FailureReport
         return line with { What = Regex.Replace(line.What, $@"{Regex.Escape(name)} \(([^()]+:\d+)\)", "$1") };
     }
 
-    private static string EndOf(string output) => output.Split('\n') is { Length: > LinesMax } lines
-        ? string.Join('\n', lines[^LinesMax..].Prepend("… the page shows more"))
+    private static string EndOf(string output) => output.Split('\n') is { Length: > MaxLines } lines
+        ? string.Join('\n', lines[^MaxLines..].Prepend("… the page shows more"))
         : output;
 
     /// <summary>The pauses and faults that shrinking has left, or else the step after a number of choices.</summary>
@@ -103,8 +103,8 @@ internal static class FailureReport
         var leftOut = 0;
         for (var i = 0; i < count; i++)
         {
-            if (count > LinesMax && i >= LinesAround && i < count - LastLines
-                && !deciding.TakeLast(LinesMax / LinesAround).Any(line => Math.Abs(line - i) <= LinesAround))
+            if (count > MaxLines && i >= LinesAround && i < count - LastLines
+                && !deciding.TakeLast(MaxLines / LinesAround).Any(line => Math.Abs(line - i) <= LinesAround))
             {
                 leftOut++;
                 continue;

@@ -21,7 +21,7 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
     private const int StepsMax = 3000;
 
     /// <summary>After this many steps in a row that were told before, further ones are only counted.</summary>
-    private const int RepeatsMax = 10;
+    private const int MaxRepeats = 10;
 
     private readonly Dictionary<object, Subject> _subjects = new(ReferenceEqualityComparer.Instance);
     private readonly List<Subject> _all = [];
@@ -76,12 +76,12 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
         subject.Package = wakeup.IsYield ? subject.Package : null;
         if (wakeup.IsPause)
         {
-            _step.Pause = (wakeup.What.Length == 0 ? $"a lock is entered{UserStack.Here(framesMax: 1)}" : wakeup.What)
+            _step.Pause = (wakeup.What.Length == 0 ? $"a lock is entered{UserStack.Here(maxFrames: 1)}" : wakeup.What)
                 + UserStack.OwnCaller();
         }
         else
         {
-            _step.Text += $", then {UserStack.Waiting(wakeup.IsYield ? null : wakeup.What, framesMax: 1)}"
+            _step.Text += $", then {UserStack.Waiting(wakeup.IsYield ? null : wakeup.What, maxFrames: 1)}"
                 + UserStack.OwnCaller();
         }
     }
@@ -97,7 +97,7 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
                 TellRepeats(0);
             }
 
-            if (++_repeats <= RepeatsMax)
+            if (++_repeats <= MaxRepeats)
             {
                 tell(subject.Package ?? subject.Name, _step.Text);
             }
@@ -139,7 +139,7 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
 
     private void TellRepeats(int later)
     {
-        if (Math.Max(0, _repeats - RepeatsMax) + later is var count and > 0)
+        if (Math.Max(0, _repeats - MaxRepeats) + later is var count and > 0)
         {
             tell("", string.Create(CultureInfo.InvariantCulture, $"… {count:n0} more steps like these"));
         }

@@ -7,7 +7,7 @@ namespace Vigil.Sim.Control.Reports;
 /// </summary>
 internal static partial class StackTraces
 {
-    private const int InnerMax = 5;
+    private const int MaxInner = 5;
 
     private static readonly string[] Outside =
     [
@@ -21,7 +21,7 @@ internal static partial class StackTraces
     public static string Of(Exception? failure)
     {
         List<string> lines = [];
-        for (var depth = 0; failure is not null && depth <= InnerMax; failure = failure.InnerException, depth++)
+        for (var depth = 0; failure is not null && depth <= MaxInner; failure = failure.InnerException, depth++)
         {
             lines.AddRange(depth == 0 ? [] : [$"caused by {failure.GetType().Name}: {failure.Message}"]);
             var frames = (failure.StackTrace ?? "").Split('\n', StringSplitOptions.TrimEntries)

@@ -10,7 +10,7 @@ namespace Vigil.Sim.Control.Reports;
 /// <param name="Owner">The task that runs it, or else the work item.</param>
 internal sealed record WorkCode(MethodInfo Method, object Owner)
 {
-    private const int ObjectsMax = 100;
+    private const int MaxObjects = 100;
 
     /// <summary>Types whose fields lead to other work than the item's own.</summary>
     private static readonly string[] Unrelated =
@@ -32,7 +32,7 @@ internal sealed record WorkCode(MethodInfo Method, object Owner)
         }
 
         List<object> found = [item];
-        for (var i = 0; i < found.Count && i < ObjectsMax; i++)
+        for (var i = 0; i < found.Count && i < MaxObjects; i++)
         {
             var one = found[i];
             var method = WaitDescription.MachineOf(one) is { } machine ? SourceLines.MoveNextOf(machine.GetType())

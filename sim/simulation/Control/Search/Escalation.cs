@@ -19,10 +19,10 @@ internal sealed class Escalation(ExecutionPlan basis)
     public const int ExecutionsDefault = 1000;
 
     /// <summary>The maximum number of executions by default.</summary>
-    private const int ExecutionsMax = 10_000;
+    private const int MaxExecutions = 10_000;
 
-    /// <summary>Its <see cref="ExecutionPlan.FramesMax"/>: enough for thousands of locks.</summary>
-    public const int FramesMax = 200_000;
+    /// <summary>Its <see cref="ExecutionPlan.MaxFrames"/>: enough for thousands of locks.</summary>
+    public const int MaxFrames = 200_000;
 
     private const int ExecutionsPerSite = 200;
     private const int OnlyWaits = 8;
@@ -66,7 +66,7 @@ internal sealed class Escalation(ExecutionPlan basis)
 
     /// <summary>The number of executions that is worth running: more for each shared place, and for races.</summary>
     public int Worthwhile => Math.Clamp(
-        ExecutionsPerSite * _sites.All.Sum(static site => site.HasRaced ? 4 : 1), ExecutionsDefault, ExecutionsMax);
+        ExecutionsPerSite * _sites.All.Sum(static site => site.HasRaced ? 4 : 1), ExecutionsDefault, MaxExecutions);
 
     /// <summary>Plans the next execution.</summary>
     public (ExecutionPlan Plan, IChooser Chooser) Begin(ulong seed)

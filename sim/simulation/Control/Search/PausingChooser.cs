@@ -12,7 +12,7 @@ namespace Vigil.Sim.Control.Search;
 internal sealed class PausingChooser : IChooser
 {
     /// <summary>More pauses would make a long test exceed its limit of steps.</summary>
-    private const int PausesMax = 1000;
+    private const int MaxPauses = 1000;
 
     private readonly Dictionary<string, int> _visits = new(StringComparer.Ordinal);
     private readonly RandomWalk _chance;
@@ -24,7 +24,7 @@ internal sealed class PausingChooser : IChooser
     private readonly int _firstVisits;
 
     /// <summary>Any other step is this many times as likely as that of a paused thread.</summary>
-    private readonly int _patience;
+    private readonly int _timeout;
 
     private int _pauses;
 
@@ -32,7 +32,7 @@ internal sealed class PausingChooser : IChooser
     public PausingChooser(ulong seed)
     {
         _chance = new RandomWalk(seed);
-        (_visitsPerPause, _firstVisits, _patience) = (2 << Draw(2), 2 << (2 * Draw(3)), 1 << (3 * Draw(4)));
+        (_visitsPerPause, _firstVisits, _timeout) = (2 << Draw(2), 2 << (2 * Draw(3)), 1 << (3 * Draw(4)));
     }
 
     /// <inheritdoc/>
@@ -53,7 +53,7 @@ internal sealed class PausingChooser : IChooser
         // All locks have one site, so that its visits say little about any of them.
         var visits = _visits[site] = _visits.GetValueOrDefault(site) + 1;
         var first = isStop ? _firstVisits * _firstVisits * 4 : _firstVisits;
-        var pauses = _pauses < PausesMax && Draw(_visitsPerPause * Math.Max(1, visits / first)) == 0;
+        var pauses = _pauses < MaxPauses && Draw(_visitsPerPause * Math.Max(1, visits / first)) == 0;
         _pauses += pauses ? 1 : 0;
         return pauses ? bound - 1 : 0;
     }
@@ -76,7 +76,7 @@ internal sealed class PausingChooser : IChooser
     }
 
     private int WeightOf(Step step) =>
-        step.State is Wakeup { IsPause: true } or Wakeup { IsYield: true } ? 1 : _patience;
+        step.State is Wakeup { IsPause: true } or Wakeup { IsYield: true } ? 1 : _timeout;
 
     private int Draw(int bound) => _chance.Choose(ChoiceKind.Step, "", bound);
 }

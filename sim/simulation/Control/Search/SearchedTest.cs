@@ -20,15 +20,15 @@ namespace Vigil.Sim.Control.Search;
 internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find, Action<WorkerProgress> tell)
 {
     /// <summary>The maximum number of executions to shrink a failure: each may start a whole host.</summary>
-    private const int ShrinkMax = 300;
+    private const int MaxShrink = 300;
 
     /// <summary>A test that takes more steps than this when it passes may reach the limit without any bug.</summary>
     private const int StepsOfLongTest = 10_000;
 
     /// <summary>The maximum number of executions that look for a failure whose schedule does not fit.</summary>
-    private const int NearbyMax = 300;
+    private const int MaxNearby = 300;
 
-    private static readonly TimeSpan NearbyTimeMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxNearbyTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenProgress = TimeSpan.FromMilliseconds(50);
 
     private readonly SortedDictionary<string, bool> _races = new(StringComparer.Ordinal);
@@ -50,7 +50,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
             Executions = request.Executions ?? Escalation.ExecutionsDefault,
             Time = request.Time,
             Strategy = request.Strategy,
-            ShrinkExecutionsMax = ShrinkMax,
+            ShrinkExecutionsMax = MaxShrink,
             OnProgress = Progress,
         };
         var first = request.Escalates || request.Locks || request.FindsRaces ? WarmUp(plan, ~request.Seed) : null;
@@ -157,10 +157,10 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
         }
 
         ControlledThreads.Plan = ControlledThreads.Plan with { HasUniqueGuids = true };
-        var options = new SimulationOptions { ShrinkExecutionsMax = ShrinkMax };
-        var isOver = FailureAnalysis.After(NearbyTimeMax);
+        var options = new SimulationOptions { ShrinkExecutionsMax = MaxShrink };
+        var isOver = FailureAnalysis.After(MaxNearbyTime);
         SimulationFailure? found = null;
-        Watchdog.Run(options.StepTimeMax, () => found = Enumerable.Range(0, NearbyMax).TakeWhile(_ => !isOver())
+        Watchdog.Run(options.StepTimeMax, () => found = Enumerable.Range(0, MaxNearby).TakeWhile(_ => !isOver())
             .Select(IChooser (i) => i == 0 ? new SiteChooser(schedule.Choices) : new PausingChooser((ulong)i))
             .Select(chooser => schedule.Run(RunAsync, chooser))
             .FirstOrDefault(IsSame) is { } report
@@ -194,7 +194,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
         };
 
     private ExecutionPlan Basis() => request.Escalates
-        ? new ExecutionPlan { IsFailure = IsFailure, ReadingTakesTime = true, FramesMax = Escalation.FramesMax }
+        ? new ExecutionPlan { IsFailure = IsFailure, ReadingTakesTime = true, MaxFrames = Escalation.MaxFrames }
         : new ExecutionPlan { IsFailure = IsFailure };
 
     private TestPlace Place() => new(request.Assembly, request.Test, request.RacesIn)

@@ -8,7 +8,7 @@ namespace Vigil.Sim.Control.Tests;
 /// </summary>
 internal sealed class TestOutput : TextWriter
 {
-    private const int LengthMax = 16_000;
+    private const int MaxLength = 16_000;
 
     private static readonly StringBuilder Kept = new();
     private static bool s_isKept;
@@ -44,9 +44,9 @@ internal sealed class TestOutput : TextWriter
     /// <inheritdoc/>
     public override void Write(string? value)
     {
-        if (s_isKept && Kept.Append(value).Length > 2 * LengthMax)
+        if (s_isKept && Kept.Append(value).Length > 2 * MaxLength)
         {
-            Kept.Remove(0, Kept.Length - LengthMax);
+            Kept.Remove(0, Kept.Length - MaxLength);
             s_isCut = true;
         }
     }

@@ -8,7 +8,7 @@ namespace Vigil.Sim.Engine.Network;
 /// <param name="prefix">The prefix of the full names of the methods to record.</param>
 internal sealed class Wiretap(SimNetwork network, string prefix)
 {
-    private const int RequestsMax = 256;
+    private const int MaxRequests = 256;
 
     private readonly int _resource = network.NewObject();
     private readonly List<TappedRequest> _requests = [];
@@ -31,7 +31,7 @@ internal sealed class Wiretap(SimNetwork network, string prefix)
         }
 
         network.Touch(_resource);
-        if (_requests.Count == RequestsMax)
+        if (_requests.Count == MaxRequests)
         {
             _requests.RemoveAt(0);
         }

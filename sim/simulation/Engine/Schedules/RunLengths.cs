@@ -6,7 +6,7 @@ namespace Vigil.Sim.Engine.Schedules;
 /// <summary>A list of small numbers as text, with repetitions abbreviated: <c>0 3*12 1</c>.</summary>
 internal static class RunLengths
 {
-    private const int TimesMax = 10_000_000;
+    private const int MaxTimes = 10_000_000;
 
     public static string Write(IReadOnlyList<int> numbers)
     {
@@ -43,7 +43,7 @@ internal static class RunLengths
                 || !int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
                 || (parts.Length == 2
                     && !int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out times))
-                || times > TimesMax - numbers.Count)
+                || times > MaxTimes - numbers.Count)
             {
                 return null;
             }

@@ -4,7 +4,7 @@ namespace Vigil.Sim.Engine.Schedules;
 internal sealed record ShrinkLimits
 {
     /// <summary>The maximum number of executions.</summary>
-    public int ExecutionsMax { get; init; } = 20_000;
+    public int MaxExecutions { get; init; } = 20_000;
 
     /// <summary>
     /// Called after each execution; true stops shrinking with the best result so far. Null for never.

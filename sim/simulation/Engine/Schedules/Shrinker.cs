@@ -22,7 +22,7 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
     private const int FreshShare = 4;
 
     /// <summary>The number of choices up to which there are enough executions to try each choice by itself.</summary>
-    private const int ShortMax = 200;
+    private const int MaxShort = 200;
 
     /// <summary>
     /// The number of schedules to try for each simpler input, by pass. Most inputs that still fail do so with one of
@@ -31,7 +31,7 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
     private static readonly int[] SchedulesEach = [2, 5, 24];
 
     private T _smallest = found;
-    private int _left = limits.ExecutionsMax;
+    private int _left = limits.MaxExecutions;
     private ulong _seed;
 
     /// <summary>
@@ -127,7 +127,7 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
     /// </summary>
     private void ZeroSites()
     {
-        if (_smallest.Choices is not { Count: > ShortMax } choices)
+        if (_smallest.Choices is not { Count: > MaxShort } choices)
         {
             return;
         }

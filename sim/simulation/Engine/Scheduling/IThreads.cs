@@ -4,7 +4,7 @@ namespace Vigil.Sim.Engine.Scheduling;
 internal interface IThreads
 {
     /// <summary>Like <see cref="Scheduler.Run"/>. Exceptions thrown by steps are rethrown here.</summary>
-    bool Run(Scheduler scheduler, Task end, int stepsMax);
+    bool Run(Scheduler scheduler, Task end, int maxSteps);
 
     /// <summary>Describes the test and the threads that were still waiting when the last run ended.</summary>
     IReadOnlyList<string> Waiting { get; }

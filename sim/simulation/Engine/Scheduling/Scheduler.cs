@@ -97,20 +97,20 @@ internal sealed class Scheduler(ChoiceStream choices)
     /// Runs steps until <paramref name="end"/> is completed, nothing more can happen, or the step limit is reached.
     /// </summary>
     /// <param name="end">The task to wait for.</param>
-    /// <param name="stepsMax">The step limit, counted from the creation of the scheduler.</param>
+    /// <param name="maxSteps">The step limit, counted from the creation of the scheduler.</param>
     /// <returns>True when <paramref name="end"/> was completed.</returns>
-    public bool Run(Task end, int stepsMax)
+    public bool Run(Task end, int maxSteps)
     {
         if (Threads is { } threads)
         {
-            return threads.Run(this, end, stepsMax);
+            return threads.Run(this, end, maxSteps);
         }
 
         var outside = SynchronizationContext.Current;
         _thread = Environment.CurrentManagedThreadId;
         try
         {
-            while (Begin(end, stepsMax))
+            while (Begin(end, maxSteps))
             {
                 SynchronizationContext.SetSynchronizationContext(_step.Lane);
                 _step.Run();
@@ -138,9 +138,9 @@ internal sealed class Scheduler(ChoiceStream choices)
     internal ref readonly Step Chosen => ref _step;
 
     /// <summary>Chooses the next step and begins it; false when the run is over.</summary>
-    internal bool Begin(Task end, int stepsMax)
+    internal bool Begin(Task end, int maxSteps)
     {
-        if (end.IsCompleted || Steps >= stepsMax || IsTimeStuck || !(_enabled.Count > 0 || Advance()))
+        if (end.IsCompleted || Steps >= maxSteps || IsTimeStuck || !(_enabled.Count > 0 || Advance()))
         {
             return false;
         }

@@ -11,7 +11,7 @@ namespace Vigil.Sim.Engine.Scheduling;
 internal static class WaitDescription
 {
     /// <summary>The maximum number of nested async methods to follow.</summary>
-    private const int DepthMax = 12;
+    private const int MaxDepth = 12;
 
     private const BindingFlags Fields =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
@@ -23,7 +23,7 @@ internal static class WaitDescription
     {
         List<string> methods = [];
         object? at = task;
-        for (var depth = 0; depth < DepthMax && MachineOf(at) is { } machine; depth++)
+        for (var depth = 0; depth < MaxDepth && MachineOf(at) is { } machine; depth++)
         {
             var type = machine.GetType();
             if (type.Assembly != typeof(WaitDescription).Assembly)
@@ -49,7 +49,7 @@ internal static class WaitDescription
     public static IEnumerable<object> ChainOf(object task)
     {
         var at = (object?)task;
-        for (var depth = 0; depth < DepthMax && at is not null; depth++)
+        for (var depth = 0; depth < MaxDepth && at is not null; depth++)
         {
             yield return at;
             at = MachineOf(at) is { } machine ? AwaitedBy(machine) : null;

@@ -11,7 +11,7 @@ internal static class Exhaustion
     /// <param name="run">
     /// Runs one execution with the given choices, and returns its class and its failure; null for none.
     /// </param>
-    /// <param name="executionsMax">The maximum number of executions.</param>
+    /// <param name="maxExecutions">The maximum number of executions.</param>
     /// <param name="onExecution">
     /// Called after each completed execution with their number; returns false to end the search. Null for no
     /// callback.
@@ -21,7 +21,7 @@ internal static class Exhaustion
     /// <param name="branches">True to also try all values of choices other than steps; otherwise these are 0.</param>
     public static ExhaustResult Run(
         Func<ChoiceStream, (ulong Class, string? Failure)> run,
-        int executionsMax,
+        int maxExecutions,
         Func<int, bool>? onExecution = null,
         bool stopsAtFailure = false,
         bool reduces = true,
@@ -65,7 +65,7 @@ internal static class Exhaustion
 
             Leave(path, chooser.Steps);
         }
-        while (path.Count > 0 && executions < executionsMax);
+        while (path.Count > 0 && executions < maxExecutions);
         return new ExhaustResult(executions, classes, redundant, failures, failure, failing?.Made, path.Count == 0);
     }
 

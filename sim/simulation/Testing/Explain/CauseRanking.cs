@@ -17,23 +17,23 @@ namespace Vigil.Sim.Testing.Explain;
 internal sealed class CauseRanking(
     IReadOnlyList<Choice> recorded, Func<IChooser, bool> fails, ulong seed, Action<int, int>? onProgress = null)
 {
-    private const int PrefixesMax = 40;
+    private const int MaxPrefixes = 40;
     private const int RunsEach = 20;
 
     private readonly SortedDictionary<int, CausePoint> _points = [];
 
     /// <summary>The maximum number of executions.</summary>
-    public int ExecutionsMax => PointsMax * RunsEach;
+    public int MaxExecutions => MaxPoints * RunsEach;
 
-    private int PointsMax => recorded.Count <= PrefixesMax
+    private int MaxPoints => recorded.Count <= MaxPrefixes
         ? recorded.Count + 1
-        : PrefixesMax + 1 + (int)Math.Ceiling(Math.Log2((double)recorded.Count / PrefixesMax));
+        : MaxPrefixes + 1 + (int)Math.Ceiling(Math.Log2((double)recorded.Count / MaxPrefixes));
 
     /// <summary>Ranks the choices.</summary>
     public CauseReport Rank()
     {
         var choices = recorded.Count;
-        var intervals = Math.Max(1, Math.Min(PrefixesMax, choices));
+        var intervals = Math.Max(1, Math.Min(MaxPrefixes, choices));
         for (var i = 0; i <= intervals; i++)
         {
             Measure((int)((long)choices * i / intervals));
@@ -65,7 +65,7 @@ internal sealed class CauseRanking(
 
         var point = new CausePoint(length, broken, RunsEach);
         _points.Add(length, point);
-        onProgress?.Invoke(_points.Count, Math.Max(_points.Count, PointsMax));
+        onProgress?.Invoke(_points.Count, Math.Max(_points.Count, MaxPoints));
         return point;
     }
 

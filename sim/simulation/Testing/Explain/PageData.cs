@@ -6,10 +6,10 @@ namespace Vigil.Sim.Testing.Explain;
 internal sealed record PageData
 {
     /// <summary>The maximum number of moments, which keeps a page far below two megabytes.</summary>
-    public const int MomentsMax = 3000;
+    public const int MaxMoments = 3000;
 
     /// <summary>The length at which texts are truncated. A replay shows them in full.</summary>
-    private const int TextMax = 240;
+    private const int MaxText = 240;
 
     /// <summary>The name of the test; empty for a workload of Vigil's own simulation.</summary>
     public string Test { get; init; } = "";
@@ -67,7 +67,7 @@ internal sealed record PageData
     public required PageCause? Cause { get; init; }
 
     /// <summary>Truncates a long text.</summary>
-    public static string Cut(string text) => text.Length <= TextMax ? text : text[..TextMax] + " …";
+    public static string Cut(string text) => text.Length <= MaxText ? text : text[..MaxText] + " …";
 }
 
 /// <summary>Panels that a simulation adds to the page.</summary>

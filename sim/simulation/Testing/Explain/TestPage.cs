@@ -27,7 +27,7 @@ internal static class TestPage
         // Machines and threads of a test may share memory, so every moment can be a cause.
         Moment[] moments =
         [
-            .. all.TakeLast(PageData.MomentsMax).Select(static (moment, id) =>
+            .. all.TakeLast(PageData.MaxMoments).Select(static (moment, id) =>
                 moment with { Id = id, Text = PageData.Cut(moment.Text), IsCausal = true }),
         ];
         return new PageData

@@ -13,7 +13,7 @@ internal sealed class Exits : EventListener
     private const EventKeywords Keywords = (EventKeywords)0x12;
 
     /// <summary>If no probe is reported by then, events are not supported in this process.</summary>
-    private const int ProbesMax = 1000;
+    private const int MaxProbes = 1000;
 
     private const string Enqueued = "ThreadPoolEnqueueWork";
     private const string TimerSet = "ThreadTransferSend";
@@ -36,7 +36,7 @@ internal sealed class Exits : EventListener
 
         // The pool checks only now and then whether events are enabled: queue work until one arrives.
         s_isHeard = false;
-        for (var i = 0; i < ProbesMax && !s_isHeard; i++)
+        for (var i = 0; i < MaxProbes && !s_isHeard; i++)
         {
             var ran = new ManualResetEventSlim();
             ThreadPool.UnsafeQueueUserWorkItem(static ran => ran.Set(), ran, preferLocal: false);

@@ -15,7 +15,7 @@ namespace Vigil.Sim.Testing.Hosting;
 internal sealed class Findings(bool tracksExceptions)
 {
     /// <summary>How long to wait for the pool to start work that a step has queued.</summary>
-    private static readonly TimeSpan PoolPatience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PoolTimeout = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Flows with the execution context to every thread on which code of an execution runs.</summary>
     private static readonly AsyncLocal<Findings?> Inside = new(Changed);
@@ -105,7 +105,7 @@ internal sealed class Findings(bool tracksExceptions)
         {
             var before = _pooled;
             _pooled = 0;
-            SpinWait.SpinUntil(() => _escape is not null || ThreadPool.CompletedWorkItemCount >= before, PoolPatience);
+            SpinWait.SpinUntil(() => _escape is not null || ThreadPool.CompletedWorkItemCount >= before, PoolTimeout);
         }
     }
 

@@ -9,13 +9,13 @@ namespace Vigil.Sim.Testing.Hosting;
 internal sealed class ThreadWorkers(int count) : IWorkers
 {
     /// <summary>The maximum number of workers.</summary>
-    public const int CountMax = 512;
+    public const int MaxCount = 512;
 
     /// <summary>
     /// The maximum number of executions per worker that are running or waiting to be consumed, which bounds the
     /// memory.
     /// </summary>
-    private const int EachMax = 4;
+    private const int MaxEach = 4;
 
     /// <summary>Creates workers. A single one runs on the calling thread.</summary>
     public static IWorkers Of(int count) => count == 1 ? OneWorker.Instance : new ThreadWorkers(count);
@@ -26,7 +26,7 @@ internal sealed class ThreadWorkers(int count) : IWorkers
         where TResult : notnull
     {
         using var stop = new CancellationTokenSource();
-        var openMax = count * EachMax;
+        var maxOpen = count * MaxEach;
         var line = new TransformBlock<TWork, Outcome<TResult>>(
             work => Outcome<TResult>.Of(run, work),
             new ExecutionDataflowBlockOptions
@@ -40,7 +40,7 @@ internal sealed class ThreadWorkers(int count) : IWorkers
             var begun = 0;
             for (var taken = 0; taken < places; taken++)
             {
-                for (; begun < places && begun - taken < openMax && takenBefore(begun) <= taken; begun++)
+                for (; begun < places && begun - taken < maxOpen && takenBefore(begun) <= taken; begun++)
                 {
                     line.Post(begin(begun));
                 }

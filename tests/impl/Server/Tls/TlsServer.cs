@@ -9,7 +9,7 @@ namespace Vigil.Tests.Impl.Server.Tls;
 internal sealed class TlsServer : IAsyncDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-tls-");
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(60));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private VigilHost? _host;
 
     public TlsServer()
@@ -20,7 +20,7 @@ internal sealed class TlsServer : IAsyncDisposable
 
     public string Folder => _folder.FullName;
 
-    public CancellationToken Token => _patience.Token;
+    public CancellationToken Token => _timeout.Token;
 
     public LogLines Log { get; } = new();
 
@@ -83,7 +83,7 @@ internal sealed class TlsServer : IAsyncDisposable
         Authority.Dispose();
         Stranger.Dispose();
         Log.Dispose();
-        _patience.Dispose();
+        _timeout.Dispose();
         _folder.Delete(recursive: true);
     }
 }

@@ -11,12 +11,12 @@ namespace Vigil.Tests.Impl.Server.Ui;
 /// <summary>The page at <c>/ui</c> in a real browser, used by keyboard where possible.</summary>
 public sealed class UiTests : IAsyncLifetime
 {
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromMinutes(3));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromMinutes(3));
     private VigilHost? _host;
 
     private VigilHost Host => _host ?? throw new InvalidOperationException("The server has not started.");
 
-    private CancellationToken Token => _patience.Token;
+    private CancellationToken Token => _timeout.Token;
 
     public async Task InitializeAsync() => _host = await VigilHost.StartAsync(
         new VigilServerOptions
@@ -29,7 +29,7 @@ public sealed class UiTests : IAsyncLifetime
     public async Task DisposeAsync()
     {
         await Host.DisposeAsync();
-        _patience.Dispose();
+        _timeout.Dispose();
     }
 
     [Fact]

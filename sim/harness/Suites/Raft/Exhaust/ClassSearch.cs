@@ -13,16 +13,16 @@ internal static class ClassSearch
     /// <summary>Explores one script of a scope, up to the first violation.</summary>
     /// <param name="scope">The scope.</param>
     /// <param name="script">One of its scripts.</param>
-    /// <param name="executionsMax">The maximum number of executions.</param>
+    /// <param name="maxExecutions">The maximum number of executions.</param>
     /// <param name="onExecution">Called after each execution with the number so far.</param>
-    public static SmallResult Run(SmallScope scope, SmallScript script, int executionsMax, Action<int> onExecution)
+    public static SmallResult Run(SmallScope scope, SmallScript script, int maxExecutions, Action<int> onExecution)
     {
         var ends = new HashSet<Fingerprint>();
         var known = new Dictionary<Fingerprint, Fingerprint>();
         RaftViolation? first = null;
         var result = Exhaustion.Run(
             Execute,
-            executionsMax,
+            maxExecutions,
             done =>
             {
                 onExecution(done);

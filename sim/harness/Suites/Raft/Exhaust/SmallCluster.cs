@@ -93,7 +93,7 @@ internal sealed class SmallCluster
     {
         while (!_isOver && TryStep())
         {
-            if (_steps == SmallEnd.EventsMax)
+            if (_steps == SmallEnd.MaxEvents)
             {
                 _oracle.Broken(SmallEnd.Endless.Law, SmallEnd.Endless.Message);
                 _isOver = true;

@@ -6,14 +6,14 @@ namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
 internal static class SmallEnd
 {
     /// <summary>More events than any execution of a small scope has with correct nodes.</summary>
-    public const int EventsMax = 500;
+    public const int MaxEvents = 500;
 
-    private const int TicksMax = 400;
-    private const int MessagesMax = 10_000;
+    private const int MaxTicks = 400;
+    private const int MaxMessages = 10_000;
 
     /// <summary>The violation reported for an execution that exceeds this number.</summary>
     public static RaftViolation Endless { get; } =
-        new(RaftLaw.Convergence, $"the execution did not end after {EventsMax} events", 0);
+        new(RaftLaw.Convergence, $"the execution did not end after {MaxEvents} events", 0);
 
     /// <summary>Returns the fingerprint of a final state.</summary>
     /// <param name="machines">The machines.</param>
@@ -51,7 +51,7 @@ internal static class SmallEnd
                 machine.Draws = true;
             }
 
-            for (var tick = 0; tick < TicksMax; tick++)
+            for (var tick = 0; tick < MaxTicks; tick++)
             {
                 foreach (var machine in machines)
                 {
@@ -59,7 +59,7 @@ internal static class SmallEnd
                     Work(machine, flights);
                 }
 
-                for (var i = 0; i < MessagesMax && flights.TryDequeue(out var message); i++)
+                for (var i = 0; i < MaxMessages && flights.TryDequeue(out var message); i++)
                 {
                     var to = machines[(int)message.To - 1];
                     to.Feed(new SmallEvent(SmallKind.Arrive, (int)to.Id), message, static _ => 0);
@@ -92,7 +92,7 @@ internal static class SmallEnd
             }
 
             return new RaftViolation(
-                RaftLaw.Convergence, $"after {TicksMax} ticks without faults the members do not agree", 0);
+                RaftLaw.Convergence, $"after {MaxTicks} ticks without faults the members do not agree", 0);
         }
         catch (Exception failure)
         {

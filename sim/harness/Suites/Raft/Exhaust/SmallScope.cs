@@ -20,7 +20,7 @@ internal sealed record SmallScope(string Name, string About, IReadOnlyList<Small
     public bool PreVote { get; init; }
 
     /// <summary>The maximum size of the entries in one message, in bytes; 1 for one entry each.</summary>
-    public long MessageBytesMax { get; init; } = 1 << 20;
+    public long MaxMessageBytes { get; init; } = 1 << 20;
 
     /// <summary>
     /// Whether messages on a link may overtake each other. If not, each direction is a stream, as between real
@@ -60,7 +60,7 @@ internal sealed record SmallScope(string Name, string About, IReadOnlyList<Small
         Id = node,
         PreVote = PreVote,
         CheckQuorum = false,
-        MessageBytesMax = MessageBytesMax,
+        MaxMessageBytes = MaxMessageBytes,
     };
 }
 

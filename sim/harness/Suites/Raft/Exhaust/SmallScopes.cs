@@ -154,7 +154,7 @@ internal static class SmallScopes
             "four alternating time-outs of two nodes, one entry per message",
             [new SmallScript([[TimeOut(1), TimeOut(1)], [TimeOut(3), TimeOut(3)]])])
         {
-            MessageBytesMax = 1,
+            MaxMessageBytes = 1,
             Mutants = ["CommitOldTerm"],
         },
         new(

@@ -8,7 +8,7 @@ internal static class SmallSearch
     /// <summary>Searches by states, visiting each state once, and counts the classes or interleavings.</summary>
     /// <param name="scope">The scope.</param>
     /// <param name="mutant">The mutant to activate; null for none.</param>
-    /// <param name="statesMax">The maximum number of states per script.</param>
+    /// <param name="maxStates">The maximum number of states per script.</param>
     /// <param name="onState">Called for each new state with the number so far; null for none.</param>
     /// <param name="reduces">
     /// True to apply partial-order reduction and count classes; false to count interleavings without assuming any
@@ -17,7 +17,7 @@ internal static class SmallSearch
     public static SmallResult States(
         SmallScope scope,
         RaftMutantCase? mutant = null,
-        long statesMax = long.MaxValue,
+        long maxStates = long.MaxValue,
         Action<long>? onState = null,
         bool reduces = true)
     {
@@ -28,7 +28,7 @@ internal static class SmallSearch
             var result = StateSearch.Run(scope, script, done =>
             {
                 onState?.Invoke(before + done);
-                return done < statesMax;
+                return done < maxStates;
             }, reduces);
             before += result.Visits;
             return result;
@@ -38,19 +38,19 @@ internal static class SmallSearch
     /// <summary>Searches by executions, running one of each class from the initial state.</summary>
     /// <param name="scope">The scope.</param>
     /// <param name="mutant">The mutant to activate; null for none.</param>
-    /// <param name="executionsMax">The maximum number of executions per script.</param>
+    /// <param name="maxExecutions">The maximum number of executions per script.</param>
     /// <param name="onExecution">Called after each execution with the number so far; null for none.</param>
     public static SmallResult Executions(
         SmallScope scope,
         RaftMutantCase? mutant = null,
-        int executionsMax = int.MaxValue,
+        int maxExecutions = int.MaxValue,
         Action<long>? onExecution = null)
     {
         using var bug = new ActiveMutant(mutant?.Name).SwitchOn();
         var before = 0L;
         return Each(scope, script =>
         {
-            var result = ClassSearch.Run(scope, script, executionsMax, done => onExecution?.Invoke(before + done));
+            var result = ClassSearch.Run(scope, script, maxExecutions, done => onExecution?.Invoke(before + done));
             before += result.Visits;
             return result;
         });

@@ -71,7 +71,7 @@ internal sealed class StateSearch
         {
             End(state);
         }
-        else if (depth == SmallEnd.EventsMax)
+        else if (depth == SmallEnd.MaxEvents)
         {
             _violation ??= SmallEnd.Endless;
         }

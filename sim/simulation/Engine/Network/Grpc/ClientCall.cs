@@ -16,7 +16,7 @@ internal sealed class ClientCall<TRequest, TResponse>
     where TResponse : class
 {
     /// <summary>Later deadlines count as none, like <see cref="DateTime.MaxValue"/>.</summary>
-    private static readonly TimeSpan DeadlineMax = TimeSpan.FromDays(36_500);
+    private static readonly TimeSpan MaxDeadline = TimeSpan.FromDays(36_500);
 
     private readonly Method<TRequest, TResponse> _method;
     private readonly Exchange _exchange;
@@ -59,7 +59,7 @@ internal sealed class ClientCall<TRequest, TResponse>
         {
             GiveUp(OutOfTime);
         }
-        else if (left < DeadlineMax)
+        else if (left < MaxDeadline)
         {
             _deadline = clock.CreateTimer(_ => GiveUp(OutOfTime), null, left, Timeout.InfiniteTimeSpan);
         }
