@@ -13,10 +13,15 @@ namespace Vigil.Properties.Auth;
 public sealed class AuthLaws
 {
     [Fact]
-    [Trait("Category", "Slow")]
-    public void Requests_are_served_exactly_if_the_user_has_permission()
+    public void Requests_are_served_exactly_if_the_user_has_permission() => Check(executions: 40);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void They_are_so_in_a_long_search() => Check(executions: 300);
+
+    private static void Check(int executions)
     {
-        var result = Simulation.Check(AuthTest.RunAsync, Budget.For(300));
+        var result = Simulation.Check(AuthTest.RunAsync, Budget.For(executions));
         Assert.All(Enum.GetNames<AuthVerdict>(), verdict => result.MustReach(verdict, perExecution: 1));
     }
 }

@@ -10,6 +10,7 @@ namespace Vigil.Properties.Locks;
 public sealed class RecipeLaws
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Recipes_keep_their_guarantees() =>
         Simulation.Check(RecipeTest.RunAsync, Budget.For(600)).MustReach(RecipeTest.Used, perExecution: 1);
 

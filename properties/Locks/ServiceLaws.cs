@@ -10,8 +10,12 @@ namespace Vigil.Properties.Locks;
 public sealed class ServiceLaws
 {
     [Fact]
-    [Trait("Category", "Slow")]
     public void A_lock_never_has_two_owners_at_once() =>
+        Simulation.Check(LockTest.RunAsync, Budget.For(150)).MustReach(Ownership.Owned, perExecution: 2);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void A_lock_never_has_two_owners_in_a_long_search() =>
         Simulation.Check(LockTest.RunAsync, Budget.For(1000)).MustReach(Ownership.Owned, perExecution: 2);
 
     [Fact]

@@ -10,6 +10,7 @@ public sealed class BackupTests : IDisposable
     private readonly DataDirectory _directory = new();
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_restored_member_continues_above_the_lost_revisions()
     {
         var file = _directory.In("backup.db");

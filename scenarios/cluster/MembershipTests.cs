@@ -55,6 +55,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_removed_leader_exits_and_the_others_continue()
     {
         using var cluster = await TestCluster.StartAsync();
@@ -67,6 +68,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Invalid_membership_changes_are_refused_without_effect()
     {
         using var cluster = await TestCluster.StartAsync();
@@ -110,6 +112,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Members_with_different_cluster_tokens_report_the_mismatch()
     {
         using var directory = new DataDirectory();

@@ -32,6 +32,7 @@ public sealed class OperatorTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_member_can_move_to_another_peer_URL()
     {
         using var cluster = await TestCluster.StartAsync();
@@ -53,6 +54,7 @@ public sealed class OperatorTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Members_try_all_peer_URLs_of_another_member()
     {
         using var cluster = await TestCluster.StartAsync(hasDeadUrls: true);
@@ -68,6 +70,7 @@ public sealed class OperatorTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Automatic_compaction_compacts_all_members()
     {
         using var cluster = await TestCluster.StartAsync("--auto-compaction-retention", "1s");

@@ -38,6 +38,7 @@ public sealed class PeerSecretTests : IDisposable
     [Theory]
     [InlineData("another", "does not hold this member's peer secret", "its caller has another peer secret")]
     [InlineData("none", "this member has a peer secret, and its caller has none", "its caller has no peer secret")]
+    [Trait("Category", "Long")]
     public async Task A_member_without_the_peer_secret_is_refused(
         string thirds, string error, string warning)
     {

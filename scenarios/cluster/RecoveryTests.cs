@@ -33,6 +33,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Of_the_survivors_only_the_one_with_the_newest_log_can_be_forced_even_if_it_is_a_learner()
     {
         using var cluster = await TestCluster.StartAsync("--max-learners", "2");
@@ -57,6 +58,7 @@ public sealed class RecoveryTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Long")]
     public async Task A_lost_member_is_replaced_by_one_command(bool keepsUrls)
     {
         using var cluster = await TestCluster.StartAsync();

@@ -51,6 +51,6 @@ public sealed partial class SourceTests
 
     [GeneratedRegex(
         @"\bTask\.Delay\(|new CancellationTokenSource\([^)]|(?<!LongTimers)\.CancelAfter\(|\.CreateTimer\("
-        + @"|\.WaitAsync\(\w*([Tt]imeout|TimeSpan)")]
+        + @"|\.WaitAsync\(\w*([Tt]imeout|TimeSpan)(?!\.Token)")]
     private static partial Regex Timer();
 }

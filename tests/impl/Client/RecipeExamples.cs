@@ -38,8 +38,9 @@ public sealed class RecipeExamples
 
             // Debian's etcd answers progress requests before it has delivered earlier events (#15220).
             foreach (var example in typeof(RecipeExamples).GetMethods()
-                .Where(method => method.GetCustomAttribute<FactAttribute>()?.GetType() == typeof(FactAttribute))
-                .Where(method => method.Name != nameof(A_range_cache_follows_the_server)))
+                .Where(method => method.IsDefined(typeof(FactAttribute)))
+                .Where(method => method.Name
+                    is not (nameof(All_recipes_work_with_etcd) or nameof(A_range_cache_follows_the_server))))
             {
                 await (Task)(example.Invoke(this, null) ?? throw new InvalidOperationException(example.Name));
             }

@@ -24,6 +24,7 @@ public sealed class CorruptionTests
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Only_the_member_that_differs_from_the_majority_stops()
     {
         for (var seed = 1UL; seed <= Executions; seed++)

@@ -97,6 +97,7 @@ public sealed class LastStatusTests : IAsyncLifetime
     /// on it. The server's pings show here that time passes.
     /// </summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_client_may_leave_a_watch_unread()
     {
         await using var host = await VigilHost.StartAsync(

@@ -77,6 +77,7 @@ public sealed class SimCommandTests
 
     /// <summary>The printed command is run as it is, in the directory where it was printed.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public void The_printed_replay_command_works_outside_the_repository()
     {
         var folder = Directory.CreateTempSubdirectory("vigil sim");

@@ -40,6 +40,7 @@ public sealed class EscalationTests
         @"^ +a thread waits for a lock, in BugTests.Locked \(BugTests.cs:\d+\)",
         @"^ +a thread waits .*, in BugTests.Locked ",
         @"more steps like these$")]
+    [Trait("Category", "Long")]
     public async Task A_bug_is_found_and_told_in_the_names_of_the_test(string test, params string[] lines)
     {
         var tests = await Opened.Value;

@@ -54,6 +54,7 @@ public sealed class ExhaustTests
     [InlineData("Copy", 2, 20)]
     [InlineData("Chance", 2, 8)]
     [InlineData("InlinedTask", 3, 40)]
+    [Trait("Category", "Long")]
     public async Task The_reduction_loses_no_outcome(string program, int ends, int most)
     {
         var programs = await Small.Value;

@@ -22,6 +22,7 @@ public sealed class OneProcessTests
     [InlineData("Transactions_are_atomic")]
     [InlineData("A_stopping_server_ends_pending_calls")]
     [InlineData("A_stopping_server_tells_a_watch_why_it_ends")]
+    [Trait("Category", "Long")]
     public async Task The_real_server_and_client_pass_under_random_schedules(string test)
     {
         var tests = await Opened.Value;

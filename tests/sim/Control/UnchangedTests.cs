@@ -38,6 +38,7 @@ public sealed class UnchangedTests
     [InlineData("PriceApiTests.A_changed_price_is_returned")]
     [InlineData("BillingTests.No_item_is_billed_twice")]
     [InlineData("CouponsTests.No_two_coupons_are_the_same")]
+    [Trait("Category", "Long")]
     public async Task The_fixed_version_of_each_sample_passes(string test)
     {
         var result = await (await Samples.Value).SearchAsync(NameOf(test, isFixed: true), MaxExecutions);
@@ -59,6 +60,7 @@ public sealed class UnchangedTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task HTTP_faults_reveal_a_retry_that_is_not_idempotent()
     {
         var samples = await Samples.Value;

@@ -35,6 +35,7 @@ public sealed class RaftScopeTests
 
     [Theory]
     [MemberData(nameof(SmallestNames))]
+    [Trait("Category", "Slow")]
     public void Searches_by_executions_and_by_states_agree(string name)
     {
         var scope = Smallest.First(scope => scope.Name == name);
@@ -55,6 +56,7 @@ public sealed class RaftScopeTests
     [InlineData("raft-crash", 3_129, 13_594, 54)]
     [InlineData("raft-transfer", 14_222, 2_132_845, 174)]
     [InlineData("raft-pre-vote", 50_408, 2_535_720, 44)]
+    [Trait("Category", "Slow")]
     public void All_states_of_a_Raft_scope_satisfy_the_laws(string name, long states, long classes, int ends)
     {
         var plain = SmallSearch.States(Find(name), reduces: false);

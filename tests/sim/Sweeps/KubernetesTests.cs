@@ -67,6 +67,7 @@ public sealed class KubernetesTests
 
     [Fact]
     [Trait("Category", "Tools")]
+    [Trait("Category", "Long")]
     public void A_pod_whose_shard_breaks_a_law_succeeds()
     {
         using var scratch = new SweepScratch();

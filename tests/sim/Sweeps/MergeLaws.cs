@@ -17,6 +17,7 @@ public sealed partial class MergeLaws
     [InlineData("RepeatAfterSync", "CoyoteRandom", 2)]
     [InlineData("RepeatAfterSync", "Portfolio", 2)]
     [InlineData("", "Pct3", 2)]
+    [Trait("Category", "Long")]
     public void Merged_shards_equal_a_sweep_in_one_process(string mutant, string strategy, int count)
     {
         string[] what = ["-n", "41", "--seed", "0x7", "--mutant", mutant, "--strategy", strategy];
@@ -33,6 +34,7 @@ public sealed partial class MergeLaws
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void The_result_of_a_cluster_sweep_does_not_depend_on_the_number_of_shards()
     {
         string[] what = ["-n", "4", "--members", "1", "3"];
@@ -45,6 +47,7 @@ public sealed partial class MergeLaws
 
     /// <summary>Except for the minutes in tables, which depend on the machine.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public void The_estimates_of_a_sweep_do_not_depend_on_the_number_of_shards()
     {
         string[] what = ["-n", "120", "--strategy", "Pct3"];

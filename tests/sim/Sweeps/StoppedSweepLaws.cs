@@ -15,6 +15,7 @@ public sealed class StoppedSweepLaws
     [InlineData("INT", 4)]
     [InlineData("TERM", 4)]
     [InlineData("KILL", 128 + 9)]
+    [Trait("Category", "Long")]
     public void An_interrupted_shard_resumes_to_the_same_result(string signal, int exitCode)
     {
         using var stopped = new SweepScratch();
@@ -31,6 +32,7 @@ public sealed class StoppedSweepLaws
 
     [Fact]
     [Trait("Category", "Tools")]
+    [Trait("Category", "Long")]
     public void A_shard_interrupted_while_shrinking_keeps_its_results()
     {
         using var stopped = new SweepScratch();

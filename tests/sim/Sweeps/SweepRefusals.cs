@@ -52,6 +52,7 @@ public sealed class SweepRefusals : IDisposable
 
     [Theory]
     [MemberData(nameof(Damages))]
+    [Trait("Category", "Long")]
     public void A_damaged_shard_is_refused_by_sweep_and_merge(string what, string by, string reason)
     {
         var file = _scratch.PathOf("shard-2-of-2.json");
@@ -103,6 +104,7 @@ public sealed class SweepRefusals : IDisposable
     [InlineData("strategy is Random, not CoyoteRandom", "-n", "6", "--strategy", "CoyoteRandom")]
     [InlineData("simulates one server in memory, not clusters of 3 or 5 members", "-n", "6", "--members", "3", "5")]
     [InlineData("mutant is none, not StaleRange", "-n", "6", "--mutant", "StaleRange")]
+    [Trait("Category", "Long")]
     public void A_different_sweep_in_the_same_folder_is_refused(string reason, params string[] what)
     {
         AssertRefused([reason, _scratch.Folder], _scratch.Sweep("1/2", what));

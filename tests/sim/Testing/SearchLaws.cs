@@ -40,6 +40,7 @@ public sealed class SearchLaws
     [InlineData(Strategy.Random)]
     [InlineData(Strategy.Portfolio)]
     [InlineData(Strategy.CoyoteRandom)]
+    [Trait("Category", "Slow")]
     public void The_fixed_service_passes(Strategy strategy)
     {
         var result = Search(new SimulationOptions { Strategy = strategy, Executions = 1000 }, Fixed);
@@ -49,6 +50,7 @@ public sealed class SearchLaws
 
     [Theory]
     [MemberData(nameof(Strategies))]
+    [Trait("Category", "Slow")]
     public void A_seed_determines_all_executions(Strategy strategy)
     {
         var options = new SimulationOptions { Strategy = strategy, Executions = 60, Seed = 7 };

@@ -19,7 +19,7 @@ public sealed class FeedbackTests
 
     [Theory]
     [MemberData(nameof(Strategies))]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void Executions_do_not_depend_on_the_number_of_workers(Strategy strategy)
     {
         var alone = Hashes(strategy, OneWorker.Instance);

@@ -73,7 +73,7 @@ public sealed class SweepWorkerTests
     [InlineData("run", "--hash", "-n", "20")]
     [InlineData("run", "--hash", "-n", "20", "--strategy", "Pct3")]
     [InlineData("run", "--mutant", "RepeatAfterSync", "--strategy", "Pct3")]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void The_command_prints_the_same_output_with_several_workers(params string[] arguments)
     {
         // Standard error has the progress, whose lines depend on the speed of the machine.
