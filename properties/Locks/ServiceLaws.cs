@@ -23,6 +23,7 @@ public sealed class ServiceLaws
         .Check(RangeStreamTest.RunAsync, Budget.For(100)).MustReach(RangeStreamTest.SeveralParts, perExecution: 2);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Members_agree_on_all_that_operators_change() =>
         Simulation.Check(OperatorTest.RunAsync, Budget.For(200)).MustReach(OperatorTest.Changed, perExecution: 5);
 }

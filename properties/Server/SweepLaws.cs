@@ -11,6 +11,7 @@ namespace Vigil.Properties.Server;
 public sealed class SweepLaws(ITestOutputHelper output)
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Every_law_holds() =>
         CheckSweep(new SweepOptions { Executions = 10_000 }, mustReachAll: true);
 

@@ -35,6 +35,7 @@ public sealed partial class SourceTests
             "impl/core/Compaction/AutoCompactor.cs",
             "impl/core/Leases/LeaseExpiry.cs",
             "impl/seams/LongTimers.cs",
+            "impl/server/Hosting/Observing/AuditLog.cs",
             "impl/server/Node/ClusterNode.cs",
             "impl/server/Node/Peers/Senders.cs",
         ],
