@@ -195,6 +195,7 @@ internal static class RunCommand
             onProgress => Sweep.Run(options, TimeProvider.System, done => onProgress(done, 0), workers));
         if (result.Failure is not { } failure)
         {
+            Console.Write(WorkSummary.Write(result));
             var stop = result.ToStop(options.Strategy);
             if (isVerbose)
             {

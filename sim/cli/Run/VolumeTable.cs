@@ -19,6 +19,9 @@ internal static class VolumeTable
         .. CoverageCounts.OfClusters.Where(static point => !IsOutcome(point)),
     ];
 
+    /// <summary>The number of faults that were injected.</summary>
+    public static long CountFaults(CoverageCounts coverage) => Faults.Sum(fault => coverage[fault]);
+
     /// <summary>Prints the table; nothing when no virtual time passed.</summary>
     /// <param name="counts">The totals.</param>
     /// <param name="coverage">The coverage points that were reached.</param>
@@ -48,7 +51,7 @@ internal static class VolumeTable
             table.AddRow("synced per day", $"{counts.Volume.BytesSynced / days / 1024 / 1024:n1} MiB");
         }
 
-        table.AddRow("faults per day", $"{Faults.Sum(fault => coverage[fault]) / days:n0}");
+        table.AddRow("faults per day", $"{CountFaults(coverage) / days:n0}");
         foreach (var fault in Faults.Where(fault => coverage[fault] > 0))
         {
             table.AddRow($"  {SweepTables.Words(fault.ToString()).ToLowerInvariant()}", $"{coverage[fault] / days:n1}");

@@ -34,6 +34,7 @@ internal static class Sweep
         bool Add(ExecutionReport report, ulong seed)
         {
             result.Add(report, failure: null);
+            result.Work = result.Work.Plus(report);
             if (report.Violations.Any(one => options.Laws.Count == 0 || options.Laws.Contains(one.Law.Name)))
             {
                 (result.Failure, result.FailureSeed) = (report, seed);

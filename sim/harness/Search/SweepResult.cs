@@ -12,6 +12,9 @@ internal sealed class SweepResult : SweepTotals
     /// <summary>The seed of that execution.</summary>
     public ulong FailureSeed { get; set; }
 
+    /// <summary>What was simulated and checked.</summary>
+    public SweepWork Work { get; set; }
+
     /// <summary>The number of executions.</summary>
     public int Executions => (int)Counts.Executions;
 
