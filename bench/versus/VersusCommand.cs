@@ -24,7 +24,7 @@ internal static class VersusCommand
         foreach (var (name, run) in
             Loads.All.Where(load => args.Length < 3 || load.Name.Contains(args[2], StringComparison.Ordinal)))
         {
-            var (ours, theirs) = (new List<(double Rate, double Cost)>(), new List<(double Rate, double Cost)>());
+            var (ours, theirs) = (new List<Load>(), new List<Load>());
             for (var round = 0; round < rounds; round++)
             {
                 ours.Add(await MeasureAsync(() => Server.StartVigil(args[0]), run));
@@ -43,14 +43,12 @@ internal static class VersusCommand
     }
 
     /// <summary>A fresh server for each figure, warmed by the same load once.</summary>
-    private static async Task<(double Rate, double Cost)> MeasureAsync(Func<Server> start, Func<string, Task<Load>> run)
+    private static async Task<Load> MeasureAsync(Func<Server> start, Func<Server, Task<Load>> run)
     {
         using var server = start();
         await server.AwaitAsync();
-        await run(server.Url);
-        var used = server.Used;
-        var load = await run(server.Url);
-        return (load.Rate, (server.Used - used).TotalMicroseconds / load.Count);
+        await run(server);
+        return await run(server);
     }
 
     private static double Median<T>(List<T> values, Func<T, double> of) =>

@@ -45,8 +45,8 @@ internal static class RunCommand
 
     private static readonly Option<bool> Slowly = new("--slowly")
     {
-        Description = "With --members: the pace of production. Clients wait for up to a minute after each step, and "
-            + "faults are as rare.",
+        Description = "With --members: long executions. A tick of Raft takes 1 s, clients wait for up to a minute "
+            + "after each step, and faults are as rare.",
     };
 
     private static readonly Option<int> StepSeconds = new("--step-seconds")

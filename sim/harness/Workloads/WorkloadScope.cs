@@ -54,7 +54,7 @@ public sealed record WorkloadScope
         new() { Members = members, MaxClients = 8, Faults = FaultOptions.Cluster };
 
     /// <summary>
-    /// The same scope at a production-like pace: clients write occasionally, and the cluster recovers from each fault
+    /// The same scope at a slow pace: clients write occasionally, and the cluster recovers from each fault
     /// before the next.
     /// </summary>
     public WorkloadScope Slowly() => this with
