@@ -16,7 +16,7 @@ using Xunit;
 
 namespace Vigil.Tests.Impl.Server;
 
-/// <summary>What etcd's security advisories describe, tried against a real server; see docs/advisories.md.</summary>
+/// <summary>What etcd's security advisories describe, tried against a real server; see SECURITY.md.</summary>
 public sealed class AdvisoryTests : IAsyncLifetime
 {
     private const string Password = "password-of-alice";
