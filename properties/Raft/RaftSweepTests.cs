@@ -33,7 +33,8 @@ public sealed class RaftSweepTests(ITestOutputHelper output)
             $"{result.Executions} executions, {result.Steps} steps, healed in {result.MaxHealingTicks} ticks");
         if (result.Failure is { } failure)
         {
-            Assert.Fail(RaftFailure.Write(failure, options, result.FailureSeed, ""));
+            output.WriteLine(RaftFailure.WriteFound(failure, options, result.FailureSeed, "", Repository.Simulator));
+            Assert.Fail(RaftFailure.Write(failure, options, result.FailureSeed, "", Repository.Simulator));
         }
 
         foreach (var point in Enum.GetValues<RaftCoveragePoint>())

@@ -38,7 +38,7 @@ internal static class LawAsserts
     }
 
     /// <summary>Fails if a law breaks in a sweep; reports how often each situation occurred.</summary>
-    /// <param name="options">The options before scaling by the environment.</param>
+    /// <param name="options">The options before scaling by the environment, with a scope that `replay` has.</param>
     /// <param name="coverage">The situations.</param>
     /// <param name="reachesAllFrom">
     /// The number of executions from which on each situation must have occurred; null for never.
@@ -50,12 +50,21 @@ internal static class LawAsserts
         ITestOutputHelper output)
     {
         var scaled = Budget.Scale(options);
+        var command = new SeedCommand(scaled.Strategy, scaled.Mutant, scaled.Scope.Members);
+        Assert.Equivalent(command.Scope, scaled.Scope, strict: true);
         var result = Sweep.Run(scaled, TimeProvider.System);
         output.WriteLine($"{result.Executions} executions, {result.Choices} choices, {scaled.Strategy}");
         if (result.Failure is { } failure)
         {
+            var bySeed = command.For(Repository.Simulator, result.FailureSeed, scaled.Seed);
+            var found = Schedule.Of(failure, "", result.FailureSeed, scaled.Strategy.ToString());
+            var path = Save(found, found.FileName);
+            output.WriteLine(FailureText.WriteFound(failure, path, bySeed));
             var smallest = SweepFailures.Shrink(failure, default, maxExecutions: maxShrinks);
-            Assert.Fail(Explain(smallest, "", result.FailureSeed, scaled.Strategy));
+            var schedule = found.As(smallest);
+            Save(schedule, found.FileName);
+            Assert.Fail(
+                FailureText.Write(smallest, schedule, failure.Workload.Size, path, Repository.Simulator, bySeed));
         }
 
         foreach (var point in coverage)
@@ -68,15 +77,21 @@ internal static class LawAsserts
         }
     }
 
-    /// <summary>The text of a failure, whose schedule is written to a file.</summary>
+    /// <summary>The text of a failure whose workload follows from no seed; its schedule is written to a file.</summary>
     public static string Explain(ExecutionReport failure, string mutant, ulong seed, Strategy strategy)
     {
         var schedule = Schedule.Of(failure, mutant, seed, strategy.ToString());
-        var folder = Path.Combine(Repository.Root, "failures");
-        Directory.CreateDirectory(folder);
-        var path = Path.Combine(folder, $"{schedule.Law}-{seed:x}-{schedule.Hash:x16}.schedule.json");
-        File.WriteAllText(path, schedule.Write());
-        return FailureText.Write(failure, schedule, failure.Workload.Size, path);
+        var path = Save(schedule, schedule.FileName);
+        return FailureText.Write(failure, schedule, failure.Workload.Size, path, Repository.Simulator);
+    }
+
+    /// <returns>The path of the file.</returns>
+    private static string Save(Schedule schedule, string name)
+    {
+        var path = Path.Combine(Directory.CreateDirectory(Path.Combine(Repository.Root, "failures")).FullName, name);
+        File.WriteAllText($"{path}.new", schedule.Write());
+        File.Move($"{path}.new", path, overwrite: true);
+        return path;
     }
 
     /// <summary>Runs a workload once, with the choices of <paramref name="chooser"/>.</summary>

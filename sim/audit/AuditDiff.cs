@@ -71,9 +71,10 @@ internal static class AuditDiff
     /// <summary>Runs a story on both servers.</summary>
     /// <returns>The result of each server, the number of compared responses, and a line for each difference.</returns>
     public static async Task<(RoundResult[] Both, int Compared, IReadOnlyList<string> Differences)> RunAsync(
-        AuditTarget one, AuditTarget other, AuditPlan story)
+        AuditTarget one, AuditTarget other, AuditPlan story, CancellationToken stop)
     {
-        var both = await Task.WhenAll(one.RunAsync(ToSequential(story)), other.RunAsync(ToSequential(story)));
+        var both = await Task.WhenAll(
+            one.RunAsync(ToSequential(story), stop), other.RunAsync(ToSequential(story), stop));
         var (compared, differences) = Compare(both[0], both[1]);
         string[] complaints = [.. both.SelectMany(static result => result.Complaints)];
         return (both, compared, [.. complaints, .. differences]);

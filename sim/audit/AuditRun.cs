@@ -48,7 +48,11 @@ internal sealed class AuditRun(
             var members = target.IsOurs ? options.Members : target.Members;
             var story = AuditPlanGenerator.Draw(
                 options.Seed, Rounds, members, options.Focus, options.RoundSeconds, target.IsOurs);
-            var result = await target.RunAsync(story);
+            if (await target.TryRunAsync(story, stop) is not { } result)
+            {
+                return;
+            }
+
             Rounds++;
             Operations += result.History.Operations.Count(operation => operation.Client != Operation.TheStore);
             Events += result.Verdict.Events;
@@ -89,6 +93,7 @@ internal sealed class AuditRun(
         found = new FoundFault(result, Elapsed, path);
         _found.Add(result.Law, found);
         print($"          {(result.Violations.Count > 0 ? result.Violations[0].Message : result.Complaints[0])}");
+        print($"          saved as {path}");
         if (options.ShrinkTime > TimeSpan.Zero && !stop.IsCancellationRequested)
         {
             var begin = Elapsed;
@@ -123,10 +128,15 @@ internal sealed class AuditRun(
         });
         var smallest = await shrinker.ShrinkAsync(story);
         var (steady, failed) = await new FlakinessReducer(FailsAsync, () => IsOver(1)).SteadyAsync(smallest);
+        if (stop.IsCancellationRequested)
+        {
+            return smallest;
+        }
+
         print($"          fails in {failed} of {FlakinessReducer.Runs} runs");
         return steady;
 
-        async Task<bool> FailsAsync(AuditPlan one) => (await target.RunAsync(one)).Breaks(story.Law);
+        async Task<bool> FailsAsync(AuditPlan one) => (await target.TryRunAsync(one, stop))?.Breaks(story.Law) == true;
 
         bool IsOver(double share) =>
             stop.IsCancellationRequested || time.GetElapsedTime(begin) > longest * share;

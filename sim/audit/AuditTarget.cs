@@ -64,38 +64,65 @@ internal sealed class AuditTarget
     /// <exception cref="AuditException">
     /// The servers can't be started, or don't support what the story requires.
     /// </exception>
-    public async Task<RoundResult> RunAsync(AuditPlan story)
+    /// <exception cref="OperationCanceledException">It was stopped; its members and their data are gone.</exception>
+    public async Task<RoundResult> RunAsync(AuditPlan story, CancellationToken stop = default)
     {
+        stop.ThrowIfCancellationRequested();
         if (_own is not var (program, entropy))
         {
             var running = new RunningServers(_urls);
             await using (running)
             {
                 // After the first round, all keys in the store were written by the audit.
-                await running.PrepareAsync(_mayWipe || _rounds++ > 0);
-                await NameAsync(running);
-                return await Round.RunAsync(story with { Members = _urls.Count }, running, _options);
+                await running.PrepareAsync(_mayWipe || _rounds++ > 0).WaitAsync(stop);
+                await NameAsync(running).WaitAsync(stop);
+                return await Round.RunAsync(story with { Members = _urls.Count }, running, _options, stop);
             }
         }
 
         var directory = Path.Combine(_directory, $"round-{++_rounds}");
         var hasDisks = story.Faults.Any(fault => fault.Kind == AuditFaultKind.FreezeDisk);
-        var fleet = await Fleet.StartAsync(program, story.Members, story.Settings, directory, entropy, hasDisks);
-        RoundResult result;
-        await using (fleet)
+        try
         {
-            await NameAsync(fleet);
-            var isNotified = program.Settings.ContainsKey(Setting.ProgressMs);
-            result = await Round.RunAsync(story, fleet, _options with
+            var fleet = await Fleet.StartAsync(
+                program, story.Members, story.Settings, directory, entropy, hasDisks, stop: stop);
+            RoundResult result;
+            await using (fleet)
             {
-                IsStrict = _options.IsStrict || program.IsVigil,
-                ProgressMs = isNotified ? story.Settings.GetValueOrDefault(Setting.ProgressMs) : 0,
-            });
-        }
+                await NameAsync(fleet).WaitAsync(stop);
+                var isNotified = program.Settings.ContainsKey(Setting.ProgressMs);
+                var options = _options with
+                {
+                    IsStrict = _options.IsStrict || program.IsVigil,
+                    ProgressMs = isNotified ? story.Settings.GetValueOrDefault(Setting.ProgressMs) : 0,
+                };
+                result = await Round.RunAsync(story, fleet, options, stop);
+            }
 
-        var logs = fleet.ReadLogs();
-        Directory.Delete(directory, recursive: true);
-        return result with { Logs = logs };
+            var logs = fleet.ReadLogs();
+            Directory.Delete(directory, recursive: true);
+            return result with { Logs = logs };
+        }
+        catch (OperationCanceledException)
+        {
+            Directory.Delete(directory, recursive: true);
+            throw;
+        }
+    }
+
+    /// <summary>Runs a story once, unless it is stopped.</summary>
+    /// <returns>Null if it was stopped.</returns>
+    /// <exception cref="AuditException">As for <see cref="RunAsync"/>.</exception>
+    public async Task<RoundResult?> TryRunAsync(AuditPlan story, CancellationToken stop)
+    {
+        try
+        {
+            return await RunAsync(story, stop);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            return null;
+        }
     }
 
     private async Task NameAsync(AuditServers servers)

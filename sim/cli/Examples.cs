@@ -42,6 +42,8 @@ internal static class Examples
         ["replay"] =
         [
             "replay failures/RepeatAfterSync-*.schedule.json",
+            "replay --seed 0x3 --mutant RepeatAfterSync",
+            "replay MyTests.dll --filter Cache --seed 0x2a --from 0x1",
             "replay --debug failures/MyTests_Cache.schedule.json",
             "replay --test failures/RepeatAfterSync-*.schedule.json",
         ],

@@ -15,7 +15,7 @@ internal static class ExitCodes
     /// <summary>A replay diverged from the recorded execution.</summary>
     public const int Diverged = 3;
 
-    /// <summary>A sweep was stopped by a signal; the same command resumes it.</summary>
+    /// <summary>The command was stopped by SIGINT or SIGTERM.</summary>
     public const int Stopped = 4;
 
     /// <summary>A step did not finish in real time, and its thread was abandoned.</summary>

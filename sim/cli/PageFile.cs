@@ -39,7 +39,7 @@ internal static class PageFile
     {
         try
         {
-            File.WriteAllText(page, html);
+            Termination.WriteFile(page, html);
             return true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -13,4 +13,4 @@ if (Console.IsOutputRedirected)
     AnsiConsole.Profile.Width = 400;
 }
 
-return await SimCommand.RunAsync(args);
+return Termination.Handle(() => SimCommand.RunAsync(args).GetAwaiter().GetResult());

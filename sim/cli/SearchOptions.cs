@@ -66,14 +66,17 @@ internal static class SearchOptions
     }
 
     /// <summary>Reads the first seed; null, after an error message, when it is invalid.</summary>
-    public static ulong? ReadSeed(ParseResult parsed)
+    public static ulong? ReadSeed(ParseResult parsed) => ReadSeed(parsed, Seed);
+
+    /// <summary>Reads the seed of an option; null, after an error message, when it is invalid.</summary>
+    public static ulong? ReadSeed(ParseResult parsed, Option<string> option)
     {
-        if (Seeds.TryParse(parsed.GetValue(Seed) ?? "", out var seed))
+        if (Seeds.TryParse(parsed.GetValue(option) ?? "", out var seed))
         {
             return seed;
         }
 
-        ReportError($"--seed: '{parsed.GetValue(Seed)}' is not a seed; seeds look like 0x2a or 42.");
+        ReportError($"{option.Name}: '{parsed.GetValue(option)}' is not a seed; seeds look like 0x2a or 42.");
         return null;
     }
 

@@ -35,11 +35,10 @@ internal static class SimCommand
 
         try
         {
-            return await parsed.InvokeAsync(new InvocationConfiguration
-            {
-                EnableDefaultExceptionHandler = false,
-                ProcessTerminationTimeout = TerminationTimeout(command),
-            });
+            // The library's own handler would only cancel a token, which most actions never look at.
+            return await parsed.InvokeAsync(
+                new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null },
+                Termination.Stop);
         }
         catch (OperationCanceledException)
         {
@@ -96,14 +95,4 @@ internal static class SimCommand
         root.SetAction(parsed => Help.Invoke(parsed));
         return root;
     }
-
-    /// <summary>The time that a command gets to finish after SIGINT or SIGTERM.</summary>
-    /// <remarks>
-    /// Commands that manage processes and file systems finish the current work and clean up; the others can be ended
-    /// at any time without leaving anything behind.
-    /// </remarks>
-    public static TimeSpan TerminationTimeout(Command command) =>
-        command.Parents.Append(command).Any(one => one.Name is AuditCommand.Name or ScoreCommand.Name)
-            ? TimeSpan.FromMinutes(3)
-            : TimeSpan.FromSeconds(2);
 }

@@ -1,4 +1,4 @@
-using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Cli;
 
@@ -8,11 +8,31 @@ internal static class ThisProgram
     /// <summary>A file of each tool package.</summary>
     private const string ToolSettings = "DotnetToolSettings.xml";
 
+    private const string Tool = "vigil-sim";
+
     /// <summary>
     /// The program's name if it is an installed tool, otherwise a command that works in the current directory.
     /// </summary>
     public static string Name { get; } =
-        File.Exists(Path.Combine(AppContext.BaseDirectory, ToolSettings)) ? "vigil-sim"
+        File.Exists(Path.Combine(AppContext.BaseDirectory, ToolSettings)) ? Tool
         : File.Exists("sim/Vigil.Sim.csproj") ? "dotnet run --project sim --"
-        : $"dotnet {FailureText.Quote(typeof(ThisProgram).Assembly.Location)}";
+        : ByAssembly;
+
+    /// <summary>
+    /// A command that starts this program in any shell and folder. For one who works in the clone, it builds first, so
+    /// that a replay shows whether a change has helped.
+    /// </summary>
+    public static string Anywhere { get; } =
+        IsOnPath() ? Tool
+        : AppContext.BaseDirectory.StartsWith(Path.GetFullPath("artifacts/bin/Vigil.Sim/"), StringComparison.Ordinal)
+            ? $"dotnet run --project {Shell.Quote(Path.GetFullPath("sim"))} --"
+        : ByAssembly;
+
+    private static string ByAssembly => $"dotnet {Shell.Quote(typeof(ThisProgram).Assembly.Location)}";
+
+    /// <summary>A local tool, or one that was installed to a folder of its own, is not.</summary>
+    private static bool IsOnPath() => Environment.ProcessPath is { } path && path == Environment
+        .GetEnvironmentVariable("PATH")?.Split(Path.PathSeparator).Where(Path.IsPathFullyQualified)
+        .Select(static folder => new FileInfo(Path.Combine(folder, Tool))).Where(static file => file.Exists)
+        .Select(static file => (file.ResolveLinkTarget(returnFinalTarget: true) ?? file).FullName).FirstOrDefault();
 }

@@ -51,6 +51,22 @@ internal sealed class ChildProcess : IDisposable
     /// <summary>Reads one line of its output; null at the end of the output.</summary>
     public Task<string?> ReadLineAsync() => _process.StandardOutput.ReadLineAsync().WaitAsync(Timeout);
 
+    /// <summary>Reads its output, or its errors, up to the first line that begins with a text.</summary>
+    /// <returns>The rest of that line.</returns>
+    public async Task<string> ReadAsync(string start, bool fromErrors = false)
+    {
+        var reader = fromErrors ? _process.StandardError : _process.StandardOutput;
+        while (await reader.ReadLineAsync().WaitAsync(Timeout) is { } line)
+        {
+            if (line.StartsWith(start, StringComparison.Ordinal))
+            {
+                return line[start.Length..].Trim();
+            }
+        }
+
+        throw new InvalidOperationException($"{_name} printed no line with '{start}': {End().Errors}");
+    }
+
     /// <summary>Sends it an empty line; its input must be redirected.</summary>
     public Task WriteLineAsync() => _process.StandardInput.WriteLineAsync();
 

@@ -1,3 +1,5 @@
+using Vigil.Sim.Testing;
+
 namespace Vigil.Tests.Support;
 
 /// <summary>The location of the repository.</summary>
@@ -5,6 +7,9 @@ internal static class Repository
 {
     /// <summary>The folder that contains Sim.sln.</summary>
     public static string Root { get; } = Find(AppContext.BaseDirectory);
+
+    /// <summary>The command that builds and runs the simulator, in any shell and folder.</summary>
+    public static string Simulator => $"dotnet run --project {Shell.Quote(Path.Combine(Root, "sim"))} --";
 
     private static string Find(string folder) =>
         File.Exists(Path.Combine(folder, "Sim.sln"))

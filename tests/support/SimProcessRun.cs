@@ -22,6 +22,12 @@ internal static class SimProcessRun
     /// Starts the command, to be stopped by a signal. Its signal handlers are reset as in a terminal, so a test that
     /// uses this needs <see cref="Tool.Env"/>.
     /// </summary>
-    public static ChildProcess Start(params string[] arguments) => ChildProcess.Start(
-        new ProcessStartInfo(Tool.PathOf(Tool.Env), ["--default-signal=INT,TERM", "dotnet", Assembly, .. arguments]));
+    public static ChildProcess Start(params string[] arguments) => StartIn(Repository.Root, arguments);
+
+    /// <summary>The same in a folder.</summary>
+    public static ChildProcess StartIn(string folder, params string[] arguments) => ChildProcess.Start(
+        new ProcessStartInfo(Tool.PathOf(Tool.Env), ["--default-signal=INT,TERM", "dotnet", Assembly, .. arguments])
+        {
+            WorkingDirectory = folder,
+        });
 }

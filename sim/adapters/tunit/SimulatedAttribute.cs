@@ -59,7 +59,7 @@ public sealed class SimulatedAttribute : Attribute, ITestRegisteredEventReceiver
             test.ClassType,
             test.MethodName,
             context.Execution.CancellationToken,
-            _ => $"--treenode-filter \"/*/*/{test.ClassType.Name}/{test.MethodName}\"");
+            treeNode: $"/*/*/{test.ClassType.Name}/{test.MethodName}");
         if (!outcome.IsSearched)
         {
             throw new SkipTestException(outcome.Text);

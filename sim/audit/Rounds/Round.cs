@@ -34,13 +34,16 @@ internal sealed class Round
 
     /// <summary>Runs a round.</summary>
     /// <exception cref="AuditException">The servers don't support what the story requires.</exception>
-    public static async Task<RoundResult> RunAsync(AuditPlan story, AuditServers servers, RoundOptions options)
+    /// <exception cref="OperationCanceledException">It was stopped; no further fault begins or ends.</exception>
+    public static async Task<RoundResult> RunAsync(
+        AuditPlan story, AuditServers servers, RoundOptions options, CancellationToken stop)
     {
         using var lane = new Lane();
         RoundResult? result = null;
-        var first = await Task.WhenAll(story.Clients.Select(client => servers.FindAsync(client.First)));
+        var first = await Task.WhenAll(story.Clients.Select(client => servers.FindAsync(client.First))).WaitAsync(stop);
         await lane.Spawn(
-            "round", async () => result = await new Round(story, servers, first, options, lane).RunAsync());
+            "round", async () => result = await new Round(story, servers, first, options, lane).RunAsync())
+            .WaitAsync(stop);
         return result ?? throw new InvalidOperationException("A round ends with a result.");
     }
 

@@ -58,7 +58,7 @@ internal sealed class Fleet : AuditServers
     /// </exception>
     public static async Task<Fleet> StartAsync(
         ServerProgram program, int members, IReadOnlyDictionary<Setting, int> settings, string directory,
-        IEntropy entropy, bool hasDisks = false, Func<int>? nextPort = null)
+        IEntropy entropy, bool hasDisks = false, Func<int>? nextPort = null, CancellationToken stop = default)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -70,8 +70,13 @@ internal sealed class Fleet : AuditServers
                     await fleet.MountAsync();
                 }
 
-                await Task.WhenAll(Enumerable.Range(0, members).Select(fleet.RestartAsync));
+                await Task.WhenAll(Enumerable.Range(0, members).Select(fleet.RestartAsync)).WaitAsync(stop);
                 return fleet;
+            }
+            catch (OperationCanceledException)
+            {
+                await fleet.DisposeAsync();
+                throw;
             }
             catch (AuditException failure)
             {

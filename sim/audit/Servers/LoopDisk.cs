@@ -14,6 +14,11 @@ internal sealed class LoopDisk : IAsyncDisposable
     private readonly string _directory;
     private bool _isFrozen;
 
+    /// <summary>
+    /// The latest freezing or thawing. It runs on the pool, so that it also ends after its round was stopped.
+    /// </summary>
+    private Task _change = Task.CompletedTask;
+
     private LoopDisk(string directory)
     {
         _directory = directory;
@@ -39,7 +44,7 @@ internal sealed class LoopDisk : IAsyncDisposable
     public Task FreezeAsync()
     {
         _isFrozen = true;
-        return RunAsync("fsfreeze", "-f", _directory);
+        return ChangeAsync("-f");
     }
 
     /// <summary>Continues the blocked writes.</summary>
@@ -47,7 +52,7 @@ internal sealed class LoopDisk : IAsyncDisposable
     {
         var wasFrozen = _isFrozen;
         _isFrozen = false;
-        return wasFrozen ? RunAsync("fsfreeze", "-u", _directory) : Task.CompletedTask;
+        return wasFrozen ? ChangeAsync("-u") : Task.WhenAny(_change);
     }
 
     /// <summary>Thaws and unmounts the file system.</summary>
@@ -55,6 +60,17 @@ internal sealed class LoopDisk : IAsyncDisposable
     {
         await ThawAsync();
         await RunAsync("umount", "-l", _directory);
+    }
+
+    private Task ChangeAsync(string flag)
+    {
+        // Whoever began the earlier change is told if it fails.
+        var earlier = Task.WhenAny(_change);
+        return _change = Task.Run(async () =>
+        {
+            await earlier;
+            await RunAsync("fsfreeze", flag, _directory);
+        });
     }
 
     private static async Task RunAsync(string program, params string[] arguments)

@@ -11,8 +11,6 @@ namespace Vigil.Sim.Cli.Audit;
 /// </summary>
 internal static class AuditCommand
 {
-    public const string Name = "audit";
-
     private static readonly Option<int> Members = new("--members")
     {
         Description = "The number of members; random by default.",
@@ -65,7 +63,7 @@ internal static class AuditCommand
     public static Command Create()
     {
         var command = new Command(
-            Name,
+            "audit",
             "Tests real servers with etcd's API: runs clients and faults, and checks the simulator's laws. Exits with "
             + "1 if a law was broken, with 2 if the server can't be tested, and with 4 if it was stopped by ^C.")
         {

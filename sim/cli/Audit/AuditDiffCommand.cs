@@ -79,12 +79,7 @@ internal static class AuditDiffCommand
         foreach (var story in stories)
         {
             place++;
-            if (stop.IsCancellationRequested)
-            {
-                return ExitCodes.Stopped;
-            }
-
-            var (both, count, differences) = await AuditDiff.RunAsync(etcd, vigil, story);
+            var (both, count, differences) = await AuditDiff.RunAsync(etcd, vigil, story, stop);
             compared += count;
             differ += differences.Count;
             Console.WriteLine($"{story.Title}: {count} compared, {differences.Count} differ");

@@ -59,12 +59,11 @@ internal static class AuditReplayCommand
         var isBroken = false;
         foreach (var (path, story) in stories)
         {
-            var failed = 0;
+            var (run, failed) = (0, 0);
             var others = new SortedDictionary<string, int>(StringComparer.Ordinal);
             var isShown = parsed.GetValue(Quiet);
-            for (var run = 0; run < runs && !stop.IsCancellationRequested; run++)
+            for (; run < runs && await target.TryRunAsync(story, stop) is { } result; run++)
             {
-                var result = await target.RunAsync(story);
                 var isSame = story.Law.Length == 0 ? !result.Holds : result.Breaks(story.Law);
                 if (files is not null)
                 {
@@ -93,9 +92,9 @@ internal static class AuditReplayCommand
             var rest = string.Concat(others.Select(other => $"; {other.Key} in {other.Value}"));
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{path}: {story.Law} broke in {failed} of {runs} runs on {target.Name}{rest}"));
+                $"{path}: {story.Law} broke in {failed} of {run} runs on {target.Name}{rest}"));
         }
 
-        return isBroken ? ExitCodes.Broken : ExitCodes.Held;
+        return isBroken ? ExitCodes.Broken : stop.IsCancellationRequested ? ExitCodes.Stopped : ExitCodes.Held;
     }
 }

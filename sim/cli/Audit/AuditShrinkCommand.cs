@@ -54,15 +54,10 @@ internal static class AuditShrinkCommand
         }
 
         var target = TargetOptions.Read(parsed);
-        var first = await target.RunAsync(story);
-        for (var run = 1; run < FirstRuns && !Fails(first, story) && !stop.IsCancellationRequested; run++)
+        var first = await target.RunAsync(story, stop);
+        for (var run = 1; run < FirstRuns && !Fails(first, story); run++)
         {
-            first = await target.RunAsync(story);
-        }
-
-        if (!Fails(first, story) && stop.IsCancellationRequested)
-        {
-            return ExitCodes.Stopped;
+            first = await target.RunAsync(story, stop);
         }
 
         if (!Fails(first, story))

@@ -160,7 +160,16 @@ internal static class ExhaustCommand
         var started = TimeProvider.System.GetTimestamp();
         var last = started;
         var result = Exhaustion.Run(
-            choices => scope.Run(choices, mutants),
+            choices =>
+            {
+                var execution = scope.Run(choices, mutants);
+                if (execution.Failure is { } failure && Termination.Kept.Length == 0)
+                {
+                    Termination.Kept = $"An execution of {scope.Name} broke a law: {failure}";
+                }
+
+                return execution;
+            },
             budget,
             done =>
             {

@@ -105,6 +105,7 @@ internal static class MuseumCommand
     {
         var folder = path is null ? null : new MuseumFolder(path);
         folder?.Create();
+        Termination.Kept = path is null ? "" : $"The results so far are in {path}; the same command continues.";
         var runner = new MutantRunner(strategies, seeds)
         {
             Executions = budget,
@@ -117,7 +118,7 @@ internal static class MuseumCommand
         Console.Write(isJson ? MuseumJson.Of(rows) : MutantTable.Write(rows, isMuseum: true));
         if (folder is not null)
         {
-            File.WriteAllText(folder.Index, MuseumPage.Write(rows, seeds, budget, folder));
+            Termination.WriteFile(folder.Index, MuseumPage.Write(rows, seeds, budget, folder));
             if (!isJson)
             {
                 Console.WriteLine($"page      {folder.Index}");

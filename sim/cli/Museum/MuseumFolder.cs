@@ -61,7 +61,7 @@ internal sealed class MuseumFolder(string path)
             catch (JsonException) when (i == lines.Length - 1)
             {
                 // The process was killed while writing this line. Drop it; the search is repeated.
-                File.WriteAllLines(file, lines[..i]);
+                Termination.Shield(() => File.WriteAllLines(file, lines[..i]));
             }
             catch (JsonException e)
             {
@@ -75,17 +75,17 @@ internal sealed class MuseumFolder(string path)
 
     /// <summary>Appends a result.</summary>
     /// <exception cref="IOException">The file can't be written.</exception>
-    public void Add(Find find) => File.AppendAllText(
-        ResultsOf(find.Key), JsonSerializer.Serialize(new Line(Schedule.ThisBuild, find), Json) + "\n");
+    public void Add(Find find) => Termination.Shield(() => File.AppendAllText(
+        ResultsOf(find.Key), JsonSerializer.Serialize(new Line(Schedule.ThisBuild, find), Json) + "\n"));
 
     /// <summary>Writes an exhibit's shrunk schedule and page, replacing existing ones.</summary>
     /// <exception cref="IOException">A file can't be written.</exception>
     public void Write(string key, Schedule schedule)
     {
-        File.WriteAllText(ScheduleOf(key), schedule.Write());
+        Termination.WriteFile(ScheduleOf(key), schedule.Write());
         var page = Explanation.Of(
             schedule, FailureText.CommandFor(ScheduleOf(key), ThisProgram.Name), ranksCauses: true);
-        File.WriteAllText(Path.Combine(path, PageOf(key)), PageWriter.Write(page));
+        Termination.WriteFile(Path.Combine(path, PageOf(key)), PageWriter.Write(page));
     }
 
     /// <summary>Whether an exhibit has a page.</summary>

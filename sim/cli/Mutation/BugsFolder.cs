@@ -59,9 +59,14 @@ internal static class BugsFolder
             WorkingDirectory = root,
             RedirectStandardOutput = true,
         };
-        using var build = Process.Start(start) ?? throw new InvalidOperationException("dotnet can't be started.");
-        var printed = build.StandardOutput.ReadToEnd();
-        build.WaitForExit();
+        using var build = new Process { StartInfo = start };
+        string printed;
+        using (Termination.Start(build))
+        {
+            printed = build.StandardOutput.ReadToEnd();
+            build.WaitForExit();
+        }
+
         if (build.ExitCode != 0)
         {
             Console.Error.Write($"`dotnet build {Compiler}` failed:\n{printed}");

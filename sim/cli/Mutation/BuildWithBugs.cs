@@ -28,7 +28,7 @@ internal sealed partial class BuildWithBugs(string bugs) : AssemblyLoadContext
     /// <returns>The exit code.</returns>
     public static int Run(string[] words)
     {
-        if (BugsFolder.Get() is not { } folder)
+        if (Termination.Handle(BugsFolder.Get) is not { } folder)
         {
             return ExitCodes.Unusable;
         }

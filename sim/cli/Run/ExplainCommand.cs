@@ -76,7 +76,8 @@ internal static class ExplainCommand
     private static int Write(string path, string page, ReplayResult found, bool ranks)
     {
         Console.Write(RecordedSchedule.Describe(path, found));
-        var data = Explanation.Of(found.Schedule, FailureText.CommandFor(path, ThisProgram.Name), ranks, NewProgress());
+        var replay = FailureText.CommandFor(Path.GetFullPath(path), ThisProgram.Anywhere);
+        var data = Explanation.Of(found.Schedule, replay, ranks, NewProgress());
         var html = PageWriter.Write(data);
         if (!PageFile.Write(page, html))
         {

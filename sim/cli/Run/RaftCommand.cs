@@ -116,11 +116,12 @@ internal static class RaftCommand
             return ExitCodes.Held;
         }
 
-        Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"A law broke in execution {result.Executions}. Shrinking it …"));
-        Console.WriteLine();
-        Console.Write(RaftFailure.Write(
-            failure, options, result.FailureSeed, mutant, ThisProgram.Name));
+        Console.Write(string.Create(
+            CultureInfo.InvariantCulture,
+            $"A law broke in execution {result.Executions}.\n"
+            + $"{RaftFailure.WriteFound(failure, options, result.FailureSeed, mutant, ThisProgram.Anywhere)}"
+            + $"Shrinking it …\n\n"));
+        Console.Write(RaftFailure.Write(failure, options, result.FailureSeed, mutant, ThisProgram.Anywhere));
         return ExitCodes.Broken;
     }
 

@@ -1,17 +1,33 @@
 using System.CommandLine;
+using Vigil.Cli;
 using Vigil.Sim.Cli.Tests;
+using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
 
 namespace Vigil.Sim.Cli.Run;
 
 /// <summary>
-/// <c>sim replay</c>: replays a recorded execution choice by choice, or searches for it in a different build.
+/// <c>sim replay</c>: replays a recorded execution choice by choice, or searches for it in a different build; or runs
+/// the execution of a seed.
 /// </summary>
 internal static class ReplayCommand
 {
-    private static readonly Argument<string> PathArgument = new("schedule")
+    private static readonly Argument<string?> PathArgument = new("file")
     {
-        Description = "The schedule file of the failure.",
+        Description = "The schedule file of the failure. With --seed, an assembly of tests, or nothing for Vigil's own "
+            + "simulation.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    private static readonly Option<string> Seed = new("--seed")
+    {
+        Description = "The seed of the execution, such as 0x2a. It needs the build and the options of its search.",
+    };
+
+    private static readonly Option<string> From = new("--from")
+    {
+        Description = "The first seed of the search, if the execution depends on those before it. They are run first.",
     };
 
     private static readonly Option<bool> AsTest = new("--test")
@@ -28,15 +44,42 @@ internal static class ReplayCommand
     {
         var command = new Command(
             "replay",
-            "Replays a failure. In another build, it searches for the same failure. Exits with 1 if the failure was "
-            + "reproduced, with 0 if it is gone, and with 3 if that is unknown.")
+            "Replays a failure, from its file or its seed. In another build, it searches for the failure of a file. "
+            + "Exits with 1 if the failure was reproduced, with 0 if it is gone, and with 3 if that is unknown.")
         {
-            PathArgument, RecordedSchedule.Exact, AsTest, Debug,
+            PathArgument,
         };
+        Option[] ofFile = [RecordedSchedule.Exact, AsTest, Debug];
+        Option[] ofSeed = [Seed, From, RunCommand.By];
+        Option[] ofVigil = [SearchOptions.Mutant, SearchOptions.Members, RunCommand.Slowly, RunCommand.StepSeconds];
+        Option[] ofTests =
+        [
+            RunTests.Filter, RunTests.ShrinkSeconds, RunTests.NoEscalation, RunTests.Locks, RunTests.Races,
+            RunTests.RacesIn, RunTests.Faults, RunTests.ResetStatics,
+        ];
+        Add("With a schedule file", ofFile);
+        Add("By seed", ofSeed);
+        Add("By seed, without an assembly", ofVigil);
+        Add("By seed, with an assembly of tests", ofTests);
         command.Excludes(AsTest, "has no effect with --test.", RecordedSchedule.Exact, Debug);
+        command.Excludes(Seed, "is for a schedule file, and has no effect with --seed.", ofFile);
+        command.Needs(Seed, "only has an effect with --seed.", [.. ofSeed, .. ofVigil, .. ofTests]);
+        command.Needs(PathArgument, "is for tests of your own: name their assembly.", ofTests);
+        command.Excludes(PathArgument, RunCommand.ForVigil, ofVigil);
+        command.Validators.Add(static result =>
+        {
+            if (result.GetResult(Seed) is null && result.GetResult(PathArgument) is not { Tokens.Count: > 0 })
+            {
+                result.AddError("replay needs a schedule file, or --seed.");
+            }
+        });
         command.SetAction(async (parsed, stop) =>
         {
-            var path = parsed.GetRequiredValue(PathArgument);
+            if (parsed.GetResult(Seed) is not null || parsed.GetValue(PathArgument) is not { } path)
+            {
+                return await RunSeedAsync(parsed, stop);
+            }
+
             if (parsed.GetValue(AsTest))
             {
                 return PrintTest(path);
@@ -49,6 +92,58 @@ internal static class ReplayCommand
                 : RecordedSchedule.Run(path, parsed.GetValue(RecordedSchedule.Exact), found => Print(path, found));
         });
         return command;
+
+        void Add(string heading, Option[] options)
+        {
+            Array.ForEach(options, command.Options.Add);
+            HelpPage.Group(command, heading, [.. options.Select(static option => option.Name)]);
+        }
+    }
+
+    private static async Task<int> RunSeedAsync(ParseResult parsed, CancellationToken stop)
+    {
+        if (SearchOptions.ReadSeed(parsed, Seed) is not { } seed
+            || SearchOptions.ReadSeed(parsed, parsed.GetResult(From) is null ? Seed : From) is not { } first)
+        {
+            return ExitCodes.Unusable;
+        }
+
+        // Coyote keeps the lower 32 bits of the first seed.
+        var earlier = unchecked(seed <= uint.MaxValue ? (uint)(seed - first) : seed - first);
+        if (earlier >= int.MaxValue || parsed.GetValue(RunCommand.StepSeconds) < 0)
+        {
+            return SearchOptions.ReportError(
+                "--from must be at most --seed, and less than 2,147,483,647 below it; --step-seconds at least 0.");
+        }
+
+        var (count, strategy) = ((int)earlier + 1, parsed.GetValue(RunCommand.By));
+        return parsed.GetValue(PathArgument) is { } assembly
+            ? await RunTests.RepeatAsync(assembly, parsed, first, count, strategy, stop)
+            : SeededSweep.Read(parsed, first, strategy) is { } sweep
+                ? sweep.Watch(parsed.GetValue(RunCommand.StepSeconds), () => RunLast(sweep, seed, count))
+                : ExitCodes.Unusable;
+    }
+
+    /// <summary>Only the last execution is judged, since a shard of a sweep goes on after failures.</summary>
+    private static int RunLast(SeededSweep sweep, ulong seed, int count)
+    {
+        var options = sweep.Options with { Executions = count };
+        ExecutionReport? last = null;
+        Progress.Show(count, onProgress =>
+            (Sweep.LoopOf(options, TimeProvider.System) with { OnProgress = done => onProgress(done, 0) }).Run(
+                (chooser, one, place) => Sweep.Execute(chooser, options, sweep.Mutants, one, place),
+                (report, _) =>
+                {
+                    last = report;
+                    return true;
+                }));
+        if (last is { Holds: false })
+        {
+            return sweep.Report(last, seed, count);
+        }
+
+        Console.WriteLine($"All laws held in the execution of seed 0x{seed:x} ({options.Strategy}).");
+        return ExitCodes.Held;
     }
 
     private static int PrintTest(string path)
@@ -73,7 +168,7 @@ internal static class ReplayCommand
 
         var again = found.Kind == ReplayResultKind.Refound ? FailureFiles.Save(found.Schedule) : path;
         Console.Write(FailureText.Write(
-            found.Report, found.Schedule, found.Report.Workload.Size, again, ThisProgram.Name));
+            found.Report, found.Schedule, found.Report.Workload.Size, again, ThisProgram.Anywhere));
         return ExitCodes.Broken;
     }
 }

@@ -1,16 +1,11 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Cli;
-using Vigil.Seams;
 using Vigil.Sim.Cli.Sweeps;
 using Vigil.Sim.Cli.Tests;
 using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Cli.Run;
 
@@ -18,7 +13,7 @@ namespace Vigil.Sim.Cli.Run;
 internal static class RunCommand
 {
     private const string ForTests = "is for tests of your own: name their assembly, as in `run MyTests.dll`.";
-    private const string ForVigil = "is for Vigil's own simulation, and has no effect on an assembly of tests.";
+    public const string ForVigil = "is for Vigil's own simulation, and has no effect on an assembly of tests.";
 
     private static readonly Option<int?> Executions = new("--executions", "-n")
     {
@@ -26,7 +21,7 @@ internal static class RunCommand
             + "20 seconds, unless --seconds is given.",
     };
 
-    private static readonly Option<Strategy> By = new("--strategy")
+    public static readonly Option<Strategy> By = new("--strategy")
     {
         HelpName = "strategy",
         Description = SearchOptions.Strategies,
@@ -43,13 +38,13 @@ internal static class RunCommand
         Description = "Only print the hash of each execution, to compare processes.",
     };
 
-    private static readonly Option<bool> Slowly = new("--slowly")
+    public static readonly Option<bool> Slowly = new("--slowly")
     {
         Description = "With --members: long executions. A tick of Raft takes 1 s, clients wait for up to a minute "
             + "after each step, and faults are as rare.",
     };
 
-    private static readonly Option<int> StepSeconds = new("--step-seconds")
+    public static readonly Option<int> StepSeconds = new("--step-seconds")
     {
         Description = "The real time after which a step counts as hung, in seconds. The command then names it, and "
             + "exits with 5. 0 for no limit. Not for Coyote's strategies.",
@@ -100,20 +95,12 @@ internal static class RunCommand
         static int Sweep(ParseResult parsed)
         {
             if (SearchOptions.ReadSeed(parsed) is not { } seed
-                || SearchOptions.ReadMutant(parsed) is not { } mutant
-                || SearchOptions.ReadMembers(parsed) is not { } members
+                || SeededSweep.Read(parsed, seed, parsed.GetValue(By)) is not { } sweep
                 || SearchOptions.ReadWorkers(parsed) is not { } workers)
             {
                 return ExitCodes.Unusable;
             }
 
-            var isSlow = parsed.GetValue(Slowly);
-            if (isSlow && members.Length == 0)
-            {
-                return SearchOptions.ReportError("--slowly is for clusters: also give --members.");
-            }
-
-            var scope = members.Length > 0 ? WorkloadScope.OfCluster(members) : DeliberateBugs.ScopeFor(mutant);
             var (executions, seconds, checkEvery, stepSeconds) = (
                 parsed.GetValue(Executions) ?? 5000, parsed.GetValue(SearchOptions.Seconds),
                 parsed.GetValue(CheckEvery), parsed.GetValue(StepSeconds));
@@ -130,32 +117,15 @@ internal static class RunCommand
                     $"--hash does not support Coyote's strategies. Choose one of: {string.Join(", ", Searches.All)}.");
             }
 
-            var options = new SweepOptions
+            var options = sweep.Options with
             {
                 Executions = executions,
                 Time = seconds > 0 ? TimeSpan.FromSeconds(seconds) : null,
-                Seed = seed,
-                Mutant = mutant,
-                Strategy = strategy,
                 CheckEvery = checkEvery,
-                Scope = isSlow ? scope.Slowly() : scope,
             };
-            var mutants = ActiveMutant.Find(mutant) ?? throw Invariant.Unreachable("The mutant is unknown.");
-            var exitCode = ExitCodes.Held;
-            try
-            {
-                var hung = Watchdog.Run(TimeSpan.FromSeconds(stepSeconds), () => exitCode = parsed.GetValue(HashOnly)
-                    ? PrintHashes(options, mutants, workers)
-                    : Run(options, mutants, workers, parsed.GetValue(Verbose)));
-                return hung is null ? exitCode : Report(hung);
-            }
-            catch (ExecutionFailedException failure)
-            {
-                Console.Error.WriteLine(
-                    $"{failure.Message}\n`--seed 0x{failure.Seed:x} -n 1` with the same options runs it again, unless "
-                    + $"the strategy learns.\n{failure.InnerException}");
-                return ExitCodes.Broken;
-            }
+            return sweep.Watch(stepSeconds, () => parsed.GetValue(HashOnly)
+                ? PrintHashes(options, sweep.Mutants, workers)
+                : Run(options, sweep, workers, parsed.GetValue(Verbose)));
         }
     }
 
@@ -172,22 +142,7 @@ internal static class RunCommand
         return ExitCodes.Held;
     }
 
-    private static int Report(HungStep hung)
-    {
-        var step = hung.Scheduler;
-        var where = hung.Seed is { } seed
-            ? $"in the execution of seed 0x{seed:x}. `--seed 0x{seed:x} -n 1` with the same options runs it again, "
-                + "unless the strategy learns"
-            : "while a failure was shrunk. The same command runs it again";
-        Console.Error.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"A step did not end in {hung.Limit.TotalSeconds} s of real time: step {step.Steps}, "
-            + $"{step.DescribeStep()}, {where}; with --step-seconds 0 it stays for a debugger. Look for a call that "
-            + $"blocks, and for a loop that awaits nothing."));
-        return ExitCodes.Hung;
-    }
-
-    private static int Run(SweepOptions options, ActiveMutant mutants, IWorkers workers, bool isVerbose)
+    private static int Run(SweepOptions options, SeededSweep sweep, IWorkers workers, bool isVerbose)
     {
         var cpu = Environment.CpuUsage.TotalTime;
         var result = Progress.Show(
@@ -218,13 +173,6 @@ internal static class RunCommand
             return ExitCodes.Held;
         }
 
-        Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"A law broke in execution {result.Executions}. Shrinking it …"));
-        var smallest = SweepFailures.Shrink(failure, mutants, maxExecutions: 20_000);
-        var schedule = Schedule.Of(smallest, options.Mutant, result.FailureSeed, options.Strategy.ToString());
-        var path = FailureFiles.Save(schedule);
-        Console.WriteLine();
-        Console.Write(FailureText.Write(smallest, schedule, failure.Workload.Size, path, ThisProgram.Name));
-        return ExitCodes.Broken;
+        return sweep.Report(failure, result.FailureSeed, result.Executions);
     }
 }

@@ -89,7 +89,7 @@ internal static class ShrinkCommand
                 IsOver = () => maxTime > TimeSpan.Zero && TimeProvider.System.GetElapsedTime(start) >= maxTime,
                 OnExecution = () => onProgress(++done, 0),
             },
-            report => canWrite = canWrite && FailureFiles.Replace(target, found.Schedule.As(report))));
+            report => Save(found.Schedule.As(report))));
         var schedule = found.Schedule.As(smallest);
         var gotSmaller = schedule.Write() != found.Schedule.As(found.Report).Write();
         if (!canWrite || !FailureFiles.Replace(target, schedule))
@@ -97,11 +97,17 @@ internal static class ShrinkCommand
             return ExitCodes.Unusable;
         }
 
-        Console.Write(FailureText.Write(smallest, schedule, from.Size, target, ThisProgram.Name));
+        Console.Write(FailureText.Write(smallest, schedule, from.Size, target, ThisProgram.Anywhere));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{done:n0} executions; {DescribeNextStep(isMinimal, gotSmaller, maxExecutions)}."));
         return ExitCodes.Broken;
+
+        void Save(Schedule smaller) => Termination.Shield(() =>
+        {
+            canWrite = canWrite && FailureFiles.Replace(target, smaller);
+            Termination.Kept = canWrite ? $"The smallest schedule so far is {target}; the same command continues." : "";
+        });
     }
 
     /// <remarks>

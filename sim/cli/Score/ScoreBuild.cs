@@ -54,7 +54,7 @@ internal static class ScoreBuild
             {
                 var copy = new FileInfo(Path.Combine(to, Path.GetRelativePath(from, file)));
                 copy.Directory?.Create();
-                File.Copy(file, copy.FullName, overwrite: true);
+                Termination.Shield(() => File.Copy(file, copy.FullName, overwrite: true));
             }
         }
     }
@@ -64,7 +64,8 @@ internal static class ScoreBuild
     public static (int? ExitCode, string Output) Run(ProcessStartInfo start, TimeSpan timeout)
     {
         (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
-        using var process = Process.Start(start) ?? throw new InvalidOperationException("dotnet can't be started.");
+        using var process = new Process { StartInfo = start };
+        using var child = Termination.Start(process);
         var (printed, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         if (!process.WaitForExit(timeout))
         {

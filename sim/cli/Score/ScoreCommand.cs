@@ -12,8 +12,6 @@ namespace Vigil.Sim.Cli.Score;
 /// </summary>
 internal static class ScoreCommand
 {
-    public const string Name = "score";
-
     private static readonly Option<string[]> Project = new("--project")
     {
         Description = "Only mutants of these projects: core, raft, storage, server, client.",
@@ -94,16 +92,16 @@ internal static class ScoreCommand
     public static Command Create()
     {
         var command = new Command(
-            Name, "Mutates Vigil's sources and shows which mutants are found")
+            "score", "Mutates Vigil's sources and shows which mutants are found")
         {
             Project, ShardOption, Out, Executions, Cpu, Workers, Shrink, Hang, Sample, SearchOptions.Seed, Only,
             Merge, KeepBuild, Held, NoUnitTests,
         };
-        command.SetAction(RunAsync);
+        command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
+    private static async Task<int> RunAsync(ParseResult parsed)
     {
         if (Shard.Parse(parsed.GetValue(ShardOption) ?? "") is not { } shard)
         {
@@ -136,7 +134,7 @@ internal static class ScoreCommand
         var path = Path.GetFullPath(parsed.GetValue(Out) ?? "");
         try
         {
-            return await RunAsync(parsed, root, path, shard, seed, limits, stop);
+            return await RunAsync(parsed, root, path, shard, seed, limits);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException
             or InvalidOperationException)
@@ -146,13 +144,7 @@ internal static class ScoreCommand
     }
 
     private static async Task<int> RunAsync(
-        ParseResult parsed,
-        string root,
-        string path,
-        Shard shard,
-        ulong seed,
-        ScoreLimits limits,
-        CancellationToken stop)
+        ParseResult parsed, string root, string path, Shard shard, ulong seed, ScoreLimits limits)
     {
         var folder = new ScoreFolder(path);
         if (!parsed.GetValue(KeepBuild) || !File.Exists(folder.Program))
@@ -175,6 +167,7 @@ internal static class ScoreCommand
             }
         }
 
+        Termination.Kept = $"The results so far are in {folder.Results}; the same command continues.";
         var run = new ScoreRun(folder, path, limits);
         await run.ExploreAsync(Step);
         var isForced = (parsed.GetValue(Only) ?? []).Length > 0;
@@ -187,15 +180,15 @@ internal static class ScoreCommand
         // The progress bar is only drawn while its work runs on the drawing thread.
         Progress.Show(waiting.Count, words, onProgress =>
         {
-            run.TryAsync(waiting, result => Note(result, onProgress), stop).GetAwaiter().GetResult();
+            run.TryAsync(waiting, result => Note(result, onProgress)).GetAwaiter().GetResult();
             return done;
         });
         var equivalents = Equivalents.Read(root);
-        if (!parsed.GetValue(NoUnitTests) && !stop.IsCancellationRequested)
+        if (!parsed.GetValue(NoUnitTests))
         {
             var left = ofShard.FindAll(mutant => equivalents.ReasonOf(mutant) is null
                 && results[mutant.Id] is { Verdict: not Verdict.Killed, UnitTest: null });
-            new UnitTests(root, folder, limits, Step).Try(left, NoteUnitTest, stop);
+            new UnitTests(root, folder, limits, Step).Try(left, NoteUnitTest);
         }
 
         var table = new ScoreTable(chosen, results, equivalents);
@@ -216,18 +209,17 @@ internal static class ScoreCommand
             CultureInfo.InvariantCulture,
             $"{done:n0} tried now in {TimeProvider.System.GetElapsedTime(watch).TotalMinutes:n1} minutes by "
             + $"{limits.Workers} processes; at most {limits.Executions:n0} executions each."));
-        File.WriteAllText(Path.Combine(path, "score.md"), table.Write());
-        File.WriteAllText(
+        Termination.WriteFile(Path.Combine(path, "score.md"), table.Write());
+        Termination.WriteFile(
             Path.Combine(path, "score.html"), ScorePage.Write(chosen, results, equivalents, root));
         Console.WriteLine($"{Path.Combine(path, "score.md")} and score.html say which.");
-        return stop.IsCancellationRequested ? ExitCodes.Stopped
-            : parsed.GetValue(Held) ? Hold(table.Of(null), PublishedScore.Read(root))
-            : ExitCodes.Held;
+        return parsed.GetValue(Held) ? Hold(table.Of(null), PublishedScore.Read(root)) : ExitCodes.Held;
 
         void NoteUnitTest(SourceMutant mutant, string test)
         {
             results[mutant.Id] = results[mutant.Id] with { UnitTest = test };
-            File.AppendAllLines(folder.Results, [ScoreFolder.LineOf(folder.Fingerprint, results[mutant.Id])]);
+            var line = ScoreFolder.LineOf(folder.Fingerprint, results[mutant.Id]);
+            Termination.Shield(() => File.AppendAllLines(folder.Results, [line]));
         }
 
         void Note(TrialResult result, Action<long, long> onProgress)

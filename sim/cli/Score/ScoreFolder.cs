@@ -51,7 +51,7 @@ internal sealed class ScoreFolder(string path)
         return kept?.Fingerprint == Fingerprint ? kept.Map : null;
     }
 
-    public void WriteReach(ReachMap map) => File.WriteAllText(Reach, Text(new Kept(Fingerprint, map)));
+    public void WriteReach(ReachMap map) => Termination.WriteFile(Reach, Text(new Kept(Fingerprint, map)));
 
     /// <summary>Reads the latest result of each of these mutants.</summary>
     /// <exception cref="InvalidDataException">A line is not a valid result; the message names it.</exception>

@@ -17,6 +17,9 @@ internal sealed record ScoreLimits(int Executions, int? CpuSeconds, int Workers,
 /// <summary>Distributes mutants to worker processes and stores the results.</summary>
 internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limits)
 {
+    /// <summary>The exit code of a process that got SIGINT before it could handle it.</summary>
+    private const int Interrupted = 130;
+
     private readonly object _gate = new();
 
     /// <summary>The number of seeds of a setup that are run to find out what they reach.</summary>
@@ -55,8 +58,7 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
     /// <summary>Tests mutants.</summary>
     /// <param name="mutants">The mutants, in the order to test them.</param>
     /// <param name="onResult">Called with each result, one call at a time.</param>
-    /// <param name="stop">Starts no further mutants; those in progress are finished.</param>
-    public async Task TryAsync(IEnumerable<SourceMutant> mutants, Action<TrialResult> onResult, CancellationToken stop)
+    public async Task TryAsync(IEnumerable<SourceMutant> mutants, Action<TrialResult> onResult)
     {
         var waiting = new Queue<SourceMutant>(mutants);
         var fingerprint = folder.Fingerprint;
@@ -66,13 +68,13 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
         async Task WorkAsync()
         {
             ScoreWorker? worker = null;
-            while (!stop.IsCancellationRequested && Next() is { } mutant)
+            while (Next() is { } mutant)
             {
                 worker ??= Start(limits.Timeout);
                 var (result, isAlive) = await TryAsync(worker, mutant);
                 lock (_gate)
                 {
-                    results.WriteLine(ScoreFolder.LineOf(fingerprint, result));
+                    Termination.Shield(() => results.WriteLine(ScoreFolder.LineOf(fingerprint, result)));
                     onResult(result);
                 }
 
@@ -112,6 +114,12 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
             // as detected.
             var (told, _) = await worker.ReadAsync();
             return told is null ? (result, false) : (ScoreFolder.Parse<TrialResult>(told), true);
+        }
+
+        // Ctrl-C reaches all processes of a terminal, and may reach this one later. That is no verdict.
+        if (worker.ExitCode is ExitCodes.Stopped or Interrupted)
+        {
+            throw new OperationCanceledException();
         }
 
         var how = isHung ? TrialResult.Watchdog

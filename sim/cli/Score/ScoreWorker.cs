@@ -18,6 +18,7 @@ internal sealed class ScoreWorker : IDisposable
     private const int MaxWaits = 10;
 
     private readonly Process _process;
+    private readonly IDisposable _child;
     private readonly Channel<string?> _lines = Channel.CreateUnbounded<string?>();
     private readonly TimeSpan _timeout;
 
@@ -40,7 +41,7 @@ internal sealed class ScoreWorker : IDisposable
         _process = new Process { StartInfo = start };
         _process.OutputDataReceived += (_, line) => _lines.Writer.TryWrite(line.Data);
         _process.ErrorDataReceived += (_, line) => Errors += line.Data is null ? "" : line.Data + "\n";
-        _process.Start();
+        _child = Termination.Start(_process);
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
     }
@@ -134,6 +135,7 @@ internal sealed class ScoreWorker : IDisposable
     public void Dispose()
     {
         Kill();
+        _child.Dispose();
         _process.Dispose();
     }
 

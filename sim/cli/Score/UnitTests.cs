@@ -27,9 +27,8 @@ internal sealed class UnitTests(string root, ScoreFolder folder, ScoreLimits lim
     /// <summary>Tests mutants.</summary>
     /// <param name="mutants">The mutants.</param>
     /// <param name="onResult">Called with each and the test that killed it, or empty; one call at a time.</param>
-    /// <param name="stop">Starts no further mutants; those in progress are finished.</param>
     /// <exception cref="InvalidOperationException">The tests can't be built or run.</exception>
-    public void Try(IReadOnlyList<SourceMutant> mutants, Action<SourceMutant, string> onResult, CancellationToken stop)
+    public void Try(IReadOnlyList<SourceMutant> mutants, Action<SourceMutant, string> onResult)
     {
         var suites = Array.FindAll(Suites, suite => mutants.Any(mutant => mutant.ShortProject == suite.Mutated));
         foreach (var suite in suites.DistinctBy(static suite => suite.Assembly))
@@ -42,7 +41,7 @@ internal sealed class UnitTests(string root, ScoreFolder folder, ScoreLimits lim
         var tests = suites.ToDictionary(static suite => suite, Explore);
         onStep($"{mutants.Count:n0} mutants are left to the unit tests");
         var options = new ParallelOptions { MaxDegreeOfParallelism = limits.Workers };
-        Parallel.ForEach(mutants.TakeWhile(_ => !stop.IsCancellationRequested), options, mutant =>
+        Parallel.ForEach(mutants, options, mutant =>
         {
             var killer = suites.Where(suite => suite.Mutated == mutant.ShortProject)
                 .Select(suite => KillerOf(mutant, suite, tests[suite])).FirstOrDefault(static test => test is not null);

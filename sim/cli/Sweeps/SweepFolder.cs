@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Vigil.Seams.Hosting;
-using Vigil.Sim.Cli.Run;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search.Sweeps;
 
@@ -89,18 +88,12 @@ internal sealed class SweepFolder(string path)
     public void Save(ShardResult part) => Write(PathOf(part.Shard.FileName), SweepFile.Write(part));
 
     /// <summary>Writes the schedule of a failure.</summary>
-    /// <returns>The file name.</returns>
-    public string Save(Schedule schedule)
-    {
-        var name = FailureFiles.NameOf(schedule);
-        Write(PathOf(name), Encoding.UTF8.GetBytes(schedule.Write()));
-        return name;
-    }
+    public void Save(string name, Schedule schedule) => Write(PathOf(name), Encoding.UTF8.GetBytes(schedule.Write()));
 
     /// <summary>
     /// Atomically replaces a file. Readers, and processes that are killed in between, find the old version.
     /// </summary>
-    public static void Write(string file, byte[] content)
+    public static void Write(string file, byte[] content) => Termination.Shield(() =>
     {
         // The temporary file belongs to this process and is closed before it is moved, so that readers never find it
         // locked.
@@ -108,5 +101,5 @@ internal sealed class SweepFolder(string path)
         using var stream = new FileStream(aside, FileMode.Create, FileAccess.Write, FileShare.None);
         stream.Write(content);
         Durable.Publish(stream, file);
-    }
+    });
 }

@@ -1,4 +1,5 @@
-using System.Runtime.InteropServices;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search.Sweeps;
 
 namespace Vigil.Sim.Cli.Sweeps;
@@ -8,7 +9,7 @@ namespace Vigil.Sim.Cli.Sweeps;
 /// <param name="Checkpoint">The interval between saves.</param>
 internal readonly record struct SweepLimits(TimeSpan? Time, TimeSpan Checkpoint);
 
-/// <summary>Runs a shard in this process, saves it periodically, and handles signals.</summary>
+/// <summary>Runs a shard in this process, and saves it periodically and after a signal.</summary>
 internal static class SweepProcess
 {
     /// <summary>
@@ -17,13 +18,15 @@ internal static class SweepProcess
     /// </summary>
     private const int WritingShare = 20;
 
+    /// <summary>Far more than one execution takes. If it hangs, the last saved file remains.</summary>
+    private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(10);
+
     /// <summary>Runs the remaining executions of a shard.</summary>
     /// <returns>True when a signal stopped it before it was finished.</returns>
     public static bool Run(ShardResult part, SweepFolder folder, SweepLimits limits)
     {
-        using var stop = new CancellationTokenSource();
-        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
-        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        Termination.Defer(StopTime);
+        var stop = Termination.Stop;
         var time = TimeProvider.System;
         var start = time.GetTimestamp();
         var before = part.Answer.Elapsed;
@@ -35,7 +38,7 @@ internal static class SweepProcess
         Write();
         Progress.Show(part.Executions, onProgress =>
         {
-            ShardSweep.Run(part, folder.Save, () => GoOn(onProgress), stop.Token);
+            ShardSweep.Run(part, Save, () => GoOn(onProgress), stop);
             return part;
         });
         Write();
@@ -63,11 +66,14 @@ internal static class SweepProcess
             pause = cost > limits.Checkpoint ? cost : limits.Checkpoint;
         }
 
-        void Stop(PosixSignalContext signal)
+        void Save(string name, Schedule schedule, ExecutionReport? found)
         {
-            // A second signal ends the process immediately, leaving the last saved file.
-            signal.Cancel = !stop.IsCancellationRequested;
-            stop.Cancel();
+            folder.Save(name, schedule);
+            if (found is not null)
+            {
+                var bySeed = part.Plan.CommandFor(ThisProgram.Anywhere, schedule.Seed);
+                Console.Error.Write(FailureText.WriteFound(found, folder.PathOf(name), bySeed));
+            }
         }
     }
 }

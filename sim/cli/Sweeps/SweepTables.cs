@@ -89,7 +89,8 @@ internal static class SweepTables
             {
                 Console.WriteLine($"        seed 0x{failure.Seed:x}: {failure.Message}");
                 Console.WriteLine("          " + FailureText.CommandFor(
-                    Path.Combine(folder, failure.Schedule), ThisProgram.Name));
+                    Path.GetFullPath(Path.Combine(folder, failure.Schedule)), ThisProgram.Anywhere));
+                Console.WriteLine("          " + plan.CommandFor(ThisProgram.Anywhere, failure.Seed));
             }
         }
     }

@@ -30,6 +30,7 @@ internal static class CheckCommand
                     async (name, onProgress) =>
                         await tests.SearchAsync(name, Twice, onProgress, stop) with { Failure = null, Warnings = [] },
                     Format,
+                    seeds: null,
                     stop);
                 var usable = verdicts.Count(static one => one.Outcome == Outcome.Passed);
                 Console.WriteLine(string.Create(

@@ -59,6 +59,7 @@ internal static class RecordedTest
                         : TestSettings.PasteSchedule(Path.GetFullPath(path), schedule.Test)));
             }
 
+            Termination.Defer(RunTests.StopTime);
             var tests = await ControlledTests.OpenAsync(
                 place.Assembly, static step => Console.Error.WriteLine(step + " …"), lists: false, stop);
             return await RunAsync(tests, place, schedule, mode, then, stop);

@@ -11,6 +11,9 @@ namespace Vigil.Sim.Cli.Tests;
 /// <summary><c>sim run MyTests.dll</c>: runs a user's unmodified tests, each under many schedules.</summary>
 internal static class RunTests
 {
+    /// <summary>The time after a signal to kill the processes of tests, and to print the results so far.</summary>
+    public static readonly TimeSpan StopTime = TimeSpan.FromSeconds(2);
+
     public static readonly Argument<string?> Assembly = new("tests")
     {
         Description = "An assembly of xunit, NUnit, MSTest or TUnit tests, such as bin/Release/net10.0/MyTests.dll.",
@@ -117,7 +120,8 @@ internal static class RunTests
     public static async Task<int> RunAsync(
         string assembly, ParseResult parsed, int? count, Strategy strategy, CancellationToken stop)
     {
-        if (ReadOptions(parsed, count, strategy) is not { } options)
+        if (SearchOptions.ReadSeed(parsed) is not { } seed
+            || ReadOptions(parsed, seed, count, strategy) is not { } options)
         {
             return ExitCodes.Unusable;
         }
@@ -144,14 +148,56 @@ internal static class RunTests
                     ? tests.ExhaustAsync(name, options, onProgress, stop)
                     : tests.SearchAsync(name, options, onProgress, stop),
                 parsed.GetValue(Output) == TestsFormat.Json ? TestsText.AsJson : TestsText.AsText,
+                new TestSeeds(assembly, options, tests.RacesIn),
                 stop);
             if (junit is not null)
             {
-                JUnitFile.Write(junit, Path.GetFileNameWithoutExtension(assembly), verdicts);
+                Termination.Shield(() => JUnitFile.Write(junit, Path.GetFileNameWithoutExtension(assembly), verdicts));
             }
 
             (parsed.GetValue(Output) == TestsFormat.Json ? Console.Error : Console.Out)
                 .Write(TestsText.Summary(verdicts, chosen.Count));
+            return TestVerdict.ExitCodeOf(verdicts, chosen.Count);
+        }, stop);
+    }
+
+    /// <summary>Repeats some executions of the one test that the filter names.</summary>
+    /// <param name="assembly">The path of the assembly.</param>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="first">The first seed.</param>
+    /// <param name="count">The number of executions.</param>
+    /// <param name="strategy">The strategy of their search.</param>
+    /// <param name="stop">Cancels the search.</param>
+    /// <returns>The exit code.</returns>
+    public static async Task<int> RepeatAsync(
+        string assembly, ParseResult parsed, ulong first, int count, Strategy strategy, CancellationToken stop)
+    {
+        if (ReadOptions(parsed, first, count, strategy) is not { } options)
+        {
+            return ExitCodes.Unusable;
+        }
+
+        return await OpenAsync(assembly, async tests =>
+        {
+            // The whole name of a test may be a part of another's.
+            var filter = parsed.GetValue(Filter) ?? "";
+            var named = tests.Names.Where(name => TestSeeds.WordFor(name) == filter).Take(1).ToList();
+            var chosen = named.Count > 0 ? named : Select(tests, filter);
+            if (chosen.Count != 1)
+            {
+                return SearchOptions.ReportError(
+                    $"--filter must name one test, but {chosen.Count} of the {tests.Names.Count} tests in {assembly} "
+                    + $"have '{filter}' in their name.");
+            }
+
+            tests.RacesIn = parsed.GetValue(RacesIn) ?? [];
+            var verdicts = await TestQueue.RunAsync(
+                chosen,
+                workers: 1,
+                (name, onProgress) => tests.SearchAsync(name, options, onProgress, stop),
+                TestsText.AsText,
+                new TestSeeds(assembly, options, tests.RacesIn),
+                stop);
             return TestVerdict.ExitCodeOf(verdicts, chosen.Count);
         }, stop);
     }
@@ -169,15 +215,24 @@ internal static class RunTests
             return ExitCodes.Unusable;
         }
 
-        try
+        return await OpenAsync(assembly, async tests =>
         {
-            var tests = await ControlledTests.OpenAsync(
-                assembly, static step => Console.Error.WriteLine(step + " …"), stop: stop);
             var filter = parsed.GetValue(Filter) ?? "";
-            var chosen = tests.Names.Where(name => name.Contains(filter, StringComparison.OrdinalIgnoreCase)).ToList();
+            var chosen = Select(tests, filter);
             return chosen.Count > 0 ? await then(tests, chosen) : SearchOptions.ReportError(tests.Names.Count == 0
                 ? $"{assembly} has no tests of {TestFrameworks.Names} that are not skipped."
                 : $"none of the {tests.Names.Count} tests in {assembly} has '{filter}' in its name.");
+        }, stop);
+    }
+
+    private static async Task<int> OpenAsync(
+        string assembly, Func<ControlledTests, Task<int>> then, CancellationToken stop)
+    {
+        Termination.Defer(StopTime);
+        try
+        {
+            return await then(await ControlledTests.OpenAsync(
+                assembly, static step => Console.Error.WriteLine(step + " …"), stop: stop));
         }
         catch (Exception failure) when (failure is FrameworkException or ControlledTestException or IOException
             or UnauthorizedAccessException or ScheduleFormatException)
@@ -186,10 +241,13 @@ internal static class RunTests
         }
     }
 
+    private static List<string> Select(ControlledTests tests, string filter) =>
+        [.. tests.Names.Where(name => name.Contains(filter, StringComparison.OrdinalIgnoreCase))];
+
     /// <summary>Reads the options of the search; null, after an error message, when one is invalid.</summary>
-    private static ScheduleOptions? ReadOptions(ParseResult parsed, int? count, Strategy strategy)
+    private static ScheduleOptions? ReadOptions(ParseResult parsed, ulong seed, int? count, Strategy strategy)
     {
-        if (SearchOptions.ReadSeed(parsed) is not { } seed || ReadFaults(parsed) is not { } faults)
+        if (ReadFaults(parsed) is not { } faults)
         {
             return null;
         }

@@ -2,13 +2,14 @@ using System.Globalization;
 using Spectre.Console;
 using Vigil.Sim.Control;
 using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Cli.Tests;
 
 /// <summary>
 /// Searches several tests at once, and prints each verdict when it is there, above a line of progress.
 /// </summary>
-internal sealed class TestQueue(int count)
+internal sealed class TestQueue(int count, TestSeeds? seeds)
 {
     /// <summary>The time between two lines of progress where they can't be overwritten.</summary>
     private static readonly TimeSpan BetweenLines = TimeSpan.FromSeconds(30);
@@ -26,6 +27,7 @@ internal sealed class TestQueue(int count)
     /// <param name="workers">The number of tests at once.</param>
     /// <param name="search">Searches a test, and reports its progress.</param>
     /// <param name="format">Returns the text to print for a verdict.</param>
+    /// <param name="seeds">Writes the commands of failures; null if failures are neither saved nor told.</param>
     /// <param name="stop">Stops the searches that run; no others begin.</param>
     /// <returns>The verdicts of the tests that have begun, ordered by name.</returns>
     public static async Task<IReadOnlyList<TestVerdict>> RunAsync(
@@ -33,9 +35,10 @@ internal sealed class TestQueue(int count)
         int workers,
         Func<string, Action<WorkerProgress>, Task<ControlledResult>> search,
         Func<TestVerdict, string> format,
+        TestSeeds? seeds,
         CancellationToken stop)
     {
-        var queue = new TestQueue(tests.Count);
+        var queue = new TestQueue(tests.Count, seeds);
         await Parallel.ForEachAsync(
             tests.TakeWhile(_ => !stop.IsCancellationRequested),
             new ParallelOptions { MaxDegreeOfParallelism = workers },
@@ -53,10 +56,21 @@ internal sealed class TestQueue(int count)
     {
         var begin = TimeProvider.System.GetTimestamp();
         var progress = new WorkerProgress(0);
+        (string? Path, string? BySeed) unshrunk = default;
         Show(test, progress);
         try
         {
-            return TestVerdict.Of(await search(test, now => Show(test, progress = now)), Took());
+            var result = await search(test, OnProgress);
+            if (result.Failure is null && unshrunk.Path is { } path)
+            {
+                // It was a limit of the search, or it did not repeat.
+                File.Delete(path);
+            }
+
+            return TestVerdict.Of(result, Took()) with
+            {
+                BySeed = result.IsRed ? seeds?.CommandFor(test, result.Seeds) : null,
+            };
         }
         catch (ControlledTestException failure)
         {
@@ -68,10 +82,30 @@ internal sealed class TestQueue(int count)
                 Outcome.Stopped, progress.IsShrinking ? "The last execution failed, and was being shrunk." : null);
         }
 
+        void OnProgress(WorkerProgress now)
+        {
+            if (now.Found is { } found && seeds is not null)
+            {
+                unshrunk = (TestVerdict.SaveSchedule(test, found.Schedule), seeds.CommandFor(test, found.Seeds));
+                lock (_gate)
+                {
+                    Console.Error.Write((IsTerminal ? "\r\e[K" : "") + FailureSections.Found(
+                        $"{test}: {found.Message.Split('\n')[0]}", unshrunk.Path, unshrunk.BySeed));
+                }
+            }
+
+            Show(test, progress = now);
+        }
+
         TimeSpan Took() => TimeProvider.System.GetElapsedTime(begin);
 
         TestVerdict Ended(Outcome outcome, string? message) =>
-            new(new ControlledResult(test, progress.Executions, 0), outcome, Took()) { Message = message };
+            new(new ControlledResult(test, progress.Executions, 0), outcome, Took())
+            {
+                Message = message,
+                Unshrunk = unshrunk.Path,
+                BySeed = unshrunk.BySeed,
+            };
     }
 
     private void Add(TestVerdict verdict, string text)

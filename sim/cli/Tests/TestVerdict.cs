@@ -37,6 +37,12 @@ internal sealed record TestVerdict(ControlledResult Result, Outcome Outcome, Tim
     /// <summary>The files of its failure; null for no failure.</summary>
     public (string Schedule, string Page)? Files { get; init; }
 
+    /// <summary>The file of a failure that was not shrunk, since its search has ended first; null for none.</summary>
+    public string? Unshrunk { get; init; }
+
+    /// <summary>The command that brings its failure or its races back from the seed; null for none.</summary>
+    public string? BySeed { get; init; }
+
     /// <summary>Whether the test failed or has a data race.</summary>
     public bool IsRed => Outcome is Outcome.Broken or Outcome.Race;
 
@@ -62,12 +68,18 @@ internal sealed record TestVerdict(ControlledResult Result, Outcome Outcome, Tim
         : verdicts.Any(static one => one.Outcome == Outcome.Unfinished) ? ExitCodes.Unusable
         : ExitCodes.Held;
 
-    private static (string Schedule, string Page) Save(ControlledFailure failure, string test)
+    /// <summary>Saves the schedule of a test's failure in the folder <c>failures</c>, in place of any other.</summary>
+    /// <returns>The full path of the file.</returns>
+    public static string SaveSchedule(string test, string schedule) => Save(test, "schedule.json", schedule);
+
+    private static (string Schedule, string Page) Save(ControlledFailure failure, string test) =>
+        (SaveSchedule(test, failure.Schedule), Save(test, "html", failure.Found.Page));
+
+    private static string Save(string test, string kind, string text)
     {
-        var both = Path.Combine(Directory.CreateDirectory("failures").FullName, TestSettings.FileNameOf(test));
-        var (schedule, page) = ($"{both}.schedule.json", $"{both}.html");
-        File.WriteAllText(schedule, failure.Schedule);
-        File.WriteAllText(page, failure.Found.Page);
-        return (schedule, page);
+        var folder = Directory.CreateDirectory("failures").FullName;
+        var path = Path.Combine(folder, $"{TestSettings.FileNameOf(test)}.{kind}");
+        Termination.WriteFile(path, text);
+        return path;
     }
 }

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Vigil.Sim.Harness.Reports;
+using static Vigil.Sim.Testing.FailureSections;
 
 namespace Vigil.Sim.Cli.Tests;
 
@@ -19,7 +20,7 @@ internal enum TestsFormat
 /// <summary>Writes the verdicts of tests.</summary>
 internal static class TestsText
 {
-    private const string Indent = "        ";
+    private const string Margin = "        ";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Web)
     {
@@ -42,7 +43,7 @@ internal static class TestsText
             Outcome.Unfinished => $"UNFINISHED  {result.Test}: {verdict.Message}",
             _ => $"stopped  {result.Test}: {counts}. {verdict.Message ?? "None has failed."}",
         };
-        return $"{first}\n{string.Concat(result.Remarks.Select(static remark => $"{Indent}{remark}\n"))}"
+        return $"{first}\n{string.Concat(result.Remarks.Select(static remark => $"{Margin}{remark}\n"))}"
             + (Report(verdict) is { } report ? $"\n{report}\n\n" : "");
     }
 
@@ -58,16 +59,20 @@ internal static class TestsText
             verdict.Message,
             verdict.Result.Failure?.Found.StackTrace,
             verdict.Result.Remarks,
-            verdict.Files?.Schedule,
+            Schedule = verdict.Files?.Schedule ?? verdict.Unshrunk,
             verdict.Files?.Page,
+            verdict.BySeed,
             Report = Report(verdict),
         },
         Json) + "\n";
 
-    /// <summary>The failure in full, with the command that replays it; null for none.</summary>
+    /// <summary>The failure in full, or only the commands that replay it; null for none.</summary>
     public static string? Report(TestVerdict verdict) => verdict.Files is var (schedule, page)
-        ? verdict.Result.Failure?.Tell(page, FailureText.CommandFor(schedule, ThisProgram.Name))
-        : null;
+        ? verdict.Result.Failure?.Tell(page, CommandFor(schedule), verdict.BySeed)
+        : Section("replay", verdict.Unshrunk is { } file ? CommandFor(file) : "") + BySeed(verdict.BySeed)
+            is { Length: > 0 } commands ? commands.TrimEnd() : null;
+
+    private static string CommandFor(string schedule) => FailureText.CommandFor(schedule, ThisProgram.Anywhere);
 
     /// <summary>The last lines, after some of a number of tests have begun.</summary>
     public static string Summary(IReadOnlyList<TestVerdict> verdicts, int tests)

@@ -1,5 +1,6 @@
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Testing;
 using static Vigil.Sim.Testing.FailureSections;
 
 namespace Vigil.Sim.Harness.Reports;
@@ -18,8 +19,10 @@ internal static class FailureText
     /// <param name="from">The size before shrinking, in workload steps.</param>
     /// <param name="path">The path of the schedule file; null when it could not be written.</param>
     /// <param name="program">The command that runs the simulator.</param>
+    /// <param name="bySeed">The command that brings it back from its seed; null if no seed decides it.</param>
     public static string Write(
-        ExecutionReport report, Schedule schedule, int from, string? path, string program = Program)
+        ExecutionReport report, Schedule schedule, int from, string? path, string program = Program,
+        string? bySeed = null)
     {
         var broken = report.Violations.CountBy(violation => (violation.Law, violation.Message)).Take(MaxViolations)
             .Select(alike => $"{alike.Key.Law.Name}: {alike.Key.Law.Guarantee}\n{alike.Key.Message}"
@@ -33,16 +36,20 @@ internal static class FailureText
             + Trace([.. HistoryTrace.Lines(report).Select(line => ($"{line.Who,-9} {line.What}", line.IsMarked))])
             + (path is null
                 ? "the schedule file could not be written\n"
-                : Section("replay", CommandFor(path, program)));
+                : Section("replay", CommandFor(Path.GetFullPath(path), program)))
+            + BySeed(bySeed);
     }
+
+    /// <summary>Formats what is told of an execution before it is shrunk.</summary>
+    /// <param name="report">The execution.</param>
+    /// <param name="path">The path of its schedule file; null when it could not be written.</param>
+    /// <param name="bySeed">The command that brings it back from its seed.</param>
+    public static string WriteFound(ExecutionReport report, string? path, string bySeed) => Found(
+        $"{report.Violations[0].Law.Name}: {report.Violations[0].Message}",
+        path is null ? null : Path.GetFullPath(path),
+        bySeed);
 
     /// <summary>The command that replays a schedule file.</summary>
     public static string CommandFor(string path, string program = Program) =>
-        $"{program} replay {Quote(path)}";
-
-    /// <summary>A path as one word for a shell.</summary>
-    public static string Quote(string path) =>
-        path.All(c => char.IsAsciiLetterOrDigit(c) || "/\\:.-_+=,@%".Contains(c, StringComparison.Ordinal))
-            ? path
-            : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+        $"{program} replay {Shell.Quote(path)}";
 }

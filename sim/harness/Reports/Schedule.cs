@@ -43,6 +43,9 @@ internal sealed record Schedule
     /// <summary>The fingerprint of this build: it changes with the sources and is the same for copies.</summary>
     public static string ThisBuild { get; } = Fingerprint();
 
+    /// <summary>A name for its file, which is unique for each failure.</summary>
+    public string FileName => $"{(Mutant.Length > 0 ? Mutant : Law)}-{Seed:x}-{Hash:x16}.schedule.json";
+
     /// <summary>Reads the text of a schedule file.</summary>
     /// <exception cref="ScheduleFormatException">The text is something else. The message says why.</exception>
     public static Schedule Read(string text)

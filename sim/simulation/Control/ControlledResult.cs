@@ -21,6 +21,9 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     /// <summary>The first failure; null when no execution failed.</summary>
     public ControlledFailure? Failure { get; init; }
 
+    /// <summary>The executions that bring its failure or its races back; null in an exhaustive search.</summary>
+    public SeedRange? Seeds { get; init; }
+
     /// <summary>Why the test could not be searched; null when it was.</summary>
     public string? NotSearched { get; init; }
 
@@ -75,8 +78,9 @@ internal sealed record ControlledFailure(WorkerFailure Found, string? Doubt)
 
     /// <summary>The full report, including whether a fresh process had the same execution.</summary>
     /// <param name="page">The path of the file that has the page.</param>
-    /// <param name="again">The commands that replay it.</param>
-    public string Tell(string page, params IEnumerable<string> again) =>
+    /// <param name="replay">The command that replays its schedule.</param>
+    /// <param name="bySeed">The command that brings it back from its seed; null for none.</param>
+    public string Tell(string page, string replay, string? bySeed) =>
         Text
         + Section("shrunk", Found.IsCutShort ? "until its time was up: --shrink-seconds gives more" : "")
         + Section(
@@ -87,5 +91,5 @@ internal sealed record ControlledFailure(WorkerFailure Found, string? Doubt)
                 : Found.FailsAlways ? "the test fails under every schedule that was tried, and without the search too"
                 : "the failure is the same in a new process")
         + Section("page", page)
-        + Section("replay", string.Join('\n', again)).TrimEnd();
+        + (Section("replay", replay) + BySeed(bySeed)).TrimEnd();
 }

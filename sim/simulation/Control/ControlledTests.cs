@@ -228,6 +228,9 @@ internal sealed class ControlledTests
             Races = answer.Races,
             Warnings = answer.Warnings,
             All = answer.All,
+            Seeds = request.SeedsUpTo(
+                answer.Failure?.Seed ?? unchecked(request.Seed + (ulong)answer.Executions - 1),
+                answer.Failure is { FollowsFromSeed: true }),
         };
         if (answer.Failure is not { } failure)
         {

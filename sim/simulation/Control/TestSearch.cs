@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Hosting;
@@ -34,14 +35,14 @@ internal sealed record TestSearch(ScheduleOptions Options)
     /// <param name="type">The class of the test.</param>
     /// <param name="method">The name of the method.</param>
     /// <param name="stop">Cancels the search.</param>
-    /// <param name="filter">Replaces <see cref="TestSettings.Filter"/>; null to keep it.</param>
+    /// <param name="treeNode">See <see cref="TestSettings.TreeNode"/>.</param>
     /// <exception cref="ControlledTestFailedException">The test failed.</exception>
     /// <exception cref="ControlledTestException">The test can't be run.</exception>
     public static Task<TestOutcome> RunMarkedAsync(
-        Type type, string method, CancellationToken stop, Func<string, string>? filter = null)
+        Type type, string method, CancellationToken stop, string? treeNode = null)
     {
         var search = new TestSearch(OptionsOf(type, method));
-        search = filter is null ? search : search with { Settings = search.Settings with { Filter = filter } };
+        search = search with { Settings = search.Settings with { TreeNode = treeNode } };
         return Marked.GetOrAdd((type, method), new Lazy<Task<TestOutcome>>(() => search.RunAsync(type, method, stop)))
             .Value;
     }
@@ -103,24 +104,39 @@ internal sealed record TestSearch(ScheduleOptions Options)
                 : new TestOutcome(true, $"{label} passes with this schedule.");
         }
 
-        var seed = Settings.ReadSeed() ?? Options.Seed;
-        var result = await tests.SearchAsync(name, Options with { Seed = seed }, stop: stop);
+        var options = Options with { Seed = Settings.ReadSeed() ?? Options.Seed };
+        options = Settings.ReadExecutions() is { } count ? options with { Executions = count, Time = null } : options;
+        var result = await tests.SearchAsync(name, options, SaveUnshrunk, stop);
         var remarks = string.Concat(result.Remarks.Select(static remark => $"\n{remark}"));
         if (result.Failure is { Found: var found } failure)
         {
             var schedule = SimulationSchedule.Read(failure.Schedule) with { Test = label };
-            var bySeed = found.FollowsFromSeed && result.Restart is null
-                ? Settings.PasteSeed(found.Seed, label) + "    # the original failure"
-                : Settings.PasteSeed(seed, label) + "    # the same search";
-            throw new ControlledTestFailedException(
-                failure.Tell(Settings.SavePage(schedule, found.Page), Settings.Save(schedule), bySeed) + remarks,
-                found.StackTrace);
+            var text = failure.Tell(
+                Settings.SavePage(schedule, found.Page), Settings.Save(schedule), PasteSeed(result.Seeds));
+            Settings.DeleteUnshrunk(label);
+            throw new ControlledTestFailedException(text + remarks, found.StackTrace);
         }
 
+        Settings.DeleteUnshrunk(label);
         var counts = result.Counted;
-        return result.IsRed ? throw new ControlledTestFailedException($"The test itself passed in {counts}.{remarks}")
+        return result.IsRed ? throw new ControlledTestFailedException(
+                $"The test itself passed in {counts}.{remarks}\n{FailureSections.BySeed(PasteSeed(result.Seeds))}")
             : result.NotSearched is { } why ? new TestOutcome(false, $"{label} is not searched. {why}{remarks}")
             : new TestOutcome(true, $"{label}: {counts}; {result.Explored}{remarks}");
+
+        void SaveUnshrunk(WorkerProgress progress)
+        {
+            if (progress.Found is { } unshrunk)
+            {
+                Settings.SaveUnshrunk(
+                    SimulationSchedule.Read(unshrunk.Schedule) with { Test = label }, PasteSeed(unshrunk.Seeds));
+            }
+        }
+
+        // No variable resets static fields. A search that began again with fresh ones does so again from its start.
+        string PasteSeed(SeedRange? seeds) => seeds is not null && seeds.ResetsStatics == options.ResetsStatics
+            ? Settings.PasteSeed(seeds.First, label, (int)unchecked(seeds.Last - seeds.First + 1))
+            : Settings.PasteSeed(options.Seed, label);
     }
 
     private static Task<ControlledTests> OpenAsync(string assembly, bool lists) => Opened.GetOrAdd(

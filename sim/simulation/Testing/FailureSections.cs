@@ -21,6 +21,16 @@ internal static class FailureSections
         string.Concat(broken.Select(static one => Section("BROKEN", one)))
         + "\n" + Section("seed", $"0x{seed:x} ({strategy})");
 
+    /// <summary>The command that brings a failure back from its seed; empty if there is none.</summary>
+    public static string BySeed(string? command) => Section("by seed", command ?? "");
+
+    /// <summary>What is told of a failure before it is shrunk, since that may take long or be stopped.</summary>
+    /// <param name="broken">What went wrong.</param>
+    /// <param name="path">The file with its schedule; null for none.</param>
+    /// <param name="bySeed">The command that brings it back from its seed; null for none.</param>
+    public static string Found(string broken, string? path, string? bySeed) =>
+        Section("found", broken) + Section("saved", path ?? "") + BySeed(bySeed);
+
     /// <summary>The numbered lines of a trace, followed by an empty line.</summary>
     /// <param name="lines">The lines. Those that show the failure are marked, and never left out.</param>
     /// <param name="maxLines">The length above which the middle is left out: the end leads to the failure.</param>

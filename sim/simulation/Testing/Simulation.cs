@@ -54,7 +54,8 @@ public static class Simulation
     /// <remarks>
     /// The schedule of a failure is saved in the folder <c>failures</c> next to the test's binaries. With
     /// VIGIL_TEST_SCHEDULE set to that file, the test replays it instead of searching; a schedule of another test is
-    /// ignored. VIGIL_TEST_SEED sets the first seed of the search.
+    /// ignored. VIGIL_TEST_SEED sets the first seed of the search, and VIGIL_TEST_EXECUTIONS its number of executions,
+    /// without a limit of time.
     /// </remarks>
     /// <param name="test">The test. It must create everything anew each time it is called.</param>
     /// <param name="options">The strategy and limits of the search; null for the defaults.</param>
@@ -62,7 +63,7 @@ public static class Simulation
     /// <returns>The result of the search; null when a schedule was replayed and nothing failed.</returns>
     /// <exception cref="SimulationFailedException">The test failed.</exception>
     /// <exception cref="ScheduleFormatException">VIGIL_TEST_SCHEDULE names a file that can't be replayed.</exception>
-    /// <exception cref="FormatException">VIGIL_TEST_SEED is not a valid seed.</exception>
+    /// <exception cref="FormatException">VIGIL_TEST_SEED or VIGIL_TEST_EXECUTIONS is invalid.</exception>
     /// <example><c>[Fact] public void Nobody_waits_for_ever() => Simulation.Check(RunAsync);</c></example>
     public static SimulationResult? Check(
         Func<SimWorld, Task> test, SimulationOptions? options = null, [CallerMemberName] string name = "") =>
@@ -80,7 +81,13 @@ public static class Simulation
         }
         else
         {
-            result = Search(options with { Seed = settings.ReadSeed() ?? options.Seed }, test);
+            options = options with { Seed = settings.ReadSeed() ?? options.Seed };
+            if (settings.ReadExecutions() is { } count)
+            {
+                options = options with { Executions = count, Time = null };
+            }
+
+            result = Search(options with { Describe = SaveAndShrink }, test);
             found = result.Failure;
         }
 
@@ -92,13 +99,25 @@ public static class Simulation
         if (failure.IsDeterministic)
         {
             failure = failure with { Schedule = failure.Schedule with { Test = name } };
-            string[] asFound = failure.FollowsFromSeed
-                ? [settings.PasteSeed(failure.Seed, name) + "    # the original failure, on any machine"]
-                : [];
-            failure = failure with { Commands = [settings.Save(failure.Schedule), .. asFound] };
+            string[] bySeed = PasteSeed(failure) is { } command ? [command] : [];
+            failure = failure with { Commands = [settings.Save(failure.Schedule), .. bySeed] };
         }
 
+        settings.DeleteUnshrunk(name);
         throw new SimulationFailedException(failure);
+
+        SimulationFailure SaveAndShrink(TestReport report, ulong seed, int execution)
+        {
+            var unshrunk = TestFailures.Unshrunk(report, seed, options, execution);
+            settings.SaveUnshrunk(unshrunk.Schedule with { Test = name }, PasteSeed(unshrunk));
+            return TestFailures.Shrink(report, seed, options, test, execution);
+        }
+
+        // A schedule that was replayed does not tell where its search began.
+        string? PasteSeed(SimulationFailure one) =>
+            one.FollowsFromSeed ? settings.PasteSeed(one.Seed, name)
+            : one.Execution > 0 ? settings.PasteSeed(options.Seed, name, one.Execution)
+            : null;
     }
 
     /// <summary>Runs the one execution of a seed, without shrinking its failure.</summary>

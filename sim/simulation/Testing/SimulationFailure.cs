@@ -42,8 +42,8 @@ public sealed record SimulationFailure
     public required bool IsDeterministic { get; init; }
 
     /// <summary>
-    /// Commands that reproduce the failure, one per line; empty when only the methods of <see cref="Simulation"/>
-    /// can.
+    /// Commands that reproduce the failure in any shell and folder: first by its schedule, then by its seed. Empty when
+    /// only the methods of <see cref="Simulation"/> can.
     /// </summary>
     public IReadOnlyList<string> Commands { get; init; } = [];
 
@@ -56,7 +56,8 @@ public sealed record SimulationFailure
             + Section(
                 "shrunk", $"from {ChoicesFound} choices to {Schedule.Choices.Count}; {changed} differ from the default")
             + Trace([.. Lines.Select((line, i) => ($"{line}", i == Lines.Count - 1))])
-            + Section("replay", Again);
+            + Section("replay", Again)
+            + BySeed(string.Join('\n', Commands.Skip(1)));
     }
 
     /// <summary>True when the seed alone determines the original execution.</summary>
@@ -86,7 +87,7 @@ public sealed record SimulationFailure
 
             if (Commands.Count > 0)
             {
-                return string.Join('\n', Commands);
+                return Commands[0];
             }
 
             var bySeed = FollowsFromSeed

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Vigil.Sim.Cli;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Tests.Support;
@@ -32,6 +31,10 @@ public sealed class SimCommandTests
     [InlineData("exhaust --mutants --mutant X", "--mutant has no effect with --mutants")]
     [InlineData("raft --mutants --workers 1", "--workers has no effect with --mutants")]
     [InlineData("replay f.json --test --exact", "--exact has no effect with --test")]
+    [InlineData("replay f.json --members 3", "--members only has an effect with --seed")]
+    [InlineData("replay --seed 1 --exact", "--exact is for a schedule file")]
+    [InlineData("replay --seed 1 --races", "--races is for tests of your own")]
+    [InlineData("replay a.dll --seed 1 --members 3", "--members is for Vigil's own simulation")]
     [InlineData("audit --etcd etcd --wipe", "--wipe is only for --endpoints")]
     [InlineData("audit --endpoints http://h:1 --data-dir d", "--data-dir is only for members that the audit starts")]
     public void An_option_without_effect_is_refused(string line, string complaint) =>
@@ -75,35 +78,12 @@ public sealed class SimCommandTests
         Assert.Contains(" --help", errors, StringComparison.Ordinal);
     }
 
-    /// <summary>The printed command is run as it is, in the directory where it was printed.</summary>
-    [Fact]
-    [Trait("Category", "Slow")]
-    public void The_printed_replay_command_works_outside_the_repository()
-    {
-        var folder = Directory.CreateTempSubdirectory("vigil sim");
-        try
-        {
-            string[] search = [SimProcessRun.Assembly, "run", "--mutant", "RepeatAfterSync"];
-            var (code, output, _) = SimProcessRun.Run(
-                new ProcessStartInfo("dotnet", search) { WorkingDirectory = folder.FullName });
-            Assert.Equal(1, code);
-            var words = output.Split('\n').Single(line => line.StartsWith("replay ", StringComparison.Ordinal))
-                .Split(' ', StringSplitOptions.RemoveEmptyEntries);
-            Assert.Equal(["dotnet", SimProcessRun.Assembly, "replay"], words[1..4]);
-            (code, output, _) = SimProcessRun.Run(
-                new ProcessStartInfo(words[1], words[2..]) { WorkingDirectory = folder.FullName });
-            Assert.Equal(1, code);
-            Assert.Contains("BROKEN", output, StringComparison.Ordinal);
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
-    }
-
     [Theory]
     [InlineData("failures/Unique-1-a.schedule.json", "vigil-sim replay failures/Unique-1-a.schedule.json")]
-    [InlineData("my sweeps/it's.json", @"vigil-sim replay 'my sweeps/it'\''s.json'")]
+    [InlineData("my sweeps/$a,b.json", "vigil-sim replay 'my sweeps/$a,b.json'")]
+    [InlineData(@"C:\a.json", @"vigil-sim replay 'C:\a.json'")]
+    [InlineData("my sweeps/it's.json", "vigil-sim replay \"my sweeps/it's.json\"")]
+    [InlineData("$it's.json", @"vigil-sim replay '$it'\''s.json'")]
     public void A_path_in_a_printed_command_is_one_word(string path, string command) =>
         Assert.Equal(command, FailureText.CommandFor(path));
 

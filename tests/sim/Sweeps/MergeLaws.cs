@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Tests.Support;
 using Xunit;
@@ -103,7 +102,7 @@ public sealed partial class MergeLaws
         foreach (var shard in merge.Order(Enumerable.Range(1, count).Select(index => new Shard(index, count))))
         {
             var part = new ShardResult(plan, shard, new SweepTotals());
-            ShardSweep.Run(part, FileNameOf, () => true, CancellationToken.None);
+            ShardSweep.Run(part, (_, _, _) => { }, () => true, CancellationToken.None);
             merge.Add(SweepFile.Read(SweepFile.Write(part)));
         }
 
@@ -111,6 +110,4 @@ public sealed partial class MergeLaws
         Assert.All(merge.Answer.Failures.CountBy(failure => failure.Law), law => Assert.InRange(law.Value, 1, 10));
         return Encoding.UTF8.GetString(SweepFile.WriteMerged(plan, merge.Answer));
     }
-
-    private static string FileNameOf(Schedule schedule) => $"{schedule.Seed:x}-{schedule.Hash:x}.schedule.json";
 }

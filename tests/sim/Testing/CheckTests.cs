@@ -4,6 +4,7 @@ using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Testing;
@@ -35,9 +36,12 @@ public sealed partial class CheckTests : IDisposable
         Assert.Contains("seed      0x6 (Random)", message, StringComparison.Ordinal);
         Assert.Contains("takes the lock for its own until", message, StringComparison.Ordinal);
         Assert.Contains($"BROKEN: {Law}", message, StringComparison.Ordinal);
-        Assert.Contains("dotnet test --filter \"FullyQualifiedName~.A_test\"", message, StringComparison.Ordinal);
         Assert.True(File.Exists(Schedule().Match(message).Groups[1].Value));
-        Assert.Contains("VIGIL_TEST_SEED='0x6' dotnet test", message, StringComparison.Ordinal);
+        var project = Shell.Quote(Path.Combine(Repository.Root, "tests", "sim", "Vigil.Tests.Sim.csproj"));
+        Assert.Contains($"by seed   dotnet test {project} ", message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            " -e VIGIL_TEST_SEED=0x6 --filter 'FullyQualifiedName~.A_test'\n", message, StringComparison.Ordinal);
+        Assert.Single(_folder.GetFiles());
     }
 
     [Fact]
@@ -81,11 +85,30 @@ public sealed partial class CheckTests : IDisposable
     }
 
     [Fact]
-    public void A_learning_strategy_reports_no_seed()
+    public void The_search_of_a_learning_strategy_is_repeated_up_to_its_failure_whatever_its_limits()
     {
-        var message = Fail(Few with { Strategy = Strategy.Pct2, ShrinkExecutionsMax = 0 }, Nothing).Message;
-        Assert.Contains("VIGIL_TEST_SCHEDULE", message, StringComparison.Ordinal);
-        Assert.DoesNotContain("VIGIL_TEST_SEED", message, StringComparison.Ordinal);
+        var options = Few with { Strategy = Strategy.Pct2, ShrinkExecutionsMax = 0 };
+        var message = Fail(options, Nothing).Message;
+        var settings = Nothing with
+        {
+            Seed = Seed().Match(message).Groups[1].Value,
+            Executions = Executions().Match(message).Groups[1].Value,
+        };
+        Assert.Equal(message, Fail(options with { Seed = 99, Executions = 1, Time = TimeSpan.Zero }, settings).Message);
+    }
+
+    [Fact]
+    public void A_failure_is_saved_before_it_is_shrunk()
+    {
+        var saved = "";
+        Assert.Throws<SimulationFailedException>(() => Simulation.Check(RunAsync, Few, "A_test", Nothing));
+        Assert.Equal(Law, Simulation.Replay(SimulationSchedule.Read(saved), Broken.RunAsync).Failure?.Message);
+
+        Task RunAsync(SimWorld world)
+        {
+            saved = _folder.GetFiles() is [var file] ? File.ReadAllText(file.FullName) : saved;
+            return Broken.RunAsync(world);
+        }
     }
 
     [Fact]
@@ -97,6 +120,8 @@ public sealed partial class CheckTests : IDisposable
         Assert.Contains(missing, refused.Message, StringComparison.Ordinal);
         Assert.Throws<FormatException>(
             () => Simulation.Check(Fixed.RunAsync, Few, "A_test", Nothing with { Seed = "six" }));
+        Assert.Throws<FormatException>(
+            () => Simulation.Check(Fixed.RunAsync, Few, "A_test", Nothing with { Executions = "0" }));
     }
 
     /// <summary>The settings come from the process's environment, and the test's name from the compiler.</summary>
@@ -105,7 +130,7 @@ public sealed partial class CheckTests : IDisposable
     {
         var found = Assert.Throws<SimulationFailedException>(() => Simulation.Check(Broken.RunAsync, Few));
         Assert.Contains(
-            $"~.{nameof(The_schedule_is_read_from_the_environment)}\"", found.Message, StringComparison.Ordinal);
+            $"~.{nameof(The_schedule_is_read_from_the_environment)}'", found.Message, StringComparison.Ordinal);
         var file = Schedule().Match(found.Message).Groups[1].Value;
         Assert.StartsWith(AppContext.BaseDirectory, file, StringComparison.Ordinal);
         Environment.SetEnvironmentVariable("VIGIL_TEST_SCHEDULE", file);
@@ -125,9 +150,12 @@ public sealed partial class CheckTests : IDisposable
     private static SimulationFailedException Fail(SimulationOptions options, TestSettings settings) =>
         Assert.Throws<SimulationFailedException>(() => Simulation.Check(Broken.RunAsync, options, "A_test", settings));
 
-    [GeneratedRegex("VIGIL_TEST_SCHEDULE='([^']+)' dotnet test")]
+    [GeneratedRegex("VIGIL_TEST_SCHEDULE=(.+?)'? --filter")]
     private static partial Regex Schedule();
 
-    [GeneratedRegex("VIGIL_TEST_SEED='([^']+)' dotnet test")]
+    [GeneratedRegex("VIGIL_TEST_SEED=([^ ]+)")]
     private static partial Regex Seed();
+
+    [GeneratedRegex("VIGIL_TEST_EXECUTIONS=([^ ]+)")]
+    private static partial Regex Executions();
 }

@@ -18,7 +18,9 @@ internal static class ShardSweep
 
     /// <summary>Runs until the shard is finished or stopped.</summary>
     /// <param name="part">The progress so far, to which each execution is added.</param>
-    /// <param name="save">Saves a failure's schedule and returns its file name.</param>
+    /// <param name="save">
+    /// Saves a failure's schedule under a file name: first as it was found, with its execution; then shrunk, without.
+    /// </param>
     /// <param name="afterEach">Called after each execution; false to stop.</param>
     /// <param name="stop">
     /// Cancels the run, even while a failure is being shrunk; that execution is then not counted.
@@ -26,7 +28,7 @@ internal static class ShardSweep
     /// <exception cref="ArgumentException">There is no such mutant, or the executions depend on each other.</exception>
     /// <exception cref="NotDeterministicException">The same choices produced two different executions.</exception>
     public static void Run(
-        ShardResult part, Func<Schedule, string> save, Func<bool> afterEach, CancellationToken stop)
+        ShardResult part, Action<string, Schedule, ExecutionReport?> save, Func<bool> afterEach, CancellationToken stop)
     {
         var plan = part.Plan;
         if (plan.Strategy == Strategy.CoyoteQLearning)
@@ -55,13 +57,15 @@ internal static class ShardSweep
             FoundFailure? failure = null;
             if (!report.Holds && part.Answer.Keeps(report.Violations[0].Law.Name))
             {
+                var found = Schedule.Of(report, plan.Mutant, part.NextSeed, plan.Strategy.ToString());
+                save(found.FileName, found, report);
                 if (Shrink(report, mutants, stop) is not { } smallest)
                 {
                     return false;
                 }
 
-                var schedule = Schedule.Of(smallest, plan.Mutant, part.NextSeed, plan.Strategy.ToString());
-                failure = new FoundFailure(schedule.Seed, schedule.Law, smallest.Violations[0].Message, save(schedule));
+                save(found.FileName, found.As(smallest), null);
+                failure = new FoundFailure(found.Seed, found.Law, smallest.Violations[0].Message, found.FileName);
             }
 
             part.Answer.Add(report, failure);

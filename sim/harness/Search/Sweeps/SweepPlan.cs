@@ -1,5 +1,5 @@
 using System.Globalization;
-using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 
@@ -24,8 +24,9 @@ public sealed record SweepPlan(
     public IReadOnlyList<int> Members { get; init; } = [];
 
     /// <summary>The limits for the workloads that are drawn.</summary>
-    internal WorkloadScope Scope =>
-        Members.Count > 0 ? WorkloadScope.OfCluster(Members) : DeliberateBugs.ScopeFor(Mutant);
+    internal WorkloadScope Scope => Command.Scope;
+
+    private SeedCommand Command => new(Strategy, Mutant, Members);
 
     /// <summary>The number of executions after which a strategy that learns restarts from scratch.</summary>
     public const int LearningBlock = 100;
@@ -35,6 +36,12 @@ public sealed record SweepPlan(
 
     /// <summary>The seed of an execution, given its index from 0.</summary>
     public ulong SeedOf(long execution) => unchecked(FirstSeed + (ulong)execution);
+
+    /// <summary>The command that brings an execution back, after those of its block.</summary>
+    /// <param name="program">The command that runs the simulator.</param>
+    /// <param name="seed">The seed of the execution.</param>
+    internal string CommandFor(string program, ulong seed) =>
+        Command.For(program, seed, unchecked(seed - ((seed - FirstSeed) % (ulong)Block)));
 
     /// <summary>Describes how this sweep differs from another; null when they are equal.</summary>
     public string? DifferenceFrom(SweepPlan other)

@@ -39,11 +39,6 @@ internal static class RaftFailure
         var report = Shrink(failure, options.Scope, law);
         var violation = report.Violations.First(violation => violation.Law == law);
         var end = $"BROKEN  {law}";
-
-        // A strategy that learns from previous executions has to repeat all of them.
-        var (first, count) = Searches.IsIndependent(options.Strategy) ? (seed, 1) : (options.Seed, options.Executions);
-        var command = $"{program} raft -n {count} --seed 0x{first:x} --members {options.Scope.Members} "
-            + $"--strategy {options.Strategy}{(mutant.Length > 0 ? $" --mutant {mutant}" : "")}";
         return Head([$"{law.Name}: {law.Guarantee}\n{violation.Message}"], seed, $"{options.Strategy}")
             + Section("mutant", mutant)
             + Section("shrunk", $"from {failure.Choices.Count} choices to {report.Choices.Count}")
@@ -53,6 +48,24 @@ internal static class RaftFailure
                         .Select(line => (line, line.StartsWith("BROKEN", StringComparison.Ordinal))),
                 ],
                 MaxLines)
-            + Section("replay", command);
+            + BySeed(CommandFor(options, seed, mutant, program));
+    }
+
+    /// <summary>Formats what is told of a failure before it is shrunk.</summary>
+    /// <inheritdoc cref="Write"/>
+    public static string WriteFound(
+        RaftReport failure, RaftSweepOptions options, ulong seed, string mutant, string program)
+    {
+        var violation = failure.Violations.First(one => options.Law is null || one.Law == options.Law);
+        return Found(
+            $"{violation.Law.Name}: {violation.Message}", path: null, CommandFor(options, seed, mutant, program));
+    }
+
+    private static string CommandFor(RaftSweepOptions options, ulong seed, string mutant, string program)
+    {
+        // A strategy that learns from previous executions has to repeat them.
+        var first = Searches.IsIndependent(options.Strategy) ? seed : options.Seed;
+        return $"{program} raft -n {unchecked(seed - first + 1)} --seed 0x{first:x} --members {options.Scope.Members} "
+            + $"--strategy {options.Strategy}{(mutant.Length > 0 ? $" --mutant {mutant}" : "")}";
     }
 }

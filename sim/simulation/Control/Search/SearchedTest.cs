@@ -78,7 +78,8 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
             {
                 Describe = (found, seed, execution) =>
                 {
-                    tell(new WorkerProgress(execution) { IsShrinking = true });
+                    var unshrunk = TestFailures.Unshrunk(found, seed, options, execution);
+                    tell(new WorkerProgress(execution) { IsShrinking = true, Found = Announce(unshrunk, escalation) });
                     return analysis.Describe(found, seed, execution);
                 },
             },
@@ -141,6 +142,21 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
         }
 
         return answer;
+    }
+
+    /// <summary>What the caller is told of a failure before it is shrunk; null if the test can't be searched.</summary>
+    private UnshrunkFailure? Announce(SimulationFailure failure, Escalation? escalation)
+    {
+        if (failure.Report?.Broken is not { Key: not Broken.Uncontrolled } broken)
+        {
+            return null;
+        }
+
+        var message = FailureReport.MessageOf(broken);
+        return new UnshrunkFailure(
+            message,
+            (failure.Schedule with { Test = request.Test, Message = message, Place = Place() }).Write(),
+            request.SeedsUpTo(failure.Seed, escalation?.FollowsFromSeed ?? failure.FollowsFromSeed));
     }
 
     /// <summary>

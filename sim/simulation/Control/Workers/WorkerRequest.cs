@@ -77,6 +77,13 @@ internal sealed record WorkerRequest(string Assembly)
     /// </summary>
     public IReadOnlyList<ulong> Seeds { get; init; } = [];
 
+    /// <summary>The executions that bring one of the search back; null in an exhaustive search.</summary>
+    /// <param name="seed">Its seed.</param>
+    /// <param name="followsFromSeed">Whether that alone determines it.</param>
+    public SeedRange? SeedsUpTo(ulong seed, bool followsFromSeed) => ExhaustiveMode == ExhaustiveMode.None
+        ? new SeedRange(followsFromSeed ? seed : Seed, seed, ResetsStatics)
+        : null;
+
     /// <summary>What a search that does not escalate explores, and what it does not.</summary>
     public string Explored =>
         (FindsRaces ? "explored waits, locks, fields" : Locks ? "explored waits, locks" : "explored waits")

@@ -14,20 +14,27 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
 {
     private const string ScheduleVariable = "VIGIL_TEST_SCHEDULE";
     private const string SeedVariable = "VIGIL_TEST_SEED";
+    private const string ExecutionsVariable = "VIGIL_TEST_EXECUTIONS";
 
     /// <summary>
     /// The maximum length of a test's name in a file name: file systems allow 255 bytes, with the suffixes.
     /// </summary>
     private const int NameMax = 150;
 
-    /// <summary>Returns the arguments of <c>dotnet test</c> that select a test by its method.</summary>
-    public Func<string, string> Filter { get; init; } = ByName;
+    /// <summary>The number of executions as text; empty for the test's own limits.</summary>
+    public string Executions { get; init; } = "";
+
+    /// <summary>The filter that selects the test if its project is a program, as with TUnit; otherwise null.</summary>
+    public string? TreeNode { get; init; }
 
     /// <summary>Reads the settings of this process.</summary>
     public static TestSettings OfProcess() => new(
         Environment.GetEnvironmentVariable(ScheduleVariable) ?? "",
         Environment.GetEnvironmentVariable(SeedVariable) ?? "",
-        Path.Combine(AppContext.BaseDirectory, "failures"));
+        Path.Combine(AppContext.BaseDirectory, "failures"))
+    {
+        Executions = Environment.GetEnvironmentVariable(ExecutionsVariable) ?? "",
+    };
 
     /// <summary>The schedule to replay; null when none is set, or when it belongs to another test.</summary>
     /// <exception cref="ScheduleFormatException">
@@ -59,13 +66,39 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
         : Seeds.TryParse(Seed, out var seed) ? seed
         : throw new FormatException($"{SeedVariable}: '{Seed}' is not a seed; seeds look like 0x2a or 42.");
 
+    /// <summary>The number of executions; null when none is set.</summary>
+    /// <exception cref="FormatException">The setting is not a positive number.</exception>
+    public int? ReadExecutions() =>
+        Executions.Length == 0 ? null
+        : int.TryParse(Executions, CultureInfo.InvariantCulture, out var count) && count >= 1 ? count
+        : throw new FormatException($"{ExecutionsVariable}: '{Executions}' is not a whole number of at least 1.");
+
+    /// <summary>Saves a failure before it is shrunk, and tells of it on standard error.</summary>
+    /// <param name="schedule">The failure.</param>
+    /// <param name="bySeed">The command that brings it back from its seed; null for none.</param>
+    public void SaveUnshrunk(SimulationSchedule schedule, string? bySeed)
+    {
+        var path = PathOfUnshrunk(schedule.Test);
+        Write(path, schedule.Write());
+        Console.Error.Write(FailureSections.Found($"{schedule.Test}: {schedule.Message}", path, bySeed));
+    }
+
+    /// <summary>Deletes what <see cref="SaveUnshrunk"/> has saved of a test, if anything.</summary>
+    public void DeleteUnshrunk(string test)
+    {
+        if (PathOfUnshrunk(test) is var path && File.Exists(path))
+        {
+            File.Delete(path);
+        }
+    }
+
     /// <summary>Saves the schedule of a failure.</summary>
     /// <returns>The command that replays it.</returns>
     public string Save(SimulationSchedule schedule)
     {
         var path = PathOf(schedule, "schedule.json");
-        File.WriteAllText(path, schedule.Write());
-        return Paste(ScheduleVariable, path, schedule.Test, Filter);
+        Write(path, schedule.Write());
+        return Paste(AppContext.BaseDirectory, schedule.Test, TreeNode, $"{ScheduleVariable}={path}");
     }
 
     /// <summary>Saves the HTML page of a failure.</summary>
@@ -73,16 +106,26 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     public string SavePage(SimulationSchedule schedule, string page)
     {
         var path = PathOf(schedule, "html");
-        File.WriteAllText(path, page);
+        Write(path, page);
         return path;
     }
 
-    /// <summary>The command that repeats the execution of a seed.</summary>
-    public string PasteSeed(ulong seed, string test) =>
-        Paste(SeedVariable, string.Create(CultureInfo.InvariantCulture, $"0x{seed:x}"), test, Filter);
+    /// <summary>The command that repeats a search from a seed.</summary>
+    /// <param name="seed">The first seed.</param>
+    /// <param name="test">The name of the test.</param>
+    /// <param name="executions">The number of executions up to the failure, which no limit may cut short.</param>
+    public string PasteSeed(ulong seed, string test, int executions = 1) => Paste(
+        AppContext.BaseDirectory,
+        test,
+        TreeNode,
+        [
+            $"{SeedVariable}=0x{seed:x}",
+            .. executions > 1 ? [$"{ExecutionsVariable}={executions}"] : Array.Empty<string>(),
+        ]);
 
-    /// <summary>The command that replays a schedule file.</summary>
-    public static string PasteSchedule(string path, string test) => Paste(ScheduleVariable, path, test, ByName);
+    /// <summary>The command that replays a schedule file, given by the full path where its test saved it.</summary>
+    public static string PasteSchedule(string path, string test) =>
+        Paste(Path.GetDirectoryName(path) ?? path, test, treeNode: null, $"{ScheduleVariable}={path}");
 
     /// <summary>
     /// A file name for a test, without an extension: short enough for every file system, and unique even for theories
@@ -97,21 +140,36 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
                 + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(test)))[..8];
     }
 
-    private string PathOf(SimulationSchedule schedule, string kind)
+    private string PathOf(SimulationSchedule schedule, string kind) =>
+        Path.Combine(Folder, $"{FileNameOf(schedule.Test)}-{schedule.Hash:x16}.{kind}");
+
+    private string PathOfUnshrunk(string test) => Path.Combine(Folder, $"{FileNameOf(test)}-unshrunk.schedule.json");
+
+    /// <summary>A process that is ended meanwhile leaves no part of the text under that name.</summary>
+    private void Write(string path, string text)
     {
-        Directory.CreateDirectory(Folder);
-        return Path.Combine(Folder, $"{FileNameOf(schedule.Test)}-{schedule.Hash:x16}.{kind}");
+        var aside = Path.Combine(Directory.CreateDirectory(Folder).FullName, $"{Path.GetRandomFileName()}.part");
+        File.WriteAllText(aside, text);
+        File.Move(aside, path, overwrite: true);
     }
 
-    private static string ByName(string method) =>
-        $"--filter \"FullyQualifiedName{(method.Contains('.') ? "=" : "~.")}{method}\"";
-
-    private static string Paste(string variable, string value, string test, Func<string, string> select)
+    private static string Paste(string output, string test, string? treeNode, params string[] variables)
     {
         // Test filters don't know the arguments of a theory.
-        var filter = $"dotnet test {select(test.Split('(')[0])}";
-        return OperatingSystem.IsWindows()
-            ? $"$env:{variable}='{value}'; {filter}; $env:{variable}=''"
-            : $"{variable}='{value}' {filter}";
+        var method = test.Split('(')[0];
+        var project = TestProject.Find(output);
+        string[] options =
+        [
+            .. project is not null && TestProject.IsRelease(output) ? ["-c", "Release"] : Array.Empty<string>(),
+            .. variables.SelectMany(static variable => new[] { "-e", variable }),
+        ];
+        string?[] words = treeNode is null
+            ?
+            [
+                "test", project ?? TestProject.FindAssembly(output), .. options,
+                "--filter", $"FullyQualifiedName{(method.Contains('.') ? "=" : "~.")}{method}",
+            ]
+            : ["run", project is null ? null : "--project", project, .. options, "--", "--treenode-filter", treeNode];
+        return $"dotnet {string.Join(' ', words.OfType<string>().Select(Shell.Quote))}";
     }
 }
