@@ -1,6 +1,6 @@
 using Microsoft.Coyote;
 using Microsoft.Coyote.SystematicTesting;
-using Vigil.Sim.Harness.Search.Coyote;
+using Vigil.Sim.Coyote;
 
 namespace Vigil.Bench.Coyote;
 

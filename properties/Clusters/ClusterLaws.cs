@@ -1,7 +1,7 @@
 using FsCheck;
+using FsCheck.Fluent;
 using Vigil.Properties.Support;
 using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
@@ -24,38 +24,30 @@ public sealed class ClusterLaws(ITestOutputHelper output)
     public void Every_law_holds_on_clusters() =>
         CheckSweep(new SweepOptions { Executions = 900, Scope = WorkloadScope.Clusters }, mustReachAll: true);
 
-    /// <remarks>
-    /// Only with random choices: Coyote's Q-learning keeps a row for every state, which would exhaust the memory.
-    /// </remarks>
     [Fact]
     [Trait("Category", "Slow")]
-    public void Every_law_holds_on_clusters_with_choices_of_Coyote() => CheckSweep(
+    public void Every_law_holds_on_clusters_under_Coyote() => CheckSweep(
         new SweepOptions { Executions = 150, Scope = WorkloadScope.Clusters, Strategy = Strategy.CoyoteRandom },
         mustReachAll: false);
 
     /// <summary>Ordered, Unique, Reliable, Resumable, Bookmarkable: whichever member serves or leads.</summary>
-    [SeededProperty(MaxTest = Cases, Arbitrary = [typeof(LeaderChanges)])]
-    public Property A_watch_that_moves_between_members_has_no_gap_and_no_duplicate(Workload workload) =>
-        LawAsserts.CheckAllLaws(
-            workload,
-            Strategy.Random,
-            Schedules,
-            Law.Ordered,
-            Law.Unique,
-            Law.Reliable,
-            Law.Resumable,
-            Law.Bookmarkable,
-            Law.Convergence);
+    [SeededProperty(MaxTest = Cases)]
+    public static Property A_watch_that_moves_between_members_has_no_gap_and_no_duplicate() =>
+        AllLawsHold(ClusterWorkloads.LeaderChanges);
 
     /// <summary>No acknowledged write is lost, whatever part of the unsynced data a crash leaves.</summary>
-    [SeededProperty(MaxTest = Cases, Arbitrary = [typeof(PowerCuts)])]
-    public Property Acknowledged_writes_survive_power_failures(Workload workload) =>
-        LawAsserts.CheckAllLaws(workload, Strategy.Random, Schedules, Law.LinearizableRevisions, Law.MembersAgree);
+    [SeededProperty(MaxTest = Cases)]
+    public static Property Acknowledged_writes_survive_power_failures() => AllLawsHold(ClusterWorkloads.PowerCuts);
 
     /// <summary>Members that join and leave have the same data, including those that received a snapshot.</summary>
-    [SeededProperty(MaxTest = Cases, Arbitrary = [typeof(MemberChanges)])]
-    public Property Members_agree_during_membership_changes(Workload workload) =>
-        LawAsserts.CheckAllLaws(workload, Strategy.Random, Schedules, Law.MembersAgree, Law.Convergence);
+    [SeededProperty(MaxTest = Cases)]
+    public static Property Members_agree_during_membership_changes() => AllLawsHold(ClusterWorkloads.MemberChanges);
+
+    private static Property AllLawsHold(Gen<Workload> workloads) => Prop.ForAll(
+        Arb.From(
+            workloads.Zip(Case.Seeds, (workload, seed) => new Case(workload, Strategy.Random, seed, Schedules)),
+            Case.Shrink),
+        test => test.Run().KeepAllLaws());
 
     private void CheckSweep(SweepOptions options, bool mustReachAll) => LawAsserts.CheckSweep(
         options, CoverageCounts.OfClusters, mustReachAll ? 500 : null, maxShrinks: 2_000, output);

@@ -15,14 +15,20 @@ public sealed class SweepLaws(ITestOutputHelper output)
     public void Every_law_holds() =>
         CheckSweep(new SweepOptions { Executions = 10_000 }, mustReachAll: true);
 
+    /// <summary>The workloads of the sweeps have all that those of the three properties lack, such as leases.</summary>
     [Fact]
-    public void Every_law_holds_with_random_choices_of_Coyote() =>
-        CheckSweep(new SweepOptions { Executions = 1_500, Strategy = Strategy.CoyoteRandom }, mustReachAll: false);
+    public void Every_law_holds_under_Coyote() =>
+        CheckSweep(new SweepOptions { Executions = 300, Strategy = Strategy.CoyoteRandom }, mustReachAll: false);
 
-    [Fact]
+    [Theory]
+    [InlineData(Strategy.CoyoteRandom)]
+    [InlineData(Strategy.CoyotePct)]
+    [InlineData(Strategy.CoyoteFairPct)]
+    [InlineData(Strategy.CoyoteDelayBounding)]
+    [InlineData(Strategy.CoyoteQLearning)]
     [Trait("Category", "Long")]
-    public void Every_law_holds_with_Q_learning_of_Coyote() =>
-        CheckSweep(new SweepOptions { Executions = 1_500, Strategy = Strategy.CoyoteQLearning }, mustReachAll: false);
+    public void Every_law_holds_under_each_strategy_of_Coyote(Strategy strategy) =>
+        CheckSweep(new SweepOptions { Executions = 1_500, Strategy = strategy }, mustReachAll: false);
 
     private void CheckSweep(SweepOptions options, bool mustReachAll) => LawAsserts.CheckSweep(
         options, Enum.GetValues<CoveragePoint>().Except(CoverageCounts.OfClusters),

@@ -1,8 +1,5 @@
-using FsCheck;
-using FsCheck.Fluent;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
@@ -14,29 +11,9 @@ using Xunit.Abstractions;
 
 namespace Vigil.Properties.Support;
 
-/// <summary>Runs a workload under several schedules and reports the law that broke.</summary>
+/// <summary>Runs a sweep and reports the law that broke.</summary>
 internal static class LawAsserts
 {
-    /// <summary>Holds if no law breaks; the listed laws are those that the property is about.</summary>
-    public static Property CheckAllLaws(Workload workload, Strategy strategy, int schedules, params Law[] laws)
-    {
-        var options = new SweepOptions
-        {
-            Workload = workload,
-            Executions = Budget.SchedulesFor(schedules),
-            Strategy = strategy,
-        };
-        var result = Sweep.Run(options, TimeProvider.System);
-        if (result.Failure is not { } failure)
-        {
-            return true.ToProperty();
-        }
-
-        var isOther = !failure.Violations.Any(violation => laws.Contains(violation.Law));
-        var label = (isOther ? "another law broke:\n" : "") + Explain(failure, "", result.FailureSeed, strategy);
-        return false.Label(label);
-    }
-
     /// <summary>Fails if a law breaks in a sweep; reports how often each situation occurred.</summary>
     /// <param name="options">The options before scaling by the environment, with a scope that `replay` has.</param>
     /// <param name="coverage">The situations.</param>
@@ -77,16 +54,8 @@ internal static class LawAsserts
         }
     }
 
-    /// <summary>The text of a failure whose workload follows from no seed; its schedule is written to a file.</summary>
-    public static string Explain(ExecutionReport failure, string mutant, ulong seed, Strategy strategy)
-    {
-        var schedule = Schedule.Of(failure, mutant, seed, strategy.ToString());
-        var path = Save(schedule, schedule.FileName);
-        return FailureText.Write(failure, schedule, failure.Workload.Size, path, Repository.Simulator);
-    }
-
-    /// <returns>The path of the file.</returns>
-    private static string Save(Schedule schedule, string name)
+    /// <summary>Writes a schedule to the repository's folder <c>failures</c>, and returns the path.</summary>
+    public static string Save(Schedule schedule, string name)
     {
         var path = Path.Combine(Directory.CreateDirectory(Path.Combine(Repository.Root, "failures")).FullName, name);
         File.WriteAllText($"{path}.new", schedule.Write());

@@ -15,6 +15,7 @@ public sealed class ReferenceTests
     [InlineData("impl/client/", "impl/api/", "impl/seams/")]
     [InlineData("sim/simulation/", "impl/seams/", "sim/hooks/")]
     [InlineData("sim/adapters/", "sim/simulation/")]
+    [InlineData("sim/coyote/", "sim/simulation/")]
     [InlineData("sim/", "model/", "impl/", "sim/")]
     public void The_projects_of_a_folder_reference_only_these_folders(string folder, params string[] allowed)
     {

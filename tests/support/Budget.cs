@@ -4,6 +4,7 @@ using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Tests.Support;
 
@@ -21,6 +22,9 @@ internal static class Budget
 
     /// <summary>The seed of the properties' cases.</summary>
     public static ulong Seed { get; } = MovedSeed ?? 1;
+
+    /// <summary>The deliberate bug that properties run with; empty for none.</summary>
+    public static string Mutant { get; } = Environment.GetEnvironmentVariable("VIGIL_SIM_MUTANT") ?? "";
 
     public static SweepOptions Scale(SweepOptions options)
     {
@@ -52,6 +56,21 @@ internal static class Budget
         ReadNumber("VIGIL_SIM_EXECUTIONS") is { } executions
             ? (int)Math.Clamp((double)usual * executions / 10_000, 1, 1_000_000)
             : usual;
+
+    /// <summary>The command that runs a property again with the same cases and schedules.</summary>
+    /// <param name="test">The full name of the test.</param>
+    /// <param name="mutant">The deliberate bug that is switched on; empty for none.</param>
+    public static string CommandFor(string test, string mutant)
+    {
+        string[] variables =
+        [
+            $"VIGIL_SIM_SEED={Seed}",
+            $"VIGIL_SIM_EXECUTIONS={ReadNumber("VIGIL_SIM_EXECUTIONS")}",
+            $"VIGIL_SIM_MUTANT={mutant}",
+        ];
+        return TestSettings.Paste(
+            AppContext.BaseDirectory, test, treeNode: null, [.. variables.Where(static one => !one.EndsWith('='))]);
+    }
 
     private static ulong? ReadNumber(string name)
     {

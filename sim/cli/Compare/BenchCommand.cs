@@ -31,7 +31,9 @@ internal static class BenchCommand
         {
             Rounds, CheckerOperations, SearchOptions.Workers,
         };
-        command.SetAction(parsed => SearchOptions.ReadWorkers(parsed) is { } workers
+        command.SetAction(parsed => parsed.GetValue(Rounds) < 1
+            ? SearchOptions.ReportError("--rounds must be at least 1.")
+            : SearchOptions.ReadWorkers(parsed) is { } workers
             ? Run(
                 parsed.GetValue(Rounds),
                 parsed.GetValue(CheckerOperations),
@@ -43,24 +45,24 @@ internal static class BenchCommand
 
     private static int Run(int rounds, int checkerOperations, IWorkers workers, int count)
     {
-        var workload = ReconnectWorkload.Create();
-        var options = new SweepOptions { Workload = workload, Executions = 300 };
-        _ = Sweep.Run(options with { Executions = 200 }, TimeProvider.System);
-        var own = Measure("random walk", options with { Executions = 2000 }, rounds, OneWorker.Instance);
-        var many = Measure($"random walk, {count} workers", options with { Executions = 2000 }, rounds, workers);
-        options = options with { Strategy = Strategy.Pct3 };
-        Measure("Pct3", options with { Executions = 2000 }, rounds, OneWorker.Instance);
-        Measure($"Pct3, {count} workers", options with { Executions = 2000 }, rounds, workers);
-        var coyote = Measure("Coyote random", options with { Strategy = Strategy.CoyoteRandom }, rounds);
-        Measure("Coyote Q-learning", options with { Strategy = Strategy.CoyoteQLearning }, rounds);
-        Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"Coyote costs {own / coyote:0.0} x a random walk; {count} workers do {many / own:0.00} x what one does"));
+        var server = new SweepOptions { Workload = ReconnectWorkload.Create(), Executions = 1000 };
+        MeasureByTurns(
+            rounds,
+            [
+                new("random walk", server),
+                new($"random walk, {count} workers", server, workers),
+                new("Pct3", server with { Strategy = Strategy.Pct3 }),
+                new($"Pct3, {count} workers", server with { Strategy = Strategy.Pct3 }, workers),
+                .. Searches.OfCoyote.Select(by => new Row($"{by}", server with { Strategy = by, Executions = 150 })),
+            ]);
         var cluster = new SweepOptions { Workload = ClusterWorkload.Create(), Executions = 100 };
-        _ = Sweep.Run(cluster, TimeProvider.System);
-        Measure("3 members, random walk", cluster, rounds, OneWorker.Instance);
-        Measure($"3 members, {count} workers", cluster, rounds, workers);
-        Measure("3 members, Coyote random", cluster with { Strategy = Strategy.CoyoteRandom, Executions = 50 }, rounds);
+        MeasureByTurns(
+            rounds,
+            [
+                new("3 members, random walk", cluster),
+                new($"3 members, {count} workers", cluster, workers),
+                new("3 members, CoyoteRandom", cluster with { Strategy = Strategy.CoyoteRandom, Executions = 20 }),
+            ]);
         if (checkerOperations > 0)
         {
             Console.WriteLine(
@@ -70,38 +72,39 @@ internal static class BenchCommand
         return ExitCodes.Held;
     }
 
-    private static double Measure(string name, SweepOptions options, int rounds, IWorkers? workers = null)
+    /// <summary>Runs the rows in turn, once to warm up and then for each round; compares them with the first.</summary>
+    private static void MeasureByTurns(int rounds, Row[] rows)
     {
-        var rates = new List<double>();
-        var choices = 0.0;
-        var (paused, allocated, time) = (TimeSpan.Zero, 0L, TimeSpan.Zero);
-        for (var round = 0; round < rounds; round++)
+        var samples = Enumerable.Range(0, 1 + rounds)
+            .Select(round => Array.ConvertAll(rows, row => Measure(row, 1 + ((ulong)round * 10_000))))
+            .ToArray()[1..];
+        var medians = rows.Select((_, i) => samples.Select(round => round[i]).OrderBy(static one => one.Rate)
+            .ElementAt(rounds / 2)).ToArray();
+        foreach (var (row, median) in rows.Zip(medians))
         {
-            var (pausedBefore, allocatedBefore) = (GC.GetTotalPauseDuration(), GC.GetTotalAllocatedBytes());
-            var result = Sweep.Run(
-                options with { Seed = 1 + ((ulong)round * 10_000), CheckEvery = 0 },
-                TimeProvider.System,
-                onProgress: null,
-                workers);
-            paused += GC.GetTotalPauseDuration() - pausedBefore;
-            allocated = (GC.GetTotalAllocatedBytes() - allocatedBefore) / result.Executions;
-            time += result.Elapsed;
-            if (result.Failure is { } failure)
-            {
-                throw new InvalidOperationException($"A law broke while measuring: {failure.Violations[0]}");
-            }
-
-            rates.Add(result.Executions / result.Elapsed.TotalSeconds);
-            choices = (double)result.Choices / result.Executions;
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{row.Name,-24} {median.Rate,6:n0} executions/s  {median.Rate / medians[0].Rate:0.00} x  "
+                + $"{median.Rate * median.Choices,10:n0} choices/s  ({median.Choices:n0} choices and "
+                + $"{median.Bytes / 1024:n0} KiB each, {median.InGc:0 %} in GC, median of {rounds})"));
         }
-
-        rates.Sort();
-        var median = rates[rates.Count / 2];
-        Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"{name,-28} {median,8:n0} executions/s  {median * choices,12:n0} choices/s  "
-            + $"({choices:n0} choices and {allocated / 1024:n0} KiB each, {paused / time:0 %} in GC, median "
-            + $"of {rounds})"));
-        return median;
     }
+
+    private static Sample Measure(Row row, ulong seed)
+    {
+        var (paused, allocated) = (GC.GetTotalPauseDuration(), GC.GetTotalAllocatedBytes());
+        var result = Sweep.Run(
+            row.Options with { Seed = seed, CheckEvery = 0 }, TimeProvider.System, onProgress: null, row.Workers);
+        return result.Failure is { } failure
+            ? throw new InvalidOperationException($"A law broke while measuring: {failure.Violations[0]}")
+            : new Sample(
+                result.Executions / result.Elapsed.TotalSeconds,
+                (double)result.Choices / result.Executions,
+                (GC.GetTotalAllocatedBytes() - allocated) / result.Executions,
+                (GC.GetTotalPauseDuration() - paused) / result.Elapsed);
+    }
+
+    private sealed record Row(string Name, SweepOptions Options, IWorkers? Workers = null);
+
+    private sealed record Sample(double Rate, double Choices, long Bytes, double InGc);
 }

@@ -131,7 +131,7 @@ internal static class MuseumCommand
     private static string? WhyNot(string? format, int seeds, int budget, Strategy[] strategies, string[] keys) =>
         format is not ("simple" or "json") ? $"--write-out: '{format}' is neither simple nor json."
         : seeds < 1 || budget < 1 ? "--seeds and --executions must be at least 1."
-        : strategies.Any(strategy => strategy is Strategy.CoyoteRandom or Strategy.CoyoteQLearning)
+        : strategies.Any(Searches.OfCoyote.Contains)
             ? "--strategy: Coyote's are not measured here; `mutants` takes them."
         : Array.Find(keys, key => KnownEtcdBugs.Find(key) is null) is { } unknown
             ? $"--exhibit: there is no '{unknown}'. Choose one of: "

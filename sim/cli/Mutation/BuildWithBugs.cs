@@ -1,5 +1,3 @@
-using System.Reflection;
-using System.Runtime.Loader;
 using System.Text.RegularExpressions;
 using Vigil.Sim.Harness.Mutation;
 
@@ -8,12 +6,9 @@ namespace Vigil.Sim.Cli.Mutation;
 /// <summary>
 /// Runs this program with the assemblies that have the deliberate bugs. What ships has none.
 /// </summary>
-/// <param name="bugs">The folder of those assemblies.</param>
-internal sealed partial class BuildWithBugs(string bugs) : AssemblyLoadContext
+internal static partial class BuildWithBugs
 {
     private static readonly string[] Commands = ["mutants", "museum"];
-
-    private static readonly string Folder = AppContext.BaseDirectory;
 
     /// <summary>
     /// Whether a command line switches bugs on, by itself or by a schedule that was recorded with one, and this is the
@@ -33,18 +28,8 @@ internal sealed partial class BuildWithBugs(string bugs) : AssemblyLoadContext
             return ExitCodes.Unusable;
         }
 
-        var program = new BuildWithBugs(folder).LoadFromAssemblyPath(typeof(BuildWithBugs).Assembly.Location);
+        var program = new BugsLoadContext(folder).LoadFromAssemblyPath(typeof(BuildWithBugs).Assembly.Location);
         return (int?)program.EntryPoint?.Invoke(null, [words]) ?? ExitCodes.Unusable;
-    }
-
-    /// <inheritdoc/>
-    protected override Assembly? Load(AssemblyName assemblyName)
-    {
-        // All of Vigil is loaded again, since the rest of it refers to the assemblies with the bugs.
-        var name = $"{assemblyName.Name}.dll";
-        return assemblyName.Name?.StartsWith("Vigil.", StringComparison.Ordinal) != true ? null
-            : new[] { Path.Combine(bugs, name), Path.Combine(Folder, name) }.FirstOrDefault(File.Exists)
-                is { } file ? LoadFromAssemblyPath(file) : null;
     }
 
     /// <summary>Whether a word is the path of a schedule that names a bug, which its first lines do.</summary>

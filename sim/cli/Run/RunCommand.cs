@@ -47,7 +47,7 @@ internal static class RunCommand
     public static readonly Option<int> StepSeconds = new("--step-seconds")
     {
         Description = "The real time after which a step counts as hung, in seconds. The command then names it, and "
-            + "exits with 5. 0 for no limit. Not for Coyote's strategies.",
+            + "exits with 5. 0 for no limit.",
         DefaultValueFactory = static _ => 60,
     };
 
@@ -111,12 +111,6 @@ internal static class RunCommand
             }
 
             var strategy = parsed.GetValue(By);
-            if (parsed.GetValue(HashOnly) && !Searches.All.Contains(strategy))
-            {
-                return SearchOptions.ReportError(
-                    $"--hash does not support Coyote's strategies. Choose one of: {string.Join(", ", Searches.All)}.");
-            }
-
             var options = sweep.Options with
             {
                 Executions = executions,
@@ -148,6 +142,7 @@ internal static class RunCommand
         var result = Progress.Show(
             options.Executions,
             onProgress => Sweep.Run(options, TimeProvider.System, done => onProgress(done, 0), workers));
+        var coyote = string.Concat(result.Coyote?.Lines.Select(static line => $"Coyote: {line}\n") ?? []);
         if (result.Failure is not { } failure)
         {
             Console.Write(WorkSummary.Write(result));
@@ -164,6 +159,7 @@ internal static class RunCommand
                 StopTable.PrintChance(stop);
             }
 
+            Console.Write(coyote);
             var twice = options.CheckEvery == 0 ? 0 : 1 + ((result.Executions - 1) / options.CheckEvery);
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
@@ -173,6 +169,7 @@ internal static class RunCommand
             return ExitCodes.Held;
         }
 
+        Console.Write(coyote);
         return sweep.Report(failure, result.FailureSeed, result.Executions);
     }
 }

@@ -19,12 +19,12 @@ internal readonly record struct ActiveMutant(string? Name)
     public static ActiveMutant? Find(string name) =>
         name.Length == 0 || DeliberateBugs.OfSweep(name) is not null ? new ActiveMutant(name) : null;
 
-    /// <summary>Switches the bug on in this thread, until the result is disposed of.</summary>
+    /// <summary>Switches the bug on in this execution context, until the result is disposed of.</summary>
     /// <exception cref="InvalidOperationException">This build has no such bug.</exception>
     public IDisposable? SwitchOn() =>
         Name is null or "" || DeliberateBugs.OfSweep(Name) is { Option: not BugOption.None } ? null : SwitchOn(Name);
 
-    /// <summary>Switches a bug on in this thread, until the result is disposed of.</summary>
+    /// <summary>Switches a bug on in this execution context, until the result is disposed of.</summary>
     /// <param name="name">The name of its patch.</param>
     /// <exception cref="InvalidOperationException">This build has no such bug.</exception>
     public static IDisposable SwitchOn(string name) => (MutantSwitch.Find()

@@ -1,9 +1,9 @@
+using Vigil.Sim.Coyote;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Search.Coyote;
 using Vigil.Sim.Harness.Suites.Auth;
 using Vigil.Sim.Harness.Suites.Client;
 using Vigil.Sim.Harness.Suites.Raft;

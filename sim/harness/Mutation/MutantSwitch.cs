@@ -12,14 +12,16 @@ internal sealed class MutantSwitch
 
     private readonly FieldInfo _active;
     private readonly FieldInfo _reached;
-    private readonly Action<int> _setMine;
+
+#pragma warning disable RS0030 // The bug must follow its execution to Coyote's threads.
+    private readonly AsyncLocal<int> _mine;
 
     private MutantSwitch(Type type)
     {
         (_active, _reached) = (FieldOf(type, "Active"), FieldOf(type, "Reached"));
         Names = (string[]?)FieldOf(type, "Names").GetValue(null) ?? [];
         var mine = FieldOf(type, "Mine");
-        _setMine = id => mine.SetValue(null, id);
+        _mine = new AsyncLocal<int>(change => mine.SetValue(null, change.CurrentValue));
     }
 
     /// <summary>The names of the deliberate bugs of this build; the first has the number 1.</summary>
@@ -40,7 +42,7 @@ internal sealed class MutantSwitch
     /// <summary>The switch of this build; null when it has none.</summary>
     public static MutantSwitch? Find() => OfThisBuild.Value;
 
-    /// <summary>Switches a deliberate bug on in this thread, until the result is disposed of.</summary>
+    /// <summary>Switches a deliberate bug on in this execution context, until the result is disposed of.</summary>
     /// <exception cref="InvalidOperationException">This build does not have the bug.</exception>
     public IDisposable SwitchOn(string name)
     {
@@ -50,8 +52,8 @@ internal sealed class MutantSwitch
             throw new InvalidOperationException($"There is no patch sim/mutants/patches/{name}.patch in this build.");
         }
 
-        _setMine(id);
-        return new Off(_setMine);
+        _mine.Value = id;
+        return new Off(_mine);
     }
 
     private static MutantSwitch? Create() =>
@@ -60,8 +62,9 @@ internal sealed class MutantSwitch
     private static FieldInfo FieldOf(Type type, string name) =>
         type.GetField(name) ?? throw new InvalidOperationException($"{type} has no field {name}.");
 
-    private sealed class Off(Action<int> set) : IDisposable
+    private sealed class Off(AsyncLocal<int> mine) : IDisposable
     {
-        public void Dispose() => set(0);
+        public void Dispose() => mine.Value = 0;
     }
+#pragma warning restore RS0030
 }

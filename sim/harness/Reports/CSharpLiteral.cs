@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Text;
 using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
 
 namespace Vigil.Sim.Harness.Reports;
 
@@ -37,7 +38,9 @@ internal static class CSharpLiteral
 
     /// <summary>The type's name, qualified unless generated tests import its namespace.</summary>
     private static string NameOf(Type type) =>
-        type.Namespace == typeof(Workload).Namespace ? type.Name : type.FullName ?? type.Name;
+        type.Namespace == typeof(Workload).Namespace || type.Namespace == typeof(FaultStep).Namespace
+            ? type.Name
+            : type.FullName ?? type.Name;
 
     private static string Quote(string text)
     {

@@ -1,8 +1,8 @@
+using Vigil.Sim.Coyote;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Search.Coyote;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 
@@ -27,7 +27,12 @@ internal static class Sweep
         var mutants = ActiveMutant.Find(options.Mutant)
             ?? throw new ArgumentException($"There is no mutant {options.Mutant}.", nameof(options));
         var result = new SweepResult();
-        var loop = LoopOf(options, time) with { Workers = workers, OnProgress = onProgress };
+        var loop = LoopOf(options, time) with
+        {
+            Workers = workers,
+            OnProgress = onProgress,
+            Engine = CoyoteSearch.For(options.Strategy, report => result.Coyote = report),
+        };
         result.Elapsed = loop.Run((chooser, seed, place) => Execute(chooser, options, mutants, seed, place), Add);
         return result;
 

@@ -1,3 +1,4 @@
+using Vigil.Sim.Coyote;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Search.Sweeps;
 
@@ -14,6 +15,9 @@ internal sealed class SweepResult : SweepTotals
 
     /// <summary>What was simulated and checked.</summary>
     public SweepWork Work { get; set; }
+
+    /// <summary>Coyote's statistics; null when Vigil's own scheduler ran the sweep.</summary>
+    public CoyoteReport? Coyote { get; set; }
 
     /// <summary>The number of executions.</summary>
     public int Executions => (int)Counts.Executions;

@@ -283,8 +283,9 @@ internal sealed class ThreadScheduler(
         }
 
         if (_failure is null
-            && (scheduler.Begin(end, maxSteps) || (WaitForUncontrolledThreads() && scheduler.Begin(end, maxSteps))))
+            && (scheduler.CanStep(end, maxSteps) || (WaitForUncontrolledThreads() && scheduler.CanStep(end, maxSteps))))
         {
+            scheduler.Begin();
             footprints.Begin((scheduler.Chosen.State as Wakeup)?.ControlledThread);
             observer?.Began(scheduler.Chosen);
             return true;

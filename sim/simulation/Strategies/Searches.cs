@@ -25,6 +25,16 @@ internal static class Searches
         Strategy.Portfolio,
     ];
 
+    /// <summary>The strategies that need the package Vigil.Simulation.Coyote.</summary>
+    public static IReadOnlyList<Strategy> OfCoyote { get; } =
+    [
+        Strategy.CoyoteRandom,
+        Strategy.CoyotePct,
+        Strategy.CoyoteFairPct,
+        Strategy.CoyoteDelayBounding,
+        Strategy.CoyoteQLearning,
+    ];
+
     /// <summary>Creates a search that has learned nothing yet.</summary>
     /// <exception cref="ArgumentException">The strategy is one of Coyote's.</exception>
     public static ISearch Create(Strategy strategy) => strategy switch
@@ -44,14 +54,16 @@ internal static class Searches
             .. All.Where(static member => member != Strategy.Portfolio)
                 .Select(static member => (member.ToString(), Create(member))),
         ]),
-        Strategy.CoyoteRandom or Strategy.CoyoteQLearning =>
-            throw new ArgumentException($"{strategy} needs CoyoteSimulation.Search.", nameof(strategy)),
+        _ when OfCoyote.Contains(strategy) => throw new ArgumentException(
+            $"{strategy} is for tests of a SimWorld, and needs the class CoyoteSimulation of the package "
+            + "Vigil.Simulation.Coyote.",
+            nameof(strategy)),
         _ => throw Invariant.Unreachable("Unknown strategy."),
     };
 
     /// <summary>Whether the seed alone determines each execution, because nothing is learned for the next.</summary>
     public static bool IsIndependent(Strategy strategy) =>
-        strategy is not (Strategy.CoyoteRandom or Strategy.CoyoteQLearning) && Create(strategy) is Independent;
+        OfCoyote.Contains(strategy) ? strategy == Strategy.CoyoteRandom : Create(strategy) is Independent;
 
     /// <summary>The depth that PCT is set to; null for other strategies, even if they sometimes use PCT.</summary>
     public static int? DepthOf(Strategy strategy) => strategy switch

@@ -6,10 +6,10 @@ public enum Strategy
     /// <summary>A random walk, in which all values are equally likely.</summary>
     Random,
 
-    /// <summary>Coyote's random strategy.</summary>
+    /// <summary>Coyote schedules the processes, at random.</summary>
     CoyoteRandom,
 
-    /// <summary>Coyote's Q-learning, which prefers choices that led to something new.</summary>
+    /// <summary>Coyote schedules the processes by Q-learning, which prefers what led to rare states.</summary>
     CoyoteQLearning,
 
     /// <summary>PCT for bugs of depth 2: lanes run by priority, with one change of priority.</summary>
@@ -43,6 +43,15 @@ public enum Strategy
     /// <summary>The choices of executions that showed something new, changed in a few places.</summary>
     Mutation,
 
-    /// <summary>All of these; those that show more new behavior run more often.</summary>
+    /// <summary>All of Vigil's own; those that show more new behavior run more often.</summary>
     Portfolio,
+
+    /// <summary>Coyote schedules the processes by priority, with a few changes of priority.</summary>
+    CoyotePct,
+
+    /// <summary>The same, but Coyote turns to random choices, so that no process starves.</summary>
+    CoyoteFairPct,
+
+    /// <summary>Coyote runs the processes one after another, except at a few points where one is delayed.</summary>
+    CoyoteDelayBounding,
 }

@@ -29,14 +29,13 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
 
     /// <summary>Runs the executions of the options' strategy until the search is over.</summary>
     /// <param name="adapt">Changes the chooser of each execution; null to use it as it is.</param>
-    /// <param name="engine">Runs the executions of a strategy that this library does not have; null for none.</param>
-    public void RunAll(Func<IChooser, IChooser>? adapt = null, SearchEngine? engine = null)
+    public void RunAll(Func<IChooser, IChooser>? adapt = null)
     {
         var loop = new SearchLoop(options.Strategy, options.Seed, options.Executions, Watchdog.RealClock)
         {
             Time = options.Time,
             Workers = ThreadWorkers.Of(options.Workers),
-            Engine = engine,
+            Engine = options.Engine,
             OnProgress = options.OnProgress,
             Stop = options.Stop,
         };

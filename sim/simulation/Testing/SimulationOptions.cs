@@ -26,7 +26,7 @@ public sealed record SimulationOptions
     public int Workers { get; init; } = 1;
 
     /// <summary>
-    /// The search strategy. Coyote's strategies need <c>CoyoteSimulation</c>, which is in a separate library.
+    /// The search strategy. Coyote's strategies need <c>CoyoteSimulation</c> of the package Vigil.Simulation.Coyote.
     /// </summary>
     public Strategy Strategy { get; init; }
 
@@ -63,6 +63,9 @@ public sealed record SimulationOptions
     /// <see cref="TestFailures.Shrink"/>.
     /// </summary>
     internal Func<TestReport, ulong, int, SimulationFailure>? Describe { get; init; }
+
+    /// <summary>Runs the executions of a strategy that this library does not have; null for none.</summary>
+    internal SearchEngine? Engine { get; init; }
 
     /// <summary>Stops the search after the current execution; the result is what was found by then.</summary>
     public CancellationToken Stop { get; init; }

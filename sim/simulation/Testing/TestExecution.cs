@@ -42,6 +42,7 @@ internal sealed class TestExecution
         _scheduler = new Scheduler(choices) { StepsAtOneTimeMax = bounds.StepsAtOneTimeMax };
         World = new SimWorld(_scheduler, name, bounds.Link, trace, Break);
         choices.OnTaken = AfterStep;
+        _scheduler.OnThread = steps => _findings.Run(_scheduler, steps);
         Scheduler.Threads?.OnTrace = trace is null ? null : trace.Add;
     }
 

@@ -1,6 +1,6 @@
 using Vigil.Samples.Locks;
+using Vigil.Sim.Coyote;
 using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Search.Coyote;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 using Xunit;
@@ -19,15 +19,12 @@ public sealed class SearchLaws
     /// <summary>All strategies of both engines.</summary>
     public static TheoryData<Strategy> Strategies => [.. Enum.GetValues<Strategy>()];
 
-    /// <summary>Coyote's Q-learning settles on one execution after a few hundred, so it gets several seeds.</summary>
     [Theory]
     [MemberData(nameof(Strategies))]
     public void Every_strategy_finds_the_bug_and_its_schedule_replays(Strategy strategy)
     {
         var options = new SimulationOptions { Strategy = strategy, Executions = 500, ShrinkExecutionsMax = 200 };
-        var failure = Enumerable.Range(0, strategy == Strategy.CoyoteQLearning ? 10 : 1)
-            .Select(i => Search(options with { Seed = 1 + ((ulong)i * 1000) }, Broken).Failure)
-            .FirstOrDefault(found => found is not null);
+        var failure = Search(options, Broken).Failure;
         Assert.NotNull(failure);
         Assert.True(failure.IsDeterministic);
         var replay = Simulation.Replay(SimulationSchedule.Read(failure.Schedule.Write()), Broken.RunAsync);
@@ -153,7 +150,7 @@ public sealed class SearchLaws
     }
 
     private static SimulationResult Search(SimulationOptions options, LockTest test) =>
-        options.Strategy is Strategy.CoyoteRandom or Strategy.CoyoteQLearning
+        Searches.OfCoyote.Contains(options.Strategy)
             ? CoyoteSimulation.Search(options, test.RunAsync)
             : Simulation.Search(options, test.RunAsync);
 }

@@ -89,9 +89,6 @@ public sealed class SweepWorkerTests
     {
         var hashes = SimProcessRun.Run("run", "--hash", "-n", "20", "--strategy", "Pos").Output;
         Assert.NotEqual(SimProcessRun.Run("run", "--hash", "-n", "20").Output, hashes);
-        var (code, _, errors) = SimProcessRun.Run("run", "--hash", "-n", "1", "--strategy", "CoyoteRandom");
-        Assert.Equal(2, code);
-        Assert.Contains("--hash does not support", errors, StringComparison.Ordinal);
     }
 
     [Theory]

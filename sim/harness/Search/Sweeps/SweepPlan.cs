@@ -32,7 +32,7 @@ public sealed record SweepPlan(
     public const int LearningBlock = 100;
 
     /// <summary>The number of consecutive executions that must stay within one part.</summary>
-    public int Block => Strategy is Strategy.CoyoteRandom || Searches.IsIndependent(Strategy) ? 1 : LearningBlock;
+    public int Block => Searches.IsIndependent(Strategy) ? 1 : LearningBlock;
 
     /// <summary>The seed of an execution, given its index from 0.</summary>
     public ulong SeedOf(long execution) => unchecked(FirstSeed + (ulong)execution);

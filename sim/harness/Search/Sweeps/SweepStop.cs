@@ -32,7 +32,7 @@ internal sealed record SweepStop(
         return new SweepStop(
             answer,
             CoverageEstimate.Of(situations),
-            strategy != Strategy.CoyoteRandom && !Searches.IsIndependent(strategy),
+            !Searches.IsIndependent(strategy),
             hasFailed ? null : answer.FailureChanceMax,
             depth is { } d ? new PctPromise(d, counts.Pct.Promise(d), counts.Pct) : null);
     }

@@ -20,6 +20,9 @@ internal sealed class ChoiceStream(IChooser chooser)
     /// <summary>Called after the chooser was notified of a step; null for nothing.</summary>
     public Action? OnTaken { get; set; }
 
+    /// <inheritdoc cref="IChooser.Processes"/>
+    public IProcessScheduler? Processes => chooser.Processes;
+
     /// <summary>Stops asking the chooser.</summary>
     public void Freeze() => IsFrozen = true;
 

@@ -5,11 +5,14 @@ namespace Vigil.Sim.Engine.Choices;
 /// <summary>Makes every decision of an execution. A search strategy is a chooser, and so is a replay.</summary>
 /// <remarks>
 /// An execution is a pure function of the build, its configuration and its chooser's answers. A chooser is called
-/// from one thread, and never with a bound below 2. By convention 0 is the simplest value: the step that has been
-/// enabled longest, the shortest latency, no fault.
+/// from one thread at a time, and never with a bound below 2. By convention 0 is the simplest value: the step that has
+/// been enabled longest, the shortest latency, no fault.
 /// </remarks>
 internal interface IChooser
 {
+    /// <summary>Decides which process goes next; null when <see cref="ChooseStep"/> decides alone.</summary>
+    IProcessScheduler? Processes => null;
+
     /// <summary>Chooses a number in [0, <paramref name="bound"/>).</summary>
     /// <param name="kind">What is decided.</param>
     /// <param name="site">Where it is decided, as <c>area.what</c>.</param>

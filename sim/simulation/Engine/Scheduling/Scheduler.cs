@@ -7,8 +7,9 @@ namespace Vigil.Sim.Engine.Scheduling;
 
 /// <summary>Runs tasks, messages and timers one step at a time, in the order that its choices determine.</summary>
 /// <remarks>
-/// Everything runs on the thread that calls <see cref="Run"/>. A step is atomic; after it, any enabled step may run
-/// next. When no step is enabled, time jumps to the next timer; when there is no timer either, the run ends.
+/// Everything runs on the thread that calls <see cref="Run"/>, unless the chooser has an
+/// <see cref="IProcessScheduler"/>. A step is atomic; after it, any enabled step may run next. When no step is enabled,
+/// time jumps to the next timer; when there is no timer either, the run ends.
 /// </remarks>
 internal sealed class Scheduler(ChoiceStream choices)
 {
@@ -110,22 +111,49 @@ internal sealed class Scheduler(ChoiceStream choices)
         _thread = Environment.CurrentManagedThreadId;
         try
         {
-            while (Begin(end, maxSteps))
+            if (Choices.Processes is { } processes)
             {
-                SynchronizationContext.SetSynchronizationContext(_step.Lane);
-                _step.Run();
-                End();
-                CheckThread();
+                processes.Run(this, end, maxSteps);
+            }
+            else
+            {
+                while (CanStep(end, maxSteps))
+                {
+                    TakeStep();
+                }
             }
 
             CheckThread();
         }
         finally
         {
+            _thread = Environment.CurrentManagedThreadId;
             SynchronizationContext.SetSynchronizationContext(outside);
         }
 
         return end.IsCompleted;
+    }
+
+    /// <summary>Runs the work of another thread on which an <see cref="IProcessScheduler"/> takes steps.</summary>
+    internal Action<Action> OnThread { get; set; } = static work => work();
+
+    /// <summary>The steps among which the next one is chosen, the longest enabled first.</summary>
+    internal ReadOnlySpan<Step> Candidates =>
+        CollectionsMarshal.AsSpan(_enabled)[..(Choices.IsFrozen ? Math.Min(1, _enabled.Count) : _enabled.Count)];
+
+    /// <summary>Advances time until a step is enabled; false when the run is over.</summary>
+    internal bool CanStep(Task end, int maxSteps) =>
+        !end.IsCompleted && Steps < maxSteps && !IsTimeStuck && (_enabled.Count > 0 || Advance());
+
+    /// <summary>Chooses one of the enabled steps, and runs it on this thread.</summary>
+    internal void TakeStep()
+    {
+        _thread = Environment.CurrentManagedThreadId;
+        Begin();
+        SynchronizationContext.SetSynchronizationContext(_step.Lane);
+        _step.Run();
+        End();
+        CheckThread();
     }
 
     /// <summary>
@@ -137,14 +165,9 @@ internal sealed class Scheduler(ChoiceStream choices)
     /// <summary>The step that was chosen last.</summary>
     internal ref readonly Step Chosen => ref _step;
 
-    /// <summary>Chooses the next step and begins it; false when the run is over.</summary>
-    internal bool Begin(Task end, int maxSteps)
+    /// <summary>Chooses one of the enabled steps, and begins it.</summary>
+    internal void Begin()
     {
-        if (end.IsCompleted || Steps >= maxSteps || IsTimeStuck || !(_enabled.Count > 0 || Advance()))
-        {
-            return false;
-        }
-
         var place = Choices.NextStep(CollectionsMarshal.AsSpan(_enabled));
         var step = _enabled[place];
         _step = step;
@@ -152,7 +175,6 @@ internal sealed class Scheduler(ChoiceStream choices)
         Steps++;
         (_current, _made, Current) = (step.Id, 0, step.Lane);
         Causality.Begin(step.Id, step.Footprint, step.Lane.Resource);
-        return true;
     }
 
     /// <summary>Ends the current step.</summary>

@@ -73,7 +73,7 @@ internal sealed class Findings(bool tracksExceptions)
     /// </summary>
     public string? Woken => _woken;
 
-    /// <summary>Runs the steps of an execution.</summary>
+    /// <summary>Runs steps of an execution on this thread.</summary>
     public void Run(Scheduler scheduler, Action steps)
     {
         if (Scheduler.Threads is not null)
@@ -190,11 +190,11 @@ internal sealed class Findings(bool tracksExceptions)
     }
 
     /// <summary>
-    /// Called when the context of an execution arrives on a thread. On any thread but its own, code has escaped.
+    /// Called when the context of an execution arrives on a thread. On one that takes no steps, code has escaped.
     /// </summary>
     private static void Changed(AsyncLocalValueChangedArgs<Findings?> change)
     {
-        if (change.CurrentValue is { } findings && findings._thread != Thread.CurrentThread)
+        if (change.CurrentValue is { } findings && findings._thread != Thread.CurrentThread && s_findings != findings)
         {
             findings._escape ??= new Broken(
                 Broken.Escape,

@@ -127,6 +127,31 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     public static string PasteSchedule(string path, string test) =>
         Paste(Path.GetDirectoryName(path) ?? path, test, treeNode: null, $"{ScheduleVariable}={path}");
 
+    /// <summary>The command that runs one test with some environment variables, in any shell and folder.</summary>
+    /// <param name="output">The folder that the test's project was built to.</param>
+    /// <param name="test">The name of the test.</param>
+    /// <param name="treeNode">See <see cref="TreeNode"/>.</param>
+    /// <param name="variables">The variables, each as NAME=value.</param>
+    public static string Paste(string output, string test, string? treeNode, params string[] variables)
+    {
+        // Test filters don't know the arguments of a theory.
+        var method = test.Split('(')[0];
+        var project = TestProject.Find(output);
+        string[] options =
+        [
+            .. project is not null && TestProject.IsRelease(output) ? ["-c", "Release"] : Array.Empty<string>(),
+            .. variables.SelectMany(static variable => new[] { "-e", variable }),
+        ];
+        string?[] words = treeNode is null
+            ?
+            [
+                "test", project ?? TestProject.FindAssembly(output), .. options,
+                "--filter", $"FullyQualifiedName{(method.Contains('.') ? "=" : "~.")}{method}",
+            ]
+            : ["run", project is null ? null : "--project", project, .. options, "--", "--treenode-filter", treeNode];
+        return $"dotnet {string.Join(' ', words.OfType<string>().Select(Shell.Quote))}";
+    }
+
     /// <summary>
     /// A file name for a test, without an extension: short enough for every file system, and unique even for theories
     /// with long arguments, or with arguments that differ only in punctuation.
@@ -151,25 +176,5 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
         var aside = Path.Combine(Directory.CreateDirectory(Folder).FullName, $"{Path.GetRandomFileName()}.part");
         File.WriteAllText(aside, text);
         File.Move(aside, path, overwrite: true);
-    }
-
-    private static string Paste(string output, string test, string? treeNode, params string[] variables)
-    {
-        // Test filters don't know the arguments of a theory.
-        var method = test.Split('(')[0];
-        var project = TestProject.Find(output);
-        string[] options =
-        [
-            .. project is not null && TestProject.IsRelease(output) ? ["-c", "Release"] : Array.Empty<string>(),
-            .. variables.SelectMany(static variable => new[] { "-e", variable }),
-        ];
-        string?[] words = treeNode is null
-            ?
-            [
-                "test", project ?? TestProject.FindAssembly(output), .. options,
-                "--filter", $"FullyQualifiedName{(method.Contains('.') ? "=" : "~.")}{method}",
-            ]
-            : ["run", project is null ? null : "--project", project, .. options, "--", "--treenode-filter", treeNode];
-        return $"dotnet {string.Join(' ', words.OfType<string>().Select(Shell.Quote))}";
     }
 }

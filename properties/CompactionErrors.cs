@@ -1,0 +1,122 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Vigil.Model;
+using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Strategies;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Properties;
+
+/// <summary>A watch or a read gets the compaction error exactly when it needs a revision that was compacted.</summary>
+public sealed class CompactionErrors
+{
+    private const int Keys = 2;
+
+    private static readonly Gen<int> Key = Gen.Choose(0, Keys - 1);
+
+    /// <summary>A revision, counted back from the newest that the client knows.</summary>
+    private static readonly Gen<int> Back = Gen.Choose(0, 4);
+
+    /// <summary>It starts in the past or exactly at the compacted revision, and a slow one is overtaken.</summary>
+    private static readonly Gen<ScriptStep> Watch =
+        from back in Back
+        from atCompacted in Gen.Elements(false, false, true)
+        from restMs in Gen.Elements(0, 0, 1000)
+        select (ScriptStep)new WatchStep(0, Keys, back) { FromCompacted = atCompacted, RestMs = restMs };
+
+    private static readonly Gen<ScriptStep> Step = Gen.Frequency(
+        (6, Key.Select(ScriptStep (key) => new PutStep(key, PrevKv: false))),
+        (1, Key.Select(ScriptStep (key) => new DeleteStep(key, 1, PrevKv: false))),
+        (3, Gen.Elements(0, 0, 1, 2).Select(ScriptStep (back) => new CompactStep(back))),
+        (2, Back.Select(ScriptStep (back) => new GetStep(0, Keys, back, Limit: 0))),
+        (3, Watch));
+
+    /// <summary>History may be compacted while a watch is disconnected.</summary>
+    private static readonly Gen<FaultStep> Fault =
+        from kind in Gen.Elements(FaultKind.Reset, FaultKind.Partition)
+        from client in Gen.Choose(0, 1)
+        from afterSteps in Gen.Choose(0, 60)
+        select new FaultStep(kind, client, afterSteps, LastsMs: 500);
+
+    /// <summary>With small buffers and windows, a slow watch reads from history.</summary>
+    private static readonly Gen<WorldOptions> World =
+        from size in Gen.Elements(1, 1024)
+        from window in Gen.Elements(1, 65_535)
+        select new WorldOptions { Keys = Keys, BufferEventsMax = size, SyncRevisionsMax = size, WindowBytes = window };
+
+    private static Gen<Case> Cases(Gen<Strategy> strategies, int schedules) =>
+        from world in World
+        from clients in Step.Between(5, 12).Select(steps => new ClientScript(steps)).ListOf(2)
+        from faults in Fault.Between(0, 2)
+        from strategy in strategies
+        from seed in Case.Seeds
+        select new Case(new Workload(world, clients, faults), strategy, seed, schedules);
+
+    [SeededProperty(MaxTest = 210)]
+    public static Property Under_Coyote() => Holds(Cases(Case.Coyote, schedules: 5));
+
+    [SeededProperty(MaxTest = 210)]
+    public static Property Under_Vigils_scheduler() => Holds(Cases(Case.Vigil, schedules: 15));
+
+    [Fact]
+    public Task Catches_a_watch_that_skips_compacted_history() =>
+        DeliberateBug.MustBeCaughtAsync("SkipCompacted", Under_Coyote, nameof(CheckCompactionErrors), maxSteps: 6);
+
+    private static Property Holds(Gen<Case> cases) => Prop.ForAll(Arb.From(cases, Case.Shrink), test =>
+    {
+        var executions = test.Run();
+        return executions.Pass(CheckCompactionErrors)
+            .Classify(executions.Reached(CoveragePoint.WatchCompacted), "a watch was compacted", atLeastPercent: 40)
+            .Classify(executions.Reached(CoveragePoint.CompactedRead), "a read was compacted", atLeastPercent: 20);
+    });
+
+    /// <summary>
+    /// A compaction at a revision removes those below it. It has surely done so once it is acknowledged, and may have
+    /// from the moment of its request.
+    /// </summary>
+    private static IEnumerable<string> CheckCompactionErrors(ExecutionHistory history)
+    {
+        foreach (var watch in history.Watches)
+        {
+            var start = watch.Request.StartRevision;
+            var delivered = watch.Items.OfType<WatchEvents>().LastOrDefault()?.Events[^1].Revision;
+            var error = watch.Items.OfType<WatchCompacted>().FirstOrDefault();
+            if (start > 0 && IsCompacted(start, before: watch.Invoked) && (error is null || delivered is not null))
+            {
+                yield return $"{watch} began at a compacted revision, but did not get the error at once.";
+            }
+
+            if (error is not null && !Compactions().Any(one => one.Revision == error.CompactRevision
+                && one.Revision > (delivered + 1 ?? start) && one.Call.Invoked < error.Seq))
+            {
+                yield return $"{watch} was told of a compaction at {error.CompactRevision}, but none concerns it.";
+            }
+        }
+
+        foreach (var call in history.Operations)
+        {
+            if (call.Request is RangeRequest { Revision: > 0 and var revision } && (call.Outcome.IsOk
+                ? IsCompacted(revision, before: call.Invoked)
+                : call.Outcome.Error == ModelError.Compacted && !MayBeCompacted(revision, before: call.Returned)))
+            {
+                yield return $"{call} contradicts the compactions before it.";
+            }
+        }
+
+        bool IsCompacted(long revision, long before) =>
+            Compactions().Any(one => one.Revision > revision && one.Call.Outcome.IsOk && one.Call.Returned < before);
+
+        bool MayBeCompacted(long revision, long before) =>
+            Compactions().Any(one => one.Revision > revision && one.Call.Invoked < before);
+
+        IEnumerable<(Operation Call, long Revision)> Compactions() =>
+            from call in history.Operations
+            where call is { Request: CompactRequest, Outcome.Error: null }
+            select (call, ((CompactRequest)call.Request).Revision);
+    }
+}
