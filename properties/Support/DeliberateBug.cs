@@ -16,8 +16,8 @@ internal static partial class DeliberateBug
     /// <param name="maxSteps">The most steps and faults that the shrunk case may have.</param>
     public static async Task MustBeCaughtAsync(string bug, Func<Property> property, string check, int maxSteps)
     {
-        var (_, failure) = await PropertyRun.RunAsync(property.Method, [], bug, isFailureExpected: true);
-        Assert.True(failure is not null, $"The property holds with the bug {bug}.");
+        var (_, failure) = await PropertyRun.RunAsync(property.Method, [], bug, check);
+        Assert.True(failure is not null, $"{check} does not notice the bug {bug}.");
         var steps = Steps().Matches(failure).LastOrDefault()?.Groups[1].Value;
         Assert.True(
             failure.Contains($"{check}: ", StringComparison.Ordinal)

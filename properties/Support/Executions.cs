@@ -42,14 +42,15 @@ internal sealed class Executions(Case test, IReadOnlyList<ExecutionReport> repor
     {
         var property = PropertyRun.Current;
         var before = property.FirstFailure;
-        if (failures.FirstOrDefault(failure => failure.Check == (before?.Check ?? failure.Check)) is not { } found)
+        var only = before?.Check ?? property.ExpectedCheck;
+        if (failures.FirstOrDefault(failure => only is null || failure.Check == only) is not { } found)
         {
             return true.ToProperty();
         }
 
         var message = $"{found.Check}: {found.Message}";
         property.FirstFailure ??= (found.Check, test.Workload.Size);
-        if (property.IsFailureExpected)
+        if (property.ExpectedCheck is not null)
         {
             return false.Label(message);
         }

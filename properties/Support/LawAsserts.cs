@@ -1,10 +1,6 @@
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Strategies;
 using Vigil.Tests.Support;
 using Xunit;
 using Xunit.Abstractions;
@@ -62,8 +58,4 @@ internal static class LawAsserts
         File.Move($"{path}.new", path, overwrite: true);
         return path;
     }
-
-    /// <summary>Runs a workload once, with the choices of <paramref name="chooser"/>.</summary>
-    public static ExecutionReport Once(Workload workload, IChooser chooser) =>
-        Execution.Run(workload, new ChoiceStream(chooser), default);
 }

@@ -16,7 +16,7 @@ internal static class CoyoteSearch
     private const uint Bound = 10;
 
     /// <summary>The number of decisions after which fair PCT turns random: about half of a sweep's execution.</summary>
-    private const uint UnfairDecisions = 500;
+    private const uint UnfairDecisions = 200;
 
     /// <summary>The engine for one of Coyote's strategies; null for any other.</summary>
     /// <param name="strategy">The strategy.</param>

@@ -28,8 +28,10 @@ internal sealed class PropertyRun : IMessageBus
     /// <summary>The deliberate bug that is switched on; empty for none.</summary>
     public required string Bug { get; init; }
 
-    /// <summary>True when the failure is what a test waits for, so that it is neither announced nor saved.</summary>
-    public required bool IsFailureExpected { get; init; }
+    /// <summary>
+    /// The check that a test expects to fail: no other counts, and the failure is not saved. Null in an ordinary run.
+    /// </summary>
+    public required string? ExpectedCheck { get; init; }
 
     /// <summary>The check and the size of the first case that failed; null while none has.</summary>
     public (string Check, int Size)? FirstFailure { get; set; }
@@ -47,22 +49,22 @@ internal sealed class PropertyRun : IMessageBus
     /// <param name="property">The method.</param>
     /// <param name="arguments">The arguments for the constructor of its class.</param>
     /// <param name="bug">The deliberate bug to switch on; empty for none.</param>
-    /// <param name="isFailureExpected">See <see cref="IsFailureExpected"/>.</param>
+    /// <param name="expectedCheck">See <see cref="ExpectedCheck"/>.</param>
     /// <returns>Its output, and its failure; null if it held.</returns>
     public static async Task<(string Output, string? Failure)> RunAsync(
-        MethodInfo property, object[] arguments, string bug, bool isFailureExpected)
+        MethodInfo property, object[] arguments, string bug, string? expectedCheck = null)
     {
         var type = property.ReflectedType ?? throw new ArgumentException("It is in no class.", nameof(property));
         if (bug.Length > 0 && MutantSwitch.Find() is not { Names.Count: > 0 }
             && AssemblyLoadContext.GetLoadContext(type.Assembly) == AssemblyLoadContext.Default)
         {
             return await Reloaded(typeof(PropertyRun), nameof(RunAsync))
-                .CreateDelegate<Func<MethodInfo, object[], string, bool, Task<(string, string?)>>>()
-                .Invoke(Reloaded(type, property.Name), arguments, bug, isFailureExpected);
+                .CreateDelegate<Func<MethodInfo, object[], string, string?, Task<(string, string?)>>>()
+                .Invoke(Reloaded(type, property.Name), arguments, bug, expectedCheck);
         }
 
         var name = $"{type.FullName}.{property.Name}";
-        using var run = new PropertyRun { Name = name, Bug = bug, IsFailureExpected = isFailureExpected };
+        using var run = new PropertyRun { Name = name, Bug = bug, ExpectedCheck = expectedCheck };
         Running.Value = run;
         using var switchedOn = new ActiveMutant(bug).SwitchOn();
         using var stop = new CancellationTokenSource();

@@ -37,7 +37,7 @@ public sealed class SeededPropertyDiscoverer(IMessageSink diagnostics) : IXunitT
             var (output, failure) = ("", (string?)null);
             var thrown = new ExceptionAggregator(aggregator);
             await thrown.RunAsync(() => timer.AggregateAsync(async () => (output, failure) = await PropertyRun.RunAsync(
-                Method.ToRuntimeMethod(), constructorArguments, Budget.Mutant, isFailureExpected: false)));
+                Method.ToRuntimeMethod(), constructorArguments, Budget.Mutant)));
             var exception = thrown.ToException() ?? (failure is null ? null : new XunitException(failure));
             var summary = new RunSummary { Total = 1, Failed = exception is null ? 0 : 1, Time = timer.Total };
             messageBus.QueueMessage(exception is null
