@@ -91,7 +91,9 @@ internal static class Termination
 
             // A progress bar hides the cursor.
             var cursor = Console.IsOutputRedirected || Console.IsErrorRedirected ? "" : "\e[?25h\n";
-            Task.Run(() => Console.Error.WriteLine($"{cursor}Stopped. {Kept}".TrimEnd())).Wait(MaxWait);
+            var printing = new Thread(() => Console.Error.WriteLine($"{cursor}Stopped. {Kept}".TrimEnd()));
+            printing.Start();
+            printing.Join(MaxWait);
         }
         finally
         {

@@ -32,8 +32,8 @@ internal static class AuditTable
                     + $"{found.Smallest.Size} steps: {found.Path}");
         }
 
-        return text.AppendLine(run.Found.Count == 0
-            ? "all laws held"
+        return text.AppendLine(run.Rounds == 0 ? "no round was finished"
+            : run.Found.Count == 0 ? "all laws held"
             : $"replay    {ThisProgram.Name} audit replay FILE --runs 10").ToString();
     }
 }

@@ -137,7 +137,7 @@ internal static class SweepCommand
         }
 
         part ??= new ShardResult(plan, shard, new SweepTotals());
-        var isStopped = SweepProcess.Run(part, folder, limits);
+        var (isStopped, unshrunk) = SweepProcess.Run(part, folder, limits);
         SweepTables.Print(part.Answer, plan, path);
         if (!part.IsDone)
         {
@@ -147,6 +147,7 @@ internal static class SweepCommand
                 + $"done. The same command continues it."));
         }
 
+        Console.Write(unshrunk is null ? "" : $"The next execution broke a law, and is saved unshrunk: {unshrunk}\n");
         return isStopped ? ExitCodes.Stopped : part.Answer.BrokenCount > 0 ? ExitCodes.Broken : ExitCodes.Held;
     }
 

@@ -22,8 +22,10 @@ internal static class SweepProcess
     private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(10);
 
     /// <summary>Runs the remaining executions of a shard.</summary>
-    /// <returns>True when a signal stopped it before it was finished.</returns>
-    public static bool Run(ShardResult part, SweepFolder folder, SweepLimits limits)
+    /// <returns>
+    /// Whether a signal stopped it before it was finished, and the file of the failure that it was shrinking, if any.
+    /// </returns>
+    public static (bool IsStopped, string? Unshrunk) Run(ShardResult part, SweepFolder folder, SweepLimits limits)
     {
         Termination.Defer(StopTime);
         var stop = Termination.Stop;
@@ -33,6 +35,7 @@ internal static class SweepProcess
         var (cpuBefore, cpuStart) = (part.Answer.Cpu, Environment.CpuUsage.TotalTime);
         var written = start;
         var pause = limits.Checkpoint;
+        string? unshrunk = null;
 
         // Write immediately, to claim the directory for this sweep and to show that the shard has started.
         Write();
@@ -42,7 +45,7 @@ internal static class SweepProcess
             return part;
         });
         Write();
-        return stop.IsCancellationRequested && !part.IsDone;
+        return (stop.IsCancellationRequested && !part.IsDone, unshrunk);
 
         bool GoOn(Action<long, long> onProgress)
         {
@@ -69,10 +72,11 @@ internal static class SweepProcess
         void Save(string name, Schedule schedule, ExecutionReport? found)
         {
             folder.Save(name, schedule);
+            unshrunk = found is null ? null : Path.GetFullPath(folder.PathOf(name));
             if (found is not null)
             {
                 var bySeed = part.Plan.CommandFor(ThisProgram.Anywhere, schedule.Seed);
-                Console.Error.Write(FailureText.WriteFound(found, folder.PathOf(name), bySeed));
+                Console.Error.Write(FailureText.WriteFound(found, unshrunk, bySeed));
             }
         }
     }

@@ -77,7 +77,8 @@ internal static class TestsText
     /// <summary>The last lines, after some of a number of tests have begun.</summary>
     public static string Summary(IReadOnlyList<TestVerdict> verdicts, int tests)
     {
-        var (red, passed) = (verdicts.Count(static one => one.IsRed), Count(Outcome.Passed));
+        var red = verdicts.Count(static one => one.IsRed || one.Unshrunk is not null);
+        var passed = Count(Outcome.Passed);
         var text = new StringBuilder().AppendLine(
             passed == tests ? $"All {tests:n0} tests passed."
             : red > 0 ? $"{red:n0} of {tests:n0} tests failed or have a data race."
