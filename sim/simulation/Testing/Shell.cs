@@ -15,7 +15,7 @@ internal static class Shell
         text is [not '=', ..] && text.All(static c => char.IsAsciiLetterOrDigit(c) || "/:.-_+=".Contains(c)) ? text
 
         // In single quotes, fish has escapes for a backslash and a quote, and PowerShell also ends at curly ones.
-        : !text.AsSpan().ContainsAny("'‘’\n") && !$"{text}\\".Contains(@"\\", StringComparison.Ordinal) ? $"'{text}'"
-        : !text.AsSpan().ContainsAny("\"“”$`\\!\n") ? $"\"{text}\""
+        : !text.Any("'‘’\n".Contains) && !$"{text}\\".Contains(@"\\", StringComparison.Ordinal) ? $"'{text}'"
+        : !text.Any("\"“”$`\\!\n".Contains) ? $"\"{text}\""
         : null;
 }
