@@ -108,8 +108,7 @@ internal static class ReplayCommand
             return ExitCodes.Unusable;
         }
 
-        // Coyote keeps the lower 32 bits of the first seed.
-        var earlier = unchecked(seed <= uint.MaxValue ? (uint)(seed - first) : seed - first);
+        var earlier = unchecked(seed - first);
         if (earlier >= int.MaxValue || parsed.GetValue(RunCommand.StepSeconds) < 0)
         {
             return SearchOptions.ReportError(
