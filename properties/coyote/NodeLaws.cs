@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Vigil.Properties.Coyote;
 
-/// <summary>Tier C: interleavings at the locks of a node's mailbox and waiters.</summary>
+/// <summary>Interleavings at the locks of a node's mailbox and waiters.</summary>
 public sealed class NodeLaws(ITestOutputHelper output)
 {
     [Fact]

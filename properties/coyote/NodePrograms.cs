@@ -3,7 +3,7 @@ using Vigil.Server.Node.Waiting;
 
 namespace Vigil.Properties.Coyote;
 
-/// <summary>The tier C programs for the state that a node's loop shares with its callers.</summary>
+/// <summary>The programs for the state that a node's loop shares with its callers.</summary>
 internal static class NodePrograms
 {
     /// <summary>Two callers add messages while the reader closes the mailbox and takes the rest.</summary>

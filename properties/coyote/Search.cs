@@ -13,7 +13,8 @@ internal static class Search
 {
     private const uint Seed = 42;
 
-    private static uint Iterations =>
+    /// <summary>The iterations for each program and strategy.</summary>
+    public static uint Iterations =>
         uint.TryParse(
             Environment.GetEnvironmentVariable("VIGIL_SIM_EXECUTIONS"), NumberStyles.None,
             CultureInfo.InvariantCulture, out var n)
@@ -43,34 +44,40 @@ internal static class Search
         var found = 0;
         using var engine = TestingEngine.Create(Configure(1000).WithRandomStrategy(), program);
         engine.RegisterEndIterationCallBack(iteration => found = (int)iteration + 1);
-        MutantSwitch.Active = 1 + Array.IndexOf(MutantSwitch.Names, mutant);
-        Assert.NotEqual(0, MutantSwitch.Active);
-        try
-        {
-            engine.Run();
-        }
-        finally
-        {
-            MutantSwitch.Active = 0;
-        }
-
+        With(mutant, engine.Run);
         Assert.True(engine.TestReport.NumOfFoundBugs > 0, $"{mutant} was not found in 1000 iterations.");
         var why = engine.TestReport.BugReports.First();
         Assert.Contains(expected, why, StringComparison.OrdinalIgnoreCase);
         output.WriteLine($"{mutant}: found after {found} iterations: {why}");
     }
 
+    /// <summary>Runs code with a deliberate bug switched on.</summary>
+    public static void With(string mutant, Action run)
+    {
+        MutantSwitch.Active = 1 + Array.IndexOf(MutantSwitch.Names, mutant);
+        Assert.NotEqual(0, MutantSwitch.Active);
+        try
+        {
+            run();
+        }
+        finally
+        {
+            MutantSwitch.Active = 0;
+        }
+    }
+
+    /// <summary>Coyote's settings, with which a task or a lock that it does not control is an error.</summary>
+    public static Configuration Configure(uint iterations, uint seed = Seed) => Configuration.Create()
+        .WithTestingIterations(iterations)
+        .WithRandomGeneratorSeed(seed)
+        .WithPartiallyControlledConcurrencyAllowed(false)
+        .WithTelemetryEnabled(false);
+
     private static (string Name, uint Iterations, Configuration Configuration)[] Strategies(uint iterations) =>
     [
         ("random", iterations, Configure(iterations).WithRandomStrategy()),
         ("prioritization", iterations, Configure(iterations).WithPrioritizationStrategy(false, 3)),
     ];
-
-    private static Configuration Configure(uint iterations) => Configuration.Create()
-        .WithTestingIterations(iterations)
-        .WithRandomGeneratorSeed(Seed)
-        .WithPartiallyControlledConcurrencyAllowed(false)
-        .WithTelemetryEnabled(false);
 
     private static string Explain(string law, string strategy, TestingEngine engine)
     {

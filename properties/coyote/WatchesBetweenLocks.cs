@@ -1,0 +1,94 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Microsoft.Coyote.Runtime;
+using Microsoft.Coyote.SystematicTesting;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Tests.Support;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Vigil.Properties.Coyote;
+
+/// <summary>
+/// FsCheck generates tasks that write, compact, watch, drop their stream and resume. Coyote switches between them at
+/// every lock of the rewritten store, and the oracle of the simulation judges what they saw.
+/// </summary>
+public sealed class WatchesBetweenLocks(ITestOutputHelper output) : IDisposable
+{
+    private const int Cases = 200;
+
+    /// <summary>The least number of cases in which a watch must resume, and in which one must be compacted.</summary>
+    private const int Required = Cases / 8;
+
+    private readonly List<Finding> _findings = [];
+
+    [SeededProperty(MaxTest = Cases)]
+    public Property Every_interleaving_keeps_the_laws() => Prop.ForAll(StoreCase.Arbitrary, test =>
+    {
+        var found = Explore(test);
+        _findings.Add(found);
+        return (found.Failure is null).Label(found.Failure ?? "")
+            .Classify(found.HasResumed, "a watch resumed between two events")
+            .Classify(found.WasCompacted, "a watch was compacted");
+    });
+
+    [Theory]
+    [InlineData("RegisterOutsideLock", "below its start revision", 2)]
+    [InlineData("CheckThenWait", "Deadlock", 2)]
+    [InlineData("DropWhenBlocked", "Deadlock|Reliable", 3)]
+    [InlineData("PassLaggingWatcher", "Reliable|Resumable", 5)]
+    public void A_deliberate_bug_is_caught_and_shrunk(string bug, string expected, int sizeMax)
+    {
+        var config = Config.QuickThrowOnFailure.WithMaxTest(Cases).WithReplay(1, 3);
+        Search.With(bug, () => output.WriteLine(
+            Assert.Throws<Exception>(() => Check.One(config, Every_interleaving_keeps_the_laws())).Message));
+
+        var shrunk = _findings.Last(found => found.Failure is not null);
+        Assert.Matches(expected, shrunk.Failure);
+        Assert.InRange(shrunk.Case.Size, 1, sizeMax);
+    }
+
+    /// <summary>Fails a property that held, if too few of its cases got to what it is about.</summary>
+    public void Dispose()
+    {
+        if (_findings.TrueForAll(found => found.Failure is null))
+        {
+            var resumed = _findings.Count(found => found.HasResumed);
+            var compacted = _findings.Count(found => found.WasCompacted);
+            Assert.True(
+                Math.Min(resumed, compacted) * Cases >= Required * _findings.Count,
+                $"A watch resumed in {resumed} and was compacted in {compacted} of {_findings.Count} cases: too few.");
+        }
+    }
+
+    private static Finding Explore(StoreCase test)
+    {
+        var histories = new List<ExecutionHistory>();
+        var configuration = Search.Configure(test.Schedules, test.Seed);
+        using var engine = TestingEngine.Create(
+            test.IsPct ? configuration.WithPrioritizationStrategy(false, 3) : configuration.WithRandomStrategy(),
+            async (ICoyoteRuntime runtime) =>
+            {
+                var history = await new RecordedStore().RunAsync(test);
+                var verdict = new HistoryOracle().Judge(history);
+                runtime.Assert(!verdict.IsUndecided, "The oracle could not decide.");
+                runtime.Assert(verdict.Holds, "{0}", string.Join('\n', verdict.Violations));
+                histories.Add(history);
+            });
+        engine.Run();
+        var watches = histories.SelectMany(history => history.Watches).ToList();
+        return new Finding(
+            test,
+            engine.TestReport.BugReports.FirstOrDefault()
+                ?? (histories.Count < test.Schedules ? "An interleaving did not end." : null),
+            watches.Exists(watch => watch.Items
+                .SkipWhile(item => item is not WatchEvents)
+                .SkipWhile(item => item is not WatchReconnected)
+                .Any(item => item is WatchEvents)),
+            watches.Exists(watch => watch.Items[^1] is WatchCompacted));
+    }
+
+    /// <summary>What the interleavings of a case showed; <paramref name="Failure"/> is null if all passed.</summary>
+    private sealed record Finding(StoreCase Case, string? Failure, bool HasResumed, bool WasCompacted);
+}
