@@ -1,5 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using FsCheck;
+using FsCheck.Fluent;
 using Vigil.Core;
 using Vigil.Tests.Support;
 using Xunit;
@@ -12,19 +14,26 @@ namespace Vigil.Properties.Store;
 /// </summary>
 public sealed class CommandLaws
 {
+    private static readonly Arbitrary<Case<StoreCommand>> Command = Cases(RandomCommands.Command);
+
+    private static readonly Arbitrary<Case<StoreCommand[]>> Sequences = Cases(RandomCommands.Command.ArrayOf(150));
+
+    private static readonly Arbitrary<Case<Restart>> Restarts = Cases(RandomCommands.Command.UpTo(255)
+        .Zip(RandomCommands.Command.ArrayOf(100), (before, after) => new Restart(before, after)));
+
     [SeededProperty(MaxTest = 500)]
-    public void Commands_survive_a_round_trip(ulong seed)
+    public Property Commands_survive_a_round_trip() => Prop.ForAll(Command, test =>
     {
-        var command = new RandomCommands(seed).Next();
+        var command = test.Value;
         var bytes = CommandFormat.Write(command);
         Assert.Equal(Describe(command), Describe(CommandFormat.Read(bytes)));
         Assert.Equal(bytes, CommandFormat.Write(CommandFormat.Read(bytes)));
-    }
+    });
 
     [SeededProperty(MaxTest = 200)]
-    public void Truncated_or_extended_commands_are_refused_with_the_offset(ulong seed)
+    public Property Truncated_or_extended_commands_are_refused_with_the_offset() => Prop.ForAll(Command, test =>
     {
-        var bytes = CommandFormat.Write(new RandomCommands(seed).Next());
+        var bytes = CommandFormat.Write(test.Value);
         for (var length = 0; length < bytes.Length; length++)
         {
             var cut = bytes[..length];
@@ -33,12 +42,15 @@ public sealed class CommandLaws
 
         var failure = Assert.Throws<InvalidDataException>(() => CommandFormat.Read([.. bytes, 0]));
         Assert.Contains($"at byte {bytes.Length} of {bytes.Length + 1}", failure.Message, StringComparison.Ordinal);
-    }
+    });
 
     [SeededProperty(MaxTest = 500)]
-    public void Corrupted_bytes_give_a_command_or_an_InvalidDataException(ulong seed, byte[] noise)
+    public Property Corrupted_bytes_give_a_command_or_an_InvalidDataException() =>
+        Prop.ForAll(Command, ArbMap.Default.ArbFor<byte[]>(), (test, noise) => ReadCorrupted(test.Value, noise));
+
+    private static void ReadCorrupted(StoreCommand command, byte[] noise)
     {
-        var bytes = CommandFormat.Write(new RandomCommands(seed).Next());
+        var bytes = CommandFormat.Write(command);
         for (var i = 0; i < noise.Length; i++)
         {
             bytes[(noise[i] + (31 * i)) % bytes.Length] ^= (byte)(1 << (noise[i] % 8));
@@ -73,13 +85,11 @@ public sealed class CommandLaws
     }
 
     [SeededProperty(MaxTest = 60)]
-    public void Stores_that_apply_the_same_commands_agree(ulong seed)
+    public Property Stores_that_apply_the_same_commands_agree() => Prop.ForAll(Sequences, test =>
     {
         var (first, second) = (new WatchableStore(), new WatchableStore());
-        var commands = new RandomCommands(seed);
-        for (var i = 0; i < 150; i++)
+        foreach (var command in test.Value)
         {
-            var command = commands.Next();
             var results = (first.Apply(command), second.Apply(CommandFormat.Read(CommandFormat.Write(command))));
             Assert.Equal(results.Item1.Error, results.Item2.Error);
             Assert.Equal(Describe(results.Item1.Value), Describe(results.Item2.Value));
@@ -87,26 +97,24 @@ public sealed class CommandLaws
 
         Assert.Equal(first.Hash().Value, second.Hash().Value);
         Assert.Equal(Describe(first.ListLeases()), Describe(second.ListLeases()));
-    }
+    });
 
     /// <summary>A restored store behaves like the one that the snapshot was taken of, as restarts require.</summary>
     [SeededProperty(MaxTest = 80)]
-    public void A_store_restored_from_a_snapshot_behaves_like_the_original(ulong seed, byte at)
+    public Property A_store_restored_from_a_snapshot_behaves_like_the_original() => Prop.ForAll(Restarts, test =>
     {
-        var commands = new RandomCommands(seed);
         var store = new WatchableStore();
-        for (var i = 0; i < at; i++)
+        foreach (var command in test.Value.Before)
         {
-            store.Apply(commands.Next());
+            store.Apply(command);
         }
 
         byte[] bytes = [.. SnapshotFormat.Write(store.ReadSnapshot().Value).SelectMany(chunk => chunk.ToArray())];
         var copy = new WatchableStore(SnapshotFormat.Read(bytes));
-        for (var i = 0; i < 100; i++)
+        foreach (var command in test.Value.After)
         {
-            Assert.Equal(Describe(store.ReadSnapshot().Value), Describe(copy.ReadSnapshot().Value));
+            AssertEqual(store.ReadSnapshot().Value, copy.ReadSnapshot().Value);
             Assert.Equal(store.Hash().Value, copy.Hash().Value);
-            var command = commands.Next();
             var (first, second) = (store.Apply(command), copy.Apply(command));
             Assert.Equal(first.Error, second.Error);
             Assert.Equal(Describe(first.Value), Describe(second.Value));
@@ -117,6 +125,21 @@ public sealed class CommandLaws
         {
             Assert.Equal(Describe(store.FindLease(lease.Id)), Describe(copy.FindLease(lease.Id)));
         }
+    });
+
+    private static Arbitrary<Case<T>> Cases<T>(Gen<T> values) => values.Select(value => new Case<T>(value)).Shrinking();
+
+    /// <summary>Compares the events by their fields, which is much faster than as JSON.</summary>
+    private static void AssertEqual(StoreSnapshot expected, StoreSnapshot actual)
+    {
+        Assert.Equal(Describe(expected.Metadata), Describe(actual.Metadata));
+        Assert.Equal(expected.Events, actual.Events, (one, other) =>
+            one.Revision == other.Revision
+            && Fields(one.Kv) == Fields(other.Kv)
+            && Fields(one.PrevKv) == Fields(other.PrevKv));
+
+        static (Bytes, Bytes, long, long, long, long)? Fields(KeyValue? kv) =>
+            kv is null ? null : (kv.Key, kv.Value, kv.CreateRevision, kv.ModRevision, kv.Version, kv.Lease);
     }
 
     /// <summary>The events of a watch on all keys, from the first available revision.</summary>
@@ -143,6 +166,15 @@ public sealed class CommandLaws
     {
         Converters = { new Polymorphic<Op>(), new Polymorphic<OpResult>(), new BytesAsText() },
     };
+
+    /// <summary>Prints the operations inside transactions too.</summary>
+    private sealed record Case<T>(T Value)
+    {
+        public override string ToString() => Records.Describe(Value);
+    }
+
+    /// <summary>The commands before and after a snapshot.</summary>
+    private sealed record Restart(StoreCommand[] Before, StoreCommand[] After);
 
     private sealed class Polymorphic<T> : JsonConverter<T>
         where T : class

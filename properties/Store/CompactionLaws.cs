@@ -22,18 +22,16 @@ public sealed class CompactionLaws
     private static readonly long VersionBytes = SizeOfOneVersion();
 
     [SeededProperty(MaxTest = 100)]
-    public Property A_compacted_store_holds_only_what_can_be_read_or_delivered(int seed)
+    public Property A_compacted_store_holds_only_what_can_be_read_or_delivered() =>
+        Prop.ForAll(RandomRequests.Sequence(400).Shrinking(), HoldsOnlyWhatIsLeft);
+
+    private static Property HoldsOnlyWhatIsLeft(RequestSequence requests)
     {
         var store = new WatchableStore();
-        var state = M.State.Initial;
         var changes = new List<M.Change>();
-        var requests = new RandomRequests(unchecked((uint)seed));
-        for (var i = 0; i < 400; i++)
+        foreach (var (request, step) in requests.OnModel())
         {
-            var request = requests.Next(state.Revision);
             CoreModelBridge.Send(store, request);
-            var step = state.Step(request);
-            state = step.Next;
             changes.AddRange(step.Changes);
             if (request is not M.CompactRequest || step.Response is M.RefusedResponse)
             {
@@ -41,7 +39,7 @@ public sealed class CompactionLaws
             }
 
             // Before the memory is freed, too: a snapshot can be saved at any time.
-            var left = Left(changes, state.CompactRevision);
+            var left = Left(changes, step.Next.CompactRevision);
             var early = SnapshotOf(store);
             while (store.Scrub(revisionsMax: 3))
             {
@@ -54,7 +52,7 @@ public sealed class CompactionLaws
             if (counted != expected || early != Describe(left) || late != early)
             {
                 return false.Label(
-                    $"after request {i} of seed {seed}, compacted at {state.CompactRevision}:\n"
+                    $"after {request}:\n"
                     + $"counted {counted} bytes instead of {expected}\n"
                     + $"expected         {Describe(left)}\nbefore the scrub {early}\nafter the scrub  {late}");
             }

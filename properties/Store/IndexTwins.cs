@@ -1,129 +1,157 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Core;
-using Vigil.Sim.Engine.Choices;
 using Vigil.Tests.Support;
+using static Vigil.Properties.Store.Draws;
 
 namespace Vigil.Properties.Store;
 
 /// <summary>The store's own data structures, compared with simple standard ones.</summary>
 public sealed class IndexTwins
 {
+    private static readonly Bytes[] Keys = [.. Enumerable.Range(0, 3000).Select(Bytes (number) => $"{number:d4}")];
+
+    /// <summary>Removals prevail towards the end, so that nodes become empty and are removed.</summary>
+    private static readonly Gen<Enumeration> Enumerations =
+        from growing in Changes(Key(3000), addPercent: 75).ArrayOf(2500)
+        from dwindling in Changes(Key(3000), addPercent: 15).ArrayOf(1500)
+        from start in Key(3000)
+        select new Enumeration([.. growing, .. dwindling], start);
+
+    private static readonly Gen<Round[]> Rounds =
+        from growing in RoundOf(putPercent: 70).ArrayOf(200)
+        from dwindling in RoundOf(putPercent: 20).ArrayOf(100)
+        select (Round[])[.. growing, .. dwindling];
+
+    private static readonly Gen<KeyRange> Interval = Gen.Choose(0, 39).Zip(
+        Gen.Choose(0, 41),
+        (from, end) => end == 41 ? KeyRange.From(Keys[from]) : new KeyRange(Keys[from], Keys[from + 1 + (end % 7)]));
+
     [SeededProperty(MaxTest = 40)]
-    public Property A_key_tree_enumerates_like_a_sorted_set(int seed)
+    public Property A_key_tree_enumerates_like_a_sorted_set() => Prop.ForAll(Enumerations.Shrinking(), test =>
     {
-        var walk = new RandomWalk(unchecked((uint)seed));
         var tree = new KeyTree(order: 4);
         var twin = new SortedSet<Bytes>();
-        for (var i = 0; i < 4000; i++)
+        foreach (var (key, isAdded) in test.Changes)
         {
-            // Removals prevail towards the end, so that nodes become empty and are removed.
-            var key = KeyOf(walk.Choose(ChoiceKind.Workload, "key", 3000));
-            var isGrowing = walk.Choose(ChoiceKind.Workload, "grow", 100) < (i < 2500 ? 75 : 15);
-            if (isGrowing && twin.Add(key))
+            if (isAdded && twin.Add(key))
             {
                 tree.Add(new KeyIndex(key));
             }
-            else if (!isGrowing && twin.Remove(key))
+            else if (!isAdded && twin.Remove(key))
             {
                 tree.Remove(key);
             }
         }
 
-        var from = KeyOf(walk.Choose(ChoiceKind.Workload, "from", 3000));
         var walked = new List<Bytes>();
-        var cursor = tree.Seek(from);
+        var cursor = tree.Seek(test.From);
         while (cursor.TryNext(out var index))
         {
             walked.Add(index.Key);
         }
 
-        return (walked.SequenceEqual(twin.Where(key => key >= from)) && tree.Count == twin.Count).Label($"from {from}");
-    }
+        return walked.SequenceEqual(twin.Where(key => key >= test.From)) && tree.Count == twin.Count;
+    });
 
     [SeededProperty(MaxTest = 40)]
-    public Property The_keys_of_a_range_are_counted_like_in_a_sorted_set(int seed)
+    public Property The_keys_of_a_range_are_counted_like_in_a_sorted_set() => Prop.ForAll(Rounds.Shrinking(), rounds =>
     {
-        var walk = new RandomWalk(unchecked((uint)seed));
         var keys = new KeyTree(order: 4);
         var values = new ValueSegments(StoreScale.Default);
         var twin = new SortedSet<Bytes>();
-        for (var revision = 2; revision < 3000; revision++)
+        var revision = 1;
+        foreach (var (writes, range) in rounds)
         {
-            var key = KeyOf(walk.Choose(ChoiceKind.Workload, "key", 1000));
-            var isPut = walk.Choose(ChoiceKind.Workload, "put", 100) < (revision < 2000 ? 70 : 20);
-            var index = keys.Find(key) ?? new KeyIndex(key);
-            if (isPut)
+            foreach (var (key, isPut, isCompacted) in writes)
             {
-                twin.Add(key);
-                keys.Append(index, values.Append(new KeyValue(key, default, revision, revision, 1, 0), sub: 0));
-            }
-            else if (twin.Remove(key))
-            {
-                keys.Append(index, values.Append(KeyValue.Tombstone(key, revision), sub: 0));
-                if (walk.Choose(ChoiceKind.Workload, "compact", 2) == 0)
+                revision++;
+                var index = keys.Find(key) ?? new KeyIndex(key);
+                if (isPut)
                 {
-                    keys.Remove(key);
+                    twin.Add(key);
+                    keys.Append(index, values.Append(new KeyValue(key, default, revision, revision, 1, 0), sub: 0));
+                }
+                else if (twin.Remove(key))
+                {
+                    keys.Append(index, values.Append(KeyValue.Tombstone(key, revision), sub: 0));
+                    if (isCompacted)
+                    {
+                        keys.Remove(key);
+                    }
                 }
             }
 
-            if (revision % 10 == 0)
+            var open = KeyRange.From(range.Key);
+            if (keys.CountLive(range) != twin.Count(range.Contains)
+                || keys.CountLive(open) != twin.Count(open.Contains))
             {
-                var first = walk.Choose(ChoiceKind.Workload, "from", 1000);
-                var range = new KeyRange(KeyOf(first), KeyOf(first + 1 + walk.Choose(ChoiceKind.Workload, "end", 500)));
-                var open = KeyRange.From(range.Key);
-                if (keys.CountLive(range) != twin.Count(range.Contains)
-                    || keys.CountLive(open) != twin.Count(open.Contains))
-                {
-                    return false.Label($"{range} after {revision}");
-                }
+                return false.Label($"{range} after {revision}");
             }
         }
 
         return true.ToProperty();
-    }
+    });
 
     [SeededProperty(MaxTest = 200)]
-    public Property An_interval_tree_finds_the_same_ranges_as_a_linear_search(int seed)
+    public Property An_interval_tree_finds_the_same_ranges_as_a_linear_search() =>
+        Prop.ForAll(Changes(Interval, addPercent: 67).ArrayOf(300).Shrinking(), changes =>
+        {
+            var tree = new IntervalTree<Holder>(static () => new Holder());
+            var twin = new SortedDictionary<string, KeyRange>(StringComparer.Ordinal);
+            foreach (var (range, isAdded) in changes)
+            {
+                if (isAdded)
+                {
+                    tree.FindOrAdd(range).Range = range;
+                    twin[range.ToString()] = range;
+                }
+                else if (twin.Remove(range.ToString()))
+                {
+                    tree.Remove(range);
+                }
+            }
+
+            foreach (var key in Keys[..40])
+            {
+                var found = new List<Holder>();
+                tree.Stab(key, found);
+                var expected = twin.Where(range => range.Value.Contains(key)).Select(range => range.Key);
+                if (!found.Select(holder => $"{holder.Range}").Order(StringComparer.Ordinal).SequenceEqual(expected))
+                {
+                    return false.Label($"key {key}");
+                }
+            }
+
+            return (tree.Count == twin.Count).ToProperty();
+        });
+
+    private static Gen<Bytes> Key(int keys) => Gen.Choose(0, keys - 1).Select(number => Keys[number]);
+
+    private static Gen<Change<T>> Changes<T>(Gen<T> item, int addPercent) =>
+        item.Zip(Chance(addPercent), (changed, isAdded) => new Change<T>(changed, isAdded));
+
+    private static Gen<Round> RoundOf(int putPercent) =>
+        Changes(Key(1000), putPercent)
+            .Zip(Chance(50), (change, isCompacted) => new Write(change.Item, change.IsAdded, isCompacted))
+            .ArrayOf(10)
+            .Zip(
+                Gen.Choose(0, 999).Zip(Gen.Choose(1, 500), (from, keys) => new KeyRange(Keys[from], Keys[from + keys])),
+                (writes, range) => new Round(writes, range));
+
+    private sealed record Change<T>(T Item, bool IsAdded);
+
+    private sealed record Write(Bytes Key, bool IsPut, bool IsCompacted);
+
+    private sealed record Enumeration(Change<Bytes>[] Changes, Bytes From)
     {
-        var walk = new RandomWalk(unchecked((uint)seed));
-        var tree = new IntervalTree<Holder>(static () => new Holder());
-        var twin = new SortedDictionary<string, KeyRange>(StringComparer.Ordinal);
-        for (var i = 0; i < 300; i++)
-        {
-            var range = RangeOf(walk);
-            if (walk.Choose(ChoiceKind.Workload, "add", 3) > 0)
-            {
-                tree.FindOrAdd(range).Range = range;
-                twin[range.ToString()] = range;
-            }
-            else if (twin.Remove(range.ToString()))
-            {
-                tree.Remove(range);
-            }
-        }
-
-        for (var key = 0; key < 40; key++)
-        {
-            var found = new List<Holder>();
-            tree.Stab(KeyOf(key), found);
-            var expected = twin.Values.Where(range => range.Contains(KeyOf(key))).Select(range => range.ToString());
-            if (!found.Select(holder => holder.Range.ToString()).Order(StringComparer.Ordinal).SequenceEqual(expected))
-            {
-                return false.Label($"key {key}");
-            }
-        }
-
-        return (tree.Count == twin.Count).ToProperty();
+        public override string ToString() => Records.Describe(this);
     }
 
-    private static Bytes KeyOf(int number) => $"{number:d4}";
-
-    private static KeyRange RangeOf(RandomWalk walk)
+    /// <summary>Some writes, and the range whose keys are counted after them.</summary>
+    private sealed record Round(Write[] Writes, KeyRange Counted)
     {
-        var from = walk.Choose(ChoiceKind.Workload, "from", 40);
-        var end = walk.Choose(ChoiceKind.Workload, "end", 42);
-        return end == 41 ? KeyRange.From(KeyOf(from)) : new KeyRange(KeyOf(from), KeyOf(from + 1 + (end % 7)));
+        public override string ToString() => Records.Describe(this);
     }
 
     private sealed class Holder

@@ -9,38 +9,40 @@ namespace Vigil.Properties.Store;
 /// <summary>The store gives the same answers as the reference model, field by field.</summary>
 public sealed class ModelAgainstStore
 {
-    /// <summary>100 sequences of 400 requests: short enough to read when one fails.</summary>
+    /// <summary>100 sequences of 400 requests.</summary>
     [SeededProperty(MaxTest = 100)]
-    public Property The_store_agrees_with_the_model(int seed) => Compare(seed, commands: 400);
+    public Property The_store_agrees_with_the_model() => Prop.ForAll(Cases(requests: 400), Compare);
 
     /// <summary>
     /// Two sequences of 12,000 requests reach what only a long history has: many versions and many compactions.
     /// </summary>
     [SeededProperty(MaxTest = 2)]
-    public Property The_store_agrees_with_the_model_over_a_long_history(int seed) => Compare(seed, commands: 12_000);
+    public Property The_store_agrees_with_the_model_over_a_long_history() =>
+        Prop.ForAll(Cases(requests: 12_000), Compare);
 
-    private static Property Compare(int seed, int commands)
+    private static Arbitrary<Case> Cases(int requests) => RandomRequests.Sequence(requests)
+        .Zip(Gen.Choose(1, 5), (sequence, scrubbed) => new Case(sequence, scrubbed))
+        .Shrinking();
+
+    private static Property Compare(Case test)
     {
-        var store = new WatchableStore(new StoreOptions { ScrubRevisionsMax = 1 + (Math.Abs(seed % 5)) });
-        var state = M.State.Initial;
-        var requests = new RandomRequests(unchecked((uint)seed));
-        for (var i = 0; i < commands; i++)
+        var store = new WatchableStore(new StoreOptions { ScrubRevisionsMax = test.ScrubRevisionsMax });
+        var revision = M.State.Initial.Revision;
+        foreach (var (request, step) in test.Requests.OnModel())
         {
-            var request = requests.Next(state.Revision);
-            var step = state.Step(request);
             var expected = CoreModelBridge.Text(step.Response);
             var actual = CoreModelBridge.Send(store, request);
             if (expected != actual)
             {
-                return false.Label($"request {i} of seed {seed}: {request}\nmodel: {expected}\nstore: {actual}");
+                return false.Label($"{request}\nmodel: {expected}\nstore: {actual}");
             }
 
-            state = step.Next;
+            revision = step.Next.Revision;
         }
 
         var snapshot = store.ReadSnapshot().Value;
         var copy = new WatchableStore(SnapshotFormat.Read(BytesOf(snapshot)));
-        return (store.CurrentRevision == state.Revision).Label("the revisions part")
+        return (store.CurrentRevision == revision).Label("the revisions part")
             .And((copy.Hash().Value == store.Hash().Value).Label("a snapshot does not restore what was there"))
             .And((copy.ListLeases().Count == store.ListLeases().Count).Label("a snapshot loses leases"));
     }
@@ -57,4 +59,6 @@ public sealed class ModelAgainstStore
             ? bytes.ToArray()
             : throw new InvalidOperationException("The size that was announced is not the size.");
     }
+
+    private sealed record Case(RequestSequence Requests, int ScrubRevisionsMax);
 }

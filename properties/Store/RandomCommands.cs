@@ -1,92 +1,72 @@
+using FsCheck;
+using FsCheck.Fluent;
 using Vigil.Core;
-using Vigil.Sim.Engine.Choices;
+using static Vigil.Properties.Store.Draws;
 
 namespace Vigil.Properties.Store;
 
-/// <summary>Generates random commands of every kind.</summary>
-internal sealed class RandomCommands(ulong seed)
+/// <summary>Generates commands of every kind.</summary>
+internal static class RandomCommands
 {
-    private readonly RandomWalk _walk = new(seed);
+    private static readonly Gen<bool> Flag = Chance(25);
 
-    public StoreCommand Next() => Below(8) switch
+    private static readonly Gen<long> Number =
+        Gen.Frequency((4, Gen.Elements(0, -1, long.MaxValue, long.MinValue)), (2, Between(0, 4999)));
+
+    private static readonly Gen<Bytes> Key = Gen.Choose(0, 5).Select(Bytes (number) => $"k{number}");
+
+    private static readonly Gen<Bytes> Text = Gen.Frequency(
+        (1, Gen.Constant(Bytes.Empty)),
+        (1, Gen.Choose(1, 300).Select(length => Bytes.Wrap(new byte[length]))),
+        (3, Gen.Choose(0, 999).Select(Bytes (number) => $"v{number}")));
+
+    private static readonly Gen<KeyRange> Keys = Gen.OneOf(
+        Gen.Constant(KeyRange.All),
+        Gen.Constant(KeyRange.Prefix("k")),
+        Key.Zip(Key, (from, end) => new KeyRange(from, end)),
+        Key.Select(key => KeyRange.Exact(key)));
+
+    private static readonly Gen<Op> Put = Key.Zip(Text, (key, value) => new PutOp(key, value))
+        .Zip(Between(1, 4).Sometimes(33), (put, lease) => put with { Lease = lease })
+        .Zip(Flag, (put, prevKv) => put with { PrevKv = prevKv })
+        .Zip(Flag, (put, ignoreValue) => put with { IgnoreValue = ignoreValue })
+        .Zip(Flag, Op (put, ignoreLease) => put with { IgnoreLease = ignoreLease });
+
+    private static readonly Gen<Op> Delete =
+        Keys.Zip(Flag, Op (keys, prevKv) => new DeleteRangeOp(keys) { PrevKv = prevKv });
+
+    private static readonly Gen<Op> Get = Keys.Select(keys => new RangeOp(keys))
+        .Zip(Flag, (get, keysOnly) => get with { KeysOnly = keysOnly })
+        .Zip(Flag, (get, countOnly) => get with { CountOnly = countOnly })
+        .Zip(Between(0, 39).Sometimes(25), (get, revision) => get with { Revision = revision })
+        .Zip(Between(0, 2), (get, limit) => get with { Limit = limit })
+        .Zip(Any<SortOrder>(), (get, order) => get with { SortOrder = order })
+        .Zip(Any<SortTarget>(), (get, target) => get with { SortTarget = target })
+        .Zip(Number, (get, least) => get with { MinModRevision = least })
+        .Zip(Number, (get, most) => get with { MaxModRevision = most })
+        .Zip(Number, (get, least) => get with { MinCreateRevision = least })
+        .Zip(Number, Op (get, most) => get with { MaxCreateRevision = most });
+
+    private static readonly Gen<Compare> Compare =
+        from keys in Keys
+        from target in Any<CompareTarget>()
+        from result in Any<CompareResult>()
+        from number in Number
+        from value in Text
+        select new Compare(keys, target, result) { Number = number, Value = value };
+
+    /// <summary>Any command.</summary>
+    public static Gen<StoreCommand> Command { get; } = Gen.Frequency(
+        (1, Between(0, 39).Select(StoreCommand (revision) => new CompactCommand(revision))),
+        (1, Between(1, 4).Zip(Number, StoreCommand (lease, seconds) => new GrantLeaseCommand(lease, seconds))),
+        (1, Between(0, 4).Select(StoreCommand (lease) => new RevokeLeaseCommand(lease))),
+        (5, Gen.Frequency((1, Txn(depth: 3)), (1, Delete), (3, Put))
+            .Select(StoreCommand (op) => new WriteCommand(op))));
+
+    private static Gen<Op> Txn(int depth)
     {
-        0 => new CompactCommand(Below(40)),
-        1 => new GrantLeaseCommand(1 + Below(4), Number()),
-        2 => new RevokeLeaseCommand(Below(5)),
-        3 => new WriteCommand(Txn(depth: 0)),
-        4 => new WriteCommand(Delete()),
-        _ => new WriteCommand(Put()),
-    };
-
-    private int Below(int bound) => _walk.Choose(ChoiceKind.Workload, "draw", bound);
-
-    private bool Flag() => Below(4) == 0;
-
-    private long Number() => Below(6) switch
-    {
-        0 => 0,
-        1 => -1,
-        2 => long.MaxValue,
-        3 => long.MinValue,
-        _ => Below(5000),
-    };
-
-    private Bytes Key() => $"k{Below(6)}";
-
-    private Bytes Text() => Below(5) switch
-    {
-        0 => Bytes.Empty,
-        1 => Bytes.Wrap(new byte[1 + Below(300)]),
-        _ => $"v{Below(1000)}",
-    };
-
-    private KeyRange Range() => Below(4) switch
-    {
-        0 => KeyRange.All,
-        1 => KeyRange.Prefix("k"),
-        2 => new KeyRange(Key(), Key()),
-        _ => KeyRange.Exact(Key()),
-    };
-
-    private PutOp Put() => new(Key(), Text())
-    {
-        Lease = Below(3) == 0 ? 1 + Below(4) : 0,
-        PrevKv = Flag(),
-        IgnoreValue = Flag(),
-        IgnoreLease = Flag(),
-    };
-
-    private DeleteRangeOp Delete() => new(Range()) { PrevKv = Flag() };
-
-    private RangeOp Get() => new(Range())
-    {
-        KeysOnly = Flag(),
-        CountOnly = Flag(),
-        Revision = Flag() ? Below(40) : 0,
-        Limit = Below(3),
-        SortOrder = (SortOrder)Below(3),
-        SortTarget = (SortTarget)Below(5),
-        MinModRevision = Number(),
-        MaxModRevision = Number(),
-        MinCreateRevision = Number(),
-        MaxCreateRevision = Number(),
-    };
-
-    private TxnOp Txn(int depth) => new(
-        [.. Enumerable.Range(0, Below(3))
-            .Select(_ => new Compare(Range(), (CompareTarget)Below(5), (CompareResult)Below(4))
-        {
-            Number = Number(),
-            Value = Text(),
-        })],
-        Ops(depth),
-        Ops(depth));
-
-    private List<Op> Ops(int depth) => [.. Enumerable.Range(0, Below(4)).Select(_ => Below(depth < 3 ? 4 : 3) switch
-    {
-        0 => (Op)Put(),
-        1 => Delete(),
-        2 => Get(),
-        _ => Txn(depth + 1),
-    })];
+        var branch = (depth > 0 ? Gen.OneOf(Put, Delete, Get, Txn(depth - 1)) : Gen.OneOf(Put, Delete, Get)).UpTo(3);
+        return Compare.UpTo(2).Zip(
+            branch.Two(), Op (compares, branches) => new TxnOp(compares, branches.Item1, branches.Item2));
+    }
 }

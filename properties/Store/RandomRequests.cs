@@ -1,105 +1,96 @@
+using FsCheck;
+using FsCheck.Fluent;
 using Vigil.Model;
-using Vigil.Sim.Engine.Choices;
+using static Vigil.Properties.Store.Draws;
 
 namespace Vigil.Properties.Store;
 
-/// <summary>Generates random requests with every option, over few keys, so that they interact.</summary>
-internal sealed class RandomRequests(ulong seed)
+/// <summary>Generates requests with every option, over few keys, so that they interact.</summary>
+/// <remarks>Their revisions lie around <see cref="RequestSequence.Newest"/>.</remarks>
+internal static class RandomRequests
 {
-    private readonly RandomWalk _walk = new(seed);
-    private int _values;
+    private const int Newest = RequestSequence.Newest;
 
-    public Request Next(long newest) => Below(24) switch
-    {
-        20 => new LeaseGrantRequest(Lease(), Chance(10) ? 9_000_000_001 : Below(4)),
-        21 => new LeaseGrantRequest(Lease(), 60),
-        22 => new LeaseRevokeRequest(Lease()),
-        23 => new LeaseKeepAliveRequest(Lease()),
-        < 8 => Put(),
-        < 10 => Delete(),
-        < 14 => Range(newest),
-        < 19 => Txn(newest, depth: 2),
-        _ => new CompactRequest(newest - 6 + Below(9)),
-    };
+    private static readonly Gen<long> Lease = Between(1, 4);
 
-    private int Below(int bound) => bound <= 1 ? 0 : _walk.Choose(ChoiceKind.Workload, "test", bound);
+    private static readonly Gen<long> Revision = Between(Newest - 6, Newest + 2);
 
-    private long Lease() => 1 + Below(4);
+    private static readonly Gen<Blob> Key = Either(
+        2,
+        Gen.Constant(Blob.Empty),
+        Gen.Choose('a', 'e').Zip(
+            Chance(30), (letter, isLong) => Blob.Wrap(isLong ? [(byte)letter, 0xff] : [(byte)letter])));
 
-    private bool Chance(int percent) => Below(100) < percent;
+    /// <summary>Mostly values that occur once, and some that comparisons and sorting find equal.</summary>
+    private static readonly Gen<Blob> Value =
+        Either(30, Gen.Choose(0, 2), Gen.Choose(3, 999_999)).Select(number => Blob.Utf8($"v{number}"));
 
-    private Blob Key() =>
-        Chance(2) ? Blob.Empty : Blob.Wrap([(byte)('a' + Below(5)), .. Chance(30) ? new byte[] { 0xff } : []]);
+    private static readonly Gen<KeyRange> Keys = Gen.OneOf(
+        Gen.Constant(KeyRange.All),
+        Key.Select(KeyRange.From),
+        Key.Select(KeyRange.Prefix),
+        Key.Zip(Key, (from, end) => new KeyRange(from, end)),
+        Key.Select(KeyRange.Of),
+        Key.Select(KeyRange.Of));
 
-    private KeyRange KeyOrRange() => Below(6) switch
-    {
-        0 => KeyRange.All,
-        1 => KeyRange.From(Key()),
-        2 => KeyRange.Prefix(Key()),
-        3 => new KeyRange(Key(), Key()),
-        _ => KeyRange.Of(Key()),
-    };
-
-    private PutRequest Put()
-    {
-        var ignoreValue = Chance(10);
-        var ignoreLease = Chance(10);
-        var value = ignoreValue && Chance(90) ? Blob.Empty : Blob.Utf8($"v{++_values}");
-        return new PutRequest(Key(), value)
+    private static readonly Gen<KvRequest> Put =
+        from key in Key
+        from prevKv in Chance(50)
+        from ignoreValue in Chance(10)
+        from ignoreLease in Chance(10)
+        from value in ignoreValue ? Value.Sometimes(10) : Value
+        from lease in Lease.Sometimes(ignoreLease ? 10 : 25)
+        select (KvRequest)new PutRequest(key, value)
         {
-            PrevKv = Chance(50),
+            PrevKv = prevKv,
             IgnoreValue = ignoreValue,
             IgnoreLease = ignoreLease,
-            Lease = Chance(ignoreLease ? 10 : 25) ? Lease() : 0,
+            Lease = lease,
         };
-    }
 
-    private DeleteRangeRequest Delete() => new(KeyOrRange()) { PrevKv = Chance(50) };
+    private static readonly Gen<KvRequest> Delete =
+        Keys.Zip(Chance(50), KvRequest (keys, prevKv) => new DeleteRangeRequest(keys) { PrevKv = prevKv });
 
-    private RangeRequest Range(long newest) => new(KeyOrRange())
+    private static readonly Gen<KvRequest> Range = Keys.Select(keys => new RangeRequest(keys))
+        .Zip(Revision.Sometimes(50), (range, revision) => range with { Revision = revision })
+        .Zip(Between(0, 2).Sometimes(30), (range, limit) => range with { Limit = limit })
+        .Zip(Chance(20), (range, keysOnly) => range with { KeysOnly = keysOnly })
+        .Zip(Chance(10), (range, countOnly) => range with { CountOnly = countOnly })
+        .Zip(Any<SortOrder>(), (range, order) => range with { SortOrder = order })
+        .Zip(Any<SortTarget>(), (range, target) => range with { SortTarget = target })
+        .Zip(Recent(4).Sometimes(15), (range, least) => range with { MinModRevision = least })
+        .Zip(Recent(4).Sometimes(15), (range, most) => range with { MaxModRevision = most })
+        .Zip(Recent(8).Sometimes(15), (range, least) => range with { MinCreateRevision = least })
+        .Zip(Recent(8).Sometimes(15), KvRequest (range, most) => range with { MaxCreateRevision = most });
+
+    private static readonly Gen<Compare> Compare =
+        from keys in Keys
+        from target in Any<CompareTarget>()
+        from result in Any<CompareResult>()
+        from number in target is CompareTarget.Version or CompareTarget.Lease ? Between(0, 2) : Recent(4)
+        from value in Value
+        select new Compare(keys, target, result, number, value);
+
+    private static readonly Gen<Request> Request = Gen.Frequency(
+        (19, Gen.Frequency((8, Put), (2, Delete), (4, Range), (5, Txn(depth: 2))).Select(Request (kv) => kv)),
+        (1, Revision.Select(Request (revision) => new CompactRequest(revision))),
+        (1, Lease.Zip(
+            Either(10, Gen.Constant(LeaseGrantRequest.SecondsMax + 1), Between(0, 3)),
+            Request (lease, seconds) => new LeaseGrantRequest(lease, seconds))),
+        (1, Lease.Select(Request (lease) => new LeaseGrantRequest(lease, 60))),
+        (1, Lease.Select(Request (lease) => new LeaseRevokeRequest(lease))),
+        (1, Lease.Select(Request (lease) => new LeaseKeepAliveRequest(lease))));
+
+    /// <summary>Sequences of that many requests.</summary>
+    public static Gen<RequestSequence> Sequence(int length) =>
+        Request.ArrayOf(length).Select(requests => new RequestSequence(requests));
+
+    private static Gen<long> Recent(int back) => Between(Newest - back, Newest);
+
+    private static Gen<KvRequest> Txn(int depth)
     {
-        Revision = Chance(50) ? 0 : newest - 6 + Below(9),
-        Limit = Chance(30) ? Below(3) : 0,
-        KeysOnly = Chance(20),
-        CountOnly = Chance(10),
-        SortOrder = (SortOrder)Below(3),
-        SortTarget = (SortTarget)Below(5),
-        MinModRevision = Chance(15) ? newest - Below(5) : 0,
-        MaxModRevision = Chance(15) ? newest - Below(5) : 0,
-        MinCreateRevision = Chance(15) ? newest - Below(9) : 0,
-        MaxCreateRevision = Chance(15) ? newest - Below(9) : 0,
-    };
-
-    private TxnRequest Txn(long newest, int depth) => new()
-    {
-        Compares = Many(2, () => Compare(newest)),
-        Success = Many(4, () => Inner(newest, depth)),
-        Failure = Many(4, () => Inner(newest, depth)),
-    };
-
-    private KvRequest Inner(long newest, int depth) => Below(10) switch
-    {
-        < 4 => Put(),
-        < 5 => Delete(),
-        < 8 => Range(newest),
-        _ => depth > 0 ? Txn(newest, depth - 1) : Put(),
-    };
-
-    private Compare Compare(long newest)
-    {
-        var target = (CompareTarget)Below(5);
-        var number = target is CompareTarget.Version or CompareTarget.Lease ? Below(3) : newest - Below(5);
-        return new Compare(KeyOrRange(), target, (CompareResult)Below(4), number, Blob.Utf8($"v{Below(_values + 1)}"));
-    }
-
-    private List<T> Many<T>(int most, Func<T> make)
-    {
-        var many = new List<T>();
-        for (var left = Below(most + 1); left > 0; left--)
-        {
-            many.Add(make());
-        }
-
-        return many;
+        var branch = Gen.Frequency((4, Put), (1, Delete), (3, Range), (2, depth > 0 ? Txn(depth - 1) : Put)).UpTo(4);
+        return Compare.UpTo(2).Zip(branch.Two(), KvRequest (compares, branches) =>
+            new TxnRequest { Compares = compares, Success = branches.Item1, Failure = branches.Item2 });
     }
 }
