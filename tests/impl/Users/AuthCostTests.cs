@@ -3,7 +3,6 @@ using FsCheck.Fluent;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Server.Auth;
-using Vigil.Sim.Engine.Choices;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -12,6 +11,17 @@ namespace Vigil.Tests.Impl.Users;
 /// <summary>What every member does for a login or a permission does not grow with what others have stored.</summary>
 public sealed class AuthCostTests
 {
+    private static readonly Gen<Bytes> Key =
+        from letter in Gen.Choose('a', 'f')
+        from suffix in Gen.Elements("", "a")
+        select (Bytes)$"{(char)letter}{suffix}";
+
+    private static readonly Gen<KeyRange> Permitted = Gen.Frequency(
+        (1, Key.Select(key => KeyRange.Exact(key))),
+        (1, Key.Select(key => KeyRange.From(key))),
+        (1, Key.Select(key => KeyRange.Prefix(key))),
+        (3, Key.Zip(Key, (from, end) => new KeyRange(from, end))));
+
     [Fact]
     public void To_attach_a_key_to_a_lease_costs_the_same_however_many_keys_it_has()
     {
@@ -20,34 +30,22 @@ public sealed class AuthCostTests
     }
 
     [SeededProperty(MaxTest = 300)]
-    public Property A_user_needs_permission_for_every_key_of_a_lease(int seed)
-    {
-        var walk = new RandomWalk(unchecked((uint)seed));
-        var store = new WatchableStore();
-        store.GrantLease(7, 60);
-        for (var left = Below(5); left > 0; left--)
+    public Property A_user_needs_permission_for_every_key_of_a_lease() =>
+        Prop.ForAll(UpToFour(Key), UpToFour(Permitted), (leased, permitted) =>
         {
-            store.Put(new PutOp(Key(), "") { Lease = 7 });
-        }
+            var store = new WatchableStore();
+            store.GrantLease(7, 60);
+            foreach (var key in leased)
+            {
+                store.Put(new PutOp(key, "") { Lease = 7 });
+            }
 
-        var check = Check(store, [.. Enumerable.Range(0, Below(5)).Select(_ => Permitted())]);
-        var keys = store.FindLease(7)?.Keys ?? [];
-        var expected = keys.Select(key => check.Write(KeyRange.Exact(key))).FirstOrDefault(no => no is not null);
-        return (check.Lease(7) == expected && check.KeysOf(7) == expected && check.Lease(8) is null)
-            .Label($"keys {string.Join(' ', keys)}: {check.Lease(7)}, not {expected}");
-
-        int Below(int bound) => walk.Choose(ChoiceKind.Workload, "test", bound);
-
-        Bytes Key() => $"{(char)('a' + Below(6))}{(Below(2) == 0 ? "" : "a")}";
-
-        KeyRange Permitted() => Below(6) switch
-        {
-            0 => KeyRange.Exact(Key()),
-            1 => KeyRange.From(Key()),
-            2 => KeyRange.Prefix(Key()),
-            _ => new KeyRange(Key(), Key()),
-        };
-    }
+            var check = Check(store, permitted);
+            var keys = store.FindLease(7)?.Keys ?? [];
+            var expected = keys.Select(key => check.Write(KeyRange.Exact(key))).FirstOrDefault(no => no is not null);
+            return (check.Lease(7) == expected && check.KeysOf(7) == expected && check.Lease(8) is null)
+                .Label($"{check.Lease(7)}, not {expected}");
+        });
 
     [Fact]
     public void A_login_looks_at_the_tokens_that_have_expired_and_not_at_the_others()
@@ -74,6 +72,10 @@ public sealed class AuthCostTests
         Assert.NotNull(tokens.Find("new"));
         Assert.Null(tokens.Find("token.999"));
     }
+
+    /// <summary>Arrays that shrink by losing elements.</summary>
+    private static Arbitrary<T[]> UpToFour<T>(Gen<T> item) =>
+        Arb.From(Gen.Choose(0, 4).SelectMany(count => item.ArrayOf(count)), item.ToArbitrary().Array().Shrinker);
 
     private static long BytesToCheck(int keys)
     {

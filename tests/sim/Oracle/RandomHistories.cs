@@ -1,155 +1,101 @@
+using FsCheck;
+using FsCheck.Fluent;
 using Vigil.Model;
 using Vigil.Sim.Harness.Checks.History;
+using static Vigil.Tests.Sim.Oracle.HistoryScript;
 
 namespace Vigil.Tests.Sim.Oracle;
 
 /// <summary>
 /// Generates small histories of a correct store with concurrent clients, optionally with one wrong answer.
 /// </summary>
-internal sealed class RandomHistories(int seed)
+internal static class RandomHistories
 {
     private static readonly Blob[] Keys = [Blob.Utf8("a"), Blob.Utf8("b")];
-    private readonly Random _random = new(seed);
-    private int _values;
 
-    /// <summary>Runs operations of three clients in a random interleaving.</summary>
-    /// <param name="operations">The number of operations.</param>
-    /// <param name="unknownPercent">The percentage of operations whose outcome is unknown.</param>
-    /// <param name="areValuesUnique">False to write only two different values.</param>
+    private static readonly Gen<Blob> Key = Gen.Elements(Keys);
+
+    private static readonly Gen<bool> Flag = Gen.Elements(false, true);
+
+    private static readonly Gen<bool> Rarely = Gen.Elements(false, false, false, true);
+
+    private static readonly Gen<Blob> CommonValue = Gen.Elements(Blob.Utf8("v0"), Blob.Utf8("v1"));
+
+    /// <summary>A number that the script reduces to one of the revisions that exist by then.</summary>
+    private static readonly Gen<int> Revision = Gen.Choose(0, 9999);
+
+    /// <summary>Exponentially distributed, so that each waiting call is equally likely to go on next.</summary>
+    private static readonly Gen<int> Delay = Gen.Choose(1, 9999).Select(n => 1 + (int)(-1000 * Math.Log(n / 1e4)));
+
+    private static readonly Gen<Request> AnyRequest = Gen.Frequency(
+        (3, Key.SelectMany(Put).Select(Request (put) => put)),
+        (1, Key.SelectMany(Put).Select(Request (put) => put with { Value = Blob.Empty, IgnoreValue = true })),
+        (2, Key.Select(Request (key) => new RangeRequest(KeyRange.Of(key)))),
+        (1, Revision.Zip(
+            Flag, Request (at, keysOnly) => new RangeRequest(KeyRange.All) { Revision = at, KeysOnly = keysOnly })),
+        (2, Gen.OneOf(Key.Select(KeyRange.Of), Gen.Constant(KeyRange.All))
+            .Zip(Flag, Request (keys, prevKv) => new DeleteRangeRequest(keys) { PrevKv = prevKv })),
+        (1, Put(Keys[0]).Zip(Put(Keys[1]), Request (first, second) => new TxnRequest { Success = [first, second] })),
+        (2, Key.SelectMany(CompareAndSwap)));
+
+    private static readonly Gen<Corruption?> WrongAnswer =
+        from move in Gen.Elements(-1, 0, 1)
+        from isOfRevision in Flag
+        from key in Key
+        from value in CommonValue
+        from revision in Gen.Choose(2, 5)
+        select move == 0 ? null : new Corruption(move, isOfRevision, new KeyValue(key, value, 2, revision, 1));
+
+    private static readonly Gen<Watch> AnyWatch =
+        from keys in Gen.OneOf(Key.Select(KeyRange.Of), Gen.Constant(KeyRange.All))
+        from start in Revision
+        from until in Revision
+        from prevKv in Flag
+        from noPut in Rarely
+        from noDelete in Rarely
+        select new Watch(
+            new WatchRequest(keys) { StartRevision = start, PrevKv = prevKv, NoPut = noPut, NoDelete = noDelete },
+            until);
+
+    /// <summary>Scripts that shrink by losing calls and watches.</summary>
+    /// <param name="calls">The number of calls.</param>
     /// <param name="isCorrupted">Whether to change one answer.</param>
-    /// <param name="watches">The number of correct watches, over random keys and revisions.</param>
-    public ExecutionHistory Next(
-        int operations, int unknownPercent, bool areValuesUnique, bool isCorrupted, int watches = 0)
-    {
-        var left = operations;
-        var log = new List<Change>();
-        var recorder = new HistoryRecorder(TimeProvider.System);
-        var state = State.Initial;
-        var calls = new List<Call>();
-        while (left > 0 || calls.Exists(call => !call.IsLost))
+    /// <param name="watches">The number of correct watches, over any keys and revisions.</param>
+    public static Arbitrary<HistoryScript> Of(Gen<int> calls, Gen<bool> isCorrupted, Gen<int> watches) => Arb.From(
+        from lostPercent in Gen.Elements(0, 20, 40)
+        from mayBeWrong in isCorrupted
+        from called in calls.SelectMany(count => AnyCall(lostPercent, mayBeWrong).ArrayOf(count))
+        from watched in watches.SelectMany(count => AnyWatch.ArrayOf(count))
+        from areValuesUnique in Flag
+        from isEndKnown in Flag
+        select new HistoryScript(called, watched, areValuesUnique, isEndKnown),
+        script => WithoutOne(script.Watches).Select(fewer => script with { Watches = fewer })
+            .Concat(WithoutOne(script.Calls).Select(fewer => script with { Calls = fewer })));
+
+    private static IEnumerable<T[]> WithoutOne<T>(T[] items) =>
+        items.Select(T[] (_, index) => [.. items[..index], .. items[(index + 1)..]]);
+
+    private static Gen<Call> AnyCall(int lostPercent, bool mayBeWrong) =>
+        from request in AnyRequest
+        from delays in Delay.Three()
+        from fate in Gen.Choose(0, 99)
+        from wrong in mayBeWrong ? WrongAnswer : Gen.Constant<Corruption?>(null)
+        select new Call(request, delays.Item1 / 2, delays.Item2, fate < lostPercent ? null : delays.Item3, wrong);
+
+    private static Gen<PutRequest> Put(Blob key) =>
+        CommonValue.Zip(Flag, (value, prevKv) => new PutRequest(key, value) { PrevKv = prevKv });
+
+    private static Gen<Request> CompareAndSwap(Blob key) =>
+        from compare in Gen.OneOf(
+            CommonValue.Select(
+                value => new Compare(KeyRange.Of(key), CompareTarget.Value, CompareResult.Equal, 0, value)),
+            Revision.Select(at => new Compare(KeyRange.Of(key), CompareTarget.Mod, CompareResult.Equal, at)))
+        from put in Put(key)
+        from reads in Flag
+        select (Request)new TxnRequest
         {
-            var pick = _random.Next(calls.Count + (left > 0 ? 2 : 0));
-            if (pick >= calls.Count)
-            {
-                left--;
-                var request = Request(areValuesUnique, state.Revision);
-                calls.Add(new Call(recorder.Invoke(left % 3, request), _random.Next(100) < unknownPercent));
-                continue;
-            }
-
-            var picked = calls[pick];
-            if (picked.Response is null)
-            {
-                (state, picked.Response, var changes) = state.Step(picked.Operation.Request);
-                log.AddRange(changes);
-            }
-            else
-            {
-                calls.RemoveAt(pick);
-                if (!picked.IsLost)
-                {
-                    var response = isCorrupted ? Corrupt(picked.Response) : picked.Response;
-                    isCorrupted &= ReferenceEquals(response, picked.Response);
-                    recorder.Return(
-                        picked.Operation,
-                        response is RefusedResponse no ? Outcome.Refused(no.Error) : Outcome.Ok(response));
-                }
-            }
-        }
-
-        for (var i = 0; i < watches; i++)
-        {
-            Watch(recorder, log, state.Revision);
-        }
-
-        return recorder.Finish(_random.Next(2) == 0 ? state.Revision : null, converged: false);
-    }
-
-    private void Watch(HistoryRecorder recorder, List<Change> log, long last)
-    {
-        var request = new WatchRequest(Chance() ? KeyRange.All : KeyRange.Of(Keys[_random.Next(2)]))
-        {
-            StartRevision = _random.Next(1, (int)last + 2),
-            PrevKv = Chance(),
-            NoPut = _random.Next(4) == 0,
-            NoDelete = _random.Next(4) == 0,
+            Compares = [compare],
+            Success = [put],
+            Failure = reads ? [new RangeRequest(KeyRange.Of(key))] : [],
         };
-        var watch = recorder.StartWatch(0, request);
-        recorder.Created(watch, last);
-        var until = _random.Next((int)last + 1);
-        var revisions = log.Where(change => change.Revision >= request.StartRevision && change.Revision <= until)
-            .Where(change => request.Wants(change.Type, change.Kv.Key))
-            .GroupBy(change => change.Revision);
-        foreach (var revision in revisions)
-        {
-            recorder.Events(watch, last, [.. revision.Select(change =>
-                new WatchEvent(change.Type, change.Kv, request.PrevKv ? change.PrevKv : null))]);
-        }
-
-        recorder.Progress(watch, Math.Max(until, request.StartRevision - 1));
-    }
-
-    private Request Request(bool areValuesUnique, long revision)
-    {
-        var key = Keys[_random.Next(2)];
-        return _random.Next(12) switch
-        {
-            0 or 1 or 2 => Put(key, areValuesUnique),
-            3 => Put(key, areValuesUnique) with { Value = Blob.Empty, IgnoreValue = true },
-            4 or 5 => new RangeRequest(KeyRange.Of(key)),
-            6 => new RangeRequest(KeyRange.All) { Revision = _random.Next((int)revision + 2), KeysOnly = Chance() },
-            7 => new DeleteRangeRequest(KeyRange.Of(key)) { PrevKv = Chance() },
-            8 => new DeleteRangeRequest(KeyRange.All) { PrevKv = Chance() },
-            9 => new TxnRequest { Success = [Put(Keys[0], areValuesUnique), Put(Keys[1], areValuesUnique)] },
-            10 => CompareAndSwap(key, areValuesUnique, new Compare(
-                KeyRange.Of(key), CompareTarget.Value, CompareResult.Equal, Value: Value(false))),
-            _ => CompareAndSwap(key, areValuesUnique, new Compare(
-                KeyRange.Of(key), CompareTarget.Mod, CompareResult.Equal, _random.Next((int)revision + 1))),
-        };
-    }
-
-    private TxnRequest CompareAndSwap(Blob key, bool areValuesUnique, Compare compare) => new()
-    {
-        Compares = [compare],
-        Success = [Put(key, areValuesUnique)],
-        Failure = Chance() ? [new RangeRequest(KeyRange.Of(key))] : [],
-    };
-
-    private PutRequest Put(Blob key, bool areValuesUnique) => new(key, Value(areValuesUnique)) { PrevKv = Chance() };
-
-    private Blob Value(bool isUnique) => Blob.Utf8(isUnique ? $"v{_values++}" : $"v{_random.Next(2)}");
-
-    private bool Chance() => _random.Next(2) == 0;
-
-    private Response Corrupt(Response response)
-    {
-        if (_random.Next(3) == 0)
-        {
-            return response;
-        }
-
-        var move = Chance() ? 1 : -1;
-        var invented = new KeyValue(Keys[_random.Next(2)], Value(false), 2, _random.Next(2, 6), 1);
-        return (response, Chance()) switch
-        {
-            (PutResponse put, true) => put with { Revision = put.Revision + move },
-            (PutResponse put, false) => put with { PrevKv = put.PrevKv is null ? invented : null },
-            (RangeResponse range, true) => range with { Revision = range.Revision + move },
-            (RangeResponse { Count: 0 } range, false) => range with { Kvs = [invented], Count = 1 },
-            (RangeResponse range, false) => range with { Kvs = [], Count = 0 },
-            (DeleteRangeResponse delete, true) => delete with { Revision = delete.Revision + move },
-            (DeleteRangeResponse delete, false) => delete with { Deleted = delete.Deleted == 0 ? 1 : 0, PrevKvs = [] },
-            (TxnResponse txn, _) => txn with { Revision = txn.Revision + move },
-            _ => new RefusedResponse(ModelError.KeyNotFound),
-        };
-    }
-
-    private sealed class Call(Operation operation, bool isLost)
-    {
-        public Operation Operation { get; } = operation;
-
-        public bool IsLost { get; } = isLost;
-
-        public Response? Response { get; set; }
-    }
 }
