@@ -41,9 +41,9 @@ public sealed class GapFreeWatches
 
     /// <summary>Small buffers and windows make a watch fall behind, so that it must catch up from history.</summary>
     private static readonly Gen<WorldOptions> World =
-        from buffer in Gen.Elements(1, 2, 1024)
+        from size in Gen.Elements(1, 2, 1024)
         from window in Gen.Elements(1, 65_535)
-        select new WorldOptions { Keys = Keys, BufferEventsMax = buffer, BatchEventsMax = buffer, WindowBytes = window };
+        select new WorldOptions { Keys = Keys, BufferEventsMax = size, BatchEventsMax = size, WindowBytes = window };
 
     private static Gen<Case> Cases(Gen<Strategy> strategies, int schedules) =>
         from world in World

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Vigil.Tests.Sim.Coyote;
 
-/// <summary>Coyote schedules the processes of an execution, and the simulation notices all that it does alone.</summary>
+/// <summary>Coyote schedules the processes of an execution, and their mistakes are reported as ever.</summary>
 public sealed class CoyoteSchedulingTests
 {
     private const int Yields = 30;
