@@ -28,9 +28,10 @@ public sealed class ProxyTests : IDisposable
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         await using var host = await VigilHost.StartAsync(
             new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
-        using var put = Vigil(variable, "--endpoints", host.Urls[0], "put", "greeting", "hello");
+        string[] flags = ["--endpoints", host.Urls[0], "--command-timeout", "30s"];
+        using var put = Vigil(variable, [.. flags, "put", "greeting", "hello"]);
         Assert.Equal((0, "OK\n", ""), put.End());
-        using var get = Vigil(variable, "--endpoints", host.Urls[0], "get", "greeting");
+        using var get = Vigil(variable, [.. flags, "get", "greeting"]);
         Assert.Equal((0, "greeting\nhello\n", ""), get.End());
         Assert.False(_proxy.Pending());
     }
