@@ -26,9 +26,11 @@ public sealed class ClusterLaws(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Slow")]
-    public void Every_law_holds_on_clusters_under_Coyote() => CheckSweep(
-        new SweepOptions { Executions = 150, Scope = WorkloadScope.Clusters, Strategy = Strategy.CoyoteRandom },
-        mustReachAll: false);
+    public void Every_law_holds_on_clusters_under_Coyote() => CheckUnderCoyote(executions: 20);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Every_law_holds_on_clusters_under_Coyote_in_a_long_search() => CheckUnderCoyote(executions: 150);
 
     /// <summary>Ordered, Unique, Reliable, Resumable, Bookmarkable: whichever member serves or leads.</summary>
     [SeededProperty(MaxTest = Cases)]
@@ -48,6 +50,10 @@ public sealed class ClusterLaws(ITestOutputHelper output)
             workloads.Zip(Case.Seeds, (workload, seed) => new Case(workload, Strategy.Random, seed, Schedules)),
             Case.Shrink),
         test => test.Run().KeepAllLaws());
+
+    private void CheckUnderCoyote(int executions) => CheckSweep(
+        new SweepOptions { Executions = executions, Scope = WorkloadScope.Clusters, Strategy = Strategy.CoyoteRandom },
+        mustReachAll: false);
 
     private void CheckSweep(SweepOptions options, bool mustReachAll) => LawAsserts.CheckSweep(
         options, CoverageCounts.OfClusters, mustReachAll ? 500 : null, maxShrinks: 2_000, output);
