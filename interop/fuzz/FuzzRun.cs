@@ -95,6 +95,11 @@ internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
             ? $"message {at}, {first.Kind} of {first.Call.Path} to {(first.IsForPeers ? "peers" : "clients")}:"
             : $"no half of {count} messages alone does it; the first is");
         output.WriteLine($"  {Convert.ToBase64String(first.Bytes)}");
+        if (first.Header is var (name, value))
+        {
+            output.WriteLine($"  with the header {name}: {value}");
+        }
+
         output.WriteLine(
             "again:  dotnet run --project interop -- fuzz"
             + $" {options.Server} --seed {options.Seed} --from {at} -n {count}");

@@ -40,7 +40,7 @@ internal sealed class Sender(FuzzTable table)
             group[0].Kind == FuzzKind.Frames
                 ? [await connection.SendAsync(group[0].Bytes)]
                 : await connection.CallAsync(
-                    [.. group.Select((one, i) => Frames.Call(1 + (2 * i), one.Call.Path, one.Bytes))],
+                    [.. group.Select((one, i) => Frames.Call(1 + (2 * i), one.Call.Path, one.Bytes, one.Header))],
                     [.. group.Select(one => one.Call.Ends)]));
     }
 

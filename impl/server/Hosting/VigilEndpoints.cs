@@ -105,7 +105,7 @@ public static class VigilEndpoints
 
             if (endpoint.RequestDelegate is { } all)
             {
-                endpoint.RequestDelegate = malformed.Watch(all);
+                endpoint.RequestDelegate = malformed.Watch(RequestMetadata.RemoveInvalid(all));
             }
 
             if (!isForPeers && endpoint is { RequestDelegate: { } each }

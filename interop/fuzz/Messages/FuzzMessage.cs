@@ -12,6 +12,9 @@ namespace Vigil.Interop.Fuzz.Messages;
 /// <param name="Bytes">The bytes after the call's headers; for invalid frames, all bytes of the connection.</param>
 internal sealed record FuzzMessage(int Number, int Port, bool IsForPeers, FuzzKind Kind, Call Call, byte[] Bytes)
 {
+    /// <summary>A further header of the call; null for none.</summary>
+    public (string Name, string Value)? Header { get; private init; }
+
     /// <summary>Creates the message with a given number.</summary>
     public static FuzzMessage Of(int seed, int number, Fleet fleet)
     {
@@ -49,7 +52,18 @@ internal sealed record FuzzMessage(int Number, int Port, bool IsForPeers, FuzzKi
                 FuzzKind.Frames => Mutator.Frames(WithOthers(Frames.Call(1, call.Path, body), random), random),
                 FuzzKind.Prefix => Mutator.Prefix(body, random),
                 _ => body,
-            });
+            })
+        {
+            Header = kind != FuzzKind.Frames && random.Next(4) == 0 ? AnyHeader(random) : null,
+        };
+    }
+
+    /// <summary>A header that HTTP/2 allows, though gRPC may not.</summary>
+    private static (string, string) AnyHeader(Random random)
+    {
+        var name = random.GetString("az09-_.!#$%&'*+^`|~", random.Next(1, 4));
+        string[] names = [name, $"{name}-bin", "token", "hasleader"];
+        return (names[random.Next(names.Length)], random.GetString("AQaz09+/=,.%\"", random.Next(9)));
     }
 
     /// <summary>The connection preface, the call, and other frames that a client may send.</summary>

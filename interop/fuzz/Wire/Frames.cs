@@ -37,12 +37,13 @@ internal static class Frames
     }
 
     /// <summary>A call: its headers and body, in frames of the maximum size.</summary>
-    public static byte[] Call(int stream, string path, byte[] body)
+    public static byte[] Call(int stream, string path, byte[] body, (string Name, string Value)? header = null)
     {
         byte[] block =
         [
             0x83, 0x86, 0x04, .. Text(path), 0x01, .. Text("127.0.0.1"), 0x0F, 0x10, .. Text("application/grpc"),
             0x00, .. Text("te"), .. Text("trailers"),
+            .. header is var (name, value) ? [0x00, .. Text(name), .. Text(value)] : Array.Empty<byte>(),
         ];
         List<byte> bytes = [.. Frame(Headers, EndHeaders, stream, block)];
         var parts = body.Length == 0 ? [[]] : body.Chunk(16 * 1024).ToArray();

@@ -79,6 +79,20 @@ public sealed class MalformedTests : IDisposable
         Assert.DoesNotContain(_log.Lines, IsLoud);
     }
 
+    /// <summary>HTTP/2 allows these, and a proxy may add them.</summary>
+    [Theory]
+    [InlineData("x-a+b", "1")]
+    [InlineData("trace-bin", "A")]
+    [InlineData("trace-bin", "not base64!")]
+    public async Task A_header_that_is_not_valid_metadata_is_ignored(string name, string value)
+    {
+        await using var host = await StartAsync();
+        var end = await SendAsync(
+            host.Urls[0], "/etcdserverpb.Lease/LeaseKeepAlive", [0, 0, 0, 0, 0], RawHttp2.Field(name, value));
+        Assert.Matches("grpc-status.0", end);
+        Assert.DoesNotContain(_log.Lines, IsLoud);
+    }
+
     [Fact]
     public void An_exception_thrown_by_a_service_is_logged_as_an_error()
     {
@@ -186,12 +200,12 @@ public sealed class MalformedTests : IDisposable
         && !line.Contains("Microsoft.Hosting", StringComparison.Ordinal)
         && !line.Contains(" Vigil.Server.Hosting.Observing.NodeLog ", StringComparison.Ordinal);
 
-    private async Task<string> SendAsync(string url, string path, byte[] body)
+    private async Task<string> SendAsync(string url, string path, byte[] body, params byte[][] headers)
     {
         using var raw = await RawHttp2.ConnectAsync(new Uri(url), _timeout.Token);
         await raw.SendAsync(
             [
-                .. RawHttp2.Frame(RawHttp2.Headers, RawHttp2.EndHeaders, 1, RawHttp2.Block(path)),
+                .. RawHttp2.Frame(RawHttp2.Headers, RawHttp2.EndHeaders, 1, RawHttp2.Block(path, headers)),
                 .. RawHttp2.Frame(RawHttp2.Data, RawHttp2.EndStream, 1, body),
             ],
             _timeout.Token);

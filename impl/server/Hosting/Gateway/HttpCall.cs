@@ -49,9 +49,8 @@ internal sealed class HttpCall(HttpContext http, string method) : ServerCallCont
         foreach (var (name, values) in headers)
         {
             if (name.StartsWith(MetadataPrefix, StringComparison.OrdinalIgnoreCase)
-                && name[MetadataPrefix.Length..] is { Length: > 0 } key
-                && key.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.')
-                && !key.EndsWith(Metadata.BinaryHeaderSuffix, StringComparison.OrdinalIgnoreCase))
+                && name[MetadataPrefix.Length..] is var key
+                && RequestMetadata.IsKey(key) && !RequestMetadata.IsBinary(key))
             {
                 metadata.Add(key, values.ToString());
             }
