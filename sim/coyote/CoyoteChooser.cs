@@ -96,6 +96,7 @@ internal sealed class CoyoteChooser(ICoyoteRuntime runtime, ulong seed, bool lea
 
         void TakeSteps(SimProcess process)
         {
+            CoyoteInternals.WaitWithoutSpinning();
             Func<bool> isEnabled = () => _ready.Count == 0 || !process.IsAlive || _ready.Contains(process);
             for (Operation.PauseUntil(isEnabled); _ready.Contains(process); Operation.PauseUntil(isEnabled))
             {

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Microsoft.Coyote;
 using Microsoft.Coyote.Logging;
@@ -80,13 +79,7 @@ internal static class CoyoteSearch
             Strategy.CoyoteQLearning => configuration.WithQLearningStrategy(),
             _ => throw new UnreachableException("The strategy is not one of Coyote's."),
         };
-
-        // Coyote's own state for Q-learning includes hash codes of strings, so a seed would not repeat its search in
-        // another process. There is no public way to turn it off.
-        HashesStateImplicitly(configuration) = false;
+        CoyoteInternals.DisableImplicitStateHashing(configuration);
         return configuration;
     }
-
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "IsImplicitProgramStateHashingEnabled")]
-    private static extern ref bool HashesStateImplicitly(Configuration configuration);
 }
