@@ -1,6 +1,7 @@
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Testing.Hosting;
 using Vigil.Tests.Support;
 using Xunit;
 using Xunit.Abstractions;
@@ -13,13 +14,11 @@ internal static class LawAsserts
     /// <summary>Fails if a law breaks in a sweep; reports how often each situation occurred.</summary>
     /// <param name="options">The options before scaling by the environment, with a scope that `replay` has.</param>
     /// <param name="coverage">The situations.</param>
-    /// <param name="reachesAllFrom">
-    /// The number of executions from which on each situation must have occurred; null for never.
-    /// </param>
+    /// <param name="reachesAllFrom">The number of executions from which on each situation must have occurred.</param>
     /// <param name="maxShrinks">The maximum number of executions for shrinking a failure.</param>
     /// <param name="output">Receives the report.</param>
     public static void CheckSweep(
-        SweepOptions options, IEnumerable<CoveragePoint> coverage, int? reachesAllFrom, int maxShrinks,
+        SweepOptions options, IEnumerable<CoveragePoint> coverage, int reachesAllFrom, int maxShrinks,
         ITestOutputHelper output)
     {
         var scaled = Budget.Scale(options);
@@ -53,9 +52,8 @@ internal static class LawAsserts
     /// <summary>Writes a schedule to the repository's folder <c>failures</c>, and returns the path.</summary>
     public static string Save(Schedule schedule, string name)
     {
-        var path = Path.Combine(Directory.CreateDirectory(Path.Combine(Repository.Root, "failures")).FullName, name);
-        File.WriteAllText($"{path}.new", schedule.Write());
-        File.Move($"{path}.new", path, overwrite: true);
+        var path = Path.Combine(Repository.Root, "failures", name);
+        AtomicFile.Write(path, schedule.Write());
         return path;
     }
 }

@@ -1,4 +1,5 @@
 using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Cli.Run;
 
@@ -34,11 +35,7 @@ internal static class FailureFiles
     {
         try
         {
-            Termination.Shield(() =>
-            {
-                File.WriteAllText(path + ".new", schedule.Write());
-                File.Move(path + ".new", path, overwrite: true);
-            });
+            Termination.Shield(() => AtomicFile.Write(path, schedule.Write()));
             return true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

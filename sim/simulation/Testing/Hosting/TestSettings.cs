@@ -79,7 +79,7 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     public void SaveUnshrunk(SimulationSchedule schedule, string? bySeed)
     {
         var path = PathOfUnshrunk(schedule.Test);
-        Write(path, schedule.Write());
+        AtomicFile.Write(path, schedule.Write());
         Console.Error.Write(FailureSections.Found($"{schedule.Test}: {schedule.Message}", path, bySeed));
     }
 
@@ -97,7 +97,7 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     public string Save(SimulationSchedule schedule)
     {
         var path = PathOf(schedule, "schedule.json");
-        Write(path, schedule.Write());
+        AtomicFile.Write(path, schedule.Write());
         return Paste(AppContext.BaseDirectory, schedule.Test, TreeNode, $"{ScheduleVariable}={path}");
     }
 
@@ -106,7 +106,7 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     public string SavePage(SimulationSchedule schedule, string page)
     {
         var path = PathOf(schedule, "html");
-        Write(path, page);
+        AtomicFile.Write(path, page);
         return path;
     }
 
@@ -169,12 +169,4 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
         Path.Combine(Folder, $"{FileNameOf(schedule.Test)}-{schedule.Hash:x16}.{kind}");
 
     private string PathOfUnshrunk(string test) => Path.Combine(Folder, $"{FileNameOf(test)}-unshrunk.schedule.json");
-
-    /// <summary>A process that is ended meanwhile leaves no part of the text under that name.</summary>
-    private void Write(string path, string text)
-    {
-        var aside = Path.Combine(Directory.CreateDirectory(Folder).FullName, $"{Path.GetRandomFileName()}.part");
-        File.WriteAllText(aside, text);
-        File.Move(aside, path, overwrite: true);
-    }
 }
