@@ -14,23 +14,17 @@ namespace Vigil.Properties.Coyote;
 /// FsCheck generates tasks that write, compact, watch, drop their stream and resume. Coyote switches between them at
 /// every lock of the rewritten store, and the oracle of the simulation judges what they saw.
 /// </summary>
-public sealed class WatchesBetweenLocks(ITestOutputHelper output) : IDisposable
+public sealed class WatchesBetweenLocks(ITestOutputHelper output)
 {
     private const int Cases = 200;
 
-    /// <summary>The least number of cases in which a watch must resume, and in which one must be compacted.</summary>
-    private const int Required = Cases / 8;
-
-    private readonly List<Finding> _findings = [];
-
     [SeededProperty(MaxTest = Cases)]
-    public Property Every_interleaving_keeps_the_laws() => Prop.ForAll(StoreCase.Arbitrary, test =>
+    public static Property Every_interleaving_keeps_the_laws() => Prop.ForAll(StoreCase.Arbitrary, test =>
     {
         var found = Explore(test);
-        _findings.Add(found);
         return (found.Failure is null).Label(found.Failure ?? "")
-            .Classify(found.HasResumed, "a watch resumed between two events")
-            .Classify(found.WasCompacted, "a watch was compacted");
+            .Classify(found.HasResumed, "a watch resumed between two events", atLeastPercent: 13)
+            .Classify(found.WasCompacted, "a watch was compacted", atLeastPercent: 13);
     });
 
     [Theory]
@@ -40,26 +34,18 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output) : IDisposable
     [InlineData("PassLaggingWatcher", "Reliable|Resumable", 5)]
     public void A_deliberate_bug_is_caught_and_shrunk(string bug, string expected, int sizeMax)
     {
-        var config = Config.QuickThrowOnFailure.WithMaxTest(Cases).WithReplay(1, 3);
-        Search.With(bug, () => output.WriteLine(
-            Assert.Throws<Exception>(() => Check.One(config, Every_interleaving_keeps_the_laws())).Message));
-
-        var shrunk = _findings.Last(found => found.Failure is not null);
-        Assert.Matches(expected, shrunk.Failure);
-        Assert.InRange(shrunk.Case.Size, 1, sizeMax);
-    }
-
-    /// <summary>Fails a property that held, if too few of its cases got to what it is about.</summary>
-    public void Dispose()
-    {
-        if (_findings.TrueForAll(found => found.Failure is null))
+        var failures = new List<Finding>();
+        var property = Prop.ForAll(StoreCase.Arbitrary, test =>
         {
-            var resumed = _findings.Count(found => found.HasResumed);
-            var compacted = _findings.Count(found => found.WasCompacted);
-            Assert.True(
-                Math.Min(resumed, compacted) * Cases >= Required * _findings.Count,
-                $"A watch resumed in {resumed} and was compacted in {compacted} of {_findings.Count} cases: too few.");
-        }
+            var found = Explore(test);
+            failures.AddRange(found.Failure is null ? [] : [found]);
+            return (found.Failure is null).Label(found.Failure ?? "");
+        });
+        var config = Config.QuickThrowOnFailure.WithMaxTest(Cases).WithReplay(1, 3);
+        Search.With(bug, () => output.WriteLine(Assert.Throws<Exception>(() => Check.One(config, property)).Message));
+
+        Assert.Matches(expected, failures[^1].Failure);
+        Assert.InRange(failures[^1].Case.Size, 1, sizeMax);
     }
 
     private static Finding Explore(StoreCase test)
