@@ -21,16 +21,19 @@ public sealed class ClusterLaws(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Slow")]
-    public void Every_law_holds_on_clusters() =>
-        CheckSweep(new SweepOptions { Executions = 900, Scope = WorkloadScope.Clusters }, mustReachAll: true);
-
-    [Fact]
-    [Trait("Category", "Slow")]
-    public void Every_law_holds_on_clusters_under_Coyote() => CheckUnderCoyote(executions: 20);
+    public void Every_law_holds_on_clusters() => CheckSweep(500, Strategy.Random);
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Every_law_holds_on_clusters_under_Coyote_in_a_long_search() => CheckUnderCoyote(executions: 150);
+    public void Every_law_holds_on_clusters_in_a_long_search() => CheckSweep(900, Strategy.Random);
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void Every_law_holds_on_clusters_under_Coyote() => CheckSweep(20, Strategy.CoyoteRandom);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Every_law_holds_on_clusters_under_Coyote_in_a_long_search() => CheckSweep(150, Strategy.CoyoteRandom);
 
     /// <summary>Ordered, Unique, Reliable, Resumable, Bookmarkable: whichever member serves or leads.</summary>
     [SeededProperty(MaxTest = Cases)]
@@ -51,10 +54,7 @@ public sealed class ClusterLaws(ITestOutputHelper output)
             Case.Shrink),
         test => test.Run().KeepAllLaws());
 
-    private void CheckUnderCoyote(int executions) => CheckSweep(
-        new SweepOptions { Executions = executions, Scope = WorkloadScope.Clusters, Strategy = Strategy.CoyoteRandom },
-        mustReachAll: false);
-
-    private void CheckSweep(SweepOptions options, bool mustReachAll) => LawAsserts.CheckSweep(
-        options, CoverageCounts.OfClusters, mustReachAll ? 500 : null, maxShrinks: 2_000, output);
+    private void CheckSweep(int executions, Strategy strategy) => LawAsserts.CheckSweep(
+        new SweepOptions { Executions = executions, Scope = WorkloadScope.Clusters, Strategy = strategy },
+        CoverageCounts.OfClusters, reachesAllFrom: 500, maxShrinks: 2_000, output);
 }

@@ -12,6 +12,11 @@ public sealed class RecipeLaws
     [Fact]
     [Trait("Category", "Slow")]
     public void Recipes_keep_their_guarantees() =>
+        Simulation.Check(RecipeTest.RunAsync, Budget.For(200)).MustReach(RecipeTest.Used, perExecution: 1);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Recipes_keep_their_guarantees_in_a_long_search() =>
         Simulation.Check(RecipeTest.RunAsync, Budget.For(600)).MustReach(RecipeTest.Used, perExecution: 1);
 
     [Theory]

@@ -25,5 +25,10 @@ public sealed class ServiceLaws
     [Fact]
     [Trait("Category", "Slow")]
     public void Members_agree_on_all_that_operators_change() =>
+        Simulation.Check(OperatorTest.RunAsync, Budget.For(60)).MustReach(OperatorTest.Changed, perExecution: 5);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Members_agree_on_all_that_operators_change_in_a_long_search() =>
         Simulation.Check(OperatorTest.RunAsync, Budget.For(200)).MustReach(OperatorTest.Changed, perExecution: 5);
 }

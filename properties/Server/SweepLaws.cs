@@ -12,13 +12,15 @@ public sealed class SweepLaws(ITestOutputHelper output)
 {
     [Fact]
     [Trait("Category", "Slow")]
-    public void Every_law_holds() =>
-        CheckSweep(new SweepOptions { Executions = 10_000 }, mustReachAll: true);
+    public void Every_law_holds() => CheckSweep(5_000, Strategy.Random);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Every_law_holds_in_a_long_search() => CheckSweep(10_000, Strategy.Random);
 
     /// <summary>The workloads of the sweeps have all that those of the three properties lack, such as leases.</summary>
     [Fact]
-    public void Every_law_holds_under_Coyote() =>
-        CheckSweep(new SweepOptions { Executions = 300, Strategy = Strategy.CoyoteRandom }, mustReachAll: false);
+    public void Every_law_holds_under_Coyote() => CheckSweep(300, Strategy.CoyoteRandom);
 
     [Theory]
     [InlineData(Strategy.CoyoteRandom)]
@@ -27,11 +29,10 @@ public sealed class SweepLaws(ITestOutputHelper output)
     [InlineData(Strategy.CoyoteDelayBounding)]
     [InlineData(Strategy.CoyoteQLearning)]
     [Trait("Category", "Long")]
-    public void Every_law_holds_under_each_strategy_of_Coyote(Strategy strategy) =>
-        CheckSweep(new SweepOptions { Executions = 1_500, Strategy = strategy }, mustReachAll: false);
+    public void Every_law_holds_under_each_strategy_of_Coyote(Strategy strategy) => CheckSweep(1_500, strategy);
 
-    private void CheckSweep(SweepOptions options, bool mustReachAll) => LawAsserts.CheckSweep(
-        options, Enum.GetValues<CoveragePoint>().Except(CoverageCounts.OfClusters),
-        mustReachAll ? 5_000 : null, maxShrinks: 10_000,
-        output);
+    private void CheckSweep(int executions, Strategy strategy) => LawAsserts.CheckSweep(
+        new SweepOptions { Executions = executions, Strategy = strategy },
+        Enum.GetValues<CoveragePoint>().Except(CoverageCounts.OfClusters),
+        reachesAllFrom: 5_000, maxShrinks: 10_000, output);
 }

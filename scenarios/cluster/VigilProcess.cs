@@ -32,7 +32,9 @@ internal sealed class VigilProcess : IDisposable
             start.ArgumentList.Add("sh");
         }
 
-        start.ArgumentList.Add(typeof(Vigil.Cli.VigilCommand).Assembly.Location);
+        // The gate names the packed program, which is compiled ahead of time.
+        start.ArgumentList.Add(
+            Environment.GetEnvironmentVariable("VIGIL_SIM_SERVER") ?? typeof(Vigil.Cli.VigilCommand).Assembly.Location);
         start.ArgumentList.Add("serve");
         foreach (var argument in arguments)
         {

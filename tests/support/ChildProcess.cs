@@ -31,6 +31,9 @@ internal sealed class ChildProcess : IDisposable
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
         start.WorkingDirectory = start.WorkingDirectory.Length > 0 ? start.WorkingDirectory : Repository.Root;
+
+        // The simulator optimizes each method at once, which doubles the time of the short runs of tests.
+        start.Environment["DOTNET_TC_QuickJit"] = "1";
         var process = Process.Start(start)
             ?? throw new InvalidOperationException($"{start.FileName} could not be started.");
         return new ChildProcess(process, $"{start.FileName} {string.Join(' ', start.ArgumentList)}");

@@ -25,14 +25,11 @@ public sealed class CorruptionTests
 
     [Fact]
     [Trait("Category", "Slow")]
-    public void Only_the_member_that_differs_from_the_majority_stops()
-    {
-        for (var seed = 1UL; seed <= Executions; seed++)
-        {
-            var broken = new Execution(seed, members: 3).Run();
-            Assert.True(broken is null, $"seed {seed}: {broken}");
-        }
-    }
+    public void Only_the_member_that_differs_from_the_majority_stops() => Search(Executions / 4);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Only_the_member_that_differs_stops_in_a_long_search() => Search(Executions);
 
     /// <summary>
     /// With two members nobody can tell which one is right: writes stop until an operator has decided.
@@ -42,6 +39,15 @@ public sealed class CorruptionTests
         Assert.Matches(
             "^QuotaKept: member-[12] has the Corrupt alarm",
             new Execution(seed: 1, members: 2).Run());
+
+    private static void Search(ulong executions)
+    {
+        for (var seed = 1UL; seed <= executions; seed++)
+        {
+            var broken = new Execution(seed, members: 3).Run();
+            Assert.True(broken is null, $"seed {seed}: {broken}");
+        }
+    }
 
     internal sealed class Execution
     {
