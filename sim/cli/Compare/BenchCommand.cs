@@ -45,7 +45,7 @@ internal static class BenchCommand
 
     private static int Run(int rounds, int checkerOperations, IWorkers workers, int count)
     {
-        var server = new SweepOptions { Workload = ReconnectWorkload.Create(), Executions = 1000 };
+        var server = new SweepOptions { Workload = ReconnectWorkload.Create(), Executions = 300 };
         MeasureByTurns(
             rounds,
             [
@@ -53,15 +53,15 @@ internal static class BenchCommand
                 new($"random walk, {count} workers", server, workers),
                 new("Pct3", server with { Strategy = Strategy.Pct3 }),
                 new($"Pct3, {count} workers", server with { Strategy = Strategy.Pct3 }, workers),
-                .. Searches.OfCoyote.Select(by => new Row($"{by}", server with { Strategy = by, Executions = 150 })),
+                .. Searches.OfCoyote.Select(by => new Row($"{by}", server with { Strategy = by, Executions = 40 })),
             ]);
-        var cluster = new SweepOptions { Workload = ClusterWorkload.Create(), Executions = 100 };
+        var cluster = new SweepOptions { Workload = ClusterWorkload.Create(), Executions = 30 };
         MeasureByTurns(
             rounds,
             [
                 new("3 members, random walk", cluster),
                 new($"3 members, {count} workers", cluster, workers),
-                new("3 members, CoyoteRandom", cluster with { Strategy = Strategy.CoyoteRandom, Executions = 20 }),
+                new("3 members, CoyoteRandom", cluster with { Strategy = Strategy.CoyoteRandom, Executions = 5 }),
             ]);
         if (checkerOperations > 0)
         {
