@@ -17,8 +17,8 @@ internal sealed record ScoreLimits(int Executions, int? CpuSeconds, int Workers,
 /// <summary>Distributes mutants to worker processes and stores the results.</summary>
 internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limits)
 {
-    /// <summary>The exit code of a process that got SIGINT before it could handle it.</summary>
-    private const int Interrupted = 130;
+    /// <summary>The exit codes of a process that got SIGINT or SIGTERM before it could handle them.</summary>
+    private const int Interrupted = 130, Terminated = 143;
 
     private readonly object _gate = new();
 
@@ -116,8 +116,8 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
             return told is null ? (result, false) : (ScoreFolder.Parse<TrialResult>(told), true);
         }
 
-        // Ctrl-C reaches all processes of a terminal, and may reach this one later. That is no verdict.
-        if (worker.ExitCode is ExitCodes.Stopped or Interrupted)
+        // Ctrl-C and batch systems signal all processes of a job, and may reach this one later. That is no verdict.
+        if (worker.ExitCode is ExitCodes.Stopped or Interrupted or Terminated)
         {
             throw new OperationCanceledException();
         }
