@@ -1,6 +1,6 @@
 using Microsoft.Coyote;
+using Microsoft.Coyote.Logging;
 using Microsoft.Coyote.SystematicTesting;
-using Vigil.Sim.Coyote;
 
 namespace Vigil.Bench.Coyote;
 
@@ -17,7 +17,7 @@ internal static class CoyoteRun
             .WithRandomStrategy()
             .WithTelemetryEnabled(false);
         using var engine = TestingEngine.Create(configuration, program);
-        engine.SetLogger(new SilentLogger());
+        engine.SetLogger(new TextWriterLogger(TextWriter.Null, VerbosityLevel.None));
         var done = 0;
         engine.RegisterEndIterationCallBack(iteration => done = (int)iteration + 1);
         engine.Run();
