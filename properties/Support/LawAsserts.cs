@@ -52,7 +52,7 @@ internal static class LawAsserts
     /// <summary>Writes a schedule to the repository's folder <c>failures</c>, and returns the path.</summary>
     public static string Save(Schedule schedule, string name)
     {
-        var path = Path.Combine(Repository.Root, "failures", name);
+        var path = Path.Combine(Directory.CreateDirectory(Path.Combine(Repository.Root, "failures")).FullName, name);
         AtomicFile.Write(path, schedule.Write());
         return path;
     }

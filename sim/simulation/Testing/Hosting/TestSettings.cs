@@ -79,7 +79,7 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     public void SaveUnshrunk(SimulationSchedule schedule, string? bySeed)
     {
         var path = PathOfUnshrunk(schedule.Test);
-        AtomicFile.Write(path, schedule.Write());
+        Write(path, schedule.Write());
         Console.Error.Write(FailureSections.Found($"{schedule.Test}: {schedule.Message}", path, bySeed));
     }
 
@@ -97,7 +97,7 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     public string Save(SimulationSchedule schedule)
     {
         var path = PathOf(schedule, "schedule.json");
-        AtomicFile.Write(path, schedule.Write());
+        Write(path, schedule.Write());
         return Paste(AppContext.BaseDirectory, schedule.Test, TreeNode, $"{ScheduleVariable}={path}");
     }
 
@@ -106,7 +106,7 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     public string SavePage(SimulationSchedule schedule, string page)
     {
         var path = PathOf(schedule, "html");
-        AtomicFile.Write(path, page);
+        Write(path, page);
         return path;
     }
 
@@ -169,4 +169,10 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
         Path.Combine(Folder, $"{FileNameOf(schedule.Test)}-{schedule.Hash:x16}.{kind}");
 
     private string PathOfUnshrunk(string test) => Path.Combine(Folder, $"{FileNameOf(test)}-unshrunk.schedule.json");
+
+    private void Write(string path, string text)
+    {
+        Directory.CreateDirectory(Folder);
+        AtomicFile.Write(path, text);
+    }
 }
