@@ -10,13 +10,10 @@ namespace Vigil.Properties.Server;
 /// <summary>Long sweeps over generated workloads: every law holds, and every situation of interest occurs.</summary>
 public sealed class SweepLaws(ITestOutputHelper output)
 {
-    [Fact]
-    [Trait("Category", "Slow")]
-    public void Every_law_holds() => CheckSweep(5_000, Strategy.Random);
-
+    /// <summary>The README's first command, which the gate runs, is the first half of this sweep.</summary>
     [Fact]
     [Trait("Category", "Long")]
-    public void Every_law_holds_in_a_long_search() => CheckSweep(10_000, Strategy.Random);
+    public void Every_law_holds() => CheckSweep(10_000, Strategy.Random);
 
     /// <summary>The workloads of the sweeps have all that those of the three properties lack, such as leases.</summary>
     [Fact]

@@ -23,6 +23,7 @@ public sealed class LearnerTests : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_learner_serves_the_same_calls_as_in_etcd_and_clients_fail_over()
     {
         using var cluster = await TestCluster.StartAsync();

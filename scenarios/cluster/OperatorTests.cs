@@ -11,6 +11,7 @@ namespace Vigil.Scenarios.Cluster;
 public sealed class OperatorTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task The_cluster_flag_queries_all_members_through_one_endpoint()
     {
         using var cluster = await TestCluster.StartAsync();

@@ -72,6 +72,7 @@ public sealed class PeerSecretTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_world_readable_peer_secret_causes_a_warning()
     {
         var secret = await WriteAsync("secret", "0123456789abcdef");
@@ -91,6 +92,7 @@ public sealed class PeerSecretTests : IDisposable
     [InlineData("0.0.0.0", "a=http://127.0.0.1:1", false)]
     [InlineData("0.0.0.0", "a=http://127.0.0.1:1,b=http://127.0.0.1:2", true)]
     [InlineData("127.0.0.1", "a=http://127.0.0.1:1,b=http://127.0.0.1:2", false)]
+    [Trait("Category", "Long")]
     public async Task An_exposed_peer_port_without_a_secret_causes_a_warning(
         string listens, string initial, bool isWarned)
     {

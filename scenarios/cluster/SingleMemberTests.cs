@@ -81,6 +81,7 @@ public sealed class SingleMemberTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_terminated_member_exits_with_0_and_can_be_renamed()
     {
         using var member = new TestMember("a", _directory.In("a"));
@@ -133,6 +134,7 @@ public sealed class SingleMemberTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Metrics_cover_leadership_and_the_write_ahead_log()
     {
         using var member = new TestMember("a", _directory.In("a"));

@@ -123,7 +123,7 @@ public sealed class PageTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void Explain_refuses_invalid_schedules_like_replay()
     {
         using var file = TemporaryFile.With("not json");

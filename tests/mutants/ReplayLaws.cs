@@ -49,7 +49,7 @@ public sealed class ReplayLaws
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void The_replay_command_is_deterministic()
     {
         var (schedule, report) = FindFailure();

@@ -66,6 +66,7 @@ public sealed class EscalationTests
     [InlineData("Abandoned_mutex")]
     [InlineData("Sleep_never_ends_early_and_code_takes_time")]
     [InlineData("Generous_time_limit")]
+    [Trait("Category", "Long")]
     public async Task A_correct_test_passes(string test)
     {
         var result = await SearchAsync(test);

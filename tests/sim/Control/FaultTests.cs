@@ -15,6 +15,7 @@ public sealed class FaultTests
 
     /// <summary>After a pause all timers are due at once, so the check may run before the heartbeat.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_process_pause_can_cause_a_false_failure_detection()
     {
         await StrictSearch.CheckAsync(GiveSignsAsync, Some);

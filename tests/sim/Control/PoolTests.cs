@@ -15,6 +15,7 @@ public sealed class PoolTests
         FailsAsync(WaitForTwo, "Assert.Equal() Failure");
 
     [Fact]
+    [Trait("Category", "Long")]
     public Task Waiting_for_a_task_inside_a_lock_that_it_needs_can_deadlock() =>
         FailsAsync(WaitInLock, "The test is deadlocked");
 

@@ -28,6 +28,7 @@ public sealed class SocketTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Executions_over_sockets_are_the_same_in_every_process()
     {
         var traces = await (await TestAssembly.Open(Threads).Value).CompareAsync(

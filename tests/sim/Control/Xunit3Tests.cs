@@ -14,6 +14,7 @@ public sealed class Xunit3Tests
     private static readonly string Assembly = TestAssembly.PathOf(Tests);
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Every_row_of_an_xunit_3_theory_is_a_test()
     {
         var tests = await ControlledTests.OpenAsync(Assembly);
@@ -58,6 +59,7 @@ public sealed class Xunit3Tests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_test_marked_Simulated_is_searched_by_the_xunit_3_runner()
     {
         var (exitCode, output, _) = SimProcessRun.Run(

@@ -18,7 +18,7 @@ public sealed class CommutationTests
     [InlineData("compact")]
     [InlineData("blocked")]
     [InlineData("reconnect")]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void Swapping_independent_adjacent_steps_has_no_effect(string name)
     {
         var scope = Scope.Find(name) ?? throw Invariant.Unreachable($"{name} is a scope.");

@@ -17,7 +17,7 @@ public sealed class ScopeTests
     [InlineData("compact", 612)]
     [InlineData("blocked", 13_210)]
     [InlineData("reconnect", 15_468)]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void All_classes_of_a_scope_satisfy_the_laws(string name, int classes)
     {
         var result = Search(name);

@@ -66,6 +66,7 @@ public sealed class StoppedSweepLaws
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_completed_shard_is_left_unchanged()
     {
         using var scratch = new SweepScratch();

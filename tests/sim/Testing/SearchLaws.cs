@@ -37,7 +37,7 @@ public sealed class SearchLaws
     [InlineData(Strategy.Random)]
     [InlineData(Strategy.Portfolio)]
     [InlineData(Strategy.CoyoteRandom)]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void The_fixed_service_passes(Strategy strategy)
     {
         var result = Search(new SimulationOptions { Strategy = strategy, Executions = 1000 }, Fixed);
