@@ -69,8 +69,9 @@ internal sealed class Worker(string host)
             }
         }
 
-        // This ends the process, even if the test has left threads behind.
-        process.StandardInput.Close();
+        // This ends the process, even if the test has left threads behind. Closing the writer instead would flush it,
+        // which throws if the request could not be written.
+        process.StandardInput.BaseStream.Close();
         await process.WaitForExitAsync(CancellationToken.None);
         stop.ThrowIfCancellationRequested();
         if (answer is null && process.ExitCode == Interrupted)
