@@ -9,8 +9,8 @@ internal sealed class Worker(string host)
 {
     private const string Settings = ".runtimeconfig.json";
 
-    /// <summary>The exit code after SIGINT.</summary>
-    private const int Interrupted = 130;
+    /// <summary>The exit codes after SIGINT and SIGTERM.</summary>
+    private const int Interrupted = 130, Terminated = 143;
 
     /// <summary>The same on every system.</summary>
     private const char DepsSeparator = ';';
@@ -74,9 +74,9 @@ internal sealed class Worker(string host)
         process.StandardInput.BaseStream.Close();
         await process.WaitForExitAsync(CancellationToken.None);
         stop.ThrowIfCancellationRequested();
-        if (answer is null && process.ExitCode == Interrupted)
+        if (answer is null && process.ExitCode is Interrupted or Terminated)
         {
-            // Ctrl-C reaches all processes of a terminal, and may reach this one later.
+            // Ctrl-C and batch systems signal all processes of a job, and may reach this one later.
             throw new OperationCanceledException();
         }
 

@@ -7,7 +7,15 @@ internal static class AtomicFile
     public static void Write(string path, string text)
     {
         var aside = Path.Combine(Path.GetDirectoryName(path) ?? "", $"{Path.GetRandomFileName()}.part");
-        File.WriteAllText(aside, text);
-        File.Move(aside, path, overwrite: true);
+        try
+        {
+            File.WriteAllText(aside, text);
+            File.Move(aside, path, overwrite: true);
+        }
+        catch when (File.Exists(aside))
+        {
+            File.Delete(aside);
+            throw;
+        }
     }
 }
