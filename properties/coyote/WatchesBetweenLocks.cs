@@ -22,7 +22,7 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
     public static Property Every_interleaving_keeps_the_laws() => Prop.ForAll(StoreCase.Arbitrary, test =>
     {
         var found = Explore(test);
-        return (found.Failure is null).Label(found.Failure ?? "")
+        return found.Verdict
             .Classify(found.HasResumed, "a watch resumed between two events", atLeastPercent: 13)
             .Classify(found.WasCompacted, "a watch was compacted", atLeastPercent: 13);
     });
@@ -39,7 +39,7 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
         {
             var found = Explore(test);
             failures.AddRange(found.Failure is null ? [] : [found]);
-            return (found.Failure is null).Label(found.Failure ?? "");
+            return found.Verdict;
         });
         var config = Config.QuickThrowOnFailure.WithMaxTest(Cases).WithReplay(1, 3);
         Search.With(bug, () => output.WriteLine(Assert.Throws<Exception>(() => Check.One(config, property)).Message));
@@ -76,5 +76,8 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
     }
 
     /// <summary>What the interleavings of a case showed; <paramref name="Failure"/> is null if all passed.</summary>
-    private sealed record Finding(StoreCase Case, string? Failure, bool HasResumed, bool WasCompacted);
+    private sealed record Finding(StoreCase Case, string? Failure, bool HasResumed, bool WasCompacted)
+    {
+        public Property Verdict => (Failure is null).Label(Failure ?? "");
+    }
 }
