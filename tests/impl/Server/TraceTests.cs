@@ -58,31 +58,16 @@ public sealed class TraceTests : IAsyncLifetime
     [InlineData(2)]
     public async Task The_spans_of_all_members_belong_to_the_trace_of_the_put(int member)
     {
-        var parent = new ActivityContext(
-            ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded);
-        var ended = Channel.CreateUnbounded<Activity>();
-        using var listener = new ActivityListener
-        {
-            ShouldListenTo = source => source.Name == "Vigil",
-            Sample = (ref ActivityCreationOptions<ActivityContext> options) =>
-                options.Parent.TraceId == parent.TraceId
-                    ? ActivitySamplingResult.AllDataAndRecorded
-                    : ActivitySamplingResult.None,
-            ActivityStopped = activity => ended.Writer.TryWrite(activity),
-        };
-        ActivitySource.AddActivityListener(listener);
         using var channel = Direct.Channel(_hosts[member].Urls[0]);
-        await new KV.KVClient(channel).PutAsync(
-            new PutRequest { Key = ByteString.CopyFromUtf8("greeting"), Value = ByteString.CopyFromUtf8("hello") },
-            new Metadata { { "traceparent", $"00-{parent.TraceId}-{parent.SpanId}-01" } },
-            cancellationToken: _timeout.Token);
-
-        // The last member may apply the entry after the client was answered.
-        var seen = new List<Activity>();
-        while (seen.Count < 2 + (2 * Members))
+        ActivityContext parent;
+        List<Activity>? seen;
+        do
         {
-            seen.Add(await ended.Reader.ReadAsync(_timeout.Token));
+            parent = new ActivityContext(
+                ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded);
+            seen = await TracePutAsync(new KV.KVClient(channel), parent);
         }
+        while (seen is null);
 
         var call = Assert.Single(seen, activity => activity.OperationName == "etcdserverpb.KV/Put");
         var wait = Assert.Single(seen, activity => activity.OperationName == "propose");
@@ -96,5 +81,47 @@ public sealed class TraceTests : IAsyncLifetime
         }
 
         Assert.Single(seen.Select(activity => activity.GetTagItem("vigil.log.index")).OfType<long>().Distinct());
+    }
+
+    /// <returns>Null if there was an election meanwhile, as on a busy machine: it may fail the put.</returns>
+    private async Task<List<Activity>?> TracePutAsync(KV.KVClient client, ActivityContext parent)
+    {
+        var ended = Channel.CreateUnbounded<Activity>();
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == "Vigil",
+            Sample = (ref ActivityCreationOptions<ActivityContext> options) =>
+                options.Parent.TraceId == parent.TraceId
+                    ? ActivitySamplingResult.AllDataAndRecorded
+                    : ActivitySamplingResult.None,
+            ActivityStopped = activity => ended.Writer.TryWrite(activity),
+        };
+        ActivitySource.AddActivityListener(listener);
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8("greeting") };
+        try
+        {
+            var untraced = await client.PutAsync(put, cancellationToken: _timeout.Token);
+            var traced = await client.PutAsync(
+                put,
+                new Metadata { { "traceparent", $"00-{parent.TraceId}-{parent.SpanId}-01" } },
+                cancellationToken: _timeout.Token);
+            if (traced.Header.RaftTerm != untraced.Header.RaftTerm)
+            {
+                return null;
+            }
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable)
+        {
+            return null;
+        }
+
+        // The last member may apply the entry after the client was answered.
+        var seen = new List<Activity>();
+        while (seen.Count < 2 + (2 * Members))
+        {
+            seen.Add(await ended.Reader.ReadAsync(_timeout.Token));
+        }
+
+        return seen;
     }
 }
