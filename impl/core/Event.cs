@@ -13,11 +13,16 @@ public enum EventType
 /// <summary>A change to a key. Immutable; the watchers that are up to date share it.</summary>
 public sealed class Event
 {
-    internal Event(KeyValue kv, KeyValue? prevKv, int sub)
+    /// <param name="kv">The key after the change.</param>
+    /// <param name="prevKv">The pair before it.</param>
+    /// <param name="sub">The place among the changes of its revision.</param>
+    /// <param name="unreadBytes">The bytes of its pairs that will be read before the event is delivered.</param>
+    internal Event(KeyValue kv, KeyValue? prevKv, int sub, int unreadBytes = 0)
     {
         Kv = kv;
         PrevKv = prevKv;
         Revision = new Revision(kv.ModRevision, sub);
+        SizeBytes = 160 + kv.SizeBytes + (prevKv?.SizeBytes ?? 0) + unreadBytes;
     }
 
     /// <summary>Whether the key was put or deleted.</summary>
@@ -39,7 +44,13 @@ public sealed class Event
     public bool IsCreate => Kv.Version == 1;
 
     /// <summary>The memory that the event takes while it is referenced, in bytes, including object overhead.</summary>
-    internal int SizeBytes => 160 + Kv.SizeBytes + (PrevKv?.SizeBytes ?? 0);
+    internal int SizeBytes { get; }
+
+    /// <summary>Whether the previous pair must be read from history when the event is delivered.</summary>
+    internal bool LacksPrevious { get; private init; }
+
+    /// <summary>The same change, with a previous pair of so many bytes that is not read yet.</summary>
+    internal Event WithUnreadPrevious(int bytes) => new(Kv, prevKv: null, Revision.Sub, bytes) { LacksPrevious = true };
 
     /// <summary>
     /// The event as it remains in history after a compaction. The pair before a change at or below the compacted

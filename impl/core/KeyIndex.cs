@@ -42,8 +42,17 @@ internal sealed class KeyIndex(Bytes key)
 
     private Span<KeyVersion> Room => _several ?? MemoryMarshal.CreateSpan(ref _only, 1);
 
-    /// <summary>The version as of <paramref name="revision"/>, inclusive; null if the key did not exist.</summary>
-    public IndexEntry? At(long revision) => LiveBefore(FirstAfter(revision));
+    /// <summary>The version before a change to any key; null if this key did not exist then.</summary>
+    public IndexEntry? Before(Revision change)
+    {
+        var place = FirstAfter(change.Main - 1);
+        while (place < _count && Room[place].Revision < change)
+        {
+            place++;
+        }
+
+        return LiveBefore(place);
+    }
 
     /// <summary>The version before the one at <paramref name="place"/>; null if the key did not exist.</summary>
     public IndexEntry? LiveBefore(int place) =>

@@ -18,7 +18,13 @@ public sealed class KeyValue
     public Bytes Key { get; }
 
     /// <summary>The value; may be empty.</summary>
-    public Bytes Value { get; }
+    public Bytes Value
+    {
+        get;
+
+        // For UnreadValues, before anybody else sees the pair.
+        internal set;
+    }
 
     /// <summary>The revision at which the key was last created; 0 in a tombstone.</summary>
     public long CreateRevision { get; }

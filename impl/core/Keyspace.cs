@@ -31,8 +31,14 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
     /// <summary>The values of all versions.</summary>
     public ValueSegments Segments { get; } = new(scale);
 
-    /// <summary>Reads values under the store's lock.</summary>
+    /// <summary>Reads values under the store's lock, from segments in memory only.</summary>
     public ValueReader Values { get; } = new();
+
+    /// <summary>
+    /// Reads the values that decide what a write does, one at a time: those that are compared, and those that a put
+    /// keeps. Nothing else is read from a file under the store's lock.
+    /// </summary>
+    public ValueReader Operands { get; } = new();
 
     public LeaseSet Leases { get; } = new();
 
@@ -45,8 +51,11 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
     /// <summary>The changes of the last write, without previous pairs. Valid until the next write.</summary>
     public ReadOnlySpan<Event> LastChanges => CollectionsMarshal.AsSpan(_changes);
 
-    /// <summary>The changes of the write in progress; empty between writes.</summary>
-    public ReadOnlySpan<Change> Uncommitted => _isWriting ? CollectionsMarshal.AsSpan(_changed) : [];
+    /// <summary>Whether a write has begun, and was not committed.</summary>
+    public bool IsWriting => _isWriting;
+
+    /// <summary>The position of the next change that is recorded.</summary>
+    public Revision NextChange => new(WriteRevision, _isWriting ? _changes.Count : 0);
 
     /// <summary>
     /// The size of all retained versions and of the leases, in bytes. At least the size of a snapshot.
@@ -74,13 +83,19 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
         return revision > 0 && revision < compacted ? StoreError.Compacted : StoreError.None;
     }
 
-    /// <summary>One of <see cref="LastChanges"/>, with its previous pair.</summary>
+    /// <summary>
+    /// One of <see cref="LastChanges"/>, with its previous pair. One that is in a file is left to the watcher's reader.
+    /// </summary>
     public Event WithPrevious(Event change)
     {
-        var index = _changed[change.Revision.Sub].Index;
-        return index.LiveBefore(index.Find(change.Revision)) is { } before
+        if (_changed[change.Revision.Sub].Index.Before(change.Revision) is not { } before)
+        {
+            return change;
+        }
+
+        return before.Version.Segment.IsInMemory
             ? new Event(change.Kv, Values.Read(before), change.Revision.Sub)
-            : change;
+            : change.WithUnreadPrevious(before.Key.Length + before.Version.Length);
     }
 
     public void Begin()

@@ -1,10 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.ExceptionServices;
 
 namespace Vigil.Core;
 
 /// <summary>The store without watchers: a <see cref="Core.Keyspace"/>, and the parts that read and change it.</summary>
 /// <remarks>
-/// <see cref="Replace"/> exchanges all parts, so none may be kept beyond the lock. Not thread-safe:
+/// <see cref="Replace"/> exchanges all parts; one that is kept goes on reading the old content. Not thread-safe:
 /// <see cref="WatchableStore"/> guards it with its lock. Source: etcd <c>server/storage/mvcc</c>.
 /// </remarks>
 internal sealed class MvccStore
@@ -26,6 +27,7 @@ internal sealed class MvccStore
     public const long MaxLeaseSeconds = 9_000_000_000;
 
     private readonly StoreOptions _options;
+    private ExceptionDispatchInfo? _failure;
 
     /// <param name="options">The store's limits.</param>
     /// <param name="keyspace">The content, from <see cref="StoreLoader"/>; null for an empty store.</param>
@@ -56,10 +58,11 @@ internal sealed class MvccStore
 
     public LeaseSet Leases => Keyspace.Leases;
 
-    /// <summary>
-    /// Throws again if a value could not be read: a write or a delivery to a watcher may have been left half done.
-    /// </summary>
-    public void ThrowIfFailed() => Keyspace.Values.ThrowIfFailed();
+    /// <summary>Notes that a write, or its delivery to the watchers, was left half done.</summary>
+    public void Fail(Exception cause) => _failure = ExceptionDispatchInfo.Capture(cause);
+
+    /// <summary>Throws the cause of <see cref="Fail"/> again, if there was one.</summary>
+    public void ThrowIfFailed() => _failure?.Throw();
 
     /// <summary>Replaces the content with one from <see cref="StoreLoader"/>. <see cref="Counts"/> go on.</summary>
     [MemberNotNull(nameof(Keyspace), nameof(Ranges), nameof(Writes), nameof(History), nameof(Compactor))]
@@ -68,7 +71,7 @@ internal sealed class MvccStore
         Keyspace = keyspace;
         Ranges = new RangeReader(keyspace, Counts);
         Writes = new TxnExecutor(keyspace, Ranges, Counts, _options.TxnOpsMax);
-        History = new HistoryReader(keyspace);
+        History = new HistoryReader(keyspace, _options.RevisionBytesMax);
         Compactor = new HistoryCompactor(keyspace, _options.Scale);
     }
 

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Vigil.Core;
 
 /// <summary>The limits of a <see cref="WatchableStore"/>.</summary>
@@ -39,4 +41,26 @@ public sealed record StoreOptions
 
     /// <summary>The thresholds at which the store changes its algorithms.</summary>
     internal StoreScale Scale { get; init; } = StoreScale.Default;
+
+    /// <summary>The maximum memory of the pairs of one answer, in bytes; larger answers are refused.</summary>
+    internal long AnswerBytesMax { get; init; } = long.MaxValue;
+
+    /// <summary>The maximum memory of a watcher's events of one revision; beyond it, it is canceled.</summary>
+    internal long RevisionBytesMax => Math.Max(AnswerBytesMax, BufferBytesMax);
+
+    /// <exception cref="ArgumentOutOfRangeException">A limit is below 1.</exception>
+    internal StoreOptions Checked()
+    {
+        Check(TxnOpsMax);
+        Check(BufferEventsMax);
+        Check(BufferBytesMax);
+        Check(BuffersBytesMax);
+        Check(BatchEventsMax);
+        Check(SyncRevisionsMax);
+        Check(ScrubRevisionsMax);
+        return this;
+
+        static void Check(long limit, [CallerArgumentExpression(nameof(limit))] string name = "") =>
+            ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1, name);
+    }
 }

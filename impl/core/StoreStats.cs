@@ -76,4 +76,7 @@ public sealed record StoreStats(
 
     /// <summary>The number of keys and changes that reads of ranges looked at, while writes waited.</summary>
     internal long VisitedTotal { get; init; }
+
+    /// <summary>The values that were read from files under the lock, though no write depended on them.</summary>
+    internal long LockedFileReadsTotal { get; init; }
 }

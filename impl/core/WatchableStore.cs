@@ -24,8 +24,9 @@ public sealed class WatchableStore
 
     /// <summary>Creates an empty store, at revision 1.</summary>
     /// <param name="options">The store's limits; null for the defaults.</param>
+    /// <exception cref="ArgumentOutOfRangeException">One of the limits is below 1.</exception>
     public WatchableStore(StoreOptions? options = null)
-        : this(options ?? new StoreOptions(), null)
+        : this(options?.Checked() ?? new StoreOptions(), null)
     {
     }
 
@@ -98,21 +99,34 @@ public sealed class WatchableStore
         }
     }
 
+    /// <inheritdoc cref="HistoryCompactor.IsHeld"/>
+    internal bool IsHistoryHeld
+    {
+        get
+        {
+            using (_lock.Enter())
+            {
+                return _mvcc.Compactor.IsHeld;
+            }
+        }
+    }
+
     /// <summary>Puts a key.</summary>
-    public Result<PutResult> Put(PutOp op) => Write(op, static (mvcc, op) => mvcc.Writes.Put(op));
+    public Result<PutResult> Put(PutOp op) => Execute(op).Read().As<PutResult>();
 
     /// <summary>Deletes the keys of a range.</summary>
-    public Result<DeleteRangeResult> DeleteRange(DeleteRangeOp op) =>
-        Write(op, static (mvcc, op) => mvcc.Writes.DeleteRange(op));
+    public Result<DeleteRangeResult> DeleteRange(DeleteRangeOp op) => Execute(op).Read().As<DeleteRangeResult>();
 
     /// <summary>Evaluates comparisons, then atomically runs one of two lists of operations.</summary>
-    public Result<TxnResult> Txn(TxnOp op) => Write(op, static (mvcc, op) => mvcc.Writes.Txn(op));
+    /// <remarks>The store serves other requests while it reads the pairs that the transaction returns.</remarks>
+    public Result<TxnResult> Txn(TxnOp op) => Execute(op).Read().As<TxnResult>();
 
     /// <summary>Reads the keys of a range, at the current or an earlier revision.</summary>
     /// <remarks>The store serves other requests while it reads a large range.</remarks>
     public Result<RangeResult> Range(RangeOp op)
     {
         using var pin = Pins.Take();
+        var size = new AnswerSize(_options.AnswerBytesMax);
         FoundRange? found = null;
         while (found is null or { Next: not null })
         {
@@ -121,7 +135,7 @@ public sealed class WatchableStore
                 _mvcc.ThrowIfFailed();
 
                 // History is immutable, so the steps are consistent with each other unless it was compacted meanwhile.
-                if (found is null || found.Revision < _mvcc.CompactRevision)
+                if (found is null || found.Before.Main <= _mvcc.CompactRevision)
                 {
                     var begun = _mvcc.Ranges.Find(op);
                     if (!begun.IsOk)
@@ -132,11 +146,11 @@ public sealed class WatchableStore
                     found = begun.Value;
                 }
 
-                _mvcc.Ranges.Collect(found, _options.Scale.CollectedAtOnce);
+                _mvcc.Ranges.Collect(found, _options.Scale.CollectedAtOnce, size);
             }
         }
 
-        return found.Arrange(new ValueReader());
+        return found.Arrange(new ValueReader(), size);
     }
 
     /// <summary>
@@ -202,6 +216,7 @@ public sealed class WatchableStore
                 GrantsTotal = _mvcc.Counts.Grants,
                 RevokesTotal = _mvcc.Counts.Revokes,
                 VisitedTotal = _mvcc.Counts.Visited,
+                LockedFileReadsTotal = _mvcc.Keyspace.Values.FileReads,
             };
         }
     }
@@ -218,24 +233,42 @@ public sealed class WatchableStore
         }
     }
 
-    private Result<T> Write<TOp, T>(TOp op, Func<MvccStore, TOp, Result<T>> write)
+    private CommandResult Execute(Op op) => Write(op, static (mvcc, op) => op switch
+    {
+        PutOp put => mvcc.Writes.Put(put),
+        DeleteRangeOp delete => mvcc.Writes.DeleteRange(delete),
+        _ => mvcc.Writes.Txn((TxnOp)op),
+    });
+
+    private CommandResult Write<TOp, T>(TOp op, Func<MvccStore, TOp, Result<T>> write)
         where T : class
     {
         using (_lock.Enter())
         {
             _mvcc.ThrowIfFailed();
             var before = _mvcc.CurrentRevision;
-            var result = write(_mvcc, op);
-            if (_mvcc.CurrentRevision > before)
+            try
             {
-                _delivery.Notify();
-                if (_mvcc.Compactor.NeedsScrub)
+                var result = CommandResult.Of(write(_mvcc, op));
+                var written = _mvcc.CurrentRevision > before ? _mvcc.CurrentRevision : (long?)null;
+                if (written is not null)
                 {
-                    _mvcc.Compactor.Scrub(_options.ScrubRevisionsMax);
+                    _delivery.Notify();
+                    if (_mvcc.Compactor.NeedsScrub)
+                    {
+                        _mvcc.Compactor.Scrub(_options.ScrubRevisionsMax);
+                    }
                 }
-            }
 
-            return result;
+                return result.Value is OpResult done && UnreadResult.IsIn(done)
+                    ? result with { Value = new UnreadAnswer(_lock, _mvcc, Pins, _options, done) { Written = written } }
+                    : result;
+            }
+            catch (Exception e) when (_mvcc.Keyspace.IsWriting || _mvcc.CurrentRevision > before)
+            {
+                _mvcc.Fail(e);
+                throw;
+            }
         }
     }
 
@@ -244,11 +277,15 @@ public sealed class WatchableStore
     /// <summary>Applies a command. Deterministic: the same commands in the same order create the same store.</summary>
     /// <exception cref="ArgumentException">The command's operation is not a write.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public CommandResult Apply(StoreCommand command) => command switch
+    public CommandResult Apply(StoreCommand command) => Execute(command).Read();
+
+    /// <summary>
+    /// Like <see cref="Apply"/>, but reads no pairs for the answer. The caller must call either
+    /// <see cref="CommandResult.Read"/> or <see cref="CommandResult.Discard"/>.
+    /// </summary>
+    internal CommandResult Execute(StoreCommand command) => command switch
     {
-        WriteCommand { Op: PutOp put } => CommandResult.Of(Put(put)),
-        WriteCommand { Op: DeleteRangeOp delete } => CommandResult.Of(DeleteRange(delete)),
-        WriteCommand { Op: TxnOp txn } => CommandResult.Of(Txn(txn)),
+        WriteCommand { Op: PutOp or DeleteRangeOp or TxnOp } write => Execute(write.Op),
         WriteCommand { Op: var other } => throw new ArgumentException($"{other} is not a write.", nameof(command)),
         CompactCommand compact => CommandResult.Of(Compact(compact.Revision)),
         GrantLeaseCommand grant => CommandResult.Of(GrantLease(grant.Id, grant.Seconds)),
@@ -280,7 +317,8 @@ public sealed class WatchableStore
     /// found. 0 for the current grant.
     /// </param>
     public Result<LeaseRevokeResult> RevokeLease(long id, long grant = 0) =>
-        Write((id, grant), static (mvcc, lease) => mvcc.RevokeLease(lease.id, lease.grant));
+        Write((id, grant), static (mvcc, lease) => mvcc.RevokeLease(lease.id, lease.grant))
+            .As<LeaseRevokeResult>();
 
     /// <summary>Gets a lease with its keys; null if it does not exist.</summary>
     public LeaseInfo? FindLease(long id)
@@ -394,6 +432,7 @@ public sealed class WatchableStore
     // --- Watches.
 
     /// <summary>Opens a stream for watchers. The caller must dispose it.</summary>
+    /// <remarks>All its events have their previous pairs, whether their watchers request them or not.</remarks>
     public WatchStream OpenStream() => OpenStream(int.MaxValue, hasAllPrevious: true);
 
     /// <summary>
@@ -403,7 +442,7 @@ public sealed class WatchableStore
     {
         using (_lock.Enter())
         {
-            var stream = new WatchStream(_lock, _registry, _delivery, ++_streamsOpened, maxWatchers)
+            var stream = new WatchStream(_lock, _registry, _delivery, Pins, ++_streamsOpened, maxWatchers)
             {
                 HasAllPrevious = hasAllPrevious,
             };

@@ -44,6 +44,12 @@ public readonly record struct CommandResult(StoreError Error, object? Value)
     internal static CommandResult Of<T>(Result<T> result)
         where T : class => new(result.Error, result.IsOk ? result.Value : null);
 
+    /// <summary>The same result, with its key-value pairs if it has an <see cref="UnreadAnswer"/>.</summary>
+    internal CommandResult Read() => Value is UnreadAnswer answer ? this with { Value = answer.Read() } : this;
+
+    /// <summary>Releases a result that nobody will read.</summary>
+    internal void Discard() => (Value as UnreadAnswer)?.Dispose();
+
     /// <summary>Converts the result to the type that the store's method returns.</summary>
     /// <exception cref="InvalidCastException">The result is that of another kind of command.</exception>
     public Result<T> As<T>()

@@ -18,6 +18,12 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
     /// <summary>The rest of the segment in memory that is being compacted; null if none is.</summary>
     private Queue<IndexEntry>? _moving;
 
+    /// <summary>The holds that were taken since the last compaction, and those from before it.</summary>
+    private (int Current, int Earlier) _holds;
+
+    /// <summary>Whether nothing is freed, because a reader may need compacted history.</summary>
+    public bool IsHeld => _holds.Earlier > 0;
+
     /// <summary>True while compacted history still takes memory.</summary>
     public bool NeedsScrub => keyspace.CompactRevision > _scrubbed || _moving is not null;
 
@@ -43,8 +49,21 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
         }
 
         (keyspace.CompactRevision, _scrubPlace) = (revision, 0);
+        _holds = (0, _holds.Earlier + _holds.Current);
         return new CompactResult(keyspace.CurrentRevision);
     }
+
+    /// <summary>Keeps the history that is readable now from being freed, even if it is compacted.</summary>
+    /// <returns>What to pass to <see cref="Release"/>, soon.</returns>
+    public long Hold()
+    {
+        _holds.Current++;
+        return keyspace.CompactRevision;
+    }
+
+    public void Release(long hold) => _holds = hold == keyspace.CompactRevision
+        ? (_holds.Current - 1, _holds.Earlier)
+        : (_holds.Current, _holds.Earlier - 1);
 
     /// <summary>
     /// Frees the memory of up to <paramref name="revisionsMax"/> compacted revisions. The cost depends on the changes
@@ -53,7 +72,7 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
     /// </summary>
     public void Scrub(int revisionsMax)
     {
-        if (keyspace.CompactRevision > _scrubbed)
+        if (keyspace.CompactRevision > _scrubbed && !IsHeld)
         {
             ScrubRevisions(revisionsMax);
         }

@@ -6,12 +6,12 @@ namespace Vigil.Core;
 /// </summary>
 /// <param name="op">The request.</param>
 /// <param name="now">The store's revision.</param>
-/// <param name="revision">The revision to read.</param>
-internal sealed class FoundRange(RangeOp op, long now, long revision)
+/// <param name="before">The first change that the request does not see.</param>
+internal sealed class FoundRange(RangeOp op, long now, Revision before)
 {
     public RangeOp Op => op;
 
-    public long Revision => revision;
+    public Revision Before => before;
 
     /// <summary>In key order. Already limited if the limit can be applied during the search.</summary>
     public List<IndexEntry> Entries { get; } = [];
@@ -34,12 +34,14 @@ internal sealed class FoundRange(RangeOp op, long now, long revision)
     /// <summary>
     /// Filters, sorts and limits the versions and reads their values, as requested. Must be called only once.
     /// </summary>
-    public RangeResult Arrange(ValueReader reader)
+    /// <exception cref="InsufficientMemoryException">They don't fit into <paramref name="size"/>.</exception>
+    public RangeResult Arrange(ValueReader reader, AnswerSize size)
     {
         var entries = Entries;
         var more = !Op.CountOnly && Op.Limit > 0 && Count > entries.Count && !IsLimitedLate(Op);
         if ((Op.IsSorted || Op.IsFiltered) && !Op.CountOnly)
         {
+            size.Check(BytesOf(entries, withValues: Op is { IsSorted: true, SortTarget: SortTarget.Value }));
             entries = Order(Op, entries, reader);
             if (Op.Limit > 0 && entries.Count > Op.Limit)
             {
@@ -48,13 +50,28 @@ internal sealed class FoundRange(RangeOp op, long now, long revision)
             }
         }
 
+        size.Add(BytesOf(entries, withValues: !Op.KeysOnly));
         var kvs = new List<KeyValue>(entries.Count);
         foreach (var entry in entries)
         {
             kvs.Add(Op.KeysOnly ? entry.With(default) : reader.Read(entry));
         }
 
+        // Other ranges of a transaction may follow, and the positions take as much memory as small pairs.
+        Entries.Clear();
+        Entries.TrimExcess();
         return new RangeResult(now, kvs, Count, more);
+    }
+
+    private static long BytesOf(List<IndexEntry> entries, bool withValues)
+    {
+        var bytes = 0L;
+        foreach (var entry in entries)
+        {
+            bytes += entry.KeptBytes - (withValues ? 0 : entry.Version.Length);
+        }
+
+        return bytes;
     }
 
     private static bool IsBound(long max) => max != 0;
@@ -71,7 +88,7 @@ internal sealed class FoundRange(RangeOp op, long now, long revision)
             SortTarget.Version => By(static entry => entry.Version.Number),
             SortTarget.Create => By(static entry => entry.Version.CreateRevision),
             SortTarget.Mod => By(static entry => entry.Version.ModRevision),
-            SortTarget.Value => By(entry => reader.Read(entry.Version)),
+            SortTarget.Value => By(entry => reader.ReadValue(entry)),
             _ => By(static entry => entry.Key),
         };
 

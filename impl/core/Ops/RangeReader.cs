@@ -29,14 +29,16 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
 
         // In a transaction that has already written, the current revision is the one being written.
         var now = keyspace.LatestRevision;
-        var revision = op.Revision > 0 ? op.Revision : now;
+        var before = op.Revision > 0 ? new Revision(op.Revision + 1, 0) : keyspace.NextChange;
 
-        var beyond = op.SkipsCount || op.Range.IsSingle ? 0 : ChangesAfter(revision);
-        return new FoundRange(op, now, revision) { Beyond = beyond };
+        var beyond = op.SkipsCount || op.Range.IsSingle ? 0 : ChangesAfter(op.Revision);
+        return new FoundRange(op, now, before) { Beyond = beyond };
     }
 
-    /// <summary>Visits up to <paramref name="maxKeys"/> more keys of a range at a readable revision.</summary>
-    public FoundRange Collect(FoundRange found, int maxKeys)
+    /// <summary>Visits up to <paramref name="maxKeys"/> more keys of a range whose history is retained.</summary>
+    /// <remarks>No write may be in progress.</remarks>
+    /// <exception cref="InsufficientMemoryException">What was found exceeds <paramref name="size"/>.</exception>
+    public void Collect(FoundRange found, int maxKeys, AnswerSize size)
     {
         var (range, keep) = (found.Op.Range, found.Keep);
         var cursor = keyspace.Keys.Seek(
@@ -50,7 +52,7 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
                 break;
             }
 
-            if (index.At(found.Revision) is { } entry && ++found.Count <= keep)
+            if (index.Before(found.Before) is { } entry && ++found.Count <= keep)
             {
                 found.Entries.Add(entry);
             }
@@ -63,33 +65,31 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
             counts.Visited++;
             if (found.Count > keep && found.Beyond-- <= 0)
             {
-                found.Count = found.Op.SkipsCount ? found.Count : CountByIndex(range, found.Revision);
+                found.Count = found.Op.SkipsCount ? found.Count : CountByIndex(range, found.Before);
                 break;
             }
         }
 
-        return found;
+        size.Check((long)found.Entries.Count * IndexEntry.OverheadBytes);
     }
 
-    /// <summary>The number of changes that a read at <paramref name="revision"/> does not see.</summary>
-    private long ChangesAfter(long revision) => revision > keyspace.CurrentRevision ? 0
-        : keyspace.Log.CountAfter(revision) + keyspace.Uncommitted.Length;
+    /// <summary>The number of committed changes that a read at <paramref name="revision"/> does not see.</summary>
+    private long ChangesAfter(long revision) =>
+        revision <= 0 || revision > keyspace.CurrentRevision ? 0 : keyspace.Log.CountAfter(revision);
 
     /// <summary>
-    /// Counts the keys of a range: the index knows how many there are now, and the changes since the revision are
-    /// undone.
+    /// Counts the keys of a range: the index knows how many there are now, and the changes from
+    /// <paramref name="before"/> on are undone.
     /// </summary>
-    private long CountByIndex(KeyRange range, long revision)
+    private long CountByIndex(KeyRange range, Revision before)
     {
         var count = keyspace.Keys.CountLive(range);
-        for (var later = revision + 1; later <= keyspace.CurrentRevision; later++)
+        for (var later = before.Main; later <= keyspace.CurrentRevision; later++)
         {
-            count -= CountCreated(later, keyspace.Log[later], range);
+            count -= CountCreated(later, keyspace.Log[later][(later == before.Main ? before.Sub : 0)..], range);
         }
 
-        return revision <= keyspace.CurrentRevision
-            ? count - CountCreated(keyspace.WriteRevision, keyspace.Uncommitted, range)
-            : count;
+        return count;
     }
 
     /// <summary>The number of keys of a range that changes have created, less those that they have deleted.</summary>

@@ -1,10 +1,13 @@
 namespace Vigil.Core;
 
 /// <summary>Executes puts, deletes and transactions. Each is validated, and creates at most one revision.</summary>
-/// <remarks>Guarded by the store's lock. Source: etcd <c>server/etcdserver/txn</c>.</remarks>
+/// <remarks>
+/// Results have an <see cref="UnreadResult"/> in place of key-value pairs, so that executing costs the same whatever is
+/// returned. Guarded by the store's lock. Source: etcd <c>server/etcdserver/txn</c>.
+/// </remarks>
 internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCounts counts, int maxOps)
 {
-    public Result<PutResult> Put(PutOp op)
+    public Result<OpResult> Put(PutOp op)
     {
         // Like in etcd, a single put checks the lease first, and one in a transaction checks the key first.
         var error = TxnCheck.Put(op);
@@ -29,7 +32,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
         return result;
     }
 
-    public Result<DeleteRangeResult> DeleteRange(DeleteRangeOp op)
+    public Result<OpResult> DeleteRange(DeleteRangeOp op)
     {
         if (op.Range.Key.IsEmpty)
         {
@@ -50,23 +53,28 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
     private StoreError CheckLease(PutOp op) =>
         op.Lease == 0 || keyspace.Leases.Find(op.Lease) is not null ? StoreError.None : StoreError.LeaseNotFound;
 
-    private PutResult Apply(PutOp op)
+    private OpResult Apply(PutOp op)
     {
         counts.Puts++;
         var index = keyspace.Keys.Find(op.Key) ?? new KeyIndex(op.Key);
         var before = index.Live;
-        var previous = (op.PrevKv || op.IgnoreValue) && before is { } live ? keyspace.Values.Read(live) : null;
-        var value = op.IgnoreValue && previous is not null ? previous.Value : op.Value;
+        var previous = op.PrevKv && before is not null ? Previous(KeyRange.Exact(op.Key)) : null;
+        var value = op.IgnoreValue && before is { } live ? keyspace.Operands.ReadValue(live) : op.Value;
         var lease = op.IgnoreLease && before is not null ? before.Value.Version.Lease : op.Lease;
         var created = before?.Version.CreateRevision ?? keyspace.WriteRevision;
         var version = (before?.Version.Number ?? 0) + 1;
 
         var kv = new KeyValue(index.Key, value, created, keyspace.WriteRevision, version, lease);
         keyspace.Record(index, kv);
-        return new PutResult(keyspace.WriteRevision, op.PrevKv ? previous : null);
+        var result = new PutResult(keyspace.WriteRevision, PrevKv: null);
+        return previous is null ? result : new UnreadResult(previous, result);
     }
 
-    private DeleteRangeResult Apply(DeleteRangeOp op)
+    /// <summary>The pairs of a range as they are now, before it is changed.</summary>
+    private FoundRange Previous(KeyRange range) =>
+        new(new RangeOp(range), keyspace.LatestRevision, keyspace.NextChange);
+
+    private OpResult Apply(DeleteRangeOp op)
     {
         counts.Deletes++;
         var deleted = new List<KeyIndex>();
@@ -89,23 +97,19 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
             }
         }
 
-        var before = new List<KeyValue>(op.PrevKv ? deleted.Count : 0);
+        var previous = op.PrevKv && deleted.Count > 0 ? Previous(op.Range) : null;
         foreach (var index in deleted)
         {
-            if (op.PrevKv && index.Live is { } live)
-            {
-                before.Add(keyspace.Values.Read(live));
-            }
-
             keyspace.Record(index, KeyValue.Tombstone(index.Key, keyspace.WriteRevision));
         }
 
-        return new DeleteRangeResult(keyspace.LatestRevision, deleted.Count, before);
+        var result = new DeleteRangeResult(keyspace.LatestRevision, deleted.Count, PrevKvs: []);
+        return previous is null ? result : new UnreadResult(previous, result);
     }
 
     // --- Transactions: evaluate the comparisons, validate the operations, then write.
 
-    public Result<TxnResult> Txn(TxnOp txn)
+    public Result<OpResult> Txn(TxnOp txn)
     {
         var error = TxnCheck.Txn(txn, maxOps);
         if (error != StoreError.None)
@@ -123,6 +127,11 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
         }
 
         counts.Txns++;
+        if (!plan.Writes)
+        {
+            return Apply(plan);
+        }
+
         keyspace.Begin();
         var result = Apply(plan);
         keyspace.Commit();
@@ -174,7 +183,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
         return isAny || compare.HoldsFor(null);
 
         KeyValue Operand(IndexEntry entry) =>
-            compare.Target == CompareTarget.Value ? keyspace.Values.Read(entry) : entry.With(default);
+            compare.Target == CompareTarget.Value ? keyspace.Operands.Read(entry) : entry.With(default);
     }
 
     private StoreError Check(Plan plan)
@@ -208,7 +217,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
             {
                 PutOp put => Apply(put),
                 DeleteRangeOp delete => Apply(delete),
-                RangeOp range => ranges.Collect(ranges.Read(range), int.MaxValue).Arrange(keyspace.Values),
+                RangeOp range => new UnreadResult(ranges.Read(range)),
                 _ => Apply(plan.Nested[next++]),
             });
         }
@@ -217,5 +226,8 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
     }
 
     /// <summary>The operations that a transaction will run, after its comparisons were evaluated.</summary>
-    private sealed record Plan(bool Succeeded, IReadOnlyList<Op> Ops, List<Plan> Nested);
+    private sealed record Plan(bool Succeeded, IReadOnlyList<Op> Ops, List<Plan> Nested)
+    {
+        public bool Writes => Ops.Any(static op => op is PutOp or DeleteRangeOp) || Nested.Exists(static p => p.Writes);
+    }
 }

@@ -28,7 +28,7 @@ internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc, Sto
         }
     }
 
-    /// <summary>Seals the segments, and returns the current state. Takes no time for what has not changed.</summary>
+    /// <summary>Seals the segments, and returns the current state: a copy of the leases, and a bit a version.</summary>
     public Manifest Checkpoint()
     {
         using (storeLock.Enter())

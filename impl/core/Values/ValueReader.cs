@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Runtime.ExceptionServices;
 
 namespace Vigil.Core;
 
@@ -16,15 +15,15 @@ internal sealed class ValueReader
     /// <summary>What was read ahead in that segment, and from where.</summary>
     private byte[] _window = [];
     private (long From, long To) _windowed;
-    private ExceptionDispatchInfo? _failure;
 
-    /// <summary>Throws the exception of the last read that failed, if any did.</summary>
-    public void ThrowIfFailed() => _failure?.Throw();
+    /// <summary>The number of values that were read from files.</summary>
+    public long FileReads { get; private set; }
 
-    public KeyValue Read(in IndexEntry entry) => entry.With(Read(entry.Version));
+    public KeyValue Read(in IndexEntry entry) => entry.With(ReadValue(entry));
 
-    public Bytes Read(in KeyVersion version)
+    public Bytes ReadValue(in IndexEntry entry)
     {
+        var version = entry.Version;
         if (version.Length == 0)
         {
             return default;
@@ -32,18 +31,10 @@ internal sealed class ValueReader
 
         var stored = GC.AllocateUninitializedArray<byte>(ValueSegment.StoredBytes(version.Length));
         var value = Bytes.Slice(stored, 0, version.Length);
-        try
-        {
-            Fill(version.Segment, version.Offset, stored);
-            var sum = BinaryPrimitives.ReadUInt32LittleEndian(stored.AsSpan(version.Length));
-            return sum == ValueSegment.SumOf(version.Revision, value.Span) ? value : throw version.Segment.Damaged(
-                version.Offset, $"the checksum of the value of revision {version.Revision} is wrong");
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            _failure = ExceptionDispatchInfo.Capture(e);
-            throw;
-        }
+        Fill(version.Segment, version.Offset, stored);
+        var sum = BinaryPrimitives.ReadUInt32LittleEndian(stored.AsSpan(version.Length));
+        return sum == ValueSegment.SumOf(version.Revision, value.Span) ? value : throw version.Segment.Damaged(
+            version.Offset, $"the checksum of the value of revision {version.Revision} is wrong");
     }
 
     private void Fill(ValueSegment segment, long offset, Span<byte> stored)
@@ -54,6 +45,7 @@ internal sealed class ValueReader
             return;
         }
 
+        FileReads++;
         var follows = segment == _segment && offset == _end;
         _windowed = segment == _segment ? _windowed : default;
         (_segment, _end) = (segment, offset + stored.Length);

@@ -1,8 +1,10 @@
 namespace Vigil.Core;
 
-/// <summary>Reads the events of watchers that are behind.</summary>
+/// <summary>Finds the events of watchers that are behind. <see cref="UnreadValues"/> reads their values.</summary>
 /// <remarks>Guarded by the store's lock.</remarks>
-internal sealed class HistoryReader(Keyspace keyspace)
+/// <param name="keyspace">The history.</param>
+/// <param name="maxBytes">See <see cref="StoreOptions.RevisionBytesMax"/>; nothing is added beyond it.</param>
+internal sealed class HistoryReader(Keyspace keyspace, long maxBytes)
 {
     /// <summary>
     /// Copies matching events from history to the watcher's buffer, from its next revision on, until the buffer is
@@ -13,6 +15,23 @@ internal sealed class HistoryReader(Keyspace keyspace)
     /// </returns>
     public long Read(Watcher watcher, int maxSteps) =>
         watcher.Options.Range.IsSingle ? ReadKeyHistory(watcher, maxSteps) : ReadLog(watcher, maxSteps);
+
+    /// <summary>Replaces the events that lack their previous pairs, which other watchers may share.</summary>
+    public void AddPrevious(Span<Event> events, UnreadValues unread)
+    {
+        foreach (ref var change in events)
+        {
+            if (change.LacksPrevious)
+            {
+                var previous = FindPrevious(keyspace.Keys.Find(change.Kv.Key), change.Revision);
+                change = new Event(change.Kv, previous is { } before ? unread.Add(before) : null, change.Revision.Sub);
+            }
+        }
+    }
+
+    /// <remarks>The same before and after compacted history is freed, as on every other member.</remarks>
+    private IndexEntry? FindPrevious(KeyIndex? index, Revision change) =>
+        change.Main > keyspace.CompactRevision ? index?.Before(change) : null;
 
     private long ReadKeyHistory(Watcher watcher, int maxSteps)
     {
@@ -61,10 +80,13 @@ internal sealed class HistoryReader(Keyspace keyspace)
             return true;
         }
 
-        // The same before and after the memory is freed, as on every other member.
-        var hasPrevious = watcher.WantsPrevious && version.ModRevision > keyspace.CompactRevision;
-        var previous = hasPrevious && index.LiveBefore(place) is { } before ? keyspace.Values.Read(before) : null;
-        var kv = keyspace.Values.Read(new IndexEntry(index.Key, version));
-        return watcher.Buffer.TryAdd(new Event(kv, previous, version.Sub));
+        var unread = watcher.Stream.Unread;
+        var previous = watcher.WantsPrevious ? FindPrevious(index, version.Revision) : null;
+        var change = new Event(
+            unread.Add(new IndexEntry(index.Key, version)),
+            previous is { } before ? unread.Add(before) : null,
+            version.Sub,
+            unreadBytes: version.Length + (previous?.Version.Length ?? 0));
+        return watcher.Buffer.TryAdd(change) && watcher.Buffer.SizeBytes <= maxBytes;
     }
 }

@@ -188,11 +188,23 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
             Sync(watcher);
         }
 
+        if (watcher.Buffer.SizeBytes > options.RevisionBytesMax)
+        {
+            response = CancelForSize(watcher);
+            return true;
+        }
+
         if (!watcher.Buffer.IsEmpty)
         {
+            var events = watcher.Stream.Drain(watcher, options.BatchEventsMax);
+            if (watcher.WantsPrevious)
+            {
+                mvcc.History.AddPrevious(events.Span, watcher.Stream.Unread);
+            }
+
             response = new WatchResponse(WatchResponseKind.Events, watcher.Id, mvcc.CurrentRevision)
             {
-                Events = watcher.Stream.Drain(watcher, options.BatchEventsMax),
+                Events = events,
                 Watch = watcher.Options,
             };
             watcher.IsQuiet = false;
@@ -216,6 +228,20 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
 
         response = default;
         return false;
+    }
+
+    /// <summary>Cancels a watcher whose next revision is too large for a response. A revision is never split.</summary>
+    private WatchResponse CancelForSize(Watcher watcher)
+    {
+        var revision = watcher.Buffer.FirstRevision;
+        watcher.Stream.Unread.Clear();
+        registry.Synced.Remove(watcher);
+        registry.Forget(watcher);
+        return new WatchResponse(WatchResponseKind.Canceled, watcher.Id, mvcc.CurrentRevision)
+        {
+            CancelReason = $"vigil: out of memory: the events of revision {revision} need more than"
+                + $" {options.RevisionBytesMax} bytes; read the keys again, and watch from a later revision",
+        };
     }
 
     /// <summary>

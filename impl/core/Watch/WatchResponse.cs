@@ -60,6 +60,6 @@ public readonly struct WatchResponse
     /// <summary>The compacted revision that canceled the watcher; 0 if it was canceled for another reason.</summary>
     public long CompactRevision { get; init; }
 
-    /// <summary>The reason why the watcher was rejected, in etcd's words; otherwise null.</summary>
+    /// <summary>Why the watcher was rejected, in etcd's words, or canceled for its size; otherwise null.</summary>
     public string? CancelReason { get; init; }
 }

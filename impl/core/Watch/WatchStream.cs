@@ -36,8 +36,14 @@ public sealed class WatchStream : IDisposable
     private int _batched;
 
     internal WatchStream(
-        StoreLock storeLock, WatchRegistry registry, WatchDelivery delivery, long number, int maxWatchers)
+        StoreLock storeLock,
+        WatchRegistry registry,
+        WatchDelivery delivery,
+        ReadPins pins,
+        long number,
+        int maxWatchers)
     {
+        Unread = new UnreadValues(pins);
         _lock = storeLock;
         _registry = registry;
         _delivery = delivery;
@@ -128,11 +134,29 @@ public sealed class WatchStream : IDisposable
     /// False if there is no response now. The call may still have made progress in reading history; use
     /// <see cref="WaitToReadAsync"/> to find out whether there is more to read.
     /// </returns>
+    /// <remarks>If it throws, such as for lack of memory, the stream is closed; other streams go on.</remarks>
     public bool TryRead(out WatchResponse response)
     {
-        using (_lock.Enter())
+        try
         {
-            return _delivery.Read(this, out response);
+            bool isRead;
+            using (_lock.Enter())
+            {
+                isRead = _delivery.Read(this, out response);
+            }
+
+            Unread.Read();
+            return isRead;
+        }
+        catch
+        {
+            // Events were taken that can't be delivered, so no later one may be.
+            Dispose();
+            throw;
+        }
+        finally
+        {
+            Unread.Clear();
         }
     }
 
@@ -219,6 +243,9 @@ public sealed class WatchStream : IDisposable
     /// <summary>Whether events have their previous pairs even if their watcher did not request them.</summary>
     internal bool HasAllPrevious { get; init; }
 
+    /// <summary>The values that the current <see cref="TryRead"/> has yet to read.</summary>
+    internal UnreadValues Unread { get; }
+
     /// <summary>Set while the reader waits.</summary>
     internal WaitingReader? Reader { get; set; }
 
@@ -299,7 +326,7 @@ public sealed class WatchStream : IDisposable
         watcher.Turn.List?.Remove(watcher.Turn);
     }
 
-    internal ReadOnlyMemory<Event> Drain(Watcher watcher, int maxEvents)
+    internal Memory<Event> Drain(Watcher watcher, int maxEvents)
     {
         // Release the events of the last response, and the memory that one large revision needed.
         if (_batch.Length > maxEvents)

@@ -10,7 +10,7 @@ namespace Vigil.Server.Auth;
 /// </remarks>
 internal sealed class CommandGate(WatchableStore store, Lessor lessor, AuthStore auth)
 {
-    /// <summary>Applies a command.</summary>
+    /// <summary>Applies a command. The caller must read or discard the store's result.</summary>
     /// <param name="command">The command.</param>
     /// <param name="who">The user that requests it; null if unauthenticated.</param>
     public ApplyResult Apply(StoreCommand command, AuthInfo? who)
@@ -25,7 +25,7 @@ internal sealed class CommandGate(WatchableStore store, Lessor lessor, AuthStore
             lessor.Forget(revoke.Id, revoke.Grant);
         }
 
-        var result = store.Apply(command);
+        var result = store.Execute(command);
         if (result.Value is LeaseGrantResult grant)
         {
             lessor.Begin(grant.Lease);

@@ -103,7 +103,8 @@ internal sealed partial class VigilMember(
         _assembly = new MemberAssembly(
             new MemberSeams(time, entropy, spawner, (what, e) => _logger.LogError(e, "{Task} failed", what)),
             identity with { SendsEtcdSnapshots = set.SendEtcdSnapshots },
-            new WatchableStore(set.Store with { TxnOpsMax = int.MaxValue }),
+            new WatchableStore(
+                set.Store with { TxnOpsMax = int.MaxValue, AnswerBytesMax = MemoryTrouble.AnswerBytesMax }),
             set.Limits with { TxnOpsMax = set.Store.TxnOpsMax },
             set.AutoCompaction,
             Durable?.TakeLog(),

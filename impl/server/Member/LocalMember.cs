@@ -201,7 +201,7 @@ internal sealed class LocalMember
         var pacer = new Pacer(_time);
         while (Store.Scrub(ScrubAtOnce))
         {
-            await pacer.NextAsync();
+            await (Store.IsHistoryHeld ? pacer.PauseAsync() : pacer.NextAsync());
         }
 
         if (Space.IsAlarmOver)

@@ -63,10 +63,13 @@ internal sealed class MemoryCluster(
     public ValueTask<CommandResult> ProposeAsync(
         StoreCommand command, AuthInfo? who, CancellationToken cancellationToken)
     {
+        CommandResult result;
         lock (_gate)
         {
-            return ValueTask.FromResult(_commands.Apply(command, who).ValueOrThrow().Store);
+            result = _commands.Apply(command, who).ValueOrThrow().Store;
         }
+
+        return ValueTask.FromResult(result.Read());
     }
 
     /// <inheritdoc/>

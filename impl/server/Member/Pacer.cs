@@ -22,6 +22,12 @@ internal sealed class Pacer(TimeProvider time)
             return;
         }
 
+        await PauseAsync();
+    }
+
+    /// <summary>Ends a step that had to wait for other work.</summary>
+    public async ValueTask PauseAsync()
+    {
         await LongTimers.DelayAsync(Pause, time, CancellationToken.None);
         _resumed = time.GetTimestamp();
     }

@@ -220,7 +220,7 @@ internal sealed class ClusterNode : ICluster
     /// <inheritdoc/>
     public async ValueTask<CommandResult> ProposeAsync(
         StoreCommand command, AuthInfo? who, CancellationToken cancellationToken) =>
-        (await _proposals.ProposeAsync(command, term: 0, who, cancellationToken)).ValueOrThrow().Store;
+        (await _proposals.ProposeAsync(command, term: 0, who, cancellationToken)).ValueOrThrow().Store.Read();
 
     /// <inheritdoc/>
     public async ValueTask<string?> ChangeAuthAsync(AuthChange change, CancellationToken cancellationToken)

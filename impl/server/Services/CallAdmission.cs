@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Api;
+using Vigil.Server.Mapping;
 using Vigil.Storage;
 
 namespace Vigil.Server;
@@ -8,7 +9,7 @@ namespace Vigil.Server;
 /// <summary>
 /// Checks every client call before it reaches its service: whether a learner may serve it, and whether there is a
 /// leader if the client requires one. A call that meets a damaged or closed file is told that the member stops, which
-/// reports the cause itself. Thread-safe.
+/// reports the cause itself. One whose answer is too large is told so. Thread-safe.
 /// </summary>
 /// <remarks>
 /// A learner may be far behind, so it only serves calls that accept stale data. A refused call has no effect. Source:
@@ -25,9 +26,9 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         {
             return await continuation(request, context);
         }
-        catch (StorageException)
+        catch (Exception e) when (RefusalFor(e) is { } refusal)
         {
-            throw EtcdErrors.Stopped.ToException();
+            throw refusal;
         }
     }
 
@@ -59,11 +60,19 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         {
             await call;
         }
-        catch (StorageException)
+        catch (Exception e) when (RefusalFor(e) is { } refusal)
         {
-            throw EtcdErrors.Stopped.ToException();
+            throw refusal;
         }
     }
+
+    private static RpcException? RefusalFor(Exception failure) => failure switch
+    {
+        StorageException => EtcdErrors.Stopped.ToException(),
+        InsufficientMemoryException => new RpcException(
+            new Status(WireBinding.OutOfMemory.StatusCode, $"{WireBinding.OutOfMemory.Detail}: {failure.Message}")),
+        _ => null,
+    };
 
     private void Admit(ServerCallContext context, bool isForLearners)
     {

@@ -12,6 +12,12 @@ internal static class MemoryCheck
     /// <param name="fail">Called for each violation.</param>
     public static void Check(WatchableStore store, bool hasRested, Action<Law, string> fail)
     {
+        if (store.IsHistoryHeld)
+        {
+            fail(Law.NoLeak, "After all calls ended, a store keeps compacted history for an answer that nobody reads.");
+            return;
+        }
+
         var before = store.SizeBytes;
         while (store.Scrub(int.MaxValue / 2))
         {
@@ -78,6 +84,11 @@ internal static class MemoryCheck
                 Law.MemoryBounded,
                 $"Events buffered for readers used {stats.BufferedBytesPeak} bytes, above the limit of "
                 + $"{maxBuffersBytes}.");
+        }
+
+        if (stats.LockedFileReadsTotal > 0)
+        {
+            fail(Law.ReadsUnlocked, $"{stats.LockedFileReadsTotal} values were read from files under a store's lock.");
         }
 
         if (stats.StarvedTotal > 0)

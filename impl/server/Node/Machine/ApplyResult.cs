@@ -4,7 +4,7 @@ using Vigil.Core;
 namespace Vigil.Server.Node.Machine;
 
 /// <summary>The result of applying an entry of the log on this member.</summary>
-/// <param name="Store">The result of a store command.</param>
+/// <param name="Store">The result of a store command, which is yet to be read or discarded.</param>
 /// <param name="Alarms">The alarms that an alarm request changed.</param>
 /// <param name="Refusal">
 /// Why a membership or auth change was refused, or why its user lacks the permission for a command; null if nothing

@@ -173,9 +173,9 @@ internal sealed class Proposals
     /// <summary>Answers the caller that waits for an applied entry, if it is one of this member's.</summary>
     public void Applied(ulong origin, ulong sequence, ApplyResult result)
     {
-        if (origin == _origin && _proposed.Remove(sequence, out var pending))
+        if (origin != _origin || !_proposed.Remove(sequence, out var pending) || !pending.TrySetResult(result))
         {
-            pending.TrySetResult(result);
+            result.Store.Discard();
         }
     }
 

@@ -98,6 +98,11 @@ public sealed class Law
     public static Law MemoryBounded { get; } = new(
         nameof(MemoryBounded), "Events that wait for readers never use more memory than configured.");
 
+    /// <summary>Nobody waits for the disk reads of another caller.</summary>
+    public static Law ReadsUnlocked { get; } = new(
+        nameof(ReadsUnlocked),
+        "No value is read from a file under the store's lock, unless a write compares it or keeps it.");
+
     /// <summary>Compaction frees memory.</summary>
     public static Law MemoryFreed { get; } = new(
         nameof(MemoryFreed),
@@ -208,7 +213,7 @@ public sealed class Law
     [
         LinearizableRevisions, Ordered, Unique, Reliable, Atomic, Resumable, Bookmarkable, Filtered, Faithful,
         PrevKvRight, IsCreateRight, NothingBelowStart, CompactionError, StateRebuilt, CursorKept, LeaseKept, LeaseEnds,
-        MemoryBounded, MemoryFreed, HistoryKept, QuotaKept, HashRight, Reported, Compatible, NotStarved,
+        MemoryBounded, ReadsUnlocked, MemoryFreed, HistoryKept, QuotaKept, HashRight, Reported, Compatible, NotStarved,
         AnsweredInOrder, ProgressNotified, Answered, InTime, BacksOff, Shares, Available, Convergence, MembersAgree,
         Proven, Refused, NoLeak, InvariantHeld,
     ];

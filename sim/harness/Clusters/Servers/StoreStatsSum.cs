@@ -15,6 +15,7 @@ internal static class StoreStatsSum
             PassedTotal = now.PassedTotal + before.PassedTotal,
             GivenUpTotal = now.GivenUpTotal + before.GivenUpTotal,
             StarvedTotal = now.StarvedTotal + before.StarvedTotal,
+            LockedFileReadsTotal = now.LockedFileReadsTotal + before.LockedFileReadsTotal,
             BufferedBytesPeak = Math.Max(now.BufferedBytesPeak, before.BufferedBytesPeak),
         };
 }

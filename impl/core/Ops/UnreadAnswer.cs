@@ -1,0 +1,88 @@
+namespace Vigil.Core;
+
+/// <summary>
+/// The answer to a write or a transaction that was executed, before its key-value pairs were found and read. Whoever
+/// has it must either read or dispose it, once.
+/// </summary>
+/// <remarks>
+/// History is immutable, so the pairs can be read later, by the caller that waits for them; a member without one does
+/// nothing. Until then, no version is scrubbed and no file is deleted. Create it under the store's lock.
+/// </remarks>
+internal sealed class UnreadAnswer : IDisposable
+{
+    private readonly StoreLock _lock;
+    private readonly StoreOptions _options;
+    private readonly OpResult _result;
+    private readonly RangeReader _ranges;
+    private readonly HistoryCompactor _compactor;
+    private readonly long _hold;
+    private readonly IDisposable _pin;
+
+    public UnreadAnswer(StoreLock storeLock, MvccStore mvcc, ReadPins pins, StoreOptions options, OpResult result)
+    {
+        (_lock, _options, _result) = (storeLock, options, result);
+
+        // They stay readable if a snapshot replaces the store's content.
+        (_ranges, _compactor) = (mvcc.Ranges, mvcc.Compactor);
+        (_hold, _pin) = (_compactor.Hold(), pins.Take());
+    }
+
+    /// <summary>The revision that was written; null if nothing was changed.</summary>
+    public long? Written { get; init; }
+
+    /// <summary>Finds the pairs in bounded steps, and reads them outside the store's lock.</summary>
+    /// <exception cref="InsufficientMemoryException">The answer is too large. The store is not affected.</exception>
+    public OpResult Read()
+    {
+        try
+        {
+            return Read(_result, new ValueReader(), new AnswerSize(_options.AnswerBytesMax));
+        }
+        catch (OutOfMemoryException e) when (Written is { } revision)
+        {
+            throw new InsufficientMemoryException($"revision {revision} was written, but {e.Message}", e);
+        }
+        finally
+        {
+            Dispose();
+        }
+    }
+
+    public void Dispose()
+    {
+        _pin.Dispose();
+        using (_lock.Enter())
+        {
+            _compactor.Release(_hold);
+        }
+    }
+
+    private OpResult Read(OpResult result, ValueReader values, AnswerSize size)
+    {
+        if (result is TxnResult txn)
+        {
+            return txn with { Responses = [.. txn.Responses.Select(one => Read(one, values, size))] };
+        }
+
+        if (result is not UnreadResult(var found, var write))
+        {
+            return result;
+        }
+
+        while (found.Next is not null)
+        {
+            using (_lock.Enter())
+            {
+                _ranges.Collect(found, _options.Scale.CollectedAtOnce, size);
+            }
+        }
+
+        var range = found.Arrange(values, size);
+        return write switch
+        {
+            PutResult put => put with { PrevKv = range.Kvs is [var previous] ? previous : null },
+            DeleteRangeResult delete => delete with { PrevKvs = range.Kvs },
+            _ => range,
+        };
+    }
+}
