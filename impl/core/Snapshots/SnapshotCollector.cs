@@ -10,6 +10,7 @@ internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc, Sto
         while (true)
         {
             SnapshotMetadata metadata;
+            int keys;
             using (storeLock.Enter())
             {
                 var error = mvcc.Keyspace.CheckRevision(revision);
@@ -19,9 +20,10 @@ internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc, Sto
                 }
 
                 metadata = revision > 0 ? CaptureState() with { Revision = revision } : CaptureState();
+                keys = mvcc.Keyspace.Keys.Count;
             }
 
-            if (Collect(metadata.Revision, metadata.CompactRevision) is { } entries)
+            if (Collect(metadata.Revision, metadata.CompactRevision, keys) is { } entries)
             {
                 return StoreSnapshot.Of(metadata, entries);
             }
@@ -42,9 +44,9 @@ internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc, Sto
         new(mvcc.CurrentRevision, mvcc.CompactRevision, mvcc.ListLeases(), mvcc.Leases.Grants);
 
     /// <summary>Returns null if history was compacted meanwhile.</summary>
-    private List<IndexEntry>? Collect(long revision, long compacted)
+    private List<IndexEntry>? Collect(long revision, long compacted, int keys)
     {
-        var entries = new List<IndexEntry>();
+        var entries = new List<IndexEntry>(keys);
         for (Bytes? from = Bytes.Empty; from is not null;)
         {
             using (storeLock.Enter())

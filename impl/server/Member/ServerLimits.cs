@@ -45,8 +45,9 @@ public sealed record ServerLimits
     public long QuotaBytes { get; init; } = 2L * 1024 * 1024 * 1024;
 
     /// <summary>
-    /// The memory that the member may use, in bytes; 0 or below for no limit. A third of it limits what its store keeps
-    /// in memory, like <see cref="QuotaBytes"/>: the index with a data directory, and all data without one.
+    /// The memory that the member may use, in bytes; 0 or below for no limit. It needs 250 MB itself, or two thirds of
+    /// a smaller budget. A third of the rest limits what its store keeps in memory, like <see cref="QuotaBytes"/>: the
+    /// index with a data directory, and all data without one.
     /// </summary>
     public long MemoryBudgetBytes { get; init; }
 

@@ -17,6 +17,9 @@ internal sealed class SpaceCheck(LocalMember member)
     /// </summary>
     public const int MemoryPerByte = 3;
 
+    /// <summary>What a member needs without data: the runtime, the log, and values that are not flushed.</summary>
+    private const long OwnBytes = 250_000_000;
+
     /// <summary>The share of a limit, in tenths, up to which the data must have shrunk to end the alarm.</summary>
     private const int RoomTenths = 9;
 
@@ -114,7 +117,8 @@ internal sealed class SpaceCheck(LocalMember member)
     private bool Fits(long bytes, int tenths)
     {
         var (quota, budget) = (member.Limits.QuotaBytes, member.Limits.MemoryBudgetBytes);
+        var left = Math.Max(budget - OwnBytes, budget / 3);
         return (quota <= 0 || member.Store.SizeBytes + bytes <= quota - (quota / 10 * (10 - tenths)))
-            && (budget <= 0 || MemoryPerByte * (MemoryBytes + bytes) <= budget / 10 * tenths);
+            && (budget <= 0 || MemoryPerByte * (MemoryBytes + bytes) <= left / 10 * tenths);
     }
 }

@@ -50,13 +50,13 @@ public sealed class SpaceTests
         });
     }
 
-    /// <summary>A third of the budget is for the index; the values of a durable member don't count.</summary>
+    /// <summary>A ninth of a small budget is for the index; the values of a durable member don't count.</summary>
     [Fact]
     public void The_memory_budget_limits_the_index()
     {
         var stage = new ClusterStage(
             new WorldOptions { Members = 1 },
-            plan => plan with { Limits = plan.Limits with { MemoryBudgetBytes = 90_000 } });
+            plan => plan with { Limits = plan.Limits with { MemoryBudgetBytes = 270_000 } });
         stage.Run(async () =>
         {
             await FillAsync(stage, 2000);
