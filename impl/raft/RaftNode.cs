@@ -15,6 +15,9 @@ namespace Vigil.Raft;
 /// </remarks>
 internal sealed class RaftNode
 {
+    /// <summary>The index of the snapshot with which all initial members of a cluster start.</summary>
+    public const long FoundingIndex = 1;
+
     private readonly RaftOptions _options;
     private readonly IEntropy _entropy;
     private readonly RaftLog _log;
@@ -86,7 +89,7 @@ internal sealed class RaftNode
     /// <param name="conf">The initial members.</param>
     /// <param name="data">The application's initial state.</param>
     public static (HardState HardState, Snapshot Snapshot) Founding(ConfState conf, ReadOnlyMemory<byte> data) =>
-        (new HardState(1, 0, 1), new Snapshot(1, 1, conf, data));
+        (new HardState(1, 0, FoundingIndex), new Snapshot(FoundingIndex, 1, conf, data));
 
     /// <summary>The ID of this node.</summary>
     public ulong Id => _options.Id;

@@ -86,7 +86,7 @@ internal sealed class ClusterNode : ICluster
 
         _refusals = new PeerRefusals(parts.Time, parts.OnForged);
         _senders = new Senders(_machine.Membership, parts, options, _waiters, _mailbox);
-        _links = new PeerLinks(ClusterId, parts, options, _mailbox, _supervisor, _refusals, _snapshots);
+        _links = new PeerLinks(ClusterId, parts, options, _mailbox, _supervisor, _refusals, _snapshots, _machine);
         _changes = new MemberChanges(this, _proposals, parts, options);
         _leader = new LeaderOperations(
             this, parts, options, _machine, _reads, _proposals, _changes, _waiters, _mailbox);

@@ -228,7 +228,9 @@ internal sealed class NodeLoop
         Leadership.Tick(_ticks);
         Links.CloseRemoved(_ticks);
         Leases.EndDue();
-        Attributes.ProposeIfUnknown(Leadership.IsKnown);
+
+        // Others take the attributes for proof that this member has had entries on its disk.
+        Attributes.ProposeIfUnknown(Leadership.IsKnown && Raft.Log.Applied > RaftNode.FoundingIndex);
     }
 
     private async Task DoAsync(Ready ready)

@@ -20,6 +20,9 @@ internal sealed record PeerMessage(Message Message, PeerStream? Stream, long Rev
 {
     /// <summary>Keeps the files of the snapshot that it carries until that is installed; null without one.</summary>
     public IDisposable? Pin { get; init; }
+
+    /// <summary>Whether the sender knows that this member has had entries on its disk.</summary>
+    public bool HasRun { get; init; }
 }
 
 /// <summary>A member that this one's log may not list yet has sent messages, or was configured.</summary>

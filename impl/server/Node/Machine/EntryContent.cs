@@ -58,20 +58,27 @@ internal readonly record struct EntryContent(StoreProposal? Command, Proposal? P
     /// Whether an entry changes users, roles or their permissions; false for logins and for entries that can't be
     /// decoded, which will be skipped.
     /// </summary>
-    public static bool ChangesUsers(Entry entry)
+    public static bool ChangesUsers(Entry entry) =>
+        FindProposal(entry)?.Auth is { ChangeCase: not AuthChange.ChangeOneofCase.Login };
+
+    /// <summary>The member whose attributes an entry publishes; null for other entries.</summary>
+    public static ulong? FindPublisher(Entry entry) => FindProposal(entry)?.Member?.ID;
+
+    private static Proposal? FindProposal(Entry entry)
     {
         if (entry.Kind != EntryKind.Normal || entry.Data.IsEmpty || StoreProposal.Is(entry.Data))
         {
-            return false;
+            return null;
         }
 
         try
         {
-            return Parse(entry.Data).Auth is { ChangeCase: not AuthChange.ChangeOneofCase.Login };
+            return Parse(entry.Data);
         }
         catch (InvalidDataException)
         {
-            return false;
+            // The entry will be skipped and reported when it is applied.
+            return null;
         }
     }
 

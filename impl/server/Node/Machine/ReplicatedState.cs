@@ -33,6 +33,9 @@ internal sealed class ReplicatedState(
     /// <summary>The index of the last entry that was in the log when this process started.</summary>
     private long _old;
 
+    /// <summary>The members whose attributes were in the log then, until those entries are applied.</summary>
+    private HashSet<ulong> _publishers = [];
+
     /// <summary>The index of the last applied entry. Entries up to it are never applied again.</summary>
     public long Applied { get; private set; }
 
@@ -50,12 +53,17 @@ internal sealed class ReplicatedState(
     public void Begin(IReadOnlyList<Entry> entries, long last)
     {
         _old = last;
+        _publishers = [.. entries.Select(EntryContent.FindPublisher).OfType<ulong>()];
         alarms.MarkRecovered();
         if (entries.Any(EntryContent.ChangesUsers))
         {
             auth.Begin();
         }
     }
+
+    /// <summary>Whether a member has published its attributes, which it only does with entries on its disk.</summary>
+    public bool HasRun(ulong member) =>
+        _publishers.Contains(member) || membership.Find(member) is { ClientURLs.Count: > 0 };
 
     /// <summary>Whether an entry was in the log when this process started.</summary>
     public bool IsOld(Entry entry) => entry.Index <= _old;
@@ -268,5 +276,9 @@ internal sealed class ReplicatedState(
         Invariant.Holds(entry.Index == Applied + 1, "An entry was applied twice or out of order.");
         Applied = entry.Index;
         LeaseCheckpoints.Follow(entry.Term);
+        if (Applied >= _old)
+        {
+            _publishers.Clear();
+        }
     }
 }

@@ -1,5 +1,6 @@
 using Vigil.Raft;
 using Vigil.Server.Node.Machine;
+using Vigil.Storage;
 
 namespace Vigil.Server.Node.Peers;
 
@@ -20,9 +21,18 @@ internal sealed class PeerAdmission(RaftNode raft, ReplicatedState machine)
 
     /// <summary>Passes a message to Raft, unless no correct member sends it.</summary>
     /// <returns>The reason for the refusal; null if the message was passed on.</returns>
+    /// <exception cref="StorageException">This member has lost its disk, and must neither vote nor follow.</exception>
     public string? Step(PeerMessage mail)
     {
         var message = mail.Message;
+        if (mail.HasRun && raft.Log.Last <= RaftNode.FoundingIndex)
+        {
+            throw new StorageException(
+                $"member {raft.Id:x} has already been bootstrapped, as member {message.From:x} knows, but its data are"
+                + " not in --data-dir: start it with the directory that it had; or remove it from the cluster, add it"
+                + " again, and start it with an empty directory and --initial-cluster-state existing");
+        }
+
         if (IsFarAhead(message))
         {
             Follow(message);

@@ -31,6 +31,13 @@ internal sealed class PeerLink(
 
     public Api.Member Member => member;
 
+    /// <inheritdoc cref="ReplicatedState.HasRun"/>
+    public bool HasRun
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Called when the other member can't be reached and messages were lost.</summary>
     public required Action OnUnreachable { get; init; }
 
@@ -195,7 +202,7 @@ internal sealed class PeerLink(
             return null;
         }
 
-        var batch = new RaftBatch { Cluster = cluster, Sender = self };
+        var batch = new RaftBatch { Cluster = cluster, Sender = self, ReceiverHasRun = HasRun };
         for (var bytes = 0L; bytes < PeerBounds.BatchBytes && _taken.TryDequeue(out var message);)
         {
             if (ReferenceEquals(message, Greeting))

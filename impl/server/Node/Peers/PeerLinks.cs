@@ -19,7 +19,8 @@ internal sealed class PeerLinks(
     Mailbox<INodeMail> mailbox,
     Supervisor supervisor,
     PeerRefusals refusals,
-    SnapshotSaver snapshots)
+    SnapshotSaver snapshots,
+    ReplicatedState machine)
 {
     private readonly Api.Member _self = new()
     {
@@ -103,6 +104,11 @@ internal sealed class PeerLinks(
         foreach (var message in messages)
         {
             var link = _links.GetValueOrDefault(message.To);
+            if (link is { HasRun: false })
+            {
+                link.HasRun = machine.HasRun(message.To);
+            }
+
             if (message.Snapshot is null)
             {
                 link?.Add(message);

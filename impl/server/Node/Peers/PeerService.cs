@@ -40,7 +40,8 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
                 node.Parts.Observer?.Received(sender, batch);
                 foreach (var message in batch.Messages)
                 {
-                    node.Receive(new PeerMessage(Read(message, batch.Sender.ID, MessageKind.InstallSnapshot), stream));
+                    var read = Read(message, batch.Sender.ID, MessageKind.InstallSnapshot);
+                    node.Receive(new PeerMessage(read, stream) { HasRun = batch.ReceiverHasRun });
                 }
             }
         }
