@@ -17,6 +17,7 @@ public sealed class RecoveryTests
         await last.Client.PutAsync("k", "acknowledged", Deadline.Token);
         await last.Process.KillAsync();
         await RefusedAsync(last, "3 of the 3 voters are there, which is a majority");
+        await RefusedAsync(last, "a member that answers is not lost", "--peer-secret-file", await SecretAsync(last));
         await Task.WhenAll(lost.Select(member => member.Process.KillAsync()));
 
         await last.StartAsync(Force);
@@ -85,9 +86,17 @@ public sealed class RecoveryTests
         Assert.Equal("", await Cli.RunAsync(replace));
     }
 
-    private static async Task RefusedAsync(TestMember member, string why)
+    /// <summary>Writes a secret that the other members don't have.</summary>
+    private static async Task<string> SecretAsync(TestMember member)
     {
-        using var process = VigilProcess.Start([.. member.Flags, Force]);
+        var file = $"{member.Directory}.secret";
+        await File.WriteAllTextAsync(file, "0123456789abcdef0123456789abcdef", Deadline.Token);
+        return file;
+    }
+
+    private static async Task RefusedAsync(TestMember member, string why, params string[] flags)
+    {
+        using var process = VigilProcess.Start([.. member.Flags, Force, .. flags]);
         Assert.Equal(1, await process.ExitAsync());
         Assert.Contains(why, process.Errors, StringComparison.Ordinal);
     }

@@ -85,7 +85,10 @@ internal sealed class DurableMember : IDisposable
             Recovered recovered;
             IReadOnlyList<Api.Member> knownPeers = [];
             IReadOnlyList<ulong> forcedOut = [];
-            var query = new PeerQuery(ConnectorOf(peers, secret, time, entropy), time);
+
+            // A member that is only slow must not be taken for lost.
+            var timeLimit = TimeSpan.FromSeconds(options.Cluster.ForceNewCluster ? 10 : 2);
+            var query = new PeerQuery(ConnectorOf(peers, secret, time, entropy), time, timeLimit);
             var firstStart = new FirstStart(options, query);
             if (found is { } identity)
             {

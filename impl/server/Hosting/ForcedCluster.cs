@@ -51,7 +51,9 @@ internal sealed class ForcedCluster
 
     /// <summary>Checks that the others are lost or know less, and writes their removal to the log.</summary>
     /// <returns>What the log has then.</returns>
-    /// <exception cref="StartException">A majority can be reached, or a member with a newer log.</exception>
+    /// <exception cref="StartException">
+    /// A majority can be reached, a member with a newer log, or one that does not say what it has.
+    /// </exception>
     /// <exception cref="IOException">The disk failed.</exception>
     public async Task<Recovered> ForceAsync(LogStore storage, PeerQuery peers, CancellationToken cancellationToken)
     {
@@ -62,6 +64,13 @@ internal sealed class ForcedCluster
 
         var others = Others.Select(id => _members[id]).ToList();
         var answers = await Task.WhenAll([.. others.Select(other => peers.AskAsync(other, cancellationToken))]);
+        if (peers.Refusals is { Length: > 0 } refusals)
+        {
+            throw Refusal(
+                $"a member that answers is not lost{refusals}; give this one the right peer secret and certificates, or"
+                + " stop the others");
+        }
+
         Check(
         [
             .. others.Zip(answers).Where(one => one.Second?.Cluster == storage.Identity.ClusterId)

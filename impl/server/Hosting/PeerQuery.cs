@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
 using Grpc.Core;
 using Vigil.Api.Peers;
 using Vigil.Seams;
@@ -7,21 +8,23 @@ using Vigil.Server.Node.Peers;
 namespace Vigil.Server.Hosting;
 
 /// <summary>Asks other members what they know, before this one runs. Thread-safe.</summary>
-internal sealed class PeerQuery(IPeerConnector peers, TimeProvider time)
+/// <param name="peers">Connects to them.</param>
+/// <param name="time">The clock.</param>
+/// <param name="timeLimit">How long a member may take to answer.</param>
+internal sealed class PeerQuery(IPeerConnector peers, TimeProvider time, TimeSpan timeLimit)
 {
-    /// <summary>The time-out for other members' answers; a live member answers much faster.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
-
     private readonly ConcurrentQueue<string> _refusals = new();
 
-    /// <summary>The members that refused this one's calls with their reasons, to be appended to a message.</summary>
+    /// <summary>
+    /// The members that are there but gave no list, with their reasons, to be appended to a message; empty for none.
+    /// </summary>
     public string Refusals => string.Concat(_refusals);
 
     /// <summary>Asks a member for the members of its cluster, and for the end of its log.</summary>
     /// <returns>Null if the member can't be reached or refuses.</returns>
     public async Task<MembersAnswer?> AskAsync(Api.Member other, CancellationToken cancellationToken)
     {
-        using var timeout = LongTimers.CancelAfter(Timeout, time);
+        using var timeout = LongTimers.CancelAfter(timeLimit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
@@ -33,7 +36,7 @@ internal sealed class PeerQuery(IPeerConnector peers, TimeProvider time)
         catch (RpcException e)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (e.StatusCode == StatusCode.Unauthenticated)
+            if (!timeout.IsCancellationRequested && !IsUnreachable(e.Status.DebugException))
             {
                 _refusals.Enqueue($"; {string.Join(", ", other.PeerURLs)} refuses: {e.Status.Detail}");
             }
@@ -41,4 +44,14 @@ internal sealed class PeerQuery(IPeerConnector peers, TimeProvider time)
             return null;
         }
     }
+
+    /// <summary>Whether no connection was made. One that is reset, as after a failed handshake, was accepted.</summary>
+    private static bool IsUnreachable(Exception? cause) => cause switch
+    {
+        null => false,
+        TimeoutException or OperationCanceledException => true,
+        SocketException { SocketErrorCode: var code } =>
+            code is not (SocketError.ConnectionReset or SocketError.ConnectionAborted or SocketError.Shutdown),
+        _ => IsUnreachable(cause.InnerException),
+    };
 }

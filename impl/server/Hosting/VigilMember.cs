@@ -190,9 +190,9 @@ internal sealed partial class VigilMember(
             {
                 Failure = new MemberStoppedException(
                     MemberStop.Removed,
-                    $"member {Assembly.Member.Identity.MemberId:x} has been permanently removed from the cluster: its"
-                    + " data directory can be deleted; to rejoin, add it with member add and start it with an empty"
-                    + " directory");
+                    $"member {Assembly.Member.Identity.MemberId:x} has been permanently removed from the cluster: to"
+                    + " rejoin, add it with member add and start it with an empty directory. Keep this directory if"
+                    + " another member was started with --force-new-cluster: it may have the only copy of some writes");
             }
         }
         catch (Exception e)
