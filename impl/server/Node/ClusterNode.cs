@@ -110,6 +110,8 @@ internal sealed class ClusterNode : ICluster
             Snapshots = _snapshots,
             Leadership = _leadership,
             Reconfig = new ReconfigChecks(_raft, options),
+            AbsentAlarms = new AbsentMemberAlarms(
+                _raft, _machine.Membership, parts.Alarms, _proposals, _supervisor, options.ElectionTicks),
             Attributes = new Attributes(
                 parts.Identity, options.Version, _machine.Membership, _proposals, _mailbox, _supervisor),
             RemovedMemberShutdown = retirement,
@@ -170,6 +172,9 @@ internal sealed class ClusterNode : ICluster
 
     /// <summary>The current and the removed members, as of the last applied entry.</summary>
     internal Membership Membership => _machine.Membership;
+
+    /// <summary>For the simulation.</summary>
+    internal AbsentMemberAlarms AbsentAlarms => _loop.AbsentAlarms;
 
     internal WatchableStore Store => _machine.Store;
 

@@ -62,6 +62,8 @@ internal sealed class NodeLoop
 
     public required ReconfigChecks Reconfig { get; init; }
 
+    public required AbsentMemberAlarms AbsentAlarms { get; init; }
+
     public required Attributes Attributes { get; init; }
 
     public required RemovedMemberShutdown RemovedMemberShutdown { get; init; }
@@ -226,6 +228,7 @@ internal sealed class NodeLoop
 
         Reads.Retry(_ticks);
         Leadership.Tick(_ticks);
+        AbsentAlarms.Tick(_ticks);
         Links.CloseRemoved(_ticks);
         Leases.EndDue();
 

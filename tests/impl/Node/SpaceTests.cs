@@ -50,6 +50,36 @@ public sealed class SpaceTests
         });
     }
 
+    [Theory]
+    [InlineData(AlarmType.Nospace, false, 0)]
+    [InlineData(AlarmType.Nospace, true, 0)]
+    [InlineData(AlarmType.Corrupt, false, 1)]
+    [InlineData(AlarmType.Corrupt, true, 0)]
+    public void An_alarm_ends_when_its_member_is_removed_and_a_lack_of_space_also_when_it_is_silent(
+        AlarmType type, bool isRemoved, int left)
+    {
+        var stage = new ClusterStage(new WorldOptions { Members = 3 });
+        stage.Run(async () =>
+        {
+            var follower = stage.Cluster.Members.First(member => member != stage.Leader);
+            var id = follower.Identity.MemberId;
+            using var call = new Maintenance.MaintenanceClient(stage.Connect()).AlarmAsync(
+                new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = type, MemberID = id });
+            await call.ResponseAsync;
+            await stage.SleepAsync(60);
+            Assert.Single(stage.Leader.Alarms);
+
+            follower.Kill(isSilent: false);
+            if (isRemoved)
+            {
+                await stage.Leader.Node!.RemoveMemberAsync(id, default);
+            }
+
+            await stage.SleepAsync(isRemoved ? 5 : 30);
+            Assert.Equal(left, stage.Leader.Alarms.Count);
+        });
+    }
+
     /// <summary>A ninth of a small budget is for the index; the values of a durable member don't count.</summary>
     [Fact]
     public void The_memory_budget_limits_the_index()

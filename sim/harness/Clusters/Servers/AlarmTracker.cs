@@ -6,9 +6,9 @@ namespace Vigil.Sim.Harness.Clusters.Servers;
 /// <summary>The alarms of an execution in log order, with the possible causes for raising and disarming each.</summary>
 /// <remarks>
 /// An alarm may only be raised for a reason: an operator's request, or a write that would have exceeded the quota of
-/// a member without that alarm. It is disarmed by an operator, or by its member when that has room again. A cause may
-/// have no effect, so there may be fewer changes than causes, but never more. Members apply the same changes at
-/// different times; the first one to report a log index determines its alarms.
+/// a member without that alarm. It is disarmed by an operator, by its member when that has room again, or by the
+/// leader when its member is absent. A cause may have no effect, so there may be fewer changes than causes, but never
+/// more. Members apply the same changes at different times; the first one to report a log index determines its alarms.
 /// </remarks>
 internal sealed class AlarmTracker(Action<Law, string> fail)
 {

@@ -269,6 +269,7 @@ internal sealed class MemberHost
                 Name, Identity.MemberId, member.Store, member.Alarms, _plan.Limits.QuotaBytes,
                 () => node.Counted.Applied, _plan.Alarms, _plan.OnBroken);
             member.Space.OnRoom = quota.OnRoom;
+            node.AbsentAlarms.OnDisarming = (type, absent) => _plan.Alarms.MayBeDisarmed((type, absent));
             var answers = new AnswerCheck(Name, member, _plan.Written, _plan.OnBroken);
             server.OnCalled = (method, request) => quota.OnCalled(method, request) + answers.OnCalled(method, request);
         }
