@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
+using Vigil.Sim.Harness.Workloads;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Node;
@@ -22,6 +23,20 @@ public sealed class ReconfigTests
             await cluster.MemberRemoveAsync(new MemberRemoveRequest { ID = stage.Peers[1].Id });
             var added = await cluster.MemberAddAsync(Add("http://new:2380"));
             await cluster.MemberRemoveAsync(new MemberRemoveRequest { ID = added.Member.ID });
+        });
+    }
+
+    [Fact]
+    public void A_follower_passes_on_the_refusal_of_the_leader()
+    {
+        var stage = new ClusterStage(new WorldOptions { Members = 3 });
+        stage.Run(async () =>
+        {
+            var followers = stage.Cluster.Members.Where(member => member != stage.Leader).ToList();
+            followers[0].Kill(isSilent: false);
+            var refusal = await Assert.ThrowsAsync<RpcException>(
+                () => followers[1].Node!.AddMemberAsync(["http://new:2380"], isLearner: false, default).AsTask());
+            Assert.Equal(EtcdErrors.Unhealthy.Message, refusal.Status.Detail);
         });
     }
 

@@ -235,7 +235,7 @@ internal sealed class LeaderOperations(
             throw new RpcException(new Status(
                 StatusCode.Unavailable, $"vigil: the leader rejected the forwarded call: {e.Status.Detail}"));
         }
-        catch (Exception e) when (BrokenConnection.Ended(e))
+        catch (Exception e) when (BrokenConnection.Ended(e) && !(e is RpcException no && EtcdErrors.Unhealthy.Is(no)))
         {
             // The connection broke or the leader has stepped down. The caller may retry.
             throw EtcdErrors.LeaderChanged.ToException();
