@@ -71,7 +71,7 @@ internal static class EtcdFlags
         Switch(
             "--experimental-enable-lease-checkpoint --experimental-enable-lease-checkpoint-persist LeaseCheckpoint"
             + " LeaseCheckpointPersist",
-            "leases of more than 10 s always keep their time under a new leader and after a restart",
+            "leases of more than 10 s keep their time under a new leader and after a clean stop",
             "true false"),
         Switch("FastLeaseKeepAlive", "the leader renews a lease once a majority has confirmed it", "true false"),
         Switch("PriorityRequest", "the end of a lease is proposed like any write, and again until it is applied"),

@@ -296,7 +296,8 @@ internal sealed class ClusterNode : ICluster
         _leader.MoveAsync(id, cancellationToken);
 
     /// <summary>
-    /// Transfers leadership to the most up-to-date voter, if this member leads and there is another voter.
+    /// Transfers leadership to the most up-to-date voter, if this member leads. Without another voter, it writes the
+    /// time left of the leases for its next start.
     /// </summary>
     /// <param name="cancellationToken">Stops waiting; the transfer may still complete.</param>
     /// <returns>Whether another member leads now.</returns>

@@ -164,6 +164,7 @@ internal sealed class NodeLoop
             case RemovalReported: RemovedMemberShutdown.Begin(_ticks); break;
             case LeaseNotEnded lease: Leases.NotEnded(lease); break;
             case LeaseRenewal renewal: Checkpointer.Renew(renewal); break;
+            case CheckpointRequest request: Checkpointer.Request(request); break;
             case AttributesProposed: Attributes.Proposed(); break;
             case LeaderTransfer transfer: Leadership.Transfer(transfer); break;
             case SuccessorQuestion question: question.TrySetResult(Leadership.FindSuccessor()); break;

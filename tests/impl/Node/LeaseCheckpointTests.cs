@@ -46,6 +46,37 @@ public sealed class LeaseCheckpointTests
     }
 
     [Fact]
+    public void An_abandoned_lease_ends_although_leaders_change_more_often_than_the_grace()
+    {
+        var stage = new ClusterStage(new WorldOptions { Members = 3 });
+        stage.Run(async () =>
+        {
+            await GrantAsync(stage, 20);
+            for (var i = 0; i < 7; i++)
+            {
+                await stage.SleepAsync(5);
+                await MoveAsync(stage, i % 3);
+            }
+
+            Assert.Equal(-1, await LeftAsync(stage));
+        });
+    }
+
+    [Fact]
+    public void The_only_member_continues_with_the_time_left_after_a_clean_stop()
+    {
+        var stage = new ClusterStage(new WorldOptions { Members = 1 });
+        stage.Run(async () =>
+        {
+            await GrantAsync(stage, 200);
+            await stage.SleepAsync(100);
+            Assert.False(await Leader(stage).HandOverAsync(default));
+            await KillLeaderAsync(stage);
+            Assert.InRange(await LeftAsync(stage), 100 - Election - 3, 100);
+        });
+    }
+
+    [Fact]
     public void A_renewal_counts_under_a_new_leader_and_only_the_first_is_written_to_the_log()
     {
         var stage = new ClusterStage(new WorldOptions { Members = 3 });

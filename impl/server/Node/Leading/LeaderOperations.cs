@@ -123,6 +123,11 @@ internal sealed class LeaderOperations(
         {
             await MoveAsync(successor, cancellationToken);
         }
+        else
+        {
+            // A successor would write one after its election.
+            await PostAsync(new CheckpointRequest(), options.RequestTimeout, cancellationToken);
+        }
 
         return successor != 0;
     }

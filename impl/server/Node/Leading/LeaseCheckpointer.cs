@@ -28,6 +28,12 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
     /// <summary>The index of a checkpoint that Raft has not accepted yet.</summary>
     private const long NotProposed = long.MaxValue;
 
+    /// <summary>The grants, by lease, that a new leader has extended since their last renewal.</summary>
+    private readonly Dictionary<long, long> _extended = [];
+
+    /// <summary>Who waits until the next checkpoint is applied.</summary>
+    private readonly List<CheckpointRequest> _requests = [];
+
     /// <summary>The last term in which this member continued with the known times.</summary>
     private long _term;
 
@@ -51,6 +57,7 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
     {
         if (!IsLeading)
         {
+            Answer();
             return;
         }
 
@@ -66,6 +73,18 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
             _renewals = 0;
             Propose();
         }
+
+        if (_index <= machine.Applied)
+        {
+            Answer();
+        }
+    }
+
+    /// <summary>Makes a checkpoint due.</summary>
+    public void Request(CheckpointRequest request)
+    {
+        _requests.Add(request);
+        _due = 0;
     }
 
     /// <summary>Renews a long lease.</summary>
@@ -76,6 +95,8 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
             renewal.TrySetException(EtcdErrors.LeaderChanged.ToException());
             return;
         }
+
+        _extended.Remove(renewal.Id);
 
         // A checkpoint that is not applied yet has the time from before this renewal.
         var seconds = machine.Lessor.KeepAlive(renewal.Id);
@@ -90,13 +111,27 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
     private static Proposal ProposalOf(LeaseTimes checkpoint) =>
         new() { Alarm = new AlarmRequest(), Leases = checkpoint };
 
+    private void Answer()
+    {
+        _requests.ForEach(static request => request.TrySetResult(true));
+        _requests.Clear();
+    }
+
+    /// <remarks>
+    /// The holder may have been unable to renew while there was no leader. It gets the grace once, or a lease would
+    /// never end while leaders keep changing.
+    /// </remarks>
     private void Resume()
     {
-        // The holder may have been unable to renew while there was no leader.
-        var least = options.LeaseGrace + options.ElectionTimeout;
-        foreach (var (lease, left) in Checkpoints.Known)
+        _extended.Clear();
+        foreach (var (lease, left, isExtended) in Checkpoints.Known)
         {
+            var least = options.ElectionTimeout + (isExtended ? TimeSpan.Zero : options.LeaseGrace);
             machine.Lessor.Limit(lease, left > least ? left : least);
+            if (isExtended || left < least)
+            {
+                _extended[lease.Id] = lease.Grant;
+            }
         }
     }
 
@@ -106,7 +141,8 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
         ReadOnlyMemory<byte>[] entries =
         [
             .. leases.Where(lease => Checkpoints.IsLong(lease.Seconds))
-                .Select(lease => LeaseCheckpoints.Write(lease, machine.Lessor.LeftOf(lease.Id)))
+                .Select(lease => LeaseCheckpoints.Write(
+                    lease, machine.Lessor.LeftOf(lease.Id), _extended.GetValueOrDefault(lease.Id) == lease.Grant))
                 .Chunk(LeasesPerEntry)
                 .Select(times => ProposalOf(new LeaseTimes { Term = _term, Times = { times } }).ToByteArray()),
         ];

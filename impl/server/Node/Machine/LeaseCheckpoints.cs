@@ -17,7 +17,7 @@ namespace Vigil.Server.Node.Machine;
 /// <param name="time">The monotonic clock.</param>
 internal sealed class LeaseCheckpoints(WatchableStore store, TimeSpan grace, TimeProvider time)
 {
-    private readonly Dictionary<long, (LeaseInfo Lease, long Since, TimeSpan Left)> _times = [];
+    private readonly Dictionary<long, (LeaseInfo Lease, long Since, TimeSpan Left, bool IsExtended)> _times = [];
     private bool _hasCheckpoint;
 
     /// <summary>The term of the last applied entry.</summary>
@@ -27,12 +27,17 @@ internal sealed class LeaseCheckpoints(WatchableStore store, TimeSpan grace, Tim
     public bool IsEmpty => _times.Count == 0;
 
     /// <summary>The leases whose time is known; it is negative once it has run out.</summary>
-    public IEnumerable<(LeaseInfo Lease, TimeSpan Left)> Known =>
-        _times.Values.Select(one => (one.Lease, one.Left - time.GetElapsedTime(one.Since)));
+    public IEnumerable<(LeaseInfo Lease, TimeSpan Left, bool IsExtended)> Known =>
+        _times.Values.Select(one => (one.Lease, one.Left - time.GetElapsedTime(one.Since), one.IsExtended));
 
     /// <summary>The form of a lease's time in the log and in snapshots, rounded up.</summary>
-    public static LeaseTime Write(LeaseInfo lease, TimeSpan left) =>
-        new() { Id = lease.Id, Grant = lease.Grant, Milliseconds = (long)Math.Ceiling(left.TotalMilliseconds) };
+    public static LeaseTime Write(LeaseInfo lease, TimeSpan left, bool isExtended) => new()
+    {
+        Id = lease.Id,
+        Grant = lease.Grant,
+        Milliseconds = (long)Math.Ceiling(left.TotalMilliseconds),
+        Extended = isExtended,
+    };
 
     /// <summary>Whether leases with this TTL have checkpoints. Thread-safe.</summary>
     public bool IsLong(long seconds) => seconds > grace.TotalSeconds;
@@ -61,7 +66,7 @@ internal sealed class LeaseCheckpoints(WatchableStore store, TimeSpan grace, Tim
     {
         if (result.Value is LeaseGrantResult { Lease: var lease } && IsLong(lease.Seconds))
         {
-            _times[lease.Id] = (lease, time.GetTimestamp(), TimeSpan.FromSeconds(lease.Seconds));
+            _times[lease.Id] = (lease, time.GetTimestamp(), TimeSpan.FromSeconds(lease.Seconds), IsExtended: false);
         }
         else if (result.Value is LeaseRevokeResult && command is RevokeLeaseCommand revoke)
         {
@@ -98,7 +103,7 @@ internal sealed class LeaseCheckpoints(WatchableStore store, TimeSpan grace, Tim
         : new LeaseTimes
         {
             Term = _hasCheckpoint ? Term : 0,
-            Times = { Known.Select(static one => Write(one.Lease, one.Left)) },
+            Times = { Known.Select(static one => Write(one.Lease, one.Left, one.IsExtended)) },
         };
 
     /// <summary>Replaces the times with those of a snapshot, whose store is installed.</summary>
@@ -118,7 +123,7 @@ internal sealed class LeaseCheckpoints(WatchableStore store, TimeSpan grace, Tim
             if (store.FindGrant(one.Id) is { } lease && lease.Grant == one.Grant)
             {
                 var left = TimeSpan.FromMilliseconds(Math.Clamp(one.Milliseconds, 0, 1000 * lease.Seconds));
-                _times[one.Id] = (lease, time.GetTimestamp(), left);
+                _times[one.Id] = (lease, time.GetTimestamp(), left, one.Extended);
             }
         }
     }
