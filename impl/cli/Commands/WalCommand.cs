@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
-using Vigil.Storage;
 using Vigil.Seams.Hosting;
+using Vigil.Server.Hosting;
+using Vigil.Storage;
 
 namespace Vigil.Cli.Commands;
 
@@ -20,7 +21,7 @@ internal static class WalCommand
         var command = new Command("dump", Examples.Append(
             "Prints the contents of a member's data directory: its identity, snapshots, and each entry of the log."
             + " Changes nothing.\n"
-            + "Exits with 1 if anything in it is damaged",
+            + "Exits with 1 if anything in it is damaged or missing",
             "vigil wal dump /var/lib/vigil",
             "vigil wal dump /var/lib/vigil -w json"));
         arguments.AddTo(command);
@@ -50,14 +51,17 @@ internal static class WalCommand
     private static async Task<int> DumpAsync(string directory, Action<LogFrame> write)
     {
         var (all, damaged) = (0, 0);
+        string? refusal;
         try
         {
-            await LogDump.ReadAsync(new FileDisk(directory), frame =>
+            var disk = new FileDisk(directory);
+            await LogDump.ReadAsync(disk, frame =>
             {
                 all++;
                 damaged += frame.Kind == LogFrameKind.Damage ? 1 : 0;
                 write(frame);
             });
+            refusal = await MemberDirectory.FindRefusalAsync(disk);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -70,7 +74,7 @@ internal static class WalCommand
             (_, > 0) => throw new CliException(
                 $"{directory}: {damaged} places are damaged, as listed above; restore the directory from a copy, or "
                 + "remove the member and add it again"),
-            _ => ExitCodes.Success,
+            _ => refusal is null ? ExitCodes.Success : throw new CliException(refusal),
         };
     }
 

@@ -1,7 +1,8 @@
+using Vigil.Core;
 using Vigil.Seams;
+using Vigil.Seams.Hosting;
 using Vigil.Server.Node.Machine;
 using Vigil.Storage;
-using Vigil.Seams.Hosting;
 
 namespace Vigil.Server.Hosting;
 
@@ -78,6 +79,48 @@ internal static class MemberDirectory
             : throw new StartException(
                 $"{disk.Name} contains the directory {strange}, which is not Vigil's: give --data-dir an empty"
                 + " directory or an existing member's; to import etcd data use vigil migrate");
+    }
+
+    /// <summary>Checks that the files fit together, as a start does. Read-only, and without a lock.</summary>
+    /// <returns>Why a start would refuse them; null if it would not.</returns>
+    /// <exception cref="IOException">The disk can't be read.</exception>
+    public static async Task<string?> FindRefusalAsync(IDisk disk)
+    {
+        while (true)
+        {
+            var names = await disk.ListAsync();
+            try
+            {
+                await ReadAsync(disk);
+                return null;
+            }
+            catch (Exception e) when (e is StorageException or InvalidDataException or FileNotFoundException)
+            {
+                // Otherwise a running member has replaced files meanwhile.
+                if (names.SequenceEqual(await disk.ListAsync()))
+                {
+                    return e.Message;
+                }
+            }
+        }
+    }
+
+    private static async Task ReadAsync(IDisk disk)
+    {
+        var identity = await LogOpener.IdentityAsync(disk)
+            ?? throw Refusals.Missing(disk, $"{FileNames.Identity} is missing");
+        var options = new StorageOptions { StateReader = MemberSnapshotReader.Create };
+        var recovery = new LogRecovery(disk, identity, options);
+        if ((await recovery.ReadAsync()).Snapshot is not { } snapshot)
+        {
+            return;
+        }
+
+        using var values = new ValueFiles(disk, new AtomicFileWriter(disk, options));
+        await values.OpenAsync(recovery.Values);
+        var manifest = MemberSnapshot.Of(snapshot).Store;
+        values.Attach(manifest);
+        _ = new WatchableStore().Build(manifest);
     }
 
     /// <summary>Prevents a member from running on another member's directory by mistake.</summary>

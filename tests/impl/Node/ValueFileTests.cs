@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Server.Hosting;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Storage;
 using Vigil.Tests.Impl.Storage;
@@ -115,6 +116,10 @@ public sealed class ValueFileTests
             stage.Cluster.Start(0);
             await ExpectAsync(stage, file + message);
         });
+
+        // So does wal dump.
+        OnDisk.Run(stage.Cluster.Members[0].Disk, async disk => Assert.Contains(
+            message, await MemberDirectory.FindRefusalAsync(disk), StringComparison.Ordinal));
     }
 
     /// <summary>The leader keeps up to an eighth of the store's size in entries for it.</summary>
