@@ -14,6 +14,11 @@ internal static class Refusals
     public static StorageException Damaged(IDisk disk, string file, long offset, string trouble) =>
         new($"{disk.Name}: {file} can't be used, at byte {offset}: {trouble}. {Restore}");
 
+    public static StorageException DamagedValue(IDisk disk, string file, long offset, string trouble, string key) =>
+        new($"{Damaged(disk, file, offset, trouble).Message} Without either, only the key \"{key}\" is lost:"
+            + " start with --corrupt-check-time 0, delete the key, compact after one more write, and restore a new"
+            + " snapshot.");
+
     public static StorageException Missing(IDisk disk, string what) => new($"{disk.Name}: {what}. {Restore}");
 
     public static StorageException Foreign(IDisk disk, string file) => new(

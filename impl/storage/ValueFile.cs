@@ -47,9 +47,11 @@ internal sealed class ValueFile(IDisk disk, IDiskFile file, long number, Action<
         }
     }
 
-    public Exception Damaged(long offset, string trouble)
+    public Exception Damaged(long offset, string trouble, Bytes? key = null)
     {
-        var damage = Refusals.Damaged(disk, Name, offset, trouble);
+        var damage = key is { } known
+            ? Refusals.DamagedValue(disk, Name, offset, trouble, known.ToString())
+            : Refusals.Damaged(disk, Name, offset, trouble);
         onFailure(damage);
         return damage;
     }

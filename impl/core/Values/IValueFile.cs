@@ -10,5 +10,8 @@ internal interface IValueFile
     void Read(long offset, Span<byte> buffer);
 
     /// <summary>Reports that the file is damaged, and returns the exception to throw.</summary>
-    Exception Damaged(long offset, string trouble);
+    /// <param name="offset">The place of the damage.</param>
+    /// <param name="trouble">What is wrong.</param>
+    /// <param name="key">The key, if only its value is damaged; otherwise null.</param>
+    Exception Damaged(long offset, string trouble, Bytes? key = null);
 }

@@ -34,7 +34,7 @@ internal sealed class ValueReader
         Fill(version.Segment, version.Offset, stored);
         var sum = BinaryPrimitives.ReadUInt32LittleEndian(stored.AsSpan(version.Length));
         return sum == ValueSegment.SumOf(version.Revision, value.Span) ? value : throw version.Segment.Damaged(
-            version.Offset, $"the checksum of the value of revision {version.Revision} is wrong");
+            version.Offset, $"the checksum of the value of revision {version.Revision} is wrong", entry.Key);
     }
 
     private void Fill(ValueSegment segment, long offset, Span<byte> stored)

@@ -90,7 +90,7 @@ public sealed class ValueFileTests
             await stage.SleepAsync(5);
             Assert.Equal(40_000, (await stage.GetAsync("key1")).Length);
             await Assert.ThrowsAsync<RpcException>(() => stage.GetAsync("key0"));
-            await ExpectAsync(stage, "the checksum of the value of revision 2.0");
+            await ExpectAsync(stage, "only the key \"key0\" is lost");
         });
     }
 
