@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
@@ -63,7 +64,11 @@ internal static class ConfigFile
         "--warning-unary-request-duration", "--experimental-warning-unary-request-duration",
     };
 
-    /// <summary>Reads a file. Keys without a value are ignored.</summary>
+    /// <summary>With a byte order mark, or the reader would choose a lenient encoding for a file with one.</summary>
+    private static readonly UTF8Encoding StrictUtf8 =
+        new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
+
+    /// <summary>Reads a file. Keys without a value are ignored, except for <c>data-dir</c>.</summary>
     /// <exception cref="CliException">The file can't be read, has no keys, or has an unknown one.</exception>
     public static IReadOnlyList<Given> Read(string path, FlagNames names)
     {
@@ -71,7 +76,12 @@ internal static class ConfigFile
         var yaml = new YamlStream();
         try
         {
-            text = File.ReadAllText(path);
+            text = File.ReadAllText(path, StrictUtf8);
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw CliException.BadFlag(
+                $"{path} is not UTF-8: it has the byte {Convert.ToHexString(e.BytesUnknown ?? [])}; save it as UTF-8");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -85,10 +95,7 @@ internal static class ConfigFile
         }
         catch (YamlException e)
         {
-            throw CliException.BadFlag(
-                FindTab(text) is { } line
-                    ? $"{path}, line {line}: it is indented with a tab, which YAML does not allow; use spaces"
-                    : $"{path}, line {e.Start.Line}: {e.Message}");
+            throw CliException.BadFlag($"{path}, {FindStrayText(text) ?? $"line {e.Start.Line}: {e.Message}"}");
         }
 
         return yaml.Documents switch
@@ -98,17 +105,23 @@ internal static class ConfigFile
                 $"{path} has no settings; write at least one, such as data-dir, or omit --config-file"),
             [{ RootNode: YamlMappingNode root }] => [.. root.Children.SelectMany(child => Read(path, child, names))],
             _ => throw CliException.BadFlag(
-                $"{path} is not a valid --config-file: it must be one YAML document with keys and values"),
+                FindStrayText(text) is { } stray
+                    ? $"{path}, {stray}"
+                    : $"{path} is not a valid --config-file: it must be one YAML document with keys and values"),
         };
     }
 
-    /// <summary>The number of the first line that is indented with a tab; null if there is none.</summary>
-    private static int? FindTab(string text)
-    {
-        var line = Array.FindIndex(
-            text.Split('\n'), one => one.TrimStart(' ').StartsWith('\t') && one.Trim().Length > 0);
-        return line < 0 ? null : line + 1;
-    }
+    /// <summary>Names the first line with what editors and web pages add unseen; null if there is none.</summary>
+    private static string? FindStrayText(string text) => text.Split('\n')
+        .Select(static (line, i) => StrayTextOf(line) is { } what ? $"line {i + 1}: {what}" : null)
+        .FirstOrDefault(static found => found is not null);
+
+    private static string? StrayTextOf(string line) =>
+        line.TrimStart(' ').StartsWith('\t') && line.Trim().Length > 0
+            ? "it is indented with a tab, which YAML does not allow; use spaces"
+            : line.StartsWith("```", StringComparison.Ordinal) ? "it is a code fence of Markdown; remove it"
+            : line.Contains(":\u00a0", StringComparison.Ordinal) ? "a no-break space follows its key; use a plain space"
+            : null;
 
     private static IEnumerable<Given> Read(string path, KeyValuePair<YamlNode, YamlNode> child, FlagNames names)
     {
@@ -138,6 +151,13 @@ internal static class ConfigFile
         string path, KeyValuePair<YamlNode, YamlNode> child, string flag, FlagNames names)
     {
         var value = TextOf(child.Value);
+        if (value.Length == 0 && flag == "--data-dir")
+        {
+            throw CliException.BadFlag(
+                $"{path}, line {child.Key.Start.Line}: data-dir has no value; name a directory, or remove the line to"
+                + " keep all data in memory only");
+        }
+
         if (value.Length == 0 || names.Find(flag) is not { } known)
         {
             return [];

@@ -55,6 +55,11 @@ public sealed class ServeSettingsTests : IDisposable
     [InlineData("{}", "has no settings")]
     [InlineData("---\n", "is not a valid --config-file")]
     [InlineData("name: a\npeer-transport-security:\n\tcert-file: a", "line 3: it is indented with a tab")]
+    [InlineData("name: a\ndata-dir:", "line 2: data-dir has no value")]
+    [InlineData("data-dir: ''", "line 1: data-dir has no value")]
+    [InlineData("name:\u00a0a", "line 1: a no-break space follows its key")]
+    [InlineData("name: a\ndata-dir:\u00a0/x\nauto-tls: off", "line 2: a no-break space follows its key")]
+    [InlineData("```yaml\nname: a\n```", "line 1: it is a code fence")]
     [InlineData("xyzzy: b", "line 1: unknown key xyzzy")]
     public void Errors_in_a_configuration_file_are_reported_with_their_line(string yaml, string complaint)
     {
@@ -62,6 +67,17 @@ public sealed class ServeSettingsTests : IDisposable
         Assert.Contains(complaint, failure.Message, StringComparison.Ordinal);
         Assert.Contains(_folder, failure.Message, StringComparison.Ordinal);
         Assert.Equal(complaint.StartsWith("--wal-dir", StringComparison.Ordinal) ? 1 : 2, failure.ExitCode);
+    }
+
+    [Theory]
+    [InlineData(new byte[0])]
+    [InlineData(new byte[] { 0xef, 0xbb, 0xbf })]
+    public void A_configuration_file_that_is_not_UTF_8_is_refused(byte[] mark)
+    {
+        var file = Write("");
+        File.WriteAllBytes(file, [.. mark, .. "data-dir: daten-"u8, 0xfc, .. "\n"u8]);
+        var failure = Assert.Throws<CliException>(() => ServeReading.Of($"--config-file {file}"));
+        Assert.Contains("is not UTF-8: it has the byte FC", failure.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Forms of YAML 1.1 that etcd reads, too.</summary>
