@@ -165,7 +165,7 @@ public sealed class PagesTests : IAsyncLifetime
         {
             Http = new HttpOptions
             {
-                HostWhitelist = ["good.example"],
+                HostWhitelist = ["good.example", "::1"],
                 ListenClientHttpUrls = hasOwnPlace ? [http] : [],
             },
         });
@@ -173,6 +173,7 @@ public sealed class PagesTests : IAsyncLifetime
         {
             ("good.example", HttpStatusCode.OK),
             ("GOOD.example:2379", HttpStatusCode.OK),
+            ("[::1]:2379", HttpStatusCode.OK),
             ("127.0.0.1", HttpStatusCode.MisdirectedRequest),
         })
         {

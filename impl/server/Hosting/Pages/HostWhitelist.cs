@@ -14,11 +14,14 @@ internal sealed class HostWhitelist(IReadOnlyList<string> hosts)
     public Page? Refuse(string? host)
     {
         var name = new Microsoft.AspNetCore.Http.HostString(host ?? "").Host;
-        return _isOpen || hosts.Contains(name, StringComparer.OrdinalIgnoreCase)
+        return _isOpen || hosts.Any(one => Bare(one).Equals(Bare(name), StringComparison.OrdinalIgnoreCase))
             ? null
             : Page.Text(
                 421,
                 $"This server does not accept the host name {name}: use one of --host-whitelist, add this one to it, or"
                 + " use https.\n");
     }
+
+    /// <summary>An IPv6 address has brackets in a header, and may have none in the list.</summary>
+    private static ReadOnlySpan<char> Bare(string name) => name.AsSpan().Trim("[]");
 }
