@@ -21,7 +21,28 @@ internal sealed class TxnScript(TextReader lines, Terminal terminal, bool isInte
         txn.Compare.Add(ReadPart("compares:", TxnCompare.Parse));
         txn.Success.Add(ReadPart("success requests (get, put, del):", ParseRequest));
         txn.Failure.Add(ReadPart("failure requests (get, put, del):", ParseRequest));
+
+        // An empty line too many ends a part early. etcdctl ignores the rest, runs nothing and prints SUCCESS.
+        if (txn.Success.Count == 0 && !isInteractive && ReadRest() is { } line)
+        {
+            throw new CliException(
+                $"invalid txn request: {line} follows the third part; put one empty line after each part",
+                ExitCodes.InvalidInput);
+        }
+
         return txn;
+    }
+
+    /// <summary>The next line that is not empty; null at the end of the input.</summary>
+    private string? ReadRest()
+    {
+        string? line;
+        do
+        {
+            line = lines.ReadLine()?.Trim();
+        }
+        while (line is "");
+        return line;
     }
 
     private IEnumerable<T> ReadPart<T>(string prompt, Func<string, T> parse)
