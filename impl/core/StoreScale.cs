@@ -23,6 +23,7 @@ internal sealed record StoreScale
         ChunkBytes = 64,
         GarbageBytes = 1,
         MovedAtOnce = 1,
+        MergedBytes = 1,
     };
 
     /// <summary>The number of revisions in a chunk of the index by revision. At least 1.</summary>
@@ -63,4 +64,7 @@ internal sealed record StoreScale
 
     /// <summary>The bytes that compacting a segment moves before it releases the lock. At least 1.</summary>
     public int MovedAtOnce { get; init; } = 128 << 10;
+
+    /// <summary>The bytes of segments that may be merged for a snapshot, however often one is taken.</summary>
+    public int MergedBytes { get; init; } = 8 << 20;
 }

@@ -49,7 +49,7 @@ internal sealed class SegmentMaintenance(StoreLock storeLock, MvccStore mvcc, Re
         using var pin = pins.Take();
         var (reader, batch) = (new ValueReader(), new List<(KeyValue, KeyVersion)>());
         var (read, moved) = (0L, 0L);
-        while (moved < maxBytes && FindCompactable() is { } segment)
+        while (moved < Math.Max(maxBytes, scale.MergedBytes) && FindCompactable() is { } segment)
         {
             foreach (var entry in segment.ReadIndex())
             {
