@@ -20,7 +20,7 @@ switch (args)
             $"""
             usage: dotnet run --project bench -- [command]
               none, or any of {string.Join(", ", Benchmarks.All.Keys)}: measures the embedded store
-              versus <vigil.dll> [rounds] [part of a name]: compares a server in memory with etcd
+              versus <vigil.dll> [rounds] [part of a name]: compares reads, writes and watches with etcd
               durable <vigil.dll> [rounds] [part] [members]: compares durable members with etcd's
             """);
         return 1;

@@ -17,9 +17,7 @@ internal static class DurableCommand
             return 2;
         }
 
-        // Next to the program, since folders for temporary files may be in memory.
-        var folder = Path.Combine(AppContext.BaseDirectory, "data");
-        var plan = new Plan(args[0], folder, args.Length > 1 ? int.Parse(args[1], CultureInfo.InvariantCulture) : 3);
+        var plan = Plan.Of(args[0], args.Length > 1 ? int.Parse(args[1], CultureInfo.InvariantCulture) : 3);
         var part = args.Length > 2 ? args[2] : "";
         if (part is "" or "puts")
         {

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 
@@ -12,9 +11,7 @@ internal static class Puts
 
     public static async Task CompareAsync(Plan plan, IReadOnlyList<int> sizes)
     {
-        Console.WriteLine(
-            "| durable puts of 256 B | vigil, a second | etcd, a second | ratio | vigil, µs each | etcd, µs each | "
-                + "ratio |");
+        Console.WriteLine("| puts a second | Vigil | etcd | ratio | Vigil, µs each | etcd, µs each | ratio |");
         Console.WriteLine("| --- | ---: | ---: | ---: | ---: | ---: | ---: |");
         foreach (var members in sizes)
         {
@@ -39,13 +36,11 @@ internal static class Puts
         }
 
         var members = ours.Members.Count;
-        var (vigil, etcd) = (Plan.Median(mine.Select(one => one.Rate)), Plan.Median(other.Select(one => one.Rate)));
-        var (cost, theirCost) = (Plan.Median(mine.Select(one => one.Cost)), Plan.Median(other.Select(one => one.Cost)));
-        Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
+        var rates = Comparison.Cells([.. mine.Select(one => one.Rate)], [.. other.Select(one => one.Rate)], true);
+        var costs = Comparison.Cells([.. mine.Select(one => one.Cost)], [.. other.Select(one => one.Cost)], false);
+        Console.WriteLine(
             $"| {members} {(members == 1 ? "member" : "members")}, {clients} {(clients == 1 ? "client" : "clients")}"
-            + $" | {vigil:n0} | {etcd:n0} | {vigil / etcd:0.00} × | {cost:0} | {theirCost:0} | {theirCost / cost:0.00} "
-            + $"× |"));
+            + $" | {rates} | {costs} |");
     }
 
     /// <summary>Puts this many keys as fast as possible.</summary>

@@ -20,15 +20,15 @@ internal static class Sizes
             theirs.Add(await MeasureAsync(Cluster.OfEtcd(plan, members: 1)));
         }
 
-        Console.WriteLine("| a million keys of 256 B | vigil | etcd | vigil / etcd |");
+        Console.WriteLine("| a million keys of 256 B | Vigil | etcd | ratio |");
         Console.WriteLine("| --- | ---: | ---: | ---: |");
-        for (var row = 0; row < ours[0].Count; row++)
+        foreach (var (row, (what, _)) in ours[0].Index())
         {
-            var (vigil, etcd) =
-                (Plan.Median(ours.Select(one => one[row].Value)), Plan.Median(theirs.Select(one => one[row].Value)));
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"| {ours[0][row].What} | {vigil:n0} | {etcd:n0} | {vigil / etcd:0.00} |"));
+            var cells = Comparison.Cells(
+                [.. ours.Select(one => one[row].Value)],
+                [.. theirs.Select(one => one[row].Value)],
+                isMoreBetter: what.EndsWith("a second", StringComparison.Ordinal));
+            Console.WriteLine($"| {what} | {cells} |");
         }
     }
 
@@ -82,13 +82,14 @@ internal static class Sizes
         var member = cluster.Members[0];
         await cluster.AwaitAsync();
         using Keys keys = new(member), other = new(member);
+        var empty = member.Megabytes;
         await keys.MeasurePutsAsync(Seconds / 2);
         List<(string, double)> rows =
         [
-            ("fill, keys per second", await keys.FillAsync(Million, 256)),
+            ("MB when empty", empty),
+            ("fill, keys a second", await keys.FillAsync(Million, 256)),
             ("MB when filled", member.Megabytes),
-            ("put p99.9 right after the fill, ms", await keys.MeasurePutsAsync(Seconds)),
-            ("put p99.9 later, ms", await keys.MeasurePutsAsync(Seconds)),
+            ("put p99.9, ms", await keys.MeasurePutsAsync(Seconds)),
         ];
         var (puts, lists) = (keys.MeasurePutsAsync(Seconds), new List<double>());
         while (!puts.IsCompleted)
@@ -110,7 +111,7 @@ internal static class Sizes
             rows.Add((first == 0 ? "the first page of 500 keys, µs" : "one of the last pages, µs", Plan.Median(lists)));
         }
 
-        rows.Add(("catch-up of a watch, events per second", await keys.CatchUpAsync(Million)));
+        rows.Add(("catch-up of a watch, events a second", await keys.CatchUpAsync(Million)));
         rows.Add(("start after SIGKILL, ms", await RestartAsync(cluster)));
         using Keys again = new(member), freeing = new(member);
         await again.MeasurePutsAsync(Seconds / 2);

@@ -1,160 +1,180 @@
 using System.Diagnostics;
-using Vigil.Client;
-using Vigil.Client.Hosting;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Vigil.Api;
+using Server = Vigil.Bench.Durable.Server;
 
 namespace Vigil.Bench.Versus;
 
-/// <summary>The operations per second, and the server's processor time for each, in microseconds.</summary>
-internal readonly record struct Load(double Rate, double Cost);
+/// <summary>What a load measures, and the server's processor time for each operation, in microseconds.</summary>
+internal readonly record struct Figure(double Value, double Cost);
 
-/// <summary>Measures real time and the server's processor time over one interval, from its creation on.</summary>
-internal sealed class Interval(Server server)
-{
-    private readonly TimeSpan _used = server.Used;
-    private readonly long _start = Stopwatch.GetTimestamp();
-
-    public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_start);
-
-    /// <summary>Ends the interval, in which there were <paramref name="count"/> operations.</summary>
-    public Load End(int count) => new(count / Elapsed.TotalSeconds, (server.Used - _used).TotalMicroseconds / count);
-}
-
-/// <summary>The workloads for both servers.</summary>
-internal static class Loads
+/// <summary>The loads for one server, with values of 256 bytes, through the stubs of gRPC and 10 connections.</summary>
+internal sealed class Loads(Server server) : IDisposable
 {
     private const int Keys = 10_000;
-    private static readonly TimeSpan Time = TimeSpan.FromSeconds(3);
-    private static readonly string Value = new('v', 64);
+    private static readonly TimeSpan Time = TimeSpan.FromSeconds(2);
+    private static readonly ByteString Value = ByteString.CopyFromUtf8(new string('v', 256));
 
-    /// <summary>All workloads, by their names in the table.</summary>
-    public static IReadOnlyList<(string Name, Func<Server, Task<Load>> Run)> All { get; } =
+    private readonly GrpcChannel[] _channels = [.. Enumerable.Range(0, 10).Select(_ =>
+        GrpcChannel.ForAddress(server.Url, new GrpcChannelOptions { MaxReceiveMessageSize = null }))];
+
+    /// <summary>The prefixes that were filled, with the revision of their first put.</summary>
+    private readonly Dictionary<string, long> _filled = [];
+
+    /// <summary>All loads, by their names in the table.</summary>
+    public static IReadOnlyList<(string Name, bool IsRate, Func<Loads, Task<Figure>> Run)> All { get; } =
     [
-        ("put, 1 client", server => PutsAsync(server, 1)),
-        ("put, 16 clients", server => PutsAsync(server, 16)),
-        ("put, 100 clients", server => PutsAsync(server, 100)),
-        ("get, 100 clients", server => GetsAsync(server, 100)),
-        ("range of 100 keys, 16 clients", server => RangesAsync(server, 16)),
-        ("one event to 1,000 watchers", server => FanOutAsync(server, 1000)),
-        ("catch up from the first revision", CatchUpAsync),
+        ("puts a second, 1 client", true, loads => loads.PutsAsync(1)),
+        ("puts a second, 16 clients", true, loads => loads.PutsAsync(16)),
+        ("puts a second, 100 clients", true, loads => loads.PutsAsync(100)),
+        ("reads of one key a second, 16 clients", true, loads => loads.GetsAsync()),
+        ("ranges of 100 keys a second, 16 clients", true, loads => loads.RangesAsync()),
+        ("events a second, 1,000 watchers on 10 streams", true, loads => loads.FanOutAsync(10, 100, 500)),
+        ("events a second, 10,000 watchers on 10 streams", true, loads => loads.FanOutAsync(10, 1000, 100)),
+        ("events a second, 1,000 watchers on 1,000 streams", true, loads => loads.FanOutAsync(1000, 1, 200)),
+        ("events a second, catching up over 100,000", true, loads => loads.CatchUpAsync(100_000)),
+        ("µs from the start of a put to its event", false, loads => loads.LatencyAsync()),
     ];
 
-    private static Task<Load> PutsAsync(Server server, int clients) => RepeatAsync(
-        server, clients, (client, i) => client.PutAsync($"put/{i % Keys}", Value, CancellationToken.None));
+    public void Dispose() => Array.ForEach(_channels, channel => channel.Dispose());
 
-    private static async Task<Load> GetsAsync(Server server, int clients)
-    {
-        await FillAsync(server, "put/", Keys);
-        return await RepeatAsync(
-            server, clients,
-            (client, i) => client.GetAsync(KeySelector.Exactly($"put/{i * 7 % Keys}"), CancellationToken.None));
-    }
+    private static ByteString KeyOf(string text) => ByteString.CopyFromUtf8(text);
 
-    private static async Task<Load> RangesAsync(Server server, int clients)
+    private static async Task ReadAsync(IAsyncStreamReader<WatchResponse> responses, int events)
     {
-        await FillAsync(server, "range/", 100);
-        return await RepeatAsync(
-            server, clients, (client, _) => client.GetAsync(KeySelector.Prefix("range/"), CancellationToken.None));
-    }
-
-    /// <summary>Counts the events delivered to all watchers while one client puts sequentially.</summary>
-    private static async Task<Load> FanOutAsync(Server server, int watchers)
-    {
-        const int Puts = 500;
-        var clients = Enumerable.Range(0, 10).Select(_ => VigilChannel.Connect(server.Url)).ToArray();
-        using var stop = new CancellationTokenSource();
-        var created = new CountdownEvent(watchers);
-        var done = new CountdownEvent(watchers);
-        var watches = Enumerable.Range(0, watchers).Select(i => WatchAsync(clients[i % clients.Length])).ToArray();
-        created.Wait();
-        var interval = new Interval(server);
-        for (var i = 0; i < Puts; i++)
+        for (; events > 0; events -= responses.Current.Events.Count)
         {
-            await clients[0].PutAsync("fan", $"{i}", CancellationToken.None);
-        }
-
-        done.Wait();
-        var load = interval.End(watchers * Puts);
-        await stop.CancelAsync();
-        await Task.WhenAll(watches);
-        await Task.WhenAll(clients.Select(client => client.DisposeAsync().AsTask()));
-        return load;
-
-        async Task WatchAsync(VigilClient client)
-        {
-            var left = Puts;
-            try
+            if (!await responses.MoveNext(CancellationToken.None) || responses.Current.Canceled)
             {
-                var options = ClientWatchOptions.For(KeySelector.Exactly("fan")) with { CreatedNotify = true };
-                await foreach (var response in client.WatchAsync(options, stop.Token))
-                {
-                    if (response.Created)
-                    {
-                        created.Signal();
-                    }
-
-                    left -= response.Events.Count;
-                    if (left == 0 && response.Events.Count > 0)
-                    {
-                        done.Signal();
-                    }
-                }
-            }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested)
-            {
-                // All events were delivered.
+                throw new InvalidOperationException($"A watch ended {events} events early.");
             }
         }
     }
 
-    /// <summary>Measures the events per second of a watch that starts far in the past.</summary>
-    private static async Task<Load> CatchUpAsync(Server server)
+    private KV.KVClient Kv(int client) => new(_channels[client % 4]);
+
+    private Task<PutResponse> PutAsync(int client, string key) =>
+        Kv(client).PutAsync(new PutRequest { Key = KeyOf(key), Value = Value }).ResponseAsync;
+
+    private Task<Figure> PutsAsync(int clients) =>
+        RepeatAsync(clients, (client, i) => PutAsync(client, $"put/{i % Keys}"));
+
+    private async Task<Figure> GetsAsync()
     {
-        const int Events = 50_000;
-        await FillAsync(server, "past/", Events);
-        await using var client = VigilChannel.Connect(server.Url);
-        var interval = new Interval(server);
-        var seen = 0;
-        var options = ClientWatchOptions.For(KeySelector.Prefix("past/")) with { StartRevision = 1 };
-        await foreach (var response in client.WatchAsync(options, CancellationToken.None))
+        await FillAsync("get/", Keys);
+        return await RepeatAsync(16, (client, i) =>
+            Kv(client).RangeAsync(new RangeRequest { Key = KeyOf($"get/{i * 7 % Keys}") }).ResponseAsync);
+    }
+
+    private async Task<Figure> RangesAsync()
+    {
+        await FillAsync("range/", 100);
+        var request = new RangeRequest { Key = KeyOf("range/"), RangeEnd = KeyOf("range0") };
+        return await RepeatAsync(16, (client, _) => Kv(client).RangeAsync(request).ResponseAsync);
+    }
+
+    /// <summary>Counts the events that all watchers of a key get, while one client puts it again and again.</summary>
+    private async Task<Figure> FanOutAsync(int streams, int watchersEach, int puts)
+    {
+        var request = new WatchCreateRequest { Key = KeyOf("fan") };
+        var calls = await Task.WhenAll(Enumerable.Range(0, streams).Select(i => WatchAsync(i, request, watchersEach)));
+        var figure = await MeasureAsync(async () =>
         {
-            seen += response.Events.Count;
-            if (seen >= Events)
+            var reads = Task.WhenAll(calls.Select(call => ReadAsync(call.ResponseStream, watchersEach * puts)));
+            for (var i = 0; i < puts; i++)
             {
-                break;
+                await PutAsync(0, "fan");
+            }
+
+            await reads;
+            return streams * watchersEach * puts;
+        });
+        Array.ForEach(calls, call => call.Dispose());
+        return figure;
+    }
+
+    private async Task<Figure> CatchUpAsync(int events)
+    {
+        var first = await FillAsync("past/", events);
+        var request = new WatchCreateRequest { Key = KeyOf("past/"), RangeEnd = KeyOf("past0"), StartRevision = first };
+        return await MeasureAsync(async () =>
+        {
+            using var call = await WatchAsync(0, request, watchers: 1);
+            await ReadAsync(call.ResponseStream, events);
+            return events;
+        });
+    }
+
+    /// <summary>The median time from the start of a put to its event.</summary>
+    private async Task<Figure> LatencyAsync()
+    {
+        using var call = await WatchAsync(1, new WatchCreateRequest { Key = KeyOf("one") }, watchers: 1);
+        var times = new List<double>();
+        var figure = await RepeatAsync(1, async (client, _) =>
+        {
+            var begin = Stopwatch.GetTimestamp();
+            var put = PutAsync(client, "one");
+            await ReadAsync(call.ResponseStream, events: 1);
+            times.Add(Stopwatch.GetElapsedTime(begin).TotalMicroseconds);
+            await put;
+        });
+        return figure with { Value = Durable.Plan.Median(times) };
+    }
+
+    /// <summary>Opens a stream, and waits until its watchers were created.</summary>
+    private async Task<AsyncDuplexStreamingCall<WatchRequest, WatchResponse>> WatchAsync(
+        int stream, WatchCreateRequest request, int watchers)
+    {
+        var call = new Watch.WatchClient(_channels[stream % _channels.Length]).Watch();
+        for (var i = 0; i < watchers; i++)
+        {
+            await call.RequestStream.WriteAsync(new WatchRequest { CreateRequest = request });
+            if (!await call.ResponseStream.MoveNext() || call.ResponseStream.Current is not { Created: true })
+            {
+                throw new InvalidOperationException("A watcher was not created.");
             }
         }
 
-        return interval.End(seen);
+        return call;
     }
 
-    private static async Task FillAsync(Server server, string prefix, int keys)
+    /// <summary>Puts the keys of a prefix one by one, unless that was done; returns the first revision.</summary>
+    private async Task<long> FillAsync(string prefix, int keys)
     {
-        await using var client = VigilChannel.Connect(server.Url);
-        var next = -1;
-        await Task.WhenAll(Enumerable.Range(0, 64).Select(async _ =>
+        if (!_filled.TryGetValue(prefix, out var first))
         {
-            for (var i = Interlocked.Increment(ref next); i < keys; i = Interlocked.Increment(ref next))
+            first = _filled[prefix] = (await PutAsync(0, $"{prefix}0")).Header.Revision;
+            await Parallel.ForAsync(
+                1,
+                keys,
+                new ParallelOptions { MaxDegreeOfParallelism = 100 },
+                async (i, _) => await PutAsync(i, $"{prefix}{i}"));
+        }
+
+        return first;
+    }
+
+    private Task<Figure> RepeatAsync(int clients, Func<int, int, Task> act) => MeasureAsync(async () =>
+    {
+        var (count, begin) = (0, Stopwatch.GetTimestamp());
+        await Task.WhenAll(Enumerable.Range(0, clients).Select(async client =>
+        {
+            while (Stopwatch.GetElapsedTime(begin) < Time)
             {
-                await client.PutAsync($"{prefix}{i}", Value, CancellationToken.None);
+                await act(client, Interlocked.Increment(ref count));
             }
         }));
-    }
+        return count;
+    });
 
-    private static async Task<Load> RepeatAsync(Server server, int clients, Func<VigilClient, int, Task> act)
+    /// <param name="work">Returns the number of its operations.</param>
+    private async Task<Figure> MeasureAsync(Func<Task<int>> work)
     {
-        var channels = Enumerable.Range(0, Math.Min(4, clients))
-            .Select(_ => VigilChannel.Connect(server.Url)).ToArray();
-        var next = -1;
-        var interval = new Interval(server);
-        await Task.WhenAll(Enumerable.Range(0, clients).Select(async i =>
-        {
-            while (interval.Elapsed < Time)
-            {
-                await act(channels[i % channels.Length], Interlocked.Increment(ref next));
-            }
-        }));
-        var load = interval.End(next + 1);
-        await Task.WhenAll(channels.Select(channel => channel.DisposeAsync().AsTask()));
-        return load;
+        var (used, begin) = (server.Used, Stopwatch.GetTimestamp());
+        var count = await work();
+        var seconds = Stopwatch.GetElapsedTime(begin).TotalSeconds;
+        return new Figure(count / seconds, (server.Used - used).TotalMicroseconds / count);
     }
 }
