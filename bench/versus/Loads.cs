@@ -99,12 +99,12 @@ internal sealed class Loads(Server server) : IDisposable
     {
         var first = await FillAsync("past/", events);
         var request = new WatchCreateRequest { Key = KeyOf("past/"), RangeEnd = KeyOf("past0"), StartRevision = first };
-        return await MeasureAsync(async () =>
+        var figure = await RepeatAsync(1, async (client, _) =>
         {
-            using var call = await WatchAsync(0, request, watchers: 1);
+            using var call = await WatchAsync(client, request, watchers: 1);
             await ReadAsync(call.ResponseStream, events);
-            return events;
         });
+        return new Figure(figure.Value * events, figure.Cost / events);
     }
 
     /// <summary>The median time from the start of a put to its event.</summary>
@@ -140,20 +140,20 @@ internal sealed class Loads(Server server) : IDisposable
         return call;
     }
 
-    /// <summary>Puts the keys of a prefix one by one, unless that was done; returns the first revision.</summary>
+    /// <summary>Puts the keys of a prefix once, 100 a transaction; returns the first revision.</summary>
     private async Task<long> FillAsync(string prefix, int keys)
     {
-        if (!_filled.TryGetValue(prefix, out var first))
+        if (!_filled.ContainsKey(prefix))
         {
-            first = _filled[prefix] = (await PutAsync(0, $"{prefix}0")).Header.Revision;
-            await Parallel.ForAsync(
-                1,
-                keys,
-                new ParallelOptions { MaxDegreeOfParallelism = 100 },
-                async (i, _) => await PutAsync(i, $"{prefix}{i}"));
+            foreach (var batch in Enumerable.Range(0, keys).Chunk(100))
+            {
+                var puts = batch.Select(
+                    i => new RequestOp { RequestPut = new() { Key = KeyOf($"{prefix}{i}"), Value = Value } });
+                _filled.TryAdd(prefix, (await Kv(0).TxnAsync(new TxnRequest { Success = { puts } })).Header.Revision);
+            }
         }
 
-        return first;
+        return _filled[prefix];
     }
 
     private Task<Figure> RepeatAsync(int clients, Func<int, int, Task> act) => MeasureAsync(async () =>
