@@ -9,11 +9,14 @@ internal sealed class AnswerSize(long maxBytes)
 {
     private long _bytes;
 
+    /// <summary>The bytes that the answer may still take.</summary>
+    public long RoomBytes => maxBytes - _bytes;
+
     /// <summary>Checks that there is room for memory that is only needed for a moment.</summary>
     /// <exception cref="InsufficientMemoryException">There is none.</exception>
     public void Check(long bytes)
     {
-        if (_bytes + bytes > maxBytes)
+        if (bytes > RoomBytes)
         {
             throw new InsufficientMemoryException(
                 $"the answer needs more than {maxBytes} bytes; ask for fewer keys at a time");

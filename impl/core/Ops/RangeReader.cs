@@ -44,6 +44,13 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
         var cursor = keyspace.Keys.Seek(
             found.Next ?? throw Invariant.Unreachable("The range is complete already."));
         found.Next = null;
+        if (found.Entries.Capacity == 0 && keep > 0)
+        {
+            // A list that grows by doubling would allocate up to four times as much.
+            var expected = range.IsSingle ? 1 : Math.Min(keep, keyspace.Keys.CountLive(range));
+            found.Entries.Capacity = (int)Math.Min(expected, size.RoomBytes / IndexEntry.OverheadBytes);
+        }
+
         while (cursor.TryNext(out var index) && range.Contains(index.Key))
         {
             if (maxKeys-- == 0)

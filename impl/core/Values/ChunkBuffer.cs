@@ -40,6 +40,13 @@ internal sealed class ChunkBuffer(int chunkBytes)
         }
     }
 
+    /// <summary>Refers to bytes without copying them; null if they are not in one chunk.</summary>
+    public Bytes? Slice(int offset, int length)
+    {
+        var (chunk, at) = Math.DivRem(offset, chunkBytes);
+        return length <= chunkBytes - at ? Bytes.Slice(_chunks[chunk], at, length) : (Bytes?)null;
+    }
+
     /// <summary>Fills <paramref name="buffer"/> with the bytes from <paramref name="offset"/> on.</summary>
     public void Read(long offset, Span<byte> buffer)
     {

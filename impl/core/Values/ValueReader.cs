@@ -21,7 +21,11 @@ internal sealed class ValueReader
 
     public KeyValue Read(in IndexEntry entry) => entry.With(ReadValue(entry));
 
-    public Bytes ReadValue(in IndexEntry entry)
+    /// <summary>Returns a value, which may be a part of its segment's memory.</summary>
+    public Bytes ReadValue(in IndexEntry entry) => entry.Version.Segment.Slice(entry.Version) ?? CopyValue(entry);
+
+    /// <summary>Returns a value in an array of its own, for whoever may keep it for long.</summary>
+    public Bytes CopyValue(in IndexEntry entry)
     {
         var version = entry.Version;
         if (version.Length == 0)

@@ -126,6 +126,10 @@ internal sealed class ValueSegment
         _memory = null;
     }
 
+    /// <summary>Refers to a value that is in memory in one piece, and keeps its chunk alive; otherwise null.</summary>
+    public Bytes? Slice(in KeyVersion version) =>
+        version.Length == 0 ? Core.Bytes.Empty : _memory?.Values.Slice(version.Offset, version.Length);
+
     /// <summary>Fills <paramref name="buffer"/> from the values, without checking them.</summary>
     public void Read(long offset, Span<byte> buffer)
     {

@@ -82,11 +82,10 @@ internal sealed class HistoryReader(Keyspace keyspace, long maxBytes)
 
         var unread = watcher.Stream.Unread;
         var previous = watcher.WantsPrevious ? FindPrevious(index, version.Revision) : null;
-        var change = new Event(
-            unread.Add(new IndexEntry(index.Key, version)),
-            previous is { } before ? unread.Add(before) : null,
-            version.Sub,
-            unreadBytes: version.Length + (previous?.Version.Length ?? 0));
+        var kv = unread.Add(new IndexEntry(index.Key, version));
+        var prevKv = previous is { } before ? unread.Add(before) : null;
+        var unreadBytes = version.Length - kv.Value.Length + (previous?.Version.Length - prevKv?.Value.Length ?? 0);
+        var change = new Event(kv, prevKv, version.Sub, unreadBytes);
         return watcher.Buffer.TryAdd(change) && watcher.Buffer.SizeBytes <= maxBytes;
     }
 }

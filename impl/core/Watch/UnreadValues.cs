@@ -10,11 +10,12 @@ internal sealed class UnreadValues(ReadPins pins)
     private (Node First, Node Last)? _list;
     private IDisposable? _pin;
 
-    /// <summary>Returns a pair that gets its value from <see cref="Read"/>. Call it under the store's lock.</summary>
+    /// <summary>Returns a pair whose value may be left to <see cref="Read"/>. Call it under the lock.</summary>
     public KeyValue Add(in IndexEntry entry)
     {
-        var kv = entry.With(default);
-        if (entry.Version.Length > 0)
+        var value = entry.Version.Segment.Slice(entry.Version);
+        var kv = entry.With(value ?? default);
+        if (value is null)
         {
             _pin ??= pins.Take();
             var node = new Node(kv, entry.Version);
