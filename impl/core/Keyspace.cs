@@ -21,6 +21,7 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
     private bool _isWriting;
     private long _keptBytes;
     private long _valueBytes;
+    private long _copiedBytes;
 
     /// <summary>The versions by key.</summary>
     public KeyTree Keys { get; } = new(scale.IndexOrder);
@@ -34,11 +35,8 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
     /// <summary>Reads values under the store's lock, from segments in memory only.</summary>
     public ValueReader Values { get; } = new();
 
-    /// <summary>
-    /// Reads the values that decide what a write does, one at a time: those that are compared, and those that a put
-    /// keeps. Nothing else is read from a file under the store's lock.
-    /// </summary>
-    public ValueReader Operands { get; } = new();
+    /// <summary>The most bytes of previous values that one write has copied for its watchers.</summary>
+    public long CopiedBytesPeak { get; private set; }
 
     public LeaseSet Leases { get; } = new();
 
@@ -84,24 +82,29 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
     }
 
     /// <summary>
-    /// One of <see cref="LastChanges"/>, with its previous pair. One that is in a file is left to the watcher's reader.
+    /// One of <see cref="LastChanges"/>, with its previous pair. That is left to the watcher's reader if it is in a
+    /// file, or if the write would copy more than <paramref name="maxBytes"/>.
     /// </summary>
-    public Event WithPrevious(Event change)
+    public Event WithPrevious(Event change, long maxBytes)
     {
         if (_changed[change.Revision.Sub].Index.Before(change.Revision) is not { } before)
         {
             return change;
         }
 
-        return before.Version.Segment.IsInMemory
-            ? new Event(change.Kv, Values.Read(before), change.Revision.Sub)
-            : change.WithUnreadPrevious(before.Key.Length + before.Version.Length);
+        if (!before.Version.Segment.IsInMemory || _copiedBytes + before.Version.Length > maxBytes)
+        {
+            return change.WithUnreadPrevious(before.Key.Length + before.Version.Length);
+        }
+
+        CopiedBytesPeak = Math.Max(CopiedBytesPeak, _copiedBytes += before.Version.Length);
+        return new Event(change.Kv, before.With(Values.CopyValue(before)), change.Revision.Sub);
     }
 
     public void Begin()
     {
         Invariant.Holds(!_isWriting, "A write began before the previous one was committed.");
-        _isWriting = true;
+        (_isWriting, _copiedBytes) = (true, 0);
         ForgetChanges();
     }
 

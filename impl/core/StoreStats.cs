@@ -77,6 +77,9 @@ public sealed record StoreStats(
     /// <summary>The number of keys and changes that reads of ranges looked at, while writes waited.</summary>
     internal long VisitedTotal { get; init; }
 
-    /// <summary>The values that were read from files under the lock, though no write depended on them.</summary>
+    /// <summary>The values that were read from files under the lock.</summary>
     internal long LockedFileReadsTotal { get; init; }
+
+    /// <inheritdoc cref="Keyspace.CopiedBytesPeak"/>
+    internal long CopiedBytesPeak { get; init; }
 }

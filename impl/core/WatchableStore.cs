@@ -111,6 +111,23 @@ public sealed class WatchableStore
         }
     }
 
+    /// <summary>The most bytes of values that a request would write again, by puts that keep them.</summary>
+    internal long CountKeptBytes(Op op)
+    {
+        if (op is not PutOp { IgnoreValue: true } put)
+        {
+            return op is TxnOp txn ? Math.Max(txn.Success.Sum(CountKeptBytes), txn.Failure.Sum(CountKeptBytes)) : 0;
+        }
+
+        using (_lock.Enter())
+        {
+            return _mvcc.Keyspace.Keys.Find(put.Key)?.Live?.Version.Length ?? 0;
+        }
+    }
+
+    /// <inheritdoc cref="StoreOptions.AnswerBytesMax"/>
+    internal long AnswerBytesMax => _options.AnswerBytesMax;
+
     /// <summary>Puts a key.</summary>
     public Result<PutResult> Put(PutOp op) => Execute(op).Read().As<PutResult>();
 
@@ -217,6 +234,7 @@ public sealed class WatchableStore
                 RevokesTotal = _mvcc.Counts.Revokes,
                 VisitedTotal = _mvcc.Counts.Visited,
                 LockedFileReadsTotal = _mvcc.Keyspace.Values.FileReads,
+                CopiedBytesPeak = _mvcc.Keyspace.CopiedBytesPeak,
             };
         }
     }
@@ -233,12 +251,9 @@ public sealed class WatchableStore
         }
     }
 
-    private CommandResult Execute(Op op) => Write(op, static (mvcc, op) => op switch
-    {
-        PutOp put => mvcc.Writes.Put(put),
-        DeleteRangeOp delete => mvcc.Writes.DeleteRange(delete),
-        _ => mvcc.Writes.Txn((TxnOp)op),
-    });
+    private CommandResult Execute(Op op) => Write(
+        (op, operands: Operands.Read(op, _lock, _mvcc, Pins)),
+        static (mvcc, write) => mvcc.Writes.Execute(write.op, write.operands));
 
     private CommandResult Write<TOp, T>(TOp op, Func<MvccStore, TOp, Result<T>> write)
         where T : class

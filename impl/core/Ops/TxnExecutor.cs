@@ -7,7 +7,58 @@ namespace Vigil.Core;
 /// </remarks>
 internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCounts counts, int maxOps)
 {
-    public Result<OpResult> Put(PutOp op)
+    /// <summary>Those of the request that is being executed or searched; null for none.</summary>
+    private Operands? _operands;
+
+    /// <summary>Whether values in files are noted, and not read.</summary>
+    private bool _isSearching;
+
+    /// <summary>Executes a put, a delete or a transaction.</summary>
+    /// <param name="op">The request.</param>
+    /// <param name="operands">Read just before. A value that was flushed since is read under the lock.</param>
+    public Result<OpResult> Execute(Op op, Operands? operands = null)
+    {
+        (_operands, _isSearching) = (operands, false);
+        var result = op switch
+        {
+            PutOp put => Put(put),
+            DeleteRangeOp delete => DeleteRange(delete),
+            _ => Txn((TxnOp)op),
+        };
+        _operands = null;
+        return result;
+    }
+
+    /// <summary>Notes the values in files that a request needs next. Changes nothing.</summary>
+    public void FindOperands(Op op, Operands operands)
+    {
+        (_operands, _isSearching) = (operands, true);
+        var plan = op is not TxnOp txn ? new Plan(true, [op], [])
+            : TxnCheck.Txn(txn, maxOps) == StoreError.None ? Decide(txn)
+            : null;
+        if (plan is not null && !operands.AreMissing)
+        {
+            NoteKept(plan, operands);
+        }
+
+        _operands = null;
+    }
+
+    private void NoteKept(Plan plan, Operands operands)
+    {
+        foreach (var put in plan.Ops.OfType<PutOp>().Where(static put => put.IgnoreValue))
+        {
+            if (keyspace.Keys.Find(put.Key)?.Live is { Version.Segment.IsInMemory: false } live
+                && operands.FindKept(live) is null)
+            {
+                operands.Note(live, compare: null);
+            }
+        }
+
+        plan.Nested.ForEach(nested => NoteKept(nested, operands));
+    }
+
+    private Result<OpResult> Put(PutOp op)
     {
         // Like in etcd, a single put checks the lease first, and one in a transaction checks the key first.
         var error = TxnCheck.Put(op);
@@ -32,7 +83,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
         return result;
     }
 
-    public Result<OpResult> DeleteRange(DeleteRangeOp op)
+    private Result<OpResult> DeleteRange(DeleteRangeOp op)
     {
         if (op.Range.Key.IsEmpty)
         {
@@ -59,7 +110,9 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
         var index = keyspace.Keys.Find(op.Key) ?? new KeyIndex(op.Key);
         var before = index.Live;
         var previous = op.PrevKv && before is not null ? Previous(KeyRange.Exact(op.Key)) : null;
-        var value = op.IgnoreValue && before is { } live ? keyspace.Operands.ReadValue(live) : op.Value;
+        var value = op.IgnoreValue && before is { } live
+            ? _operands?.FindKept(live) ?? keyspace.Values.CopyValue(live)
+            : op.Value;
         var lease = op.IgnoreLease && before is not null ? before.Value.Version.Lease : op.Lease;
         var created = before?.Version.CreateRevision ?? keyspace.WriteRevision;
         var version = (before?.Version.Number ?? 0) + 1;
@@ -109,7 +162,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
 
     // --- Transactions: evaluate the comparisons, validate the operations, then write.
 
-    public Result<OpResult> Txn(TxnOp txn)
+    private Result<OpResult> Txn(TxnOp txn)
     {
         var error = TxnCheck.Txn(txn, maxOps);
         if (error != StoreError.None)
@@ -163,7 +216,9 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
     {
         if (compare.Range.IsSingle)
         {
-            return compare.HoldsFor(keyspace.Keys.Find(compare.Range.Key)?.Live is { } only ? Operand(only) : null);
+            return keyspace.Keys.Find(compare.Range.Key)?.Live is { } only
+                ? Holds(compare, only)
+                : compare.HoldsFor(null);
         }
 
         var isAny = false;
@@ -173,7 +228,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
             if (index.Live is { } live)
             {
                 isAny = true;
-                if (!compare.HoldsFor(Operand(live)))
+                if (!Holds(compare, live))
                 {
                     return false;
                 }
@@ -181,9 +236,23 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
         }
 
         return isAny || compare.HoldsFor(null);
+    }
 
-        KeyValue Operand(IndexEntry entry) =>
-            compare.Target == CompareTarget.Value ? keyspace.Operands.Read(entry) : entry.With(default);
+    private bool Holds(Compare compare, in IndexEntry entry)
+    {
+        if (compare.Target != CompareTarget.Value)
+        {
+            return compare.HoldsFor(entry.With(default));
+        }
+
+        var known = _operands?.Holds(compare, entry);
+        if (known is null && _isSearching && !entry.Version.Segment.IsInMemory)
+        {
+            _operands?.Note(entry, compare);
+            return true;
+        }
+
+        return known ?? compare.HoldsFor(keyspace.Values.Read(entry));
     }
 
     private StoreError Check(Plan plan)

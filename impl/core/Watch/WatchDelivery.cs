@@ -42,7 +42,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
                     {
                         Notify(
                             watcher,
-                            watcher.WantsPrevious ? withPrevious ??= mvcc.Keyspace.WithPrevious(change) : change);
+                            watcher.WantsPrevious ? withPrevious ??= WithPrevious(change) : change);
                     }
                 }
             }
@@ -117,6 +117,9 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
             }
         }
     }
+
+    private Event WithPrevious(Event change) =>
+        mvcc.Keyspace.WithPrevious(change, Math.Min(options.BufferBytesMax, options.BuffersBytesMax));
 
     private void Notify(Watcher watcher, Event change)
     {

@@ -22,6 +22,9 @@ internal static class WireBinding
     /// <summary>The status of a call for which there is not enough memory.</summary>
     public static readonly Status OutOfMemory = new(StatusCode.ResourceExhausted, "vigil: out of memory");
 
+    /// <summary>Like <see cref="OutOfMemory"/>, with the cause.</summary>
+    public static Status OutOfMemoryFor(string cause) => new(OutOfMemory.StatusCode, $"{OutOfMemory.Detail}: {cause}");
+
     public static void Bind(ServiceBinderBase binder, Health.HealthBase? service) =>
         Health.BindService(new CheckedBinder(binder), service);
 

@@ -69,8 +69,7 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
     private static RpcException? RefusalFor(Exception failure) => failure switch
     {
         StorageException => EtcdErrors.Stopped.ToException(),
-        InsufficientMemoryException => new RpcException(
-            new Status(WireBinding.OutOfMemory.StatusCode, $"{WireBinding.OutOfMemory.Detail}: {failure.Message}")),
+        InsufficientMemoryException => new RpcException(WireBinding.OutOfMemoryFor(failure.Message)),
         _ => null,
     };
 

@@ -13,12 +13,14 @@ internal sealed class KvService : KV.KVBase
 {
     private readonly LocalMember _member;
     private readonly WatchableStore _store;
+    private readonly KeptValues _kept;
 
     /// <summary>Creates the service for <paramref name="member"/>.</summary>
     public KvService(LocalMember member)
     {
         _member = member;
         _store = member.Store;
+        _kept = new KeptValues(member);
     }
 
     /// <inheritdoc/>
@@ -122,7 +124,22 @@ internal sealed class KvService : KV.KVBase
     }
 
     private ValueTask<Result<T>> WriteAsync<T>(Op op, ServerCallContext context)
-        where T : class => _member.WriteAsync<T>(new WriteCommand(op), context);
+        where T : class => _kept.Reserve(op) is > 0 and var reserved
+            ? WriteAsync<T>(op, reserved, context)
+            : _member.WriteAsync<T>(new WriteCommand(op), context);
+
+    private async ValueTask<Result<T>> WriteAsync<T>(Op op, long reserved, ServerCallContext context)
+        where T : class
+    {
+        try
+        {
+            return await _member.WriteAsync<T>(new WriteCommand(op), context);
+        }
+        finally
+        {
+            _kept.Release(reserved);
+        }
+    }
 
     /// <remarks>
     /// Ranges that are sorted or filtered by revisions can't be read in parts. The error texts are etcd's.

@@ -86,6 +86,14 @@ internal static class MemoryCheck
                 + $"{maxBuffersBytes}.");
         }
 
+        if (stats.CopiedBytesPeak > maxBuffersBytes)
+        {
+            fail(
+                Law.MemoryBounded,
+                $"One write allocated {stats.CopiedBytesPeak} bytes of previous values, above the limit of "
+                + $"{maxBuffersBytes}.");
+        }
+
         if (stats.LockedFileReadsTotal > 0)
         {
             fail(Law.ReadsUnlocked, $"{stats.LockedFileReadsTotal} values were read from files under a store's lock.");

@@ -29,13 +29,13 @@ internal sealed class LoggedRequests(EtcdDatabase database)
                     return null;
                 case 4:
                     var put = Api.PutRequest.Parser.ParseFrom(input.ReadBytes()).ToOp();
-                    return Changes(store => store.Writes.Put(put)) ? "put" : null;
+                    return Changes(store => store.Writes.Execute(put)) ? "put" : null;
                 case 5:
                     var delete = Api.DeleteRangeRequest.Parser.ParseFrom(input.ReadBytes()).ToOp();
-                    return Changes(store => store.Writes.DeleteRange(delete)) ? "delete" : null;
+                    return Changes(store => store.Writes.Execute(delete)) ? "delete" : null;
                 case 6:
                     var txn = Api.TxnRequest.Parser.ParseFrom(input.ReadBytes()).ToOp();
-                    return Changes(store => store.Writes.Txn(txn)) ? "transaction" : null;
+                    return Changes(store => store.Writes.Execute(txn)) ? "transaction" : null;
                 case 8:
                     var granted = Api.LeaseGrantRequest.Parser.ParseFrom(input.ReadBytes()).ID;
                     return database.HasLease(granted) ? null : "lease that was granted";

@@ -16,6 +16,7 @@ internal static class StoreStatsSum
             GivenUpTotal = now.GivenUpTotal + before.GivenUpTotal,
             StarvedTotal = now.StarvedTotal + before.StarvedTotal,
             LockedFileReadsTotal = now.LockedFileReadsTotal + before.LockedFileReadsTotal,
+            CopiedBytesPeak = Math.Max(now.CopiedBytesPeak, before.CopiedBytesPeak),
             BufferedBytesPeak = Math.Max(now.BufferedBytesPeak, before.BufferedBytesPeak),
         };
 }
