@@ -44,32 +44,41 @@ internal sealed class SegmentMaintenance(StoreLock storeLock, MvccStore mvcc, Re
     /// </summary>
     /// <param name="maxBytes">The bytes of moved versions after which no further segment is begun.</param>
     /// <returns>The bytes that were moved so far, after each step.</returns>
+    /// <exception cref="InsufficientMemoryException">A step could not read. The store is not affected.</exception>
     public IEnumerable<long> Compact(long maxBytes)
     {
         using var pin = pins.Take();
-        var (reader, batch) = (new ValueReader(), new List<(KeyValue, KeyVersion)>());
-        var (read, moved) = (0L, 0L);
+        var (reader, moved) = (new ValueReader(), 0L);
         while (moved < Math.Max(maxBytes, scale.MergedBytes) && FindCompactable() is { } segment)
         {
-            foreach (var entry in segment.ReadIndex())
+            using var entries = segment.ReadIndex().GetEnumerator();
+            for (var hasMore = true; hasMore;)
             {
-                batch.Add((reader.Read(entry), entry.Version));
-                read += entry.KeptBytes;
-                if (read - moved >= scale.MovedAtOnce)
-                {
-                    yield return MoveBatch();
-                }
+                (var batch, var bytes, hasMore) = ReadBatch(entries, reader);
+                Move(batch);
+                yield return moved += bytes;
             }
-
-            yield return MoveBatch();
         }
+    }
 
-        long MoveBatch()
+    private (List<(KeyValue, KeyVersion)> Versions, long Bytes, bool HasMore) ReadBatch(
+        IEnumerator<IndexEntry> entries, ValueReader reader)
+    {
+        var (versions, bytes) = (new List<(KeyValue, KeyVersion)>(), 0L);
+        try
         {
-            Move(batch);
-            batch.Clear();
-            return moved = read;
+            while (bytes < scale.MovedAtOnce && entries.MoveNext())
+            {
+                versions.Add((reader.Read(entries.Current), entries.Current.Version));
+                bytes += entries.Current.KeptBytes;
+            }
         }
+        catch (OutOfMemoryException e)
+        {
+            throw new InsufficientMemoryException("values can't be read to compact their segment", e);
+        }
+
+        return (versions, bytes, bytes >= scale.MovedAtOnce);
     }
 
     /// <summary>Appends versions again, if they are still needed where they were read.</summary>

@@ -38,6 +38,22 @@ internal sealed partial class OutOfMemoryCalls(TimeProvider time, ILogger<OutOfM
     }
 
     /// <inheritdoc/>
+    public override async Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
+        IAsyncStreamReader<TRequest> requestStream,
+        ServerCallContext context,
+        ClientStreamingServerMethod<TRequest, TResponse> continuation)
+    {
+        try
+        {
+            return await continuation(requestStream, context);
+        }
+        catch (OutOfMemoryException)
+        {
+            throw Refuse(context);
+        }
+    }
+
+    /// <inheritdoc/>
     public override async Task ServerStreamingServerHandler<TRequest, TResponse>(
         TRequest request,
         IServerStreamWriter<TResponse> responseStream,
@@ -67,7 +83,8 @@ internal sealed partial class OutOfMemoryCalls(TimeProvider time, ILogger<OutOfM
         }
         catch (OutOfMemoryException)
         {
-            throw Refuse(context);
+            // With this code clients open the stream again, and their watches go on where they were.
+            throw new RpcException(new Status(StatusCode.Unavailable, Refuse(context).Status.Detail));
         }
     }
 

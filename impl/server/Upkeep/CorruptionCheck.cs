@@ -57,9 +57,9 @@ internal sealed class CorruptionCheck(
             own = member.Store.Hash().Value;
             took = time.GetElapsedTime(begin);
         }
-        catch (Exception e) when (e is RpcException or StorageException)
+        catch (Exception e) when (e is RpcException or StorageException or OutOfMemoryException)
         {
-            // The node itself reports a file that can't be read, and stops.
+            // The node itself reports a file that can't be read, and stops. Memory may be free at the next attempt.
             return false;
         }
 

@@ -155,9 +155,17 @@ internal sealed class SnapshotSaver(
     private async Task<INodeMail> CompactSegmentsAsync()
     {
         var pacer = new Pacer(time);
-        foreach (var _ in machine.Store.Segments.Compact(options.SnapshotAfterBytes))
+        try
         {
-            await pacer.NextAsync();
+            foreach (var _ in machine.Store.Segments.Compact(options.SnapshotAfterBytes))
+            {
+                await pacer.NextAsync();
+            }
+        }
+        catch (InsufficientMemoryException)
+        {
+            // The snapshot goes ahead, since it frees memory. The rest is compacted before the next one.
+            await LongTimers.DelayAsync(options.TickInterval, time, CancellationToken.None);
         }
 
         return new SegmentsCompacted();

@@ -127,8 +127,9 @@ internal sealed class PeerLink(
             Observer?.SnapshotSent(member.ID, length);
             return true;
         }
-        catch (Exception e) when (IsBroken(e))
+        catch (Exception e) when (IsBroken(e) || e is OutOfMemoryException)
         {
+            // Raft sends it again.
             return false;
         }
     }
