@@ -81,7 +81,7 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
     {
         var (oldest, next) = pins.Numbers;
         var named = latest.Segments.Select(static state => state.Segment.Number).ToHashSet();
-        var unused = new List<ValueFile>();
+        var (kept, unused) = (pins.FindKeptFiles(), new List<ValueFile>());
         lock (_gate)
         {
             foreach (var file in _files.Values.Where(file => !named.Contains(file.Number)))
@@ -90,7 +90,7 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
                 {
                     (file.IsRetired, file.PinnedBelow) = (file.PinnedBelow is not null, next);
                 }
-                else if (file.IsRetired && file.PinnedBelow <= oldest)
+                else if (file.IsRetired && file.PinnedBelow <= oldest && !kept.Contains(file.Number))
                 {
                     unused.Add(file);
                 }

@@ -9,6 +9,7 @@ internal sealed class ReadPins
     /// <summary>Guards the fields below; no other lock is taken while it is held.</summary>
     private readonly object _gate = new();
     private readonly LinkedList<long> _held = [];
+    private readonly LinkedList<HashSet<ValueSegment>> _kept = [];
     private long _taken;
 
     /// <summary>The number of the oldest pin that is held, and that of the next one to be taken.</summary>
@@ -29,17 +30,37 @@ internal sealed class ReadPins
     {
         lock (_gate)
         {
-            return new Pin(this, _held.AddLast(_taken++));
+            return new Pin<long>(this, _held.AddLast(_taken++));
         }
     }
 
-    private sealed class Pin(ReadPins pins, LinkedListNode<long> node) : IDisposable
+    /// <summary>Keeps only the files of some versions, for a reader that takes long. Dispose the result once.</summary>
+    /// <remarks>Call it while the pin with which they were found is held.</remarks>
+    public IDisposable Keep(IEnumerable<IndexEntry> entries)
+    {
+        var segments = entries.Select(static entry => entry.Version.Segment).ToHashSet();
+        lock (_gate)
+        {
+            return new Pin<HashSet<ValueSegment>>(this, _kept.AddLast(segments));
+        }
+    }
+
+    /// <summary>The numbers of the files that <see cref="Keep"/> keeps. Read <see cref="Numbers"/> first.</summary>
+    public HashSet<long> FindKeptFiles()
+    {
+        lock (_gate)
+        {
+            return [.. _kept.SelectMany(static segments => segments).Select(static segment => segment.Number)];
+        }
+    }
+
+    private sealed class Pin<T>(ReadPins pins, LinkedListNode<T> node) : IDisposable
     {
         public void Dispose()
         {
             lock (pins._gate)
             {
-                pins._held.Remove(node);
+                node.List?.Remove(node);
             }
         }
     }

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Server.Mapping;
+using Vigil.Server.Node;
 
 namespace Vigil.Server;
 
@@ -103,8 +104,15 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
         // The users are read first. A user that is added between the two reads may have written keys of the snapshot
         // and is missing from it, which is harmless: keys do not refer to users.
         var auth = _member.Auth.Keep();
-        using var pin = _member.Store.Pins.Take();
-        var snapshot = _member.Store.OpenSnapshot().ValueOrThrow();
+        Core.StoreSnapshot snapshot;
+        IDisposable kept;
+        using (_member.Store.Pins.Take())
+        {
+            snapshot = _member.Store.OpenSnapshot().ValueOrThrow();
+            kept = _member.Store.Pins.Keep(snapshot.Entries);
+        }
+
+        using var files = kept;
         using var sha = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var isEtcd = _member.Identity.SendsEtcdSnapshots || context.RequestHeaders.Any(
             static entry => entry is { Key: "vigil-snapshot-format", IsBinary: false, Value: "etcd" });
