@@ -115,6 +115,25 @@ internal sealed class LogAppender : IDisposable
         }
     }
 
+    /// <summary>Continues in a new segment, so that all entries so far can be deleted after a snapshot.</summary>
+    /// <exception cref="IOException">The disk failed, now or earlier.</exception>
+    public async ValueTask CutAsync()
+    {
+        _guard.Begin();
+        try
+        {
+            await RollAsync();
+        }
+        catch (IOException e)
+        {
+            throw _guard.Fail($"ending {_writer.Name}", e);
+        }
+        finally
+        {
+            _guard.End();
+        }
+    }
+
     /// <summary>Continues after a snapshot, in a segment that makes all older ones invalid.</summary>
     /// <param name="snapshot">Durable already.</param>
     /// <param name="hardState">The new hard state; <c>default</c> to keep the current one.</param>

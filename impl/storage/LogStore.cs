@@ -7,7 +7,7 @@ namespace Vigil.Storage;
 /// <remarks>
 /// <para><see cref="LogOpener"/> creates and opens it.</para>
 /// <para>
-/// <see cref="AppendAsync"/> and <see cref="InstallSnapshotAsync"/> must not run concurrently.
+/// <see cref="AppendAsync"/>, <see cref="CutAsync"/> and <see cref="InstallSnapshotAsync"/> must not run concurrently.
 /// <see cref="CompactAsync"/> must be called between them and after the previous compaction, but they need not wait for
 /// its end. <see cref="SaveSnapshotAsync"/> may run concurrently with all, also for different snapshots.
 /// </para>
@@ -52,6 +52,9 @@ internal sealed class LogStore : IDisposable
     /// <inheritdoc cref="LogAppender.AppendAsync"/>
     public ValueTask AppendAsync(HardState? hardState, IReadOnlyList<Entry> entries, bool sync) =>
         _log.AppendAsync(hardState, entries, sync);
+
+    /// <inheritdoc cref="LogAppender.CutAsync"/>
+    public ValueTask CutAsync() => _log.CutAsync();
 
     /// <inheritdoc cref="LogSnapshots.SaveSnapshotAsync"/>
     public ValueTask SaveSnapshotAsync(Snapshot snapshot) => _snapshots.SaveSnapshotAsync(snapshot);

@@ -15,11 +15,36 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
     private long _last;
     private int _writing;
 
+    /// <summary>The files that were closed, and are not deleted yet.</summary>
+    private int _closed;
+
     /// <summary>Completes when nothing is being written; null until <see cref="StopAsync"/>.</summary>
     private TaskCompletionSource? _stopped;
 
     /// <summary>Called from any thread when a file is damaged or can't be written; null for no callback.</summary>
     public Action<Exception>? OnFailure { get; set; }
+
+    /// <summary>The highest number of a file so far.</summary>
+    public long Last
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _last;
+            }
+        }
+    }
+
+    /// <summary>Whether a file up to a number is still on the disk, though the manifest does not name it.</summary>
+    public bool HasUnused(Manifest latest, long last)
+    {
+        var named = latest.Segments.Select(static state => state.Segment.Number).ToHashSet();
+        lock (_gate)
+        {
+            return _closed > 0 || _files.Keys.Any(number => number <= last && !named.Contains(number));
+        }
+    }
 
     /// <summary>Opens the files that a start has found, in ascending order.</summary>
     public async ValueTask OpenAsync(IEnumerable<long> numbers)
@@ -97,6 +122,7 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
             }
 
             unused.ForEach(file => _files.Remove(file.Number));
+            _closed += unused.Count;
         }
 
         unused.ForEach(static file => file.Dispose());
@@ -112,6 +138,10 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
             foreach (var name in names)
             {
                 await disk.DeleteAsync(name);
+                lock (_gate)
+                {
+                    _closed--;
+                }
             }
         }
         catch (IOException e) when (OnFailure is { } report)

@@ -20,6 +20,27 @@ internal sealed class SegmentMaintenance(StoreLock storeLock, MvccStore mvcc, Re
         }
     }
 
+    /// <inheritdoc cref="ValueSegments.HasMarked"/>
+    public bool HasMarked
+    {
+        get
+        {
+            using (storeLock.Enter())
+            {
+                return mvcc.Keyspace.Segments.HasMarked;
+            }
+        }
+    }
+
+    /// <inheritdoc cref="ValueSegments.MarkGarbage"/>
+    public void MarkGarbage()
+    {
+        using (storeLock.Enter())
+        {
+            mvcc.Keyspace.Segments.MarkGarbage();
+        }
+    }
+
     /// <inheritdoc cref="ValueSegments.CountBytes"/>
     public (long InMemory, long InFiles) CountBytes()
     {

@@ -52,6 +52,9 @@ internal sealed class ValueSegment
     /// <summary>Whether nothing is appended any more.</summary>
     public bool IsSealed { get; private set; }
 
+    /// <summary>Whether it must be compacted, however little of it is garbage.</summary>
+    public bool IsMarked { get; set; }
+
     public bool IsInMemory => _memory is not null;
 
     /// <summary>The content for its file. The segment must be sealed, and in memory.</summary>

@@ -20,6 +20,20 @@ internal sealed class ValueSegments(StoreScale scale)
     /// <summary>Whether compacting segments, or a manifest without the dropped ones, would free much.</summary>
     public bool HasGarbage => _wasteful.Count > 0 || _droppedBytes >= scale.GarbageBytes;
 
+    /// <summary>Whether a segment that <see cref="MarkGarbage"/> has marked is left.</summary>
+    public bool HasMarked => _wasteful.Exists(static segment => segment.IsMarked);
+
+    /// <summary>Makes every segment wasteful that has any garbage.</summary>
+    public void MarkGarbage()
+    {
+        foreach (var segment in _all.FindAll(static segment => segment.DeadBytes > 0))
+        {
+            var wasWasteful = IsWasteful(segment);
+            segment.IsMarked = true;
+            Review(segment, wasWasteful);
+        }
+    }
+
     /// <summary>The bytes of the segments in memory, and of those in files.</summary>
     public (long InMemory, long InFiles) CountBytes() => (
         _all.Sum(static segment => segment.IsInMemory ? segment.Bytes : 0),
@@ -89,7 +103,7 @@ internal sealed class ValueSegments(StoreScale scale)
         segments.MaxBy(static segment => (double)segment.DeadBytes / segment.Bytes);
 
     private bool IsWasteful(ValueSegment segment) =>
-        segment.DeadBytes >= scale.GarbageBytes && 3 * segment.DeadBytes >= segment.Bytes;
+        segment.IsMarked || (segment.DeadBytes >= scale.GarbageBytes && 3 * segment.DeadBytes >= segment.Bytes);
 
     private void Review(ValueSegment segment, bool wasWasteful)
     {

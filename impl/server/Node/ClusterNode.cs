@@ -108,6 +108,7 @@ internal sealed class ClusterNode : ICluster
             Leases = new LeaderLeases(_raft, parts.Lessor, options, _proposals, _mailbox, _supervisor),
             Checkpointer = new LeaseCheckpointer(_raft, _machine, options),
             Snapshots = _snapshots,
+            Defragmenter = new Defragmenter(_raft, _machine, parts.Storage, _snapshots),
             Leadership = _leadership,
             Reconfig = new ReconfigChecks(_raft, options),
             AbsentAlarms = new AbsentMemberAlarms(
@@ -304,6 +305,12 @@ internal sealed class ClusterNode : ICluster
     /// <exception cref="Grpc.Core.RpcException">No member took over in time, or this one has stopped.</exception>
     public ValueTask<bool> HandOverAsync(CancellationToken cancellationToken) =>
         _leader.HandOverAsync(cancellationToken);
+
+    /// <summary>Removes the values that were scrubbed from all files. Takes as long as writing them again.</summary>
+    /// <param name="cancellationToken">Stops waiting; the work goes on.</param>
+    /// <exception cref="Grpc.Core.RpcException">This member has stopped.</exception>
+    internal async ValueTask DefragmentAsync(CancellationToken cancellationToken) => await _waiters.WaitAsync(
+        new DefragmentCall(), TimeSpan.FromDays(1), call => _mailbox.Add((INodeMail)call), cancellationToken);
 
     /// <summary>
     /// Opens a link to a member that has sent messages, even if this member's log does not list it yet.

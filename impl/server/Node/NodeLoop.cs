@@ -58,6 +58,8 @@ internal sealed class NodeLoop
 
     public required SnapshotSaver Snapshots { get; init; }
 
+    public required Defragmenter Defragmenter { get; init; }
+
     public required Leadership Leadership { get; init; }
 
     public required ReconfigChecks Reconfig { get; init; }
@@ -115,6 +117,11 @@ internal sealed class NodeLoop
             FollowLeader();
             Reads.Complete();
             Reconfig.Answer(_ticks);
+            if (Defragmenter.IsActive)
+            {
+                await Defragmenter.AdvanceAsync();
+            }
+
             Snapshots.BeginIfDue();
             ReleaseFiles(hasTicked: _ticks > ticks);
             if (RemovedMemberShutdown.IsOver(_ticks))
@@ -161,6 +168,7 @@ internal sealed class NodeLoop
             case SegmentsCompacted: Snapshots.Prepared(); break;
             case SnapshotSaved saved: End(saved); break;
             case LogCompacted: Snapshots.Compacted(); break;
+            case DefragmentCall call: Defragmenter.Add(call); break;
             case RemovalReported: RemovedMemberShutdown.Begin(_ticks); break;
             case LeaseNotEnded lease: Leases.NotEnded(lease); break;
             case LeaseRenewal renewal: Checkpointer.Renew(renewal); break;

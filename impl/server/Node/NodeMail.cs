@@ -78,6 +78,9 @@ internal sealed class LeaseRenewal(long id) : Waiter<(long Seconds, Api.Peers.Pr
 /// <summary>Requests a checkpoint of leases; answered when it is applied, or this member does not lead.</summary>
 internal sealed class CheckpointRequest : Waiter<bool>, INodeMail;
 
+/// <summary>Requests a defragmentation; answered when no file has a value that was compacted before.</summary>
+internal sealed class DefragmentCall : Waiter<bool>, INodeMail;
+
 /// <summary>The proposal of this member's attributes has ended, successfully or not.</summary>
 internal sealed record AttributesProposed : INodeMail;
 

@@ -87,9 +87,13 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
     public override async Task<DefragmentResponse> Defragment(DefragmentRequest request, ServerCallContext context)
     {
         await _member.AdmitAsync(context, may => may.Admin());
+        await _member.ScrubAsync();
+        if (_member.Cluster is ClusterNode node)
+        {
+            await node.DefragmentAsync(context.CancellationToken);
+        }
 
         // No header, as in etcd.
-        await _member.ScrubAsync();
         return new DefragmentResponse();
     }
 

@@ -36,6 +36,12 @@ internal sealed class SnapshotSaver(
     /// <summary>Whether a step of a snapshot is under way.</summary>
     public bool IsSaving { get; private set; }
 
+    /// <summary>Whether the snapshot of <see cref="SaveAndCut"/> is yet to be saved.</summary>
+    public bool CutsLog { get; private set; }
+
+    /// <summary>The manifest of <see cref="Latest"/>.</summary>
+    public Manifest Manifest => Latest is null ? Manifest.Empty : MemberSnapshot.Of(Latest).Store;
+
     /// <summary>The number of saved snapshots. Thread-safe.</summary>
     public long Saved => Interlocked.Read(ref _saved);
 
@@ -96,6 +102,9 @@ internal sealed class SnapshotSaver(
         Begin("node.snapshot", () => SaveAsync(snapshot, pin));
     }
 
+    /// <summary>Makes a snapshot due, before which no log is kept on the disk. None may be under way.</summary>
+    public void SaveAndCut() => (_isPrepared, CutsLog) = (true, true);
+
     /// <summary>The segments were compacted for the next snapshot.</summary>
     public void Prepared() => (IsSaving, _isPrepared) = (false, true);
 
@@ -103,7 +112,8 @@ internal sealed class SnapshotSaver(
     public void Ended(SnapshotSaved mail)
     {
         using var pin = mail.Pin;
-        IsSaving = false;
+        var cutsLog = CutsLog;
+        (IsSaving, CutsLog) = (false, false);
         Interlocked.Increment(ref _saved);
 
         // Unless a newer snapshot from a leader was installed meanwhile.
@@ -112,7 +122,7 @@ internal sealed class SnapshotSaver(
             Installed(mail.Snapshot);
             var keepFrom = KeepFrom(mail.Snapshot.Index);
             raft.Compact(mail.Snapshot, keepFrom);
-            var compaction = storage.CompactAsync(keepFrom).AsTask();
+            var compaction = storage.CompactAsync(cutsLog ? long.MaxValue : keepFrom).AsTask();
             Begin("node.log", async () =>
             {
                 await compaction;
@@ -127,8 +137,7 @@ internal sealed class SnapshotSaver(
     /// <summary>Starts to delete the files of values that nobody needs.</summary>
     public void DeleteUnused()
     {
-        var latest = Latest is null ? Manifest.Empty : MemberSnapshot.Of(Latest).Store;
-        if (storage.Values.TakeUnused(latest, machine.Store.Pins) is [_, ..] unused)
+        if (storage.Values.TakeUnused(Manifest, machine.Store.Pins) is [_, ..] unused)
         {
             supervisor.Run("node.delete", () => storage.Values.DeleteAsync(unused));
         }

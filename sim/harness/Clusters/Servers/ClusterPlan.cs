@@ -63,6 +63,9 @@ internal sealed record ClusterPlan(
     /// <summary>The highest revision of a put that any member has confirmed.</summary>
     public StrongBox<long> Written { get; } = new();
 
+    /// <summary>The puts that any member has confirmed.</summary>
+    public List<(Api.PutRequest Put, long Revision)> Puts { get; } = [];
+
     /// <summary>The alarms of all members.</summary>
     public required AlarmTracker Alarms { get; init; }
 

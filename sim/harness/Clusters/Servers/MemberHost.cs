@@ -17,8 +17,9 @@ namespace Vigil.Sim.Harness.Clusters.Servers;
 /// <summary>One member of a cluster: its machine, which survives restarts, and its current process.</summary>
 internal sealed class MemberHost
 {
-    /// <summary>Methods that wait for another caller, without a time limit.</summary>
-    private static readonly string[] Waiting = ["/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign"];
+    /// <summary>Methods that wait for another caller or for the disk, without a time limit.</summary>
+    private static readonly string[] Waiting =
+        ["/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign", "/etcdserverpb.Maintenance/Defragment"];
 
     private readonly Scheduler _scheduler;
     private readonly SimNetwork _network;
@@ -271,7 +272,9 @@ internal sealed class MemberHost
             member.Space.OnRoom = quota.OnRoom;
             node.AbsentAlarms.OnDisarming = (type, absent) => _plan.Alarms.MayBeDisarmed((type, absent));
             var answers = new AnswerCheck(Name, member, _plan.Written, _plan.OnBroken);
-            server.OnCalled = (method, request) => quota.OnCalled(method, request) + answers.OnCalled(method, request);
+            var files = new DefragmentCheck(member, Disk, _plan.Puts, _plan.OnBroken);
+            server.OnCalled = (method, request) =>
+                quota.OnCalled(method, request) + answers.OnCalled(method, request) + files.OnCalled(request);
         }
 
         _network.Listen(server);
