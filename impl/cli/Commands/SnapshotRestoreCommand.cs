@@ -36,7 +36,7 @@ internal static class SnapshotRestoreCommand
             BackupFile.Warn(backup, terminal);
             terminal.WriteLine(
                 $"Snapshot {path} restored to {directory}: revision {backup.Snapshot.Revision + bump},"
-                + $" member {member.ID:x} ({member.Name}) of cluster {cluster.ClusterId:x}");
+                + $" member {member.ID:x} ({member.Name}) of cluster {backup.ClusterIdOf(cluster, bump):x}");
             return ExitCodes.Success;
         });
         return command;

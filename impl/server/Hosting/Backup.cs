@@ -139,6 +139,10 @@ internal sealed class Backup
             : hash;
     }
 
+    /// <summary>The id of the cluster that <see cref="RestoreAsync"/> creates.</summary>
+    public ulong ClusterIdOf(InitialCluster cluster, long bump) =>
+        MemberIds.OfRestored(cluster.ClusterId, Snapshot.Revision + bump);
+
     /// <summary>Creates the initial data directory of a member of a new cluster; each member needs its own.</summary>
     /// <param name="disk">An empty directory.</param>
     /// <param name="cluster">The new cluster.</param>
@@ -152,7 +156,7 @@ internal sealed class Backup
     public async Task RestoreAsync(IDisk disk, InitialCluster cluster, Api.Member member, long bump)
     {
         var store = bump > 0 ? Snapshot.Bump(bump) : Snapshot;
-        var identity = new StorageIdentity(cluster.ClusterId, member.ID);
+        var identity = new StorageIdentity(ClusterIdOf(cluster, bump), member.ID);
         using var storage = await LogOpener.CreateAsync(disk, identity, BeginAsync, new StorageOptions());
 
         async ValueTask<(HardState, Snapshot?)> BeginAsync(ValueFiles files)

@@ -23,6 +23,14 @@ internal static class MemberIds
     public static ulong OfCluster(IEnumerable<ulong> founders, string clusterToken) =>
         Hash($"cluster\n{clusterToken}\n{string.Join('\n', founders.Order())}");
 
+    /// <summary>
+    /// The id of a cluster that is restored from a backup. Its terms begin anew, so clients must be able to tell it
+    /// from the cluster that had the same members.
+    /// </summary>
+    /// <param name="cluster">The id from <see cref="OfCluster"/>.</param>
+    /// <param name="revision">The revision at which it begins.</param>
+    public static ulong OfRestored(ulong cluster, long revision) => Hash($"restored\n{cluster}\n{revision}");
+
     private static ulong Hash(string text)
     {
         var id = BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
