@@ -20,6 +20,10 @@ internal static class EtcdBackupFormat
         var versions = store.Entries.ToArray();
         Array.Sort(versions, static (a, b) => a.Version.Revision.CompareTo(b.Version.Revision));
         var values = new ValueReader();
+
+        // etcd's tools take the revision from the last record. After a bump, they write an empty one too.
+        var last = versions is [.., var newest] ? newest.Version.ModRevision : 1;
+        BoltRecord[] bump = last < store.Revision ? [BoltRecord.Of(NameOf(new Revision(store.Revision, 0)), [])] : [];
         return BoltWriter.Write(
         [
             ("alarm", []),
@@ -31,7 +35,7 @@ internal static class EtcdBackupFormat
             ("authUsers", Sorted(
                 auth.Users.Select(static kept => BoltRecord.Of(kept.User.Name.Span, kept.User.ToByteArray())))),
             ("cluster", []),
-            ("key", versions.Select(entry => RecordOf(entry, values))),
+            ("key", versions.Select(entry => RecordOf(entry, values)).Concat(bump)),
             ("lease", Sorted(store.Leases.Select(RecordOf))),
             ("members", []),
             ("members_removed", []),
