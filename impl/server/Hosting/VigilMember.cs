@@ -101,7 +101,10 @@ internal sealed partial class VigilMember(
             ClientUrls = set.AdvertiseClientUrls ?? set.ListenClientUrls,
         };
         _assembly = new MemberAssembly(
-            new MemberSeams(time, entropy, spawner, (what, e) => _logger.LogError(e, "{Task} failed", what)),
+            new MemberSeams(time, entropy, spawner, (what, e) => _logger.LogError(e, "{Task} failed", what))
+            {
+                Watches = new WatchMetrics(Instruments.Of(meters), time),
+            },
             identity with { SendsEtcdSnapshots = set.SendEtcdSnapshots },
             new WatchableStore(
                 set.Store with { TxnOpsMax = int.MaxValue, AnswerBytesMax = MemoryTrouble.AnswerBytesMax }),

@@ -10,4 +10,8 @@ namespace Vigil.Server;
 /// Called with the name of a task that failed and the exception; see <see cref="Supervisor"/>. It must not throw.
 /// </param>
 internal sealed record MemberSeams(
-    TimeProvider Time, IEntropy Entropy, ISpawner Spawner, Action<string, Exception> OnFault);
+    TimeProvider Time, IEntropy Entropy, ISpawner Spawner, Action<string, Exception> OnFault)
+{
+    /// <summary>Measures the watch streams; null for no measurement.</summary>
+    public IWatchObserver? Watches { get; init; }
+}

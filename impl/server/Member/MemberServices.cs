@@ -25,7 +25,7 @@ internal sealed class MemberServices
     {
         Admission = new CallAdmission(member);
         Kv = new KvService(member);
-        Watch = new WatchService(member, seams.Time, seams.Entropy, stopping);
+        Watch = new WatchService(member, seams.Time, seams.Entropy, stopping) { Observer = seams.Watches };
         Lease = new LeaseService(member, stopping);
         Cluster = new ClusterService(member);
         Maintenance = new MaintenanceService(member);

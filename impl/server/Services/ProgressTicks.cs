@@ -4,7 +4,8 @@ using Vigil.Seams;
 namespace Vigil.Server;
 
 /// <summary>Sends periodic progress notifications to the idle watches of one stream.</summary>
-internal sealed class ProgressTicks(WatchStream stream, ServerLimits limits, TimeProvider time, IEntropy entropy)
+internal sealed class ProgressTicks(
+    WatchStream stream, ServerLimits limits, TimeProvider time, IEntropy entropy, IWatchObserver? observer)
 {
     /// <summary>Runs until <paramref name="ending"/> is cancelled.</summary>
     public async Task RunAsync(CancellationToken ending)
@@ -20,7 +21,9 @@ internal sealed class ProgressTicks(WatchStream stream, ServerLimits limits, Tim
             while (true)
             {
                 await LongTimers.DelayAsync(interval, time, ending);
+                var begin = observer?.Begin() ?? 0;
                 stream.NotifyProgress();
+                observer?.Notified(begin);
             }
         }
         catch (OperationCanceledException) when (ending.IsCancellationRequested)

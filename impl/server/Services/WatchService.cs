@@ -33,6 +33,9 @@ internal sealed class WatchService : Watch.WatchBase
         _stopping = stopping;
     }
 
+    /// <inheritdoc cref="MemberSeams.Watches"/>
+    public IWatchObserver? Observer { get; init; }
+
     /// <inheritdoc/>
     public override async Task Watch(
         IAsyncStreamReader<WatchRequest> requestStream,
@@ -64,8 +67,8 @@ internal sealed class WatchService : Watch.WatchBase
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(
             context.CancellationToken, _stopping, leaderless);
         using var stream = _member.Store.OpenStream(_member.Limits.WatchesPerStreamMax);
-        var ticks = new ProgressTicks(stream, _member.Limits, _time, _entropy);
-        var session = new WatchSession(stream, ticks, _member, context, ending);
+        var ticks = new ProgressTicks(stream, _member.Limits, _time, _entropy, Observer);
+        var session = new WatchSession(stream, ticks, _member, context, ending, Observer);
         await session.RunAsync(requestStream, responseStream);
 
         if (context.CancellationToken.IsCancellationRequested && !_stopping.IsCancellationRequested)

@@ -20,8 +20,17 @@ internal sealed class WatchSession(
     ProgressTicks ticks,
     LocalMember member,
     ServerCallContext context,
-    CancellationTokenSource ending)
+    CancellationTokenSource ending,
+    IWatchObserver? observer)
 {
+    /// <summary>The size from which on responses are flushed, even if more are ready.</summary>
+    private const int FlushBytes = 64 << 10;
+
+    /// <summary>About the size of a response without its events.</summary>
+    private const int ResponseBytes = 40;
+
+    private static readonly WriteOptions Unflushed = new(WriteFlags.BufferHint);
+
     /// <summary>The loop for progress notifications; null while no watch requests them.</summary>
     private Task? _ticking;
 
@@ -182,9 +191,19 @@ internal sealed class WatchSession(
         {
             while (await stream.WaitToReadAsync(ending.Token))
             {
-                while (stream.TryRead(out var response))
+                var (begin, events, bytes) = (observer?.Begin() ?? 0, 0, 0L);
+                var next = Read(ref events, ref bytes);
+                while (next is var (response, isCut))
                 {
-                    await SendAsync(responses, response.ToWire(member), response.Watch is { Fragment: true });
+                    // gRPC can only flush with a message, so the next one is read first to know which is the last.
+                    next = bytes < FlushBytes ? Read(ref events, ref bytes) : null;
+                    responses.WriteOptions = next is null ? null : Unflushed;
+                    await (isCut ? SendInPartsAsync(responses, response) : responses.SendAsync(response, ending.Token));
+                }
+
+                if (bytes > 0)
+                {
+                    observer?.Sent(begin, events);
                 }
 
                 ending.Token.ThrowIfCancellationRequested();
@@ -196,18 +215,28 @@ internal sealed class WatchSession(
         }
     }
 
-    private async Task SendAsync(IServerStreamWriter<Api.WatchResponse> responses, Api.WatchResponse whole, bool isCut)
+    /// <summary>Takes the next response, if there is one, and adds its events and its approximate size.</summary>
+    private (Api.WatchResponse Response, bool IsCut)? Read(ref int events, ref long bytes)
     {
-        if (isCut)
+        if (!stream.TryRead(out var response))
         {
-            foreach (var part in Fragmenter.Cut(whole, member.Limits.FragmentBytes))
-            {
-                await responses.SendAsync(part, ending.Token);
-            }
+            return null;
         }
-        else
+
+        (events, bytes) = (events + response.Events.Length, bytes + ResponseBytes);
+        foreach (var change in response.Events.Span)
         {
-            await responses.SendAsync(whole, ending.Token);
+            bytes += change.SizeBytes;
+        }
+
+        return (response.ToWire(member), response.Watch is { Fragment: true });
+    }
+
+    private async Task SendInPartsAsync(IServerStreamWriter<Api.WatchResponse> responses, Api.WatchResponse whole)
+    {
+        foreach (var part in Fragmenter.Cut(whole, member.Limits.FragmentBytes))
+        {
+            await responses.SendAsync(part, ending.Token);
         }
     }
 }

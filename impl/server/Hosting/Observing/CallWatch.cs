@@ -27,6 +27,7 @@ internal sealed partial class CallWatch
 
     /// <summary>Null if call durations are not measured.</summary>
     private readonly Histogram<double>? _durations;
+    private readonly Histogram<double> _requests;
 
     /// <param name="time">The host's clock.</param>
     /// <param name="meters">The host's meters.</param>
@@ -44,6 +45,8 @@ internal sealed partial class CallWatch
         meter.CreateObservableCounter(
             "grpc_server_handled_total", () => _methods.Values.SelectMany(method => method.Handled), null,
             "Calls that have ended, by status code.");
+        _requests = Instruments.AddDurations(
+            meter, "etcd_server_request_duration_seconds", "How long reads and writes took, by type.", 0.001, 14);
         if (options.Value.Observing.HasCallDurations)
         {
             _durations = Instruments.AddDurations(
@@ -81,6 +84,12 @@ internal sealed partial class CallWatch
         calls.End(status);
         var duration = _time.GetElapsedTime(call.Begin);
         _durations?.Record(duration.TotalSeconds, calls.Labels);
+        if (calls.RequestType is { } type)
+        {
+            _requests.Record(
+                duration.TotalSeconds, new("type", type), new("success", status == StatusCode.OK ? "true" : "false"));
+        }
+
         if (calls.IsPrompt && duration > _slow && _lines.Take() is { } leftOut)
         {
             var more = leftOut == 0 ? "" : $" ({leftOut} more before it)";

@@ -23,6 +23,15 @@ internal sealed class MethodCalls(IMethod method)
     /// <summary>Whether the method normally answers at once: it is no stream and does not wait for a lock.</summary>
     public bool IsPrompt { get; } = method.Type == MethodType.Unary && !OpenStreams.IsOf(method.FullName);
 
+    /// <summary>etcd's name for a request that reads the keys or goes through the log; null for other calls.</summary>
+    public string? RequestType { get; } = (method.ServiceName, method.Name) switch
+    {
+        ("etcdserverpb.KV", "Compact") => "Compaction",
+        ("etcdserverpb.KV", not "RangeStream") or (_, "LeaseGrant" or "LeaseRevoke" or "Alarm") => method.Name,
+        ("etcdserverpb.Auth", var name) => name.StartsWith("Auth", StringComparison.Ordinal) ? name : $"Auth{name}",
+        _ => null,
+    };
+
     /// <summary>Labels with type, service and method.</summary>
     public KeyValuePair<string, object?>[] Labels { get; } =
     [
