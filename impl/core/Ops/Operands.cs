@@ -1,25 +1,27 @@
 namespace Vigil.Core;
 
 /// <summary>
-/// Reads the values in files that decide what one request does, before it is executed and outside the store's lock:
-/// those that it compares, and those that a put keeps. Not thread-safe.
+/// Reads the values that decide what one request does, before it is executed and outside the store's lock: those that
+/// it compares, and those that a put keeps. Not thread-safe.
 /// </summary>
 internal sealed class Operands
 {
-    /// <summary>The start of the message when there is no memory for an operand.</summary>
+    /// <summary>The message when there is no memory for an operand.</summary>
     public const string Unreadable = "a value that the request compares or keeps can't be read";
 
-    /// <summary>Only the results of comparisons are kept, since a range may have more values than fit.</summary>
-    private readonly Dictionary<(Compare, Revision), bool> _verdicts = [];
+    /// <summary>The number of noted versions from which on further comparisons wait for the next round.</summary>
+    private const int NotedMax = 1024;
+
+    private readonly Dictionary<Compare, Comparison> _compared = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<Revision, Bytes> _kept = [];
 
     /// <summary>The values that are yet to be read; without a comparison, they are kept.</summary>
-    private readonly List<(IndexEntry Entry, Compare? Compare)> _missing = [];
+    private readonly List<(IndexEntry Entry, Comparison? Comparison)> _missing = [];
 
     /// <summary>Whether values were noted, so that what was decided since is not certain.</summary>
     public bool AreMissing => _missing.Count > 0;
 
-    /// <summary>Reads the operands of a request: in one round, and one more for each level of nesting.</summary>
+    /// <summary>Reads the operands of a request, in rounds: what it needs depends on its comparisons.</summary>
     /// <returns>Null if it has none.</returns>
     /// <exception cref="InsufficientMemoryException">There is no memory for one.</exception>
     public static Operands? Read(Op op, StoreLock storeLock, MvccStore mvcc, ReadPins pins)
@@ -43,16 +45,43 @@ internal sealed class Operands
         return operands;
     }
 
-    /// <summary>Whether a comparison holds for a version; null if its value was not read.</summary>
-    public bool? Holds(Compare compare, in IndexEntry entry) =>
-        _verdicts.TryGetValue((compare, entry.Version.Revision), out var holds) ? holds : null;
+    /// <summary>Notes the versions for a comparison of values, unless they were read.</summary>
+    /// <param name="compare">The comparison.</param>
+    /// <param name="live">The current versions of its keys, in order.</param>
+    /// <param name="revision">The current revision.</param>
+    /// <returns>Whether it holds; true if that is not known yet.</returns>
+    public bool Note(Compare compare, IEnumerable<IndexEntry> live, long revision)
+    {
+        if (!_compared.TryGetValue(compare, out var comparison) && _missing.Count < NotedMax)
+        {
+            var before = _missing.Count;
+            _compared[compare] = comparison = new Comparison(compare, revision);
+            _missing.AddRange(live.Select(entry => (entry, (Comparison?)comparison)));
+            comparison.IsEmpty = _missing.Count == before;
+        }
+
+        return comparison is null or { IsEmpty: false, FailedAt: null };
+    }
+
+    /// <summary>Notes a version whose value a put keeps, unless that was read.</summary>
+    public void Note(in IndexEntry entry)
+    {
+        if (!_kept.ContainsKey(entry.Version.Revision))
+        {
+            _missing.Add((entry, null));
+        }
+    }
+
+    /// <summary>Whether a comparison holds for the current version of a key; null if that was not read.</summary>
+    public bool? Holds(Compare compare, in IndexEntry live) =>
+        !_compared.TryGetValue(compare, out var comparison) || live.Version.ModRevision > comparison.Revision ? null
+        : comparison.FailedAt is not { } failed || live.Key < failed ? true
+        : live.Key == failed ? false
+        : null;
 
     /// <summary>The value of a version that a put keeps; null if it was not read.</summary>
     public Bytes? FindKept(in IndexEntry entry) =>
         _kept.TryGetValue(entry.Version.Revision, out var value) ? value : (Bytes?)null;
-
-    /// <summary>Notes a value to read for a comparison, or to keep if there is none.</summary>
-    public void Note(in IndexEntry entry, Compare? compare) => _missing.Add((entry, compare));
 
     private static bool AreUsedBy(Op op) => op switch
     {
@@ -68,15 +97,15 @@ internal sealed class Operands
         var (reader, wereMissing) = (new ValueReader(), AreMissing);
         try
         {
-            foreach (var (entry, compare) in _missing)
+            foreach (var (entry, comparison) in _missing)
             {
-                if (compare is null)
+                if (comparison is null)
                 {
-                    _kept[entry.Version.Revision] = reader.ReadValue(entry);
+                    _kept[entry.Version.Revision] = reader.CopyValue(entry);
                 }
-                else
+                else if (comparison.FailedAt is null && !comparison.Compare.HoldsFor(reader.Read(entry)))
                 {
-                    _verdicts[(compare, entry.Version.Revision)] = compare.HoldsFor(reader.Read(entry));
+                    comparison.FailedAt = entry.Key;
                 }
             }
         }
@@ -87,5 +116,15 @@ internal sealed class Operands
 
         _missing.Clear();
         return wereMissing;
+    }
+
+    /// <summary>The result of a comparison at a revision. Its values are not kept, since they may not fit.</summary>
+    private sealed record Comparison(Compare Compare, long Revision)
+    {
+        /// <summary>Whether its range has no keys.</summary>
+        public bool IsEmpty { get; set; }
+
+        /// <summary>The first key for which it does not hold; null for none.</summary>
+        public Bytes? FailedAt { get; set; }
     }
 }

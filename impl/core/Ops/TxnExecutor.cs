@@ -10,12 +10,12 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
     /// <summary>Those of the request that is being executed or searched; null for none.</summary>
     private Operands? _operands;
 
-    /// <summary>Whether values in files are noted, and not read.</summary>
+    /// <summary>Whether the values for comparisons are noted, and not read.</summary>
     private bool _isSearching;
 
     /// <summary>Executes a put, a delete or a transaction.</summary>
     /// <param name="op">The request.</param>
-    /// <param name="operands">Read just before. A value that was flushed since is read under the lock.</param>
+    /// <param name="operands">Read just before. What has changed since is read under the lock.</param>
     public Result<OpResult> Execute(Op op, Operands? operands = null)
     {
         (_operands, _isSearching) = (operands, false);
@@ -29,7 +29,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
         return result;
     }
 
-    /// <summary>Notes the values in files that a request needs next. Changes nothing.</summary>
+    /// <summary>Notes the values that a request needs next. Changes nothing.</summary>
     public void FindOperands(Op op, Operands operands)
     {
         (_operands, _isSearching) = (operands, true);
@@ -48,10 +48,9 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
     {
         foreach (var put in plan.Ops.OfType<PutOp>().Where(static put => put.IgnoreValue))
         {
-            if (keyspace.Keys.Find(put.Key)?.Live is { Version.Segment.IsInMemory: false } live
-                && operands.FindKept(live) is null)
+            if (keyspace.Keys.Find(put.Key)?.Live is { Version.Segment.IsInMemory: false } live)
             {
-                operands.Note(live, compare: null);
+                operands.Note(live);
             }
         }
 
@@ -214,45 +213,38 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
 
     private bool Holds(Compare compare)
     {
-        if (compare.Range.IsSingle)
+        if (_isSearching && _operands is not null && compare.Target == CompareTarget.Value)
         {
-            return keyspace.Keys.Find(compare.Range.Key)?.Live is { } only
-                ? Holds(compare, only)
-                : compare.HoldsFor(null);
+            return _operands.Note(compare, FindLive(compare.Range), keyspace.CurrentRevision);
         }
 
         var isAny = false;
-        var cursor = keyspace.Keys.Seek(compare.Range.Key);
-        while (cursor.TryNext(out var index) && compare.Range.Contains(index.Key))
+        foreach (var live in FindLive(compare.Range))
         {
-            if (index.Live is { } live)
+            isAny = true;
+            if (!Holds(compare, live))
             {
-                isAny = true;
-                if (!Holds(compare, live))
-                {
-                    return false;
-                }
+                return false;
             }
         }
 
         return isAny || compare.HoldsFor(null);
     }
 
-    private bool Holds(Compare compare, in IndexEntry entry)
+    private bool Holds(Compare compare, in IndexEntry live) => compare.Target == CompareTarget.Value
+        ? _operands?.Holds(compare, live) ?? compare.HoldsFor(keyspace.Values.Read(live))
+        : compare.HoldsFor(live.With(default));
+
+    private IEnumerable<IndexEntry> FindLive(KeyRange range)
     {
-        if (compare.Target != CompareTarget.Value)
+        var cursor = keyspace.Keys.Seek(range.Key);
+        while (cursor.TryNext(out var index) && range.Contains(index.Key))
         {
-            return compare.HoldsFor(entry.With(default));
+            if (index.Live is { } live)
+            {
+                yield return live;
+            }
         }
-
-        var known = _operands?.Holds(compare, entry);
-        if (known is null && _isSearching && !entry.Version.Segment.IsInMemory)
-        {
-            _operands?.Note(entry, compare);
-            return true;
-        }
-
-        return known ?? compare.HoldsFor(keyspace.Values.Read(entry));
     }
 
     private StoreError Check(Plan plan)

@@ -49,7 +49,7 @@ internal sealed class DefragmentCheck(
             if (disk.Names.FirstOrDefault(name => FileNames.ReadValues(name) is not null
                     && disk.Read(name).AsSpan().IndexOf(stored) >= 0) is { } file)
             {
-                fail(Law.MemoryFreed, $"{disk.Name} was defragmented, but {file} has the value of revision {revision}.");
+                fail(Law.MemoryFreed, $"{disk.Name} was defragmented, but {file} has the value of put {revision}.");
             }
         }
     }
