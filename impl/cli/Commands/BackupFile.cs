@@ -3,6 +3,7 @@ using Vigil.Core;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Migration;
+using Vigil.Server.Starting;
 
 namespace Vigil.Cli.Commands;
 

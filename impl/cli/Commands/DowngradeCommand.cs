@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vigil.Api;
 using Vigil.Server.Hosting;
+using Vigil.Server.Starting;
 using Vigil.Storage;
 using DowngradeAction = Vigil.Api.DowngradeRequest.Types.DowngradeAction;
 

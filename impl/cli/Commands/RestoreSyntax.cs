@@ -2,6 +2,7 @@ using System.CommandLine;
 using Vigil.Cli.Serve;
 using Vigil.Server.Hosting;
 using Vigil.Server.Node.Members;
+using Vigil.Server.Starting;
 
 namespace Vigil.Cli.Commands;
 

@@ -8,6 +8,7 @@ using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting.Migration;
 using Vigil.Server.Mapping;
 using Vigil.Server.Node.Members;
+using Vigil.Server.Starting;
 using Vigil.Storage;
 
 namespace Vigil.Server.Hosting;

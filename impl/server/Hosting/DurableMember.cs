@@ -5,6 +5,7 @@ using Vigil.Server.Node;
 using Vigil.Server.Node.Machine;
 using Vigil.Server.Node.Peers;
 using Vigil.Server.Node.Proofs;
+using Vigil.Server.Starting;
 using Vigil.Storage;
 
 namespace Vigil.Server.Hosting;
@@ -85,11 +86,14 @@ internal sealed class DurableMember : IDisposable
             Recovered recovered;
             IReadOnlyList<Api.Member> knownPeers = [];
             IReadOnlyList<ulong> forcedOut = [];
-
-            // A member that is only slow must not be taken for lost.
-            var timeLimit = TimeSpan.FromSeconds(options.Cluster.ForceNewCluster ? 10 : 2);
+            var timeLimit = options.Cluster.ForceNewCluster ? ForcedCluster.TimeLimit : FirstStart.TimeLimit;
             var query = new PeerQuery(ConnectorOf(peers, secret, time, entropy), time, timeLimit);
-            var firstStart = new FirstStart(options, query);
+            var firstStart = new FirstStart(
+                options.Name,
+                options.Cluster.AdvertisePeerUrls ?? options.Cluster.ListenPeerUrls,
+                options.Cluster.InitialCluster,
+                options.Cluster.InitialClusterToken,
+                query);
             if (found is { } identity)
             {
                 (storage, recovered) = await LogOpener.OpenAsync(
@@ -113,7 +117,8 @@ internal sealed class DurableMember : IDisposable
             }
             else
             {
-                var first = await firstStart.DecideAsync(cancellationToken);
+                var first = await firstStart.DecideAsync(
+                    options.Cluster.InitialClusterState == InitialClusterState.New, cancellationToken);
                 (identity, knownPeers) = (first.Identity, first.KnownPeers);
                 storage = await LogOpener.CreateAsync(
                     disk, identity, first.HardState, first.Snapshot, new StorageOptions());

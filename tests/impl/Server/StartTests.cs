@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Vigil.Raft;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Server.Starting;
 using Vigil.Sim.Audit.Servers;
 using Vigil.Storage;
 using Xunit;

@@ -1,32 +1,38 @@
 using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Raft;
+using Vigil.Server.Hosting;
 using Vigil.Storage;
 
-namespace Vigil.Server.Hosting;
+namespace Vigil.Server.Starting;
 
 /// <summary>
 /// Determines the identity of a member without data: an initial member of a new cluster, or one that was added to a
 /// running cluster.
 /// </summary>
-internal sealed class FirstStart(VigilServerOptions options, PeerQuery peers)
+/// <param name="name">The member's name.</param>
+/// <param name="advertised">Its peer URLs.</param>
+/// <param name="initialCluster">As in <c>--initial-cluster</c>; null for this member alone.</param>
+/// <param name="token">As in <c>--initial-cluster-token</c>.</param>
+/// <param name="peers">Asks the other members.</param>
+internal sealed class FirstStart(
+    string name, IReadOnlyList<string> advertised, string? initialCluster, string token, PeerQuery peers)
 {
-    private readonly ClusterOptions _cluster = options.Cluster;
-
-    private IReadOnlyList<string> Advertised => _cluster.AdvertisePeerUrls ?? _cluster.ListenPeerUrls;
+    /// <summary>How long another member may take to answer.</summary>
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
     /// <summary>Determines the member's identity and initial state.</summary>
+    /// <param name="isNew">Whether it founds a cluster, and does not join one.</param>
+    /// <param name="cancellationToken">Stops waiting for the others.</param>
     /// <returns>
     /// The identity and the initial state of the log. A member that joins has no snapshot, but a list of members that
     /// can send it one.
     /// </returns>
     /// <exception cref="StartException">The configuration does not fit the cluster.</exception>
-    public async Task<FirstState> DecideAsync(CancellationToken cancellationToken)
+    public async Task<FirstState> DecideAsync(bool isNew, CancellationToken cancellationToken)
     {
         var (initial, self, known) = await QueryAllAsync(cancellationToken);
-        return _cluster.InitialClusterState == InitialClusterState.New
-            ? Found(initial, self, known)
-            : Join(self, known);
+        return isNew ? Found(initial, self, known) : Join(self, known);
     }
 
     /// <summary>
@@ -49,14 +55,14 @@ internal sealed class FirstStart(VigilServerOptions options, PeerQuery peers)
     private async Task<(InitialCluster Initial, Api.Member Self, List<MembersAnswer> Known)> QueryAllAsync(
         CancellationToken cancellationToken)
     {
-        foreach (var url in Advertised)
+        foreach (var url in advertised)
         {
             InitialCluster.CheckUrl("--initial-advertise-peer-urls", url);
         }
 
-        var text = _cluster.InitialCluster ?? string.Join(',', Advertised.Select(url => $"{options.Name}={url}"));
-        var initial = InitialCluster.Parse(text, _cluster.InitialClusterToken);
-        var self = initial.Find(options.Name, [.. Advertised]);
+        var text = initialCluster ?? string.Join(',', advertised.Select(url => $"{name}={url}"));
+        var initial = InitialCluster.Parse(text, token);
+        var self = initial.Find(name, [.. advertised]);
         var others = initial.Members.Where(member => member.ID != self.ID).ToList();
         var answers = await Task.WhenAll([.. others.Select(other => peers.AskAsync(other, cancellationToken))]);
         return (initial, self, [.. answers.OfType<MembersAnswer>()]);

@@ -5,7 +5,7 @@ using Vigil.Api.Peers;
 using Vigil.Seams;
 using Vigil.Server.Node.Peers;
 
-namespace Vigil.Server.Hosting;
+namespace Vigil.Server.Starting;
 
 /// <summary>Asks other members what they know, before this one runs. Thread-safe.</summary>
 /// <param name="peers">Connects to them.</param>

@@ -3,7 +3,7 @@ using Vigil.Seams;
 using Vigil.Server.Node.Machine;
 using Vigil.Storage;
 
-namespace Vigil.Server.Hosting;
+namespace Vigil.Server.Starting;
 
 /// <summary>
 /// Converts a stopped member's directory for the builds that keep all values in memory: the latest snapshot is written

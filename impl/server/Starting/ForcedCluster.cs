@@ -1,10 +1,11 @@
 using Google.Protobuf;
 using Vigil.Api.Peers;
 using Vigil.Raft;
+using Vigil.Server.Hosting;
 using Vigil.Server.Node.Machine;
 using Vigil.Storage;
 
-namespace Vigil.Server.Hosting;
+namespace Vigil.Server.Starting;
 
 /// <summary><c>--force-new-cluster</c>: makes a member the only one of its cluster, by entries in its log.</summary>
 /// <remarks>
@@ -13,6 +14,10 @@ namespace Vigil.Server.Hosting;
 /// </remarks>
 internal sealed class ForcedCluster
 {
+    /// <summary>How long another member may take to answer: one that is only slow must not be taken for lost.</summary>
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(10);
+
+    private readonly ulong _cluster;
     private readonly ulong _self;
     private readonly Recovered _recovered;
     private readonly (long Term, long Index) _end;
@@ -27,7 +32,7 @@ internal sealed class ForcedCluster
     public ForcedCluster(StorageIdentity identity, Recovered recovered)
     {
         var snapshot = recovered.Snapshot ?? throw Refusal("this member has received no data; use another one");
-        (_self, _recovered) = (identity.MemberId, recovered);
+        (_cluster, _self, _recovered) = (identity.ClusterId, identity.MemberId, recovered);
         _end = recovered.Entries is [.., var last] ? (last.Term, last.Index) : (snapshot.Term, snapshot.Index);
         foreach (var member in MemberSnapshot.Of(snapshot).Head.Members)
         {
@@ -51,9 +56,7 @@ internal sealed class ForcedCluster
 
     /// <summary>Checks that the others are lost or know less, and writes their removal to the log.</summary>
     /// <returns>What the log has then.</returns>
-    /// <exception cref="StartException">
-    /// A majority can be reached, a member with a newer log, or one that does not say what it has.
-    /// </exception>
+    /// <exception cref="StartException">See <see cref="CheckAsync"/>.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
     public async Task<Recovered> ForceAsync(LogStore storage, PeerQuery peers, CancellationToken cancellationToken)
     {
@@ -62,20 +65,7 @@ internal sealed class ForcedCluster
             return _recovered;
         }
 
-        var others = Others.Select(id => _members[id]).ToList();
-        var answers = await Task.WhenAll([.. others.Select(other => peers.AskAsync(other, cancellationToken))]);
-        if (peers.Refusals is { Length: > 0 } refusals)
-        {
-            throw Refusal(
-                $"a member that answers is not lost{refusals}; give this one the right peer secret and certificates, or"
-                + " stop the others");
-        }
-
-        Check(
-        [
-            .. others.Zip(answers).Where(one => one.Second?.Cluster == storage.Identity.ClusterId)
-                .Select(static one => (one.First, (one.Second?.LastTerm ?? 0, one.Second?.LastIndex ?? 0))),
-        ]);
+        await CheckAsync(peers, cancellationToken);
 
         // First, so that a learner is a voter before the last other voter is removed.
         ConfChange[] changes =
@@ -89,6 +79,28 @@ internal sealed class ForcedCluster
         var state = new HardState(term, _self, entries[^1].Index);
         await storage.AppendAsync(state, entries, sync: true);
         return _recovered with { HardState = state, Entries = [.. _recovered.Entries, .. entries] };
+    }
+
+    /// <summary>Checks that the others are lost or know less.</summary>
+    /// <exception cref="StartException">
+    /// A majority can be reached, a member with a newer log, or one that does not say what it has.
+    /// </exception>
+    public async Task CheckAsync(PeerQuery peers, CancellationToken cancellationToken)
+    {
+        var others = Others.Select(id => _members[id]).ToList();
+        var answers = await Task.WhenAll([.. others.Select(other => peers.AskAsync(other, cancellationToken))]);
+        if (peers.Refusals is { Length: > 0 } refusals)
+        {
+            throw Refusal(
+                $"a member that answers is not lost{refusals}; give this one the right peer secret and certificates, or"
+                + " stop the others");
+        }
+
+        Check(
+        [
+            .. others.Zip(answers).Where(one => one.Second?.Cluster == _cluster)
+                .Select(static one => (one.First, (one.Second?.LastTerm ?? 0, one.Second?.LastIndex ?? 0))),
+        ]);
     }
 
     private static ConfChange Change(ConfChangeKind kind, ulong id) =>
