@@ -175,4 +175,16 @@ public enum CoveragePoint
 
     /// <summary>A member that was removed, and a new one that was added with the same name and address.</summary>
     MemberReturned,
+
+    /// <summary>A member that was stopped by an operator, also to downgrade its directory.</summary>
+    Stopped,
+
+    /// <summary>A member that was to be started without its directory.</summary>
+    LostDirectory,
+
+    /// <summary>An operator who used <c>--force-new-cluster</c>, rightly or not.</summary>
+    ForcedCluster,
+
+    /// <summary>A member that was short of memory.</summary>
+    LowMemory,
 }

@@ -41,7 +41,7 @@ internal static class DirectoryCheck
     {
         var (storage, recovered) = await LogOpener.OpenAsync(
             new SimDisk(reader, member.Disk),
-            new StorageIdentity(member.Identity.ClusterId, member.Identity.MemberId),
+            member.StorageIdentity,
             new StorageOptions { StateReader = MemberSnapshotReader.Create });
         using (storage)
         {

@@ -88,6 +88,7 @@ internal sealed class Execution
             : new ClusterHost(
                 _scheduler, _network, workload.World, ClusterPlan.Of(workload.World, mutants, Failed, Fail) with
                 {
+                    MayLackMemory = workload.Faults.Any(static fault => fault.Kind == FaultKind.LowMemory),
                     NewCompaction = RecordedCompactionPolicy.FactoryFor(workload.World, _history, Fail),
                 });
         for (var i = 0; i < workload.Clients.Count; i++)

@@ -33,7 +33,10 @@ internal sealed class VigilCluster
     /// <summary>Longer than a lease lives after a new leader has extended it to its full TTL.</summary>
     private static readonly TimeSpan MaxRest = TimeSpan.FromSeconds(120);
 
-    private static readonly FaultOptions AllFaults = FaultOptions.Cluster with { Kinds = Enum.GetValues<FaultKind>() };
+    private static readonly FaultOptions AllFaults = FaultOptions.Cluster with
+    {
+        Kinds = [.. Enum.GetValues<FaultKind>().Where(static kind => kind <= FaultKind.MemberReturn)],
+    };
 
     private readonly SimWorld _world;
     private readonly WorkloadRandom _draw;

@@ -36,6 +36,8 @@ internal static class MutantScopes
     {
         [""] = WorkloadScope.Clusters,
         ["CrashesOfOneMember"] = Under(100, 500, 1, FaultKind.PowerCut, FaultKind.Restart, FaultKind.SlowDisk),
+        ["Defragmentations"] = WorkloadScope.OfCluster(1) with { Added = new() { Defragmentations = 100 } },
+        ["ForcedClusters"] = WorkloadScope.OfCluster(3) with { Added = new() { ForcedClusters = 100 } },
         ["FrozenLeaders"] = Under(100, 8_000, FaultKind.LeaderMove, FaultKind.FrozenDisk) with { LivesPercent = 90 },
         ["HangingDisks"] = Under(70, 20_000, FaultKind.HangingDisk),
         ["HostilePeers"] = Under(40, 500, FaultKind.HostilePeer) with { PeerSecretPercent = 0 },
@@ -43,6 +45,8 @@ internal static class MutantScopes
         ["LeaderLosses"] = WorkloadScope.Clusters with { Added = new() { Losses = 100 } },
         ["LeaseCheckpoints"] = WorkloadScope.OfCluster(3) with { Added = new() { Checkpoints = 100 } },
         ["LossesAndMistakes"] = WorkloadScope.OfCluster(3) with { Added = new() { Losses = 100, Mistakes = 100 } },
+        ["LostDirectories"] = WorkloadScope.OfCluster(3) with { Added = new() { LostDirectories = 100 } },
+        ["LowMemory"] = WorkloadScope.Clusters with { Added = new() { LowMemory = 100 } },
         ["MemberChanges"] = WorkloadScope.Clusters with { Added = new() { Members = 100 } },
         ["Partitions"] = Under(40, 20_000, FaultKind.PeerPartition, FaultKind.PeerDeaf) with { KnowsOnePercent = 75 },
         ["Pauses"] = Under(100, 16_000, FaultKind.Pause) with { KnowsOnePercent = 75, StepsMax = 20 },

@@ -67,4 +67,19 @@ public sealed record AdditionShares
 
     /// <summary>Leases with checkpoints, which are renewed while the leader changes. Clusters only.</summary>
     public int Checkpoints { get; init; } = 6;
+
+    /// <summary>Members that are stopped, and directories that are downgraded. Clusters only.</summary>
+    public int Stops { get; init; } = 10;
+
+    /// <summary>A member that is started without its directory while others are down. Clusters only.</summary>
+    public int LostDirectories { get; init; } = 8;
+
+    /// <summary><c>--force-new-cluster</c>, by mistake or after a majority was lost. Clusters only.</summary>
+    public int ForcedClusters { get; init; } = 8;
+
+    /// <summary>Allocations that fail while values are read from files. Clusters only.</summary>
+    public int LowMemory { get; init; } = 8;
+
+    /// <summary>A defragmentation after values were overwritten and compacted. Clusters only.</summary>
+    public int Defragmentations { get; init; } = 6;
 }

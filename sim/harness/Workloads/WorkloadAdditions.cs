@@ -7,6 +7,9 @@ namespace Vigil.Sim.Harness.Workloads;
 /// <remarks>Additions are drawn separately, so that workloads without them stay the same.</remarks>
 internal static class WorkloadAdditions
 {
+    /// <summary>The bytes of log after which values are flushed, where files matter.</summary>
+    private const int SnapshotSoon = 300;
+
     private static readonly long[] Quotas = [1_200, 2_500, 6_000];
     private static readonly int[] Paddings = [0, 300, 1_500];
     private static readonly int[] Periods = [5_000, 12_000];
@@ -106,7 +109,81 @@ internal static class WorkloadAdditions
             Insert(draw, scripts, DrawLeaseAcrossLeaders(draw, world));
         }
 
+        if (world.Members > 0 && mayChange)
+        {
+            world = AddOperations(draw, added, world, scripts, faults);
+        }
+
         return new Workload(world, [.. scripts.Select(steps => new ClientScript(steps))], faults);
+    }
+
+    /// <summary>Adds what happens to a member's directory and memory.</summary>
+    private static WorldOptions AddOperations(
+        WorkloadRandom draw,
+        AdditionShares added,
+        WorldOptions world,
+        List<List<ScriptStep>> scripts,
+        List<FaultStep> faults)
+    {
+        var before = faults.Count;
+        if (draw.Chance("stops", added.Stops))
+        {
+            Add(Draw(draw.Chance("downgrades", 50) ? FaultKind.Downgrade : FaultKind.Stop, 3_000));
+        }
+
+        if (world.Members > 1 && draw.Chance("lost directory", added.LostDirectories))
+        {
+            // One member misses writes, and then the leader is away too.
+            Add(
+                Draw(FaultKind.Restart, 6_000) with { WaitsMs = 4_000, Overlaps = true },
+                Draw(FaultKind.Restart, 20_000) with { Member = FaultStep.Leader, WaitsMs = 2_500, Overlaps = true },
+                Draw(FaultKind.LostDirectory, 20_000) with { WaitsMs = 0 });
+        }
+
+        if (world is { Members: > 1, KnowsOneMember: false } && draw.Chance("forced", added.ForcedClusters))
+        {
+            var isMistake = draw.Chance("by mistake", 50);
+            Add(Draw(isMistake ? FaultKind.MistakenForce : FaultKind.ForcedCluster, 0));
+
+            // The probes count on the founders.
+            world = world with { ProbesClient = world.ProbesClient && isMistake };
+        }
+
+        if (draw.Chance("low memory", added.LowMemory))
+        {
+            Add(Draw(FaultKind.LowMemory, 20_000));
+            world = world with { SnapshotAfterBytes = SnapshotSoon };
+        }
+
+        if (faults.Count != before)
+        {
+            // Faults end with the scripts.
+            Times(6, () => Insert(draw, scripts, [DrawPut(), new SleepStep(draw.OneOf("sleep", Waits))]));
+        }
+
+        if (draw.Chance("defragments", added.Defragmentations))
+        {
+            world = world with { SnapshotAfterBytes = SnapshotSoon };
+            Insert(draw, scripts, [
+                .. Enumerable.Range(0, 8).Select(_ => DrawPut()),
+                new CompactStep(0),
+                new StatusStep(StatusKind.Room, draw.Below("member", world.Members))]);
+        }
+
+        return world;
+
+        PutStep DrawPut() => new(draw.Below("key", world.Keys), PrevKv: true);
+
+        void Add(params FaultStep[] steps) =>
+            faults.InsertRange(draw.Below("place", Math.Min(2, faults.Count + 1)), steps);
+
+        FaultStep Draw(FaultKind kind, int lastsMs) =>
+            new(kind, draw.Below("which", 2), draw.Below("after", 100), lastsMs)
+            {
+                Member = draw.Below("member", 1 + world.Members) - 1,
+                WaitsMs = draw.OneOf("waits", Waits),
+                Overlaps = draw.Chance("overlaps", 50),
+            };
     }
 
     private static void Times(int times, Action add)

@@ -120,6 +120,9 @@ internal sealed class ClusterHost : IServers
         }
     }
 
+    /// <summary>Kills a member's process, if it runs; its connections are reset.</summary>
+    public void Kill(MemberHost member) => Kill(_members.IndexOf(member), isSilent: false);
+
     public void Start(int member) => _members[member].Start();
 
     /// <summary>Removes all disk delays and starts every member that is down.</summary>
@@ -159,6 +162,9 @@ internal sealed class ClusterHost : IServers
 
     /// <summary>Reports that a member accepted a message that no correct member sends.</summary>
     public void ReportAcceptedForgery(string what) => _plan.OnBroken(Law.Refused, what);
+
+    /// <summary>Reports that a second cluster would serve beside the first.</summary>
+    public void ReportSplit(string what) => _plan.OnBroken(Law.MembersAgree, what);
 
     /// <summary>Reports that the response to a membership change has a wrong member list.</summary>
     public void ReportWrongMemberList(string what) => _plan.OnBroken(Law.Reported, what);

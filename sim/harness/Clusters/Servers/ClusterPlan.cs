@@ -40,6 +40,9 @@ internal sealed record ClusterPlan(
     /// <summary>See <see cref="WorldOptions.UsesGateway"/>.</summary>
     public bool UsesGateway { get; init; }
 
+    /// <summary>Whether allocations may fail, so that calls need the interceptor that a host has for that.</summary>
+    public bool MayLackMemory { get; init; }
+
     /// <summary>Whether authentication may be enabled.</summary>
     public bool HasUsers { get; init; }
 

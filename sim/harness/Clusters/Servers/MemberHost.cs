@@ -1,9 +1,16 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging.Abstractions;
 using Vigil.Core;
 using Vigil.Server;
 using Vigil.Server.Auth;
+using Vigil.Server.Hosting;
+using Vigil.Server.Mapping;
 using Vigil.Server.Node;
 using Vigil.Server.Node.Machine;
 using Vigil.Server.Node.Members;
+using Vigil.Server.Node.Peers;
+using Vigil.Server.Node.Proofs;
+using Vigil.Server.Starting;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Network;
@@ -32,7 +39,10 @@ internal sealed class MemberHost
     private SimServer? _server;
 
     /// <summary>The file of values that is damaged, its content since then, and the wrong bit; null for none.</summary>
-    private (string Name, byte[] Bytes, int Bit)? _damaged;
+    private (DiskImage Disk, string Name, byte[] Bytes, int Bit)? _damaged;
+
+    /// <summary>Its own disk while it has an empty one; otherwise null.</summary>
+    private DiskImage? _lost;
     private CancellationTokenSource _stop = new();
     private Task _life = Task.CompletedTask;
 
@@ -71,7 +81,18 @@ internal sealed class MemberHost
     public string Name => Identity.Name;
 
     /// <summary>The disk, which survives restarts.</summary>
-    public DiskImage Disk { get; }
+    public DiskImage Disk { get; private set; }
+
+    public StorageIdentity StorageIdentity => new(Identity.ClusterId, Identity.MemberId);
+
+    /// <summary>Whether an operator is working on it, so that nobody else starts it.</summary>
+    public bool IsHeld { get; set; }
+
+    /// <summary>Whether it runs without its directory.</summary>
+    public bool HasLostDirectory => _lost is not null;
+
+    /// <summary>Whether its next starts have <c>--force-new-cluster</c>, until that has succeeded.</summary>
+    public bool ForcesNewCluster { get; set; }
 
     /// <summary>The names of the files of values on the disk.</summary>
     public IReadOnlyList<string> ValueFiles => [.. Disk.Names.Where(name => FileNames.ReadValues(name) is not null)];
@@ -100,16 +121,20 @@ internal sealed class MemberHost
     public StoreStats? Totals => Store is null ? _before : Store.ReadStats().After(_before);
 
     /// <summary>The members that it knew when its last process ended; empty before.</summary>
-    private IReadOnlyList<ulong> Known { get; set; } = [];
+    private IReadOnlyList<Api.Member> Known { get; set; } = [];
 
     /// <summary>
     /// Whether it knows another member's address. A member that knows no others can't be reached by them either.
     /// </summary>
     public bool Knows(MemberHost other)
     {
-        var known = Node?.Members.Select(member => member.ID).ToList() ?? Known;
-        return known.Count == 0 || known.Contains(other.Identity.MemberId);
+        var known = Node?.Members ?? Known;
+        return known.Count == 0 || known.Any(member => member.ID == other.Identity.MemberId);
     }
+
+    /// <summary>Whether it has applied another member's attributes.</summary>
+    public bool KnowsToHaveRun(MemberHost other) =>
+        (Node?.Members ?? Known).Any(member => member.ID == other.Identity.MemberId && member.ClientURLs.Count > 0);
 
     /// <summary>Whether an operator has requested its removal.</summary>
     public bool IsLeaving { get; set; }
@@ -120,10 +145,10 @@ internal sealed class MemberHost
     /// <summary>How often one of its processes ended because of a disk error.</summary>
     public int DiskDeaths { get; private set; }
 
-    /// <summary>Starts the member. Does nothing if it is running or was removed.</summary>
+    /// <summary>Starts the member. Does nothing if it is running, held or removed.</summary>
     public void Start()
     {
-        if (IsRunning || HasRetired)
+        if (IsRunning || HasRetired || IsHeld)
         {
             return;
         }
@@ -170,7 +195,7 @@ internal sealed class MemberHost
         var name = names[Below("rot.file", names.Count)];
         var bit = Below("rot.bit", 8 * Disk.Read(name).Length);
         Disk.Flip(name, bit);
-        _damaged = (name, Disk.Read(name), bit);
+        _damaged = (Disk, name, Disk.Read(name), bit);
         return name;
 
         int Below(string site, int bound) => _scheduler.Choices.Next(ChoiceKind.Disk, site, bound);
@@ -179,13 +204,48 @@ internal sealed class MemberHost
     /// <summary>Undoes <see cref="DamageValues"/>, unless the file was deleted since.</summary>
     public void RestoreValues()
     {
-        if (_damaged is var (name, bytes, bit) && Disk.Names.Contains(name) && Disk.Read(name).SequenceEqual(bytes))
+        if (_damaged is var (disk, name, bytes, bit) && disk.Names.Contains(name)
+            && disk.Read(name).SequenceEqual(bytes))
         {
-            Disk.Flip(name, bit);
+            disk.Flip(name, bit);
         }
 
         _damaged = null;
     }
+
+    /// <summary>Gives the stopped member an empty disk.</summary>
+    public void LoseDirectory() => (_lost, Disk) = (Disk, new DiskImage(Name));
+
+    /// <summary>Gives the stopped member its own disk again.</summary>
+    public void RegainDirectory()
+    {
+        (_lost, Disk) = (null, _lost ?? Disk);
+        HealDisk();
+    }
+
+    /// <summary>Connects a process to the members as this one does before it runs.</summary>
+    /// <param name="process">The caller.</param>
+    /// <param name="secret">Null for that of the cluster.</param>
+    public IPeerConnector ConnectorOf(SimProcess process, PeerSecret? secret = null)
+    {
+        var plain = new MemberConnector(_network, process, _plan);
+        return (secret ?? _plan.Secret) is { } proof
+            ? new AuthenticatedConnector(plain, proof, new ProofNumbers(process.Clock, process, member: 0))
+            : plain;
+    }
+
+    /// <summary>Whether a fault of its disk or of its memory explains a failure.</summary>
+    /// <param name="failure">The failure.</param>
+    /// <param name="refused">The <see cref="DiskImage.Refused"/> when the work began.</param>
+    public bool IsInjected(Exception failure, int refused) => failure switch
+    {
+        IOException => Disk.Refused > refused,
+        StorageException => _damaged is { Name: var name } && failure.Message.Contains(name, StringComparison.Ordinal),
+
+        // A running member may only end for what it needs to apply an entry.
+        OutOfMemoryException => _plan.MayLackMemory && (Assembly is null || failure.Message == Operands.Unreadable),
+        _ => false,
+    };
 
     /// <summary>Stops the member gracefully, as an operator would.</summary>
     public Task StopAsync()
@@ -199,7 +259,7 @@ internal sealed class MemberHost
         CheckUnanswered();
         _before = Totals;
         _countsBefore = Counts;
-        Known = Node?.Members.Select(member => member.ID).ToList() ?? Known;
+        Known = HasLostDirectory ? Known : Node?.Members ?? Known;
         Process.Kill();
         Disk.Crash(_scheduler.Choices);
         Assembly = null;
@@ -212,14 +272,9 @@ internal sealed class MemberHost
         {
             HasRetired = await ServeAsync(process, stop) == NodeEnd.Removed;
         }
-        catch (Exception failure) when (process.IsAlive && (failure is IOException || IsAboutDamage(failure)))
+        catch (Exception failure) when (process.IsAlive && (IsInjected(failure, refused) || IsRefusedStart(failure)))
         {
-            // As in production, a process whose disk fails ends, and an operator restarts it.
-            if (Disk.Refused == refused && failure is IOException)
-            {
-                _plan.OnFailure($"{Name}, whose disk had not failed", failure);
-            }
-
+            // As in production, the process ends, and an operator restarts it.
             DiskDeaths++;
             End();
             _network.Killed(process, isSilent: false);
@@ -233,14 +288,14 @@ internal sealed class MemberHost
         }
     }
 
-    private bool IsAboutDamage(Exception failure) => failure is StorageException
-        && _damaged is { Name: var name } && failure.Message.Contains(name, StringComparison.Ordinal);
+    private bool IsRefusedStart(Exception failure) => HasLostDirectory && failure is StartException or StorageException
+        && failure.Message.Contains("has already been bootstrapped", StringComparison.Ordinal);
 
     private async Task<NodeEnd> ServeAsync(SimProcess process, CancellationTokenSource ending)
     {
         var stop = ending.Token;
         var disk = new SimDisk(process, Disk);
-        var (storage, recovered) = await OpenAsync(disk);
+        var (storage, recovered) = await OpenAsync(disk, process);
         recovered = _plan.Rot?.Invoke(Name, recovered) ?? recovered;
         var assembly = new MemberAssembly(
             new MemberSeams(process.Clock, process, process, _plan.OnFailure),
@@ -262,7 +317,10 @@ internal sealed class MemberHost
             OnAnswered = CheckAnswered,
             OnLeft = CheckLeft,
         };
-        assembly.Bind(_plan.UsesGateway ? new GatewayCheck(_plan.OnBroken).Before(server) : server);
+        ServiceBinderBase binder = _plan.UsesGateway ? new GatewayCheck(_plan.OnBroken).Before(server) : server;
+        assembly.Bind(_plan.MayLackMemory
+            ? new InterceptedBinder(binder, new OutOfMemoryCalls(process.Clock, NullLogger<OutOfMemoryCalls>.Instance))
+            : binder);
         Assembly = assembly;
         if (assembly is { Node: { } node, Member: var member })
         {
@@ -328,17 +386,34 @@ internal sealed class MemberHost
         }
     }
 
-    private async Task<(LogStore Storage, Recovered Recovered)> OpenAsync(SimDisk disk)
+    private async Task<(LogStore Storage, Recovered Recovered)> OpenAsync(SimDisk disk, SimProcess process)
     {
-        var identity = new StorageIdentity(Identity.ClusterId, Identity.MemberId);
         if (await LogOpener.IdentityAsync(disk) is not null)
         {
-            return await LogOpener.OpenAsync(
-                disk, identity, _plan.Storage with { StateReader = MemberSnapshotReader.Create });
+            var (opened, recovered) = await LogOpener.OpenAsync(
+                disk, StorageIdentity, _plan.Storage with { StateReader = MemberSnapshotReader.Create });
+            if (ForcesNewCluster)
+            {
+                recovered = await new ForcedCluster(StorageIdentity, recovered)
+                    .ForceAsync(opened, Query(ForcedCluster.TimeLimit), CancellationToken.None);
+                ForcesNewCluster = false;
+            }
+
+            return (opened, recovered);
+        }
+
+        // Other first starts don't ask, since nobody could know more than they do.
+        if (HasLostDirectory && _founding is { } founding)
+        {
+            var initial = string.Join(',', founding.Founders.Select(static one => $"{one.Name}={one.PeerUrls[0]}"));
+            await new FirstStart(Name, Identity.PeerUrls, initial, founding.ClusterToken, Query(FirstStart.TimeLimit))
+                .DecideAsync(isNew: true, CancellationToken.None);
         }
 
         var (hardState, snapshot) = _founding?.Begin() ?? default;
-        var storage = await LogOpener.CreateAsync(disk, identity, hardState, snapshot, _plan.Storage);
+        var storage = await LogOpener.CreateAsync(disk, StorageIdentity, hardState, snapshot, _plan.Storage);
         return (storage, new Recovered(hardState, snapshot, [], CutBytes: 0));
+
+        PeerQuery Query(TimeSpan timeLimit) => new(ConnectorOf(process), process.Clock, timeLimit);
     }
 }

@@ -15,6 +15,8 @@ internal sealed class ClusterFaults(
     private readonly MembershipFaults _members =
         new(cluster, new MemberOperator(cluster, network, process), history, process);
 
+    private readonly StartFaults _starts = new(cluster, history, process);
+
     public Task StrikeAsync(FaultStep fault, int member, CancellationToken stop)
     {
         var victim = cluster.Members[member];
@@ -51,6 +53,11 @@ internal sealed class ClusterFaults(
             FaultKind.MemberChange => _members.ReplaceAsync(victim, stop),
             FaultKind.ChangeBesideMove => _members.ChangeBesideMoveAsync(fault, victim, stop),
             FaultKind.MemberReturn => _members.ReturnAsync(victim, stop),
+            FaultKind.Stop or FaultKind.Downgrade => _starts.StopAsync(fault, victim, stop),
+            FaultKind.LostDirectory => _starts.LoseDirectoryAsync(fault, victim, stop),
+            FaultKind.MistakenForce => _starts.ForceByMistakeAsync(fault, victim),
+            FaultKind.ForcedCluster => _starts.ForceAsync(),
+            FaultKind.LowMemory => LackMemoryAsync(fault, victim, stop),
             _ => throw Invariant.Unreachable("Unknown fault of members."),
         };
     }
@@ -67,7 +74,7 @@ internal sealed class ClusterFaults(
             FaultEffect.Lasts,
             [victim.Name, .. others]);
         SetBlocked(isBlocked: true);
-        await WaitForEndAsync(fault.LastsMs, stop);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
         SetBlocked(isBlocked: false);
         history.EndFault(begin, $"the network between {victim.Name} and the other members works again");
 
@@ -102,7 +109,7 @@ internal sealed class ClusterFaults(
             blocks.Slow(victim.Name, other, extra);
         }
 
-        await WaitForEndAsync(fault.LastsMs, stop);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
         foreach (var other in others)
         {
             blocks.Slow(victim.Name, other, TimeSpan.Zero);
@@ -136,7 +143,7 @@ internal sealed class ClusterFaults(
             cluster.Kill(i, isSilent: true);
         }
 
-        await WaitForEndAsync(fault.LastsMs, stop);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
         history.Fault("all members restart", FaultEffect.Replaces, names);
         for (var i = 0; i < cluster.Members.Count; i++)
         {
@@ -151,7 +158,7 @@ internal sealed class ClusterFaults(
         var begin =
             history.Fault($"the disk of {victim.Name} {what} for {fault.LastsMs} ms", FaultEffect.Lasts, victim.Name);
         victim.Disk.Faults = faults;
-        await WaitForEndAsync(fault.LastsMs, stop);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
         victim.HealDisk();
         history.EndFault(begin, $"the disk of {victim.Name} works again");
         if (!victim.IsRunning)
@@ -166,7 +173,7 @@ internal sealed class ClusterFaults(
         var victim = cluster.Members[member];
         var begin = history.Fault(
             $"a bit of {file} of {victim.Name} is wrong for {fault.LastsMs} ms", FaultEffect.Lasts, victim.Name);
-        await WaitForEndAsync(fault.LastsMs, stop);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
         history.EndFault(begin, $"{file} of {victim.Name} is restored from a copy");
         if (victim.IsRunning)
         {
@@ -187,7 +194,7 @@ internal sealed class ClusterFaults(
         var begin =
             history.Fault($"the disk of {victim.Name} hangs for {fault.LastsMs} ms", FaultEffect.Lasts, victim.Name);
         victim.Disk.Faults = new DiskFaults { HangPercent = 50, Hang = Timeout.InfiniteTimeSpan };
-        await WaitForEndAsync(fault.LastsMs, stop);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
         victim.HealDisk();
         history.EndFault(begin, $"the disk of {victim.Name} works again");
         if (victim.Disk.Hanging > 0)
@@ -204,9 +211,20 @@ internal sealed class ClusterFaults(
         var begin = history.Fault(
             $"the disk of {victim.Name} is frozen for {fault.LastsMs} ms", FaultEffect.Lasts, victim.Name);
         var thaw = victim.Disk.Freeze();
-        await WaitForEndAsync(fault.LastsMs, stop);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
         thaw();
         history.EndFault(begin, $"the disk of {victim.Name} is no longer frozen");
+    }
+
+    private async Task LackMemoryAsync(FaultStep fault, MemberHost victim, CancellationToken stop)
+    {
+        var begin = history.Fault(
+            $"{victim.Name} is short of memory for {fault.LastsMs} ms", FaultEffect.Lasts, victim.Name);
+        victim.Disk.Faults = victim.Disk.Faults with { NoMemoryPercent = 30 };
+        await process.WaitForEndAsync(fault.LastsMs, stop);
+        victim.HealDisk();
+        history.EndFault(begin, $"{victim.Name} has enough memory again");
+        victim.Start();
     }
 
     /// <summary>Requests a leadership transfer.</summary>
@@ -215,16 +233,4 @@ internal sealed class ClusterFaults(
     /// <param name="stop">Cancels the request.</param>
     public Task MoveLeaderAsync(int member, SimProcess caller, CancellationToken stop) =>
         _members.MoveLeaderAsync(cluster.Members[cluster.Resolve(member)], caller, stop);
-
-    private async Task WaitForEndAsync(int milliseconds, CancellationToken stop)
-    {
-        try
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(milliseconds), process.Clock, stop);
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // The healing phase has begun, which ends every fault early.
-        }
-    }
 }

@@ -35,7 +35,7 @@ internal sealed class FaultInjector(
         {
             if (fault.WaitsMs > 0)
             {
-                await WaitForEndAsync(fault.WaitsMs, stop);
+                await process.WaitForEndAsync(fault.WaitsMs, stop);
             }
 
             for (var i = 0; i < fault.After; i++)
@@ -131,6 +131,10 @@ internal sealed class FaultInjector(
         FaultKind.MemberChange => CoveragePoint.MemberChange,
         FaultKind.ChangeBesideMove => CoveragePoint.ChangeBesideMove,
         FaultKind.MemberReturn => CoveragePoint.MemberReturned,
+        FaultKind.Stop or FaultKind.Downgrade => CoveragePoint.Stopped,
+        FaultKind.LostDirectory => CoveragePoint.LostDirectory,
+        FaultKind.MistakenForce or FaultKind.ForcedCluster => CoveragePoint.ForcedCluster,
+        FaultKind.LowMemory => CoveragePoint.LowMemory,
         _ => throw Invariant.Unreachable("The fault has no coverage point."),
     };
 
@@ -162,7 +166,7 @@ internal sealed class FaultInjector(
 
         history.Fault($"{what}, to restart after {fault.LastsMs} ms", FaultEffect.Replaces, name);
         servers.Kill(member, isSilent);
-        await WaitForEndAsync(fault.LastsMs, stop);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
         history.Fault($"{called} restarts", FaultEffect.Replaces, name);
         servers.Start(member);
     }
@@ -183,7 +187,7 @@ internal sealed class FaultInjector(
         var both = up && down ? $" and {ServerNames.Called(server)}" : "";
         var begin = Begin($"{what} {name}{both} for {fault.LastsMs} ms", name, server);
         SetBlocked(name, server, up, down, isBlocked: true);
-        await WaitForEndAsync(fault.LastsMs, stop);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
         SetBlocked(name, server, up, down, isBlocked: false);
         history.EndFault(begin, $"the network of {name} works again");
     }
@@ -198,9 +202,9 @@ internal sealed class FaultInjector(
         for (var i = 0; i < Flaps; i++)
         {
             SetBlocked(name, server, up: true, down: true, isBlocked: true);
-            await WaitForEndAsync(fault.LastsMs / (2 * Flaps), stop);
+            await process.WaitForEndAsync(fault.LastsMs / (2 * Flaps), stop);
             SetBlocked(name, server, up: true, down: true, isBlocked: false);
-            await WaitForEndAsync(fault.LastsMs / (2 * Flaps), stop);
+            await process.WaitForEndAsync(fault.LastsMs / (2 * Flaps), stop);
         }
 
         history.EndFault(begin, $"the network of {name} works again");
@@ -215,7 +219,7 @@ internal sealed class FaultInjector(
             name,
             server);
         _blocks.Slow(name, server, extra);
-        await WaitForEndAsync(fault.LastsMs, stop);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
         _blocks.Slow(name, server, TimeSpan.Zero);
         history.EndFault(begin, $"the network of {name} is fast again");
     }
@@ -229,7 +233,7 @@ internal sealed class FaultInjector(
 
         var begin = Begin($"{ServerNames.Called(victim.Name)} is paused for {fault.LastsMs} ms", victim.Name);
         network.Pause(victim);
-        await WaitForEndAsync(fault.LastsMs, stop);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
         victim.Resume();
         history.EndFault(begin, $"{ServerNames.Called(victim.Name)} resumes");
     }
@@ -241,25 +245,13 @@ internal sealed class FaultInjector(
             $"each step of {ServerNames.Called(victim.Name)} takes {each.TotalMilliseconds} ms for {fault.LastsMs} ms",
             victim.Name);
         victim.StepTime = each;
-        await WaitForEndAsync(fault.LastsMs, stop);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
         victim.StepTime = TimeSpan.Zero;
         history.EndFault(begin, $"{ServerNames.Called(victim.Name)} is fast again");
     }
 
     private FaultRecord Begin(string what, params IReadOnlyList<string> processes) =>
         history.Fault(what, FaultEffect.Lasts, processes);
-
-    private async Task WaitForEndAsync(int milliseconds, CancellationToken stop)
-    {
-        try
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(milliseconds), process.Clock, stop);
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // The healing phase has begun, which ends every fault early.
-        }
-    }
 
     private void SetBlocked(string name, string server, bool up, bool down, bool isBlocked)
     {

@@ -106,4 +106,25 @@ public enum FaultKind
     /// An operator removes a member and adds a new one with the same name and address on a new machine.
     /// </summary>
     MemberReturn,
+
+    /// <summary>An operator stops a member, which hands its leadership over, and starts it again.</summary>
+    Stop,
+
+    /// <summary>
+    /// An operator stops a member and converts its directory to format 1, which a crash may interrupt. The member
+    /// converts it back at its start.
+    /// </summary>
+    Downgrade,
+
+    /// <summary>A member is started with its usual flags on an empty directory, and later on its own again.</summary>
+    LostDirectory,
+
+    /// <summary>An operator asks for <c>--force-new-cluster</c> while the other members are there.</summary>
+    MistakenForce,
+
+    /// <summary>All members fail. The one with the newest log is started with <c>--force-new-cluster</c>.</summary>
+    ForcedCluster,
+
+    /// <summary>Some reads of a member's values fail for lack of memory.</summary>
+    LowMemory,
 }

@@ -40,6 +40,9 @@ internal sealed record DiskFaults
     /// </summary>
     public long? CapacityBytes { get; init; }
 
+    /// <summary>The percentage of synchronous reads that fail as an allocation does: for lack of memory.</summary>
+    public int NoMemoryPercent { get; init; }
+
     /// <summary>The one call that fails, numbered from 0 as in <see cref="DiskImage.Calls"/>; null for none.</summary>
     /// <remarks>For tests that let each call fail in turn.</remarks>
     public int? FailCall { get; init; }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
@@ -138,6 +139,15 @@ internal sealed class SimDisk : IDisk
             await Task.Delay(_image.Faults.Hang, _process.Clock, CancellationToken.None);
             _image.Hanging--;
             _process.Scheduler.Touch(_resource, writes: true);
+        }
+    }
+
+    [SuppressMessage("Usage", "CA2201", Justification = "It stands for the runtime.")]
+    internal void Allocate()
+    {
+        if (Choices.Chance(ChoiceKind.Disk, "disk.memory", _image.Faults.NoMemoryPercent))
+        {
+            throw new OutOfMemoryException();
         }
     }
 

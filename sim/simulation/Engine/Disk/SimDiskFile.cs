@@ -23,6 +23,7 @@ internal sealed class SimDiskFile(SimDisk disk, DiskNode node, string name) : ID
     {
         Begin();
         _isBusy = false;
+        disk.Allocate();
         return node.Read(offset, buffer);
     }
 
