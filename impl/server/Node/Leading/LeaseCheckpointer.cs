@@ -55,6 +55,11 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
     /// <param name="ticks">The loop's tick count.</param>
     public void Advance(long ticks)
     {
+        if (!IsLeading || Checkpoints.IsEmpty)
+        {
+            _extended.Clear();
+        }
+
         if (!IsLeading)
         {
             Answer();

@@ -241,7 +241,7 @@ internal sealed class ReplicatedState(
         membership.Replace(head);
         CheckVersion();
         LeaseCheckpoints.Replace(head.Leases, snapshot.Term);
-        Applied = snapshot.Index;
+        AdvanceTo(snapshot.Index);
     }
 
     private void TakeAttributes(Api.Member attributes)
@@ -274,8 +274,13 @@ internal sealed class ReplicatedState(
     private void Follow(Entry entry)
     {
         Invariant.Holds(entry.Index == Applied + 1, "An entry was applied twice or out of order.");
-        Applied = entry.Index;
+        AdvanceTo(entry.Index);
         LeaseCheckpoints.Follow(entry.Term);
+    }
+
+    private void AdvanceTo(long index)
+    {
+        Applied = index;
         if (Applied >= _old)
         {
             _publishers.Clear();

@@ -97,9 +97,9 @@ internal sealed class PeerLink(
     /// <exception cref="StorageException">The snapshot is damaged, and was not sent completely.</exception>
     public async Task<bool> InstallAsync(Message message, Snapshot snapshot)
     {
-        var (length, parts) = MemberSnapshot.Of(snapshot).Export();
         try
         {
+            var (length, parts) = MemberSnapshot.Of(snapshot).Export();
             using var call = _client.Install(cancellationToken: _ending.Token);
             var head = new SnapshotChunk
             {
