@@ -336,7 +336,11 @@ internal sealed class Execution
 
     private async Task ReadNewestAsync(SimClient reader)
     {
-        if (await reader.ReadNewestAsync() is not { } newest)
+        // After a cluster was forced, more of a client's endpoints may be gone than a call has attempts.
+        var gone = (_servers as ClusterHost)?.Founders.Count(static founder => founder.HasRetired) ?? 0;
+        var isOutnumbered = gone >= Maker.OptionsOf(_clients.Count).AttemptsMax;
+        var answer = await reader.ReadNewestAsync() ?? (isOutnumbered ? await reader.ReadNewestAsync() : null);
+        if (answer is not { } newest)
         {
             Fail(Law.Convergence,
                 $"A read was not answered, though all faults were healed. Still waiting: {DescribeWaiting()}.");

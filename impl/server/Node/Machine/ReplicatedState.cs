@@ -33,6 +33,9 @@ internal sealed class ReplicatedState(
     /// <summary>The index of the last entry that was in the log when this process started.</summary>
     private long _old;
 
+    /// <summary>The term of that entry; one of a later term may replace it at a lower index.</summary>
+    private long _oldTerm;
+
     /// <summary>The members whose attributes were in the log then, until those entries are applied.</summary>
     private HashSet<ulong> _publishers = [];
 
@@ -52,7 +55,7 @@ internal sealed class ReplicatedState(
     /// <param name="last">The index of the last entry of the log, also when no entries were recovered.</param>
     public void Begin(IReadOnlyList<Entry> entries, long last)
     {
-        _old = last;
+        (_old, _oldTerm) = (last, entries is [.., var newest] ? newest.Term : 0);
         _publishers = [.. entries.Select(EntryContent.FindPublisher).OfType<ulong>()];
         alarms.MarkRecovered();
         if (entries.Any(EntryContent.ChangesUsers))
@@ -241,7 +244,7 @@ internal sealed class ReplicatedState(
         membership.Replace(head);
         CheckVersion();
         LeaseCheckpoints.Replace(head.Leases, snapshot.Term);
-        AdvanceTo(snapshot.Index);
+        AdvanceTo(snapshot.Index, snapshot.Term);
     }
 
     private void TakeAttributes(Api.Member attributes)
@@ -274,14 +277,14 @@ internal sealed class ReplicatedState(
     private void Follow(Entry entry)
     {
         Invariant.Holds(entry.Index == Applied + 1, "An entry was applied twice or out of order.");
-        AdvanceTo(entry.Index);
+        AdvanceTo(entry.Index, entry.Term);
         LeaseCheckpoints.Follow(entry.Term);
     }
 
-    private void AdvanceTo(long index)
+    private void AdvanceTo(long index, long term)
     {
         Applied = index;
-        if (Applied >= _old)
+        if (index >= _old || term > _oldTerm)
         {
             _publishers.Clear();
         }
