@@ -1,0 +1,90 @@
+using Vigil.Core;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Core;
+
+/// <summary>The bytes that the frequent operations allocate. None has a copy of a value that is in memory.</summary>
+public sealed class AllocationTests
+{
+    private const int Keys = 1000;
+    private const int ValueBytes = 256;
+
+    private static readonly KeyRange All = KeyRange.Prefix("key/");
+
+    private static readonly PutOp[] Puts =
+        [.. Enumerable.Range(0, Keys).Select(static i => new PutOp($"key/{i:d4}", Bytes.Wrap(new byte[ValueBytes])))];
+
+    private readonly WatchableStore _store = new();
+
+    [Fact]
+    public void A_put_allocates_its_value_once() => AssertEach(ValueBytes + 600, Keys, Fill);
+
+    [Fact]
+    public void A_range_allocates_a_position_and_a_pair_for_each_key()
+    {
+        Fill();
+        AssertEach(180, Keys, () => Assert.Equal(Keys, _store.Range(new RangeOp(All)).Value.Kvs.Count));
+    }
+
+    [Fact]
+    public void A_delivery_to_one_of_many_watchers_allocates_nothing()
+    {
+        using var stream = _store.OpenStream(int.MaxValue);
+        for (var i = 0; i < Keys; i++)
+        {
+            stream.Create(new WatchOptions { Range = All });
+        }
+
+        Deliver();
+        AssertEach(2, Keys, Deliver);
+
+        void Deliver()
+        {
+            _store.Put(Puts[0]);
+            Assert.Equal(Keys, CountEvents(stream));
+        }
+    }
+
+    [Fact]
+    public void A_catch_up_allocates_an_event_and_a_pair_for_each_change()
+    {
+        Fill();
+        using var stream = _store.OpenStream(int.MaxValue);
+        stream.Create(new WatchOptions { Range = All, StartRevision = 1 });
+        AssertEach(180, Keys, () => Assert.Equal(Keys, CountEvents(stream)));
+    }
+
+    [Fact]
+    public void A_delete_copies_no_more_previous_values_than_a_watcher_may_buffer()
+    {
+        var store = new WatchableStore(new StoreOptions { BufferBytesMax = 100_000 });
+        Array.ForEach(Puts, put => store.Put(new PutOp(put.Key, Bytes.Wrap(new byte[10_000]))));
+        using var stream = store.OpenStream();
+        stream.Create(new WatchOptions { Range = All, PrevKv = true });
+        Assert.Equal(0, CountEvents(stream));
+
+        AssertEach(1500, Keys, () => store.DeleteRange(new DeleteRangeOp(All)));
+        Assert.True(stream.TryRead(out var deletes));
+        Assert.Equal(Keys, deletes.Events.ToArray().Count(static change => change.PrevKv?.Value.Length == 10_000));
+    }
+
+    private static void AssertEach(int maxBytes, int count, Action work)
+    {
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        work();
+        Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / count, 0, maxBytes);
+    }
+
+    private static int CountEvents(WatchStream stream)
+    {
+        var events = 0;
+        while (stream.TryRead(out var response))
+        {
+            events += response.Events.Length;
+        }
+
+        return events;
+    }
+
+    private void Fill() => Array.ForEach(Puts, put => _store.Put(put));
+}
