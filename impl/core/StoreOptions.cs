@@ -45,6 +45,9 @@ public sealed record StoreOptions
     /// <summary>The maximum memory of the pairs of one answer, in bytes; larger answers are refused.</summary>
     internal long AnswerBytesMax { get; init; } = long.MaxValue;
 
+    /// <summary>Limits the answers of all calls together; null for no limit.</summary>
+    internal IAnswerMemory? AnswerMemory { get; init; }
+
     /// <summary>The maximum memory of a watcher's events of one revision; beyond it, it is canceled.</summary>
     internal long RevisionBytesMax => Math.Max(AnswerBytesMax, BufferBytesMax);
 

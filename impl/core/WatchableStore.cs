@@ -40,6 +40,9 @@ public sealed class WatchableStore
         Segments = new SegmentMaintenance(_lock, _mvcc, Pins, Scale);
     }
 
+    /// <summary>The store's limits.</summary>
+    internal StoreOptions Options => _options;
+
     /// <summary>The thresholds at which the store changes its algorithms.</summary>
     internal StoreScale Scale => _options.Scale;
 
@@ -125,9 +128,6 @@ public sealed class WatchableStore
         }
     }
 
-    /// <inheritdoc cref="StoreOptions.AnswerBytesMax"/>
-    internal long AnswerBytesMax => _options.AnswerBytesMax;
-
     /// <summary>Puts a key.</summary>
     public Result<PutResult> Put(PutOp op) => Execute(op).Read().As<PutResult>();
 
@@ -143,7 +143,7 @@ public sealed class WatchableStore
     public Result<RangeResult> Range(RangeOp op)
     {
         using var pin = Pins.Take();
-        var size = new AnswerSize(_options.AnswerBytesMax);
+        var size = new AnswerSize(_options);
         FoundRange? found = null;
         while (found is null or { Next: not null })
         {
@@ -460,6 +460,7 @@ public sealed class WatchableStore
             var stream = new WatchStream(_lock, _registry, _delivery, Pins, ++_streamsOpened, maxWatchers)
             {
                 HasAllPrevious = hasAllPrevious,
+                AnswerMemory = _options.AnswerMemory,
             };
             _registry.Add(stream);
             return stream;

@@ -4,13 +4,12 @@ namespace Vigil.Core;
 /// <remarks>
 /// If the heap were filled until an allocation fails, the one that fails might be that of a write. Not thread-safe.
 /// </remarks>
-/// <param name="maxBytes">See <see cref="StoreOptions.AnswerBytesMax"/>.</param>
-internal sealed class AnswerSize(long maxBytes)
+internal sealed class AnswerSize(StoreOptions options)
 {
     private long _bytes;
 
     /// <summary>The bytes that the answer may still take.</summary>
-    public long RoomBytes => maxBytes - _bytes;
+    public long RoomBytes => options.AnswerBytesMax - _bytes;
 
     /// <summary>Checks that there is room for memory that is only needed for a moment.</summary>
     /// <exception cref="InsufficientMemoryException">There is none.</exception>
@@ -19,15 +18,16 @@ internal sealed class AnswerSize(long maxBytes)
         if (bytes > RoomBytes)
         {
             throw new InsufficientMemoryException(
-                $"the answer needs more than {maxBytes} bytes; ask for fewer keys at a time");
+                $"the answer needs more than {options.AnswerBytesMax} bytes; ask for fewer keys at a time");
         }
     }
 
-    /// <summary>Counts a part of the answer.</summary>
+    /// <summary>Counts a part of the answer. Call it outside the store's lock.</summary>
     /// <exception cref="InsufficientMemoryException">There is no room for it.</exception>
     public void Add(long bytes)
     {
         Check(bytes);
+        options.AnswerMemory?.Reserve(bytes);
         _bytes += bytes;
     }
 }

@@ -41,7 +41,12 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
         var more = !Op.CountOnly && Op.Limit > 0 && Count > entries.Count && !IsLimitedLate(Op);
         if ((Op.IsSorted || Op.IsFiltered) && !Op.CountOnly)
         {
-            size.Check(BytesOf(entries, withValues: Op is { IsSorted: true, SortTarget: SortTarget.Value }));
+            if (Op is { IsSorted: true, SortTarget: SortTarget.Value })
+            {
+                // The values to sort by are all read, whatever the limit.
+                size.Add(BytesOf(entries, withValues: true));
+            }
+
             entries = Order(Op, entries, reader);
             if (Op.Limit > 0 && entries.Count > Op.Limit)
             {

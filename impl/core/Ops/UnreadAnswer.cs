@@ -36,7 +36,7 @@ internal sealed class UnreadAnswer : IDisposable
     {
         try
         {
-            return Read(_result, new ValueReader(), new AnswerSize(_options.AnswerBytesMax));
+            return Read(_result, new ValueReader(), new AnswerSize(_options));
         }
         catch (OutOfMemoryException e) when (Written is { } revision)
         {

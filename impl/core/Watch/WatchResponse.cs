@@ -62,4 +62,19 @@ public readonly struct WatchResponse
 
     /// <summary>Why the watcher was rejected, in etcd's words, or canceled for its size; otherwise null.</summary>
     public string? CancelReason { get; init; }
+
+    /// <summary>The memory of the events in bytes.</summary>
+    internal long EventBytes
+    {
+        get
+        {
+            var bytes = 0L;
+            foreach (var change in Events.Span)
+            {
+                bytes += change.SizeBytes;
+            }
+
+            return bytes;
+        }
+    }
 }

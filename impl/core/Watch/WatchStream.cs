@@ -145,6 +145,7 @@ public sealed class WatchStream : IDisposable
                 isRead = _delivery.Read(this, out response);
             }
 
+            AnswerMemory?.Reserve(response.EventBytes);
             Unread.Read();
             return isRead;
         }
@@ -242,6 +243,9 @@ public sealed class WatchStream : IDisposable
 
     /// <summary>Whether events have their previous pairs even if their watcher did not request them.</summary>
     internal bool HasAllPrevious { get; init; }
+
+    /// <inheritdoc cref="StoreOptions.AnswerMemory"/>
+    internal IAnswerMemory? AnswerMemory { get; init; }
 
     /// <summary>The values that the current <see cref="TryRead"/> has yet to read.</summary>
     internal UnreadValues Unread { get; }

@@ -14,9 +14,6 @@ internal static class MemoryTrouble
     /// </summary>
     public static long Available => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
-    /// <summary>The largest answer, in bytes: it is in memory up to three times before it is sent.</summary>
-    public static long AnswerBytesMax => Available / 3;
-
     /// <summary>Explains that this process has run out of memory.</summary>
     public static string Explain() => string.Create(
         CultureInfo.InvariantCulture,

@@ -83,7 +83,7 @@ internal sealed partial class OutOfMemoryCalls(TimeProvider time, ILogger<OutOfM
         }
         catch (OutOfMemoryException)
         {
-            // With this code clients open the stream again, and their watches go on where they were.
+            // The code with which clients resume their watches, as in CallAdmission.
             throw new RpcException(new Status(StatusCode.Unavailable, Refuse(context).Status.Detail));
         }
     }

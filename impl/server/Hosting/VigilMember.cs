@@ -25,6 +25,7 @@ internal sealed partial class VigilMember(
     IMeterFactory meters,
     INodeObserver observer,
     OpenStreams streams,
+    AnswerMemory answers,
     IHostApplicationLifetime lifetime,
     ILoggerFactory loggers) : IHostedLifecycleService, IDisposable
 {
@@ -100,14 +101,22 @@ internal sealed partial class VigilMember(
             EtcdVersion = set.EtcdVersion,
             ClientUrls = set.AdvertiseClientUrls ?? set.ListenClientUrls,
         };
+        var store = new WatchableStore(set.Store with
+        {
+            TxnOpsMax = int.MaxValue,
+            AnswerBytesMax = answers.AnswerBytesMax,
+            AnswerMemory = answers,
+        });
+
+        // Until their flush, values are in the log's entries too.
+        answers.ReadUsed = () => store.IndexBytes + ((Durable is null ? 1 : 2) * store.Segments.CountBytes().InMemory);
         _assembly = new MemberAssembly(
             new MemberSeams(time, entropy, spawner, (what, e) => _logger.LogError(e, "{Task} failed", what))
             {
                 Watches = new WatchMetrics(Instruments.Of(meters), time),
             },
             identity with { SendsEtcdSnapshots = set.SendEtcdSnapshots },
-            new WatchableStore(
-                set.Store with { TxnOpsMax = int.MaxValue, AnswerBytesMax = MemoryTrouble.AnswerBytesMax }),
+            store,
             set.Limits with { TxnOpsMax = set.Store.TxnOpsMax },
             set.AutoCompaction,
             Durable?.TakeLog(),

@@ -50,6 +50,7 @@ public static class VigilServices
         AddSockets(services);
         services.AddSingleton<MalformedCalls>();
         services.AddSingleton<OutOfMemoryCalls>();
+        services.AddSingleton(static _ => new AnswerMemory(MemoryTrouble.Available));
         services.AddSingleton<OpenStreams>();
         services.AddHostedService(provider => provider.GetRequiredService<OpenStreams>());
         services.AddSingleton<VigilMember>();

@@ -51,10 +51,10 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         DuplexStreamingServerMethod<TRequest, TResponse> continuation)
     {
         Admit(context, isForLearners: false);
-        return EndAsync(continuation(requestStream, responseStream, context));
+        return EndAsync(continuation(requestStream, responseStream, context), isResumed: true);
     }
 
-    private static async Task EndAsync(Task call)
+    private static async Task EndAsync(Task call, bool isResumed = false)
     {
         try
         {
@@ -62,7 +62,8 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         }
         catch (Exception e) when (RefusalFor(e) is { } refusal)
         {
-            throw refusal;
+            // With this code clients open the stream again, and their watches go on where they were.
+            throw isResumed ? new RpcException(new Status(StatusCode.Unavailable, refusal.Status.Detail)) : refusal;
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class KeptValues(LocalMember member)
     /// <exception cref="RpcException">There is no room for them, at all or until other writes are flushed.</exception>
     public long Reserve(Op op)
     {
-        var (bytes, heap) = (member.Store.CountKeptBytes(op), member.Store.AnswerBytesMax);
+        var (bytes, heap) = (member.Store.CountKeptBytes(op), member.Store.Options.AnswerBytesMax);
         if (bytes <= SmallBytes)
         {
             return 0;

@@ -54,6 +54,7 @@ internal sealed class KvService : KV.KVBase
             await responseStream.WriteAsync(
                 new RangeStreamResponse { RangeResponse = parts.Take(part, _member.Header) },
                 context.CancellationToken);
+            _store.Options.AnswerMemory?.Release();
         }
     }
 

@@ -203,6 +203,7 @@ internal sealed class WatchSession(
 
                 if (bytes > 0)
                 {
+                    stream.AnswerMemory?.Release();
                     observer?.Sent(begin, events);
                 }
 
@@ -223,12 +224,7 @@ internal sealed class WatchSession(
             return null;
         }
 
-        (events, bytes) = (events + response.Events.Length, bytes + ResponseBytes);
-        foreach (var change in response.Events.Span)
-        {
-            bytes += change.SizeBytes;
-        }
-
+        (events, bytes) = (events + response.Events.Length, bytes + ResponseBytes + response.EventBytes);
         return (response.ToWire(member), response.Watch is { Fragment: true });
     }
 

@@ -77,7 +77,7 @@ internal sealed class HttpCalls(CallWatch watch, AuditInterceptor? audit, long m
     /// <param name="serve">Answers the request and returns its status.</param>
     private async Task AnswerAsync(HttpContext http, IMethod method, Func<Task<StatusCode>> serve)
     {
-        var call = watch.Begin(watch.Of(method), http);
+        var call = watch.Begin(watch.Of(method), http, isJson: true);
         var status = StatusCode.Unknown;
         try
         {
@@ -102,7 +102,7 @@ internal sealed class HttpCalls(CallWatch watch, AuditInterceptor? audit, long m
         }
         finally
         {
-            watch.End(call, status);
+            watch.End(call, status, isJson: true);
         }
     }
 
