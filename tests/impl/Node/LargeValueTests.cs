@@ -39,10 +39,14 @@ public sealed class LargeValueTests
     [Fact]
     public void A_backup_that_is_not_read_keeps_only_its_own_files()
     {
-        var stage = new ClusterStage(new WorldOptions { Members = 1, SnapshotAfterBytes = 300, WindowBytes = 512 });
+        var stage = new ClusterStage(new WorldOptions { Members = 1, SnapshotAfterBytes = 300 });
         stage.Run(async () =>
         {
-            await stage.PutAsync("old", 100_000);
+            for (var i = 0; i < 10; i++)
+            {
+                await stage.PutAsync($"old{i}", 100_000);
+            }
+
             await stage.SleepAsync(5);
             using var backup = new Maintenance.MaintenanceClient(stage.Connect()).Snapshot(new SnapshotRequest());
             Assert.True(await backup.ResponseStream.MoveNext());
@@ -55,14 +59,16 @@ public sealed class LargeValueTests
             }
 
             await stage.SleepAsync(30);
-            Assert.InRange(stage.Leader.ValueFiles.Sum(name => stage.Leader.Disk.Read(name).Length), 100_000, 110_000);
+            Assert.InRange(FileBytes(), 1_000_000, 1_010_000);
             while (await backup.ResponseStream.MoveNext())
             {
                 // The rest is read from the file that was kept.
             }
 
             await stage.SleepAsync(30);
-            Assert.InRange(stage.Leader.ValueFiles.Sum(name => stage.Leader.Disk.Read(name).Length), 0, 10_000);
+            Assert.InRange(FileBytes(), 0, 10_000);
         });
+
+        int FileBytes() => stage.Leader.ValueFiles.Sum(name => stage.Leader.Disk.Read(name).Length);
     }
 }

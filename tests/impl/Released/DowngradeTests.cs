@@ -1,5 +1,4 @@
 using Vigil.Core;
-using Vigil.Server.Hosting;
 using Vigil.Server.Starting;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Harness.Workloads;

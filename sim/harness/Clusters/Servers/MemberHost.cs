@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Vigil.Core;
 using Vigil.Server;
@@ -317,7 +316,7 @@ internal sealed class MemberHost
             OnAnswered = CheckAnswered,
             OnLeft = CheckLeft,
         };
-        ServiceBinderBase binder = _plan.UsesGateway ? new GatewayCheck(_plan.OnBroken).Before(server) : server;
+        var binder = _plan.UsesGateway ? new GatewayCheck(_plan.OnBroken).Before(server) : server;
         assembly.Bind(_plan.MayLackMemory
             ? new InterceptedBinder(binder, new OutOfMemoryCalls(process.Clock, NullLogger<OutOfMemoryCalls>.Instance))
             : binder);
