@@ -14,7 +14,7 @@ internal sealed record StoreCase(int Before, Step[][] Tasks, uint Seed, bool IsP
     private static readonly uint Usual = Math.Max(1, Search.Iterations / 100);
 
     /// <summary>A smaller case has other interleavings, so it takes more of them to find the failure again.</summary>
-    private static readonly uint WhileShrinking = Math.Max(30, Usual);
+    private static readonly uint WhileShrinking = Math.Max(100, Usual);
 
     private static readonly Gen<string> Key = Gen.Elements("a", "b");
 
