@@ -59,14 +59,16 @@ public sealed class LargeValueTests
             }
 
             await stage.SleepAsync(30);
-            Assert.InRange(FileBytes(), 1_000_000, 1_010_000);
+
+            // The last value is too little garbage for another snapshot.
+            Assert.InRange(FileBytes(), 1_000_000, 1_110_000);
             while (await backup.ResponseStream.MoveNext())
             {
                 // The rest is read from the file that was kept.
             }
 
             await stage.SleepAsync(30);
-            Assert.InRange(FileBytes(), 0, 10_000);
+            Assert.InRange(FileBytes(), 0, 110_000);
         });
 
         int FileBytes() => stage.Leader.ValueFiles.Sum(name => stage.Leader.Disk.Read(name).Length);
