@@ -40,9 +40,9 @@ internal sealed class KeyTree
         }
     }
 
-    /// <summary>Counts the existing keys of a range, which is neither empty nor a single key.</summary>
+    /// <summary>Counts the existing keys of a range, which is not a single key.</summary>
     public long CountLive(KeyRange range) =>
-        (range.IsOpenEnded ? _root.Live : LiveBelow(range.End)) - LiveBelow(range.Key);
+        Math.Max(0, (range.IsOpenEnded ? _root.Live : LiveBelow(range.End)) - LiveBelow(range.Key));
 
     /// <summary>Adds a key, which must not be in the tree.</summary>
     public void Add(KeyIndex index)
