@@ -56,7 +56,8 @@ internal sealed class ReplicatedState(
     public void Begin(IReadOnlyList<Entry> entries, long last)
     {
         (_old, _oldTerm) = (last, entries is [.., var newest] ? newest.Term : 0);
-        _publishers = [.. entries.Select(EntryContent.FindPublisher).OfType<ulong>()];
+        _publishers =
+            [.. entries.Where(entry => entry.Index > Applied).Select(EntryContent.FindPublisher).OfType<ulong>()];
         alarms.MarkRecovered();
         if (entries.Any(EntryContent.ChangesUsers))
         {
