@@ -1,8 +1,10 @@
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
+using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Seams.Hosting;
+using Vigil.Server;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Observing;
 using Vigil.Sim.Audit.Servers;
@@ -52,6 +54,10 @@ public sealed partial class MetricsTests : IAsyncLifetime
         await using (var client = VigilChannel.Connect(_hosts[1].Urls[0]))
         {
             await client.PutAsync("greeting", "hello", _timeout.Token);
+            var watch = ClientWatchOptions.For("greeting") with { StartRevision = 1, ProgressNotify = true };
+
+            // The event, and two notifications: the first is measured by then.
+            Assert.Equal(3, await client.WatchAsync(watch, _timeout.Token).Take(3).CountAsync(_timeout.Token));
         }
 
         // Wait until the other member has answered a probe: then all metrics are present.
@@ -198,6 +204,7 @@ public sealed partial class MetricsTests : IAsyncLifetime
                     InitialCluster = $"m0={peers[0]},m1={peers[1]}",
                 },
                 Observing = new ObservingOptions { HasCallDurations = true },
+                Limits = new ServerLimits { ProgressInterval = TimeSpan.FromMilliseconds(50) },
             });
         }
     }

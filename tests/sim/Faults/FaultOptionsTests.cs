@@ -68,12 +68,19 @@ public sealed class FaultOptionsTests
         var world = kind < FaultKind.PeerPartition
             ? new WorldOptions { Keys = 1 }
             : new WorldOptions { Keys = 1, Members = 3, RestsMs = 1500, ThinksMs = 300 };
+
+        // Only a member that has run can be stopped, or lose anything.
+        var waitsMs = kind is FaultKind.Stop or FaultKind.Downgrade or FaultKind.LostDirectory ? 6000 : 0;
+        world = waitsMs > 0 ? world with { ThinksMs = 3000 } : world;
         foreach (var victim in victims)
         {
             var script =
                 new ClientScript([new WatchStep(0, 1, 0), .. Enumerable.Repeat(new PutStep(0, PrevKv: true), 8)]);
             FaultStep[] faults =
-                [new FaultStep(kind, victim, 10, 30_000) { Overlaps = true }, new FaultStep(kind, 0, 3, 30_000)];
+            [
+                new FaultStep(kind, victim, 10, 30_000) { Overlaps = true, WaitsMs = waitsMs },
+                new FaultStep(kind, 0, 3, 30_000),
+            ];
             var report = Execution.Run(
                 new Workload(world, [script, script], faults),
                 new ChoiceStream(new RandomWalk(3)),
