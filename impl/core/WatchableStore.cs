@@ -448,7 +448,13 @@ public sealed class WatchableStore
 
     /// <summary>Opens a stream for watchers. The caller must dispose it.</summary>
     /// <remarks>All its events have their previous pairs, whether their watchers request them or not.</remarks>
-    public WatchStream OpenStream() => OpenStream(int.MaxValue, hasAllPrevious: true);
+    public WatchStream OpenStream() => OpenStream(hasAllPrevious: true);
+
+    /// <summary>Opens a stream for watchers. The caller must dispose it.</summary>
+    /// <param name="hasAllPrevious">
+    /// False to read previous pairs only for watchers with <see cref="WatchOptions.PrevKv"/>, which is cheaper.
+    /// </param>
+    public WatchStream OpenStream(bool hasAllPrevious) => OpenStream(int.MaxValue, hasAllPrevious);
 
     /// <summary>
     /// Opens a stream for up to <paramref name="maxWatchers"/> watchers at a time; further ones are rejected.
