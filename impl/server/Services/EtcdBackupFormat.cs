@@ -21,9 +21,11 @@ internal static class EtcdBackupFormat
         Array.Sort(versions, static (a, b) => a.Version.Revision.CompareTo(b.Version.Revision));
         var values = new ValueReader();
 
-        // etcd's tools take the revision from the last record. After a bump, they write an empty one too.
+        // etcd's tools take the revision from the last record. After a bump there is none at it, so the empty key
+        // is deleted there, which no client sees and no hash counts.
         var last = versions is [.., var newest] ? newest.Version.ModRevision : 1;
-        BoltRecord[] bump = last < store.Revision ? [BoltRecord.Of(NameOf(new Revision(store.Revision, 0)), [])] : [];
+        BoltRecord[] bump =
+            last < store.Revision ? [BoltRecord.Of([.. NameOf(new Revision(store.Revision, 0)), (byte)'t'], [])] : [];
         return BoltWriter.Write(
         [
             ("alarm", []),
