@@ -41,6 +41,10 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(("1", 1), (kept.Value.ToStringUtf8(), kept.Version));
         Assert.Empty((await client.GetAsync("lost", Deadline.Token)).Kvs);
         Assert.Empty((await client.GetAsync("gone", Deadline.Token)).Kvs);
+
+        // etcd's tools read the revision from the last record, before anything is written too.
+        await Cli.RunAsync("--endpoints", restored.Endpoint, "snapshot", "save", file, "--etcd-format");
+        Assert.Matches("^[0-9a-f]+, 1005, ", await Cli.RunAsync("snapshot", "status", file));
         Assert.Equal(1006, (await client.PutAsync("m", "4", Deadline.Token)).Header.Revision);
 
         // A client that saw the old revision 6, which is a different one now, learns that its history is gone.
@@ -56,6 +60,27 @@ public sealed class BackupTests : IDisposable
         await restored.Process.KillAsync();
         await restored.StartAsync();
         Assert.Equal(1006, (await client.GetAsync("m", Deadline.Token)).Header.Revision);
+    }
+
+    [Fact]
+    public async Task A_cluster_that_is_restored_with_the_same_flags_has_another_id()
+    {
+        var file = _directory.In("backup.db");
+        using var member = new TestMember("a", _directory.In("a"));
+        await member.StartAsync();
+        var before = (await member.Client.PutAsync("k", "1", Deadline.Token)).Header;
+        await Cli.RunAsync("--endpoints", member.Endpoint, "snapshot", "save", file);
+        await member.Process.KillAsync();
+        Directory.Delete(member.Directory, recursive: true);
+
+        var printed = await Cli.RunAsync(
+            "snapshot", "restore", file, "--data-dir", member.Directory, "--name", "a",
+            "--initial-advertise-peer-urls", member.PeerUrl);
+        await member.StartAsync();
+        var after = (await member.Client.GetAsync("k", Deadline.Token)).Header;
+        Assert.Equal(before.MemberId, after.MemberId);
+        Assert.NotEqual(before.ClusterId, after.ClusterId);
+        Assert.Contains($"of cluster {after.ClusterId:x}", printed, StringComparison.Ordinal);
     }
 
     [Fact]
