@@ -1168,7 +1168,8 @@ internal sealed class RaftNode
 
     // --- The node's output: messages to send, state to persist, and entries to apply.
 
-    private HardState Hard => new(_term, _vote, DurableCommit);
+    /// <summary>The current term, vote and commit index.</summary>
+    public HardState Hard => new(_term, _vote, DurableCommit);
 
     /// <summary>The commit index, limited to durable entries.</summary>
     /// <remarks>

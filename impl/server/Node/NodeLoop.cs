@@ -256,7 +256,14 @@ internal sealed class NodeLoop
             Observer?.SnapshotInstalled(snapshot.Index, snapshot.Length + MemberSnapshot.Of(snapshot).Store.Bytes);
         }
 
-        // A new commit index alone is not worth a write: it is learned again after a restart.
+        // A new commit index alone is not worth a write: it is learned again after a restart. But not by the last of
+        // two voters, which would wait for the vote of the one that it has removed.
+        if (Raft.Conf.Voters.Count == 2 && ready.Committed.Any(static entry => entry.Kind == EntryKind.ConfChange))
+        {
+            await WriteAsync(ready with { HardState = Raft.Hard });
+            ready = ready with { MustSync = false };
+        }
+
         var writing = ready.MustSync ? WriteAsync(ready) : ValueTask.CompletedTask;
 
         // Committed entries are already durable, so they are applied while the disk writes.
