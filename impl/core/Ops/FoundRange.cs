@@ -39,12 +39,13 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
     {
         var entries = Entries;
         var more = !Op.CountOnly && Op.Limit > 0 && Count > entries.Count && !IsLimitedLate(Op);
+        var counted = 0L;
         if ((Op.IsSorted || Op.IsFiltered) && !Op.CountOnly)
         {
             if (Op is { IsSorted: true, SortTarget: SortTarget.Value })
             {
-                // The values to sort by are all read, whatever the limit.
-                size.Add(BytesOf(entries, withValues: true));
+                // The values to sort by are all read, whatever the limit. Those of the answer then take their place.
+                size.Add(counted = BytesOf(entries, withValues: true));
             }
 
             entries = Order(Op, entries, reader);
@@ -55,7 +56,7 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
             }
         }
 
-        size.Add(BytesOf(entries, withValues: !Op.KeysOnly));
+        size.Add(Math.Max(0, BytesOf(entries, withValues: !Op.KeysOnly) - counted));
         var kvs = new List<KeyValue>(entries.Count);
         foreach (var entry in entries)
         {

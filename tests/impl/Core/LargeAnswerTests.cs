@@ -64,6 +64,13 @@ public sealed class LargeAnswerTests
     }
 
     [Fact]
+    public void Values_that_are_sorted_by_count_once_towards_the_limit()
+    {
+        var third = new RangeOp(new KeyRange("large/1", "large/4")) { SortTarget = SortTarget.Value };
+        Assert.Equal(Keys / 3, _store.Range(third).Value.Kvs.Count);
+    }
+
+    [Fact]
     public void An_answer_is_right_although_its_history_is_compacted_before_it_is_read()
     {
         var one = new RangeOp(KeyRange.Exact("large/1"));
