@@ -11,7 +11,7 @@ internal static class DefragCommand
         var arguments = Positionals.None();
         var choice = new EndpointChoice(flags);
         var command = new Command("defrag", Examples.Append(
-            "Defragments the storage of the members with given endpoints: one after the other",
+            "Removes compacted values from the files of the members with given endpoints, one after the other",
             "vigil defrag",
             "vigil defrag --cluster"));
         var directory = new Option<string?>("--data-dir") { Description = "Refused", Hidden = true };
@@ -25,7 +25,7 @@ internal static class DefragCommand
             if (parsed.GetValue(directory) is { Length: > 0 } path)
             {
                 throw CliException.BadArguments(
-                    $"{directory.Name}: {path} needs no defragmentation, since a member deletes what it does not need");
+                    $"{directory.Name}: only a running member can defragment {path}; start it, and give --endpoints");
             }
 
             var exitCode = ExitCodes.Success;

@@ -29,7 +29,7 @@ internal static class EtcdFlags
         Setting("--backend-bbolt-freelist-type --experimental-backend-bbolt-freelist-type", NoBackend),
         Setting(
             "--bootstrap-defrag-threshold-megabytes --experimental-bootstrap-defrag-threshold-megabytes",
-            "there is nothing to defragment", "0"),
+            "space returns without defragmenting", "0"),
         Switch(
             "--experimental-stop-grpc-service-on-defrag StopGRPCServiceOnDefrag",
             "requests are served during a defragmentation"),

@@ -87,7 +87,7 @@ public sealed class CommandTests
 
     [Theory]
     [InlineData("snapshot restore", "the log is always in", "snapshot", "restore", "a.db", "--wal-dir", "/w")]
-    [InlineData("defrag", "/d needs no defragmentation", "defrag", "--data-dir", "/d")]
+    [InlineData("defrag", "only a running member can defragment /d", "defrag", "--data-dir", "/d")]
     [InlineData("discovery", "discovery by DNS (example.com) is not supported", "get", "a", "-d", "example.com")]
     [InlineData("a number", "invalid value \"x\" of --max-recv-bytes", "get", "a", "--max-recv-bytes", "x")]
     [InlineData("lock", "--ttl is 0", "lock", "a", "--ttl", "0")]

@@ -16,7 +16,7 @@ internal static class MemberMetrics
     private static readonly Metric[] All =
     [
         new("etcd_mvcc_db_total_size_in_bytes", "Size of all keys and their history.", false, s => s.Store.SizeBytes),
-        new("etcd_mvcc_db_total_size_in_use_in_bytes", "The same, since there is nothing to defragment.", false,
+        new("etcd_mvcc_db_total_size_in_use_in_bytes", "The same: space returns without defragmenting.", false,
             s => s.Store.SizeBytes),
         new("etcd_mvcc_put_total", "Puts on this member.", true, s => s.Store.PutsTotal),
         new("etcd_mvcc_delete_total", "Deletions on this member.", true, s => s.Store.DeletesTotal),
