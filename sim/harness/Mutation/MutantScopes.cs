@@ -25,6 +25,7 @@ internal static class MutantScopes
         ["ManyLeases"] = new() { LivesPercent = 60 },
         ["NoFaults"] = LongScripts with { Faults = FaultOptions.None },
         ["Probes"] = new() { Added = new() { Probes = 100 } },
+        ["Quotas"] = LongScripts with { Added = new() { Quota = 100 } },
         ["RawStreams"] = new() { Added = new() { Watches = 100 } },
         ["RawStreamsWithoutFaults"] = new() { Faults = FaultOptions.None, Added = new() { Watches = 100 } },
         ["Resets"] = LongScripts with { Faults = new() { Kinds = [FaultKind.Reset], OnPercent = 100, StepsMax = 8 } },
