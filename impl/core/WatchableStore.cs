@@ -128,6 +128,26 @@ public sealed class WatchableStore
         }
     }
 
+    /// <summary>The most bytes of values that a request would read for its comparisons now.</summary>
+    internal long CountComparedBytes(Op op)
+    {
+        if (op is not TxnOp txn)
+        {
+            return 0;
+        }
+
+        var bytes = Math.Max(txn.Success.Sum(CountComparedBytes), txn.Failure.Sum(CountComparedBytes));
+        foreach (var compare in txn.Compares.Where(static compare => compare.Target == CompareTarget.Value))
+        {
+            using (_lock.Enter())
+            {
+                bytes += _mvcc.Writes.FindLive(compare.Range).Sum(static live => (long)live.Version.Length);
+            }
+        }
+
+        return bytes;
+    }
+
     /// <summary>Puts a key.</summary>
     public Result<PutResult> Put(PutOp op) => Execute(op).Read().As<PutResult>();
 

@@ -44,6 +44,19 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
         _operands = null;
     }
 
+    /// <summary>The current versions of the keys in a range, in order.</summary>
+    public IEnumerable<IndexEntry> FindLive(KeyRange range)
+    {
+        var cursor = keyspace.Keys.Seek(range.Key);
+        while (cursor.TryNext(out var index) && range.Contains(index.Key))
+        {
+            if (index.Live is { } live)
+            {
+                yield return live;
+            }
+        }
+    }
+
     private void NoteKept(Plan plan, Operands operands)
     {
         foreach (var put in plan.Ops.OfType<PutOp>().Where(static put => put.IgnoreValue))
@@ -234,18 +247,6 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
     private bool Holds(Compare compare, in IndexEntry live) => compare.Target == CompareTarget.Value
         ? _operands?.Holds(compare, live) ?? compare.HoldsFor(keyspace.Values.Read(live))
         : compare.HoldsFor(live.With(default));
-
-    private IEnumerable<IndexEntry> FindLive(KeyRange range)
-    {
-        var cursor = keyspace.Keys.Seek(range.Key);
-        while (cursor.TryNext(out var index) && range.Contains(index.Key))
-        {
-            if (index.Live is { } live)
-            {
-                yield return live;
-            }
-        }
-    }
 
     private StoreError Check(Plan plan)
     {

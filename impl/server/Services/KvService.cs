@@ -11,6 +11,9 @@ namespace Vigil.Server;
 [BindServiceMethod(typeof(WireBinding), nameof(WireBinding.Bind))]
 internal sealed class KvService : KV.KVBase
 {
+    /// <summary>The most bytes of values that a write may compare: reading them takes less than an election.</summary>
+    private const long ComparedBytesMax = 256 << 20;
+
     private readonly LocalMember _member;
     private readonly WatchableStore _store;
     private readonly KeptValues _kept;
@@ -85,6 +88,7 @@ internal sealed class KvService : KV.KVBase
         var reading = request.Reading();
         if (reading == TxnReading.None)
         {
+            AdmitComparisons(op);
             var success = CostOf(request.Success);
             var failure = CostOf(request.Failure);
             _member.Admit(Math.Max(success, failure));
@@ -160,6 +164,20 @@ internal sealed class KvService : KV.KVBase
             throw new RpcException(new Status(
                 StatusCode.Unimplemented,
                 $"RangeStream does not support {(isByKey ? "revision filters" : "custom sort orders")}"));
+        }
+    }
+
+    /// <remarks>Every member reads the compared values while it applies the entry, and sends no heartbeat.</remarks>
+    private void AdmitComparisons(TxnOp write)
+    {
+        var bytes = _store.CountComparedBytes(write);
+        var max = Math.Min(ComparedBytesMax, _store.Options.AnswerBytesMax);
+        if (bytes > max)
+        {
+            throw new RpcException(new Status(
+                StatusCode.ResourceExhausted,
+                $"vigil: the transaction compares {bytes} bytes of values, and the limit for one that writes is {max};"
+                + " compare revisions, or fewer keys"));
         }
     }
 

@@ -36,6 +36,46 @@ public sealed class LargeValueTests
         });
     }
 
+    [Theory]
+    [InlineData(5, true, true)]
+    [InlineData(6, true, false)]
+    [InlineData(6, false, true)]
+    public void A_write_may_compare_values_up_to_the_largest_answer(int times, bool writes, bool isServed)
+    {
+        var stage = new ClusterStage(
+            new WorldOptions { Members = 1 },
+            static plan => plan with { Store = plan.Store with { AnswerBytesMax = 100_000 } });
+        stage.Run(async () =>
+        {
+            await stage.PutAsync("key", 20_000);
+            var key = ByteString.CopyFromUtf8("key");
+            var compare = new Api.Compare { Key = key, Target = Api.Compare.Types.CompareTarget.Value };
+            var nested = new TxnRequest { Compare = { Enumerable.Repeat(compare, times - 1) } };
+            nested.Success.Add(writes ? [new RequestOp { RequestPut = new() { Key = key } }] : []);
+            var request = new TxnRequest { Compare = { compare }, Failure = { new RequestOp { RequestTxn = nested } } };
+
+            using var call = new KV.KVClient(stage.Connect()).TxnAsync(request);
+            var refusal = await Record.ExceptionAsync(() => call.ResponseAsync) as RpcException;
+            Assert.Equal(isServed ? null : StatusCode.ResourceExhausted, refusal?.StatusCode);
+        });
+    }
+
+    [Fact]
+    public void Frequent_snapshots_do_not_leave_a_file_of_values_each()
+    {
+        var stage = new ClusterStage(new WorldOptions { Members = 1, SnapshotAfterBytes = 300 });
+        stage.Run(async () =>
+        {
+            for (var i = 0; i < 40; i++)
+            {
+                await stage.PutAsync($"key{i}", 20_000);
+                await stage.SleepAsync(1);
+            }
+
+            Assert.InRange(stage.Leader.ValueFiles.Count, 1, 6);
+        });
+    }
+
     [Fact]
     public void A_backup_that_is_not_read_keeps_only_its_own_files()
     {
