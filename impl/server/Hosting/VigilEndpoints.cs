@@ -95,6 +95,7 @@ public static class VigilEndpoints
     {
         var malformed = routes.ServiceProvider.GetRequiredService<MalformedCalls>();
         var calls = routes.ServiceProvider.GetRequiredService<CallWatch>();
+        var answers = routes.ServiceProvider.GetRequiredService<AnswerMemory>();
         routes.MapGrpcService<T>().Add(endpoint =>
         {
             PeerListener.Guard(endpoint, isForPeers);
@@ -111,7 +112,7 @@ public static class VigilEndpoints
             if (!isForPeers && endpoint is { RequestDelegate: { } each }
                 && endpoint.Metadata.OfType<GrpcMethodMetadata>().FirstOrDefault() is { } method)
             {
-                endpoint.RequestDelegate = calls.Around(each, method.Method);
+                endpoint.RequestDelegate = calls.Around(answers.Around(each, method.Method), method.Method);
             }
         });
     }

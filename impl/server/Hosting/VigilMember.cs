@@ -107,9 +107,6 @@ internal sealed partial class VigilMember(
             AnswerBytesMax = answers.AnswerBytesMax,
             AnswerMemory = answers,
         });
-
-        // Until their flush, values are in the log's entries too.
-        answers.ReadUsed = () => store.IndexBytes + ((Durable is null ? 1 : 2) * store.Segments.CountBytes().InMemory);
         _assembly = new MemberAssembly(
             new MemberSeams(time, entropy, spawner, (what, e) => _logger.LogError(e, "{Task} failed", what))
             {

@@ -50,7 +50,8 @@ public static class VigilServices
         AddSockets(services);
         services.AddSingleton<MalformedCalls>();
         services.AddSingleton<OutOfMemoryCalls>();
-        services.AddSingleton(static _ => new AnswerMemory(MemoryTrouble.Available));
+        services.AddSingleton(static provider => new AnswerMemory(
+            MemoryTrouble.Available, new LiveHeap(provider.GetRequiredService<TimeProvider>()).IsAtMost));
         services.AddSingleton<OpenStreams>();
         services.AddHostedService(provider => provider.GetRequiredService<OpenStreams>());
         services.AddSingleton<VigilMember>();

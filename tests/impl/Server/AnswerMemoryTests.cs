@@ -10,11 +10,13 @@ public sealed class AnswerMemoryTests
 {
     private const int Megabyte = 1_000_000;
 
-    private readonly AnswerMemory _memory = new(heapBytes: 8 * Megabyte);
+    private readonly AnswerMemory _memory;
     private readonly WatchableStore _store;
+    private long _usedBytes;
 
     public AnswerMemoryTests()
     {
+        _memory = new AnswerMemory(heapBytes: 8 * Megabyte, bytes => _usedBytes <= bytes);
         _store = new WatchableStore(new StoreOptions { AnswerMemory = _memory });
         _store.Put(new PutOp("large", Bytes.Wrap(new byte[Megabyte])));
         _store.Put(new PutOp("small", "v"));
@@ -23,9 +25,9 @@ public sealed class AnswerMemoryTests
     [Theory]
     [InlineData(0, 3)]
     [InlineData(2, 2)]
-    public void Large_answers_share_what_the_store_leaves(int usedMegabytes, int served)
+    public void Large_answers_share_what_is_free(int usedMegabytes, int served)
     {
-        _memory.ReadUsed = () => usedMegabytes * Megabyte;
+        _usedBytes = usedMegabytes * Megabyte;
         for (var call = 0; call < served; call++)
         {
             Read("large");

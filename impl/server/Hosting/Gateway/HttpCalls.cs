@@ -8,9 +8,11 @@ namespace Vigil.Server.Hosting.Gateway;
 
 /// <summary>Binds gRPC services as calls that take and return JSON.</summary>
 /// <param name="watch">Observes the calls.</param>
+/// <param name="answers">Counts the memory of their answers.</param>
 /// <param name="audit">Records changes in the audit log; null for none.</param>
 /// <param name="maxBytes">The maximum size of a request in its binary format.</param>
-internal sealed class HttpCalls(CallWatch watch, AuditInterceptor? audit, long maxBytes) : ServiceBinderBase
+internal sealed class HttpCalls(CallWatch watch, AnswerMemory answers, AuditInterceptor? audit, long maxBytes)
+    : ServiceBinderBase
 {
     private readonly Dictionary<string, RequestDelegate> _all = new(StringComparer.Ordinal);
 
@@ -77,7 +79,8 @@ internal sealed class HttpCalls(CallWatch watch, AuditInterceptor? audit, long m
     /// <param name="serve">Answers the request and returns its status.</param>
     private async Task AnswerAsync(HttpContext http, IMethod method, Func<Task<StatusCode>> serve)
     {
-        var call = watch.Begin(watch.Of(method), http, isJson: true);
+        answers.BeginJson(http.Response, method);
+        var call = watch.Begin(watch.Of(method), http);
         var status = StatusCode.Unknown;
         try
         {
@@ -102,7 +105,9 @@ internal sealed class HttpCalls(CallWatch watch, AuditInterceptor? audit, long m
         }
         finally
         {
-            watch.End(call, status, isJson: true);
+            // The answer has been sent, and a WebSocket does not report that.
+            answers.Release();
+            watch.End(call, status);
         }
     }
 

@@ -18,7 +18,6 @@ internal sealed partial class CallWatch
     private const int MaxLines = 10;
 
     private readonly TimeProvider _time;
-    private readonly AnswerMemory _answers;
     private readonly ILogger<CallWatch> _logger;
     private readonly LineRate _lines;
 
@@ -33,16 +32,11 @@ internal sealed partial class CallWatch
     /// <param name="time">The host's clock.</param>
     /// <param name="meters">The host's meters.</param>
     /// <param name="options">The server's options.</param>
-    /// <param name="answers">Is told of each call.</param>
     /// <param name="logger">Logs slow calls.</param>
     public CallWatch(
-        TimeProvider time,
-        IMeterFactory meters,
-        IOptions<VigilServerOptions> options,
-        AnswerMemory answers,
-        ILogger<CallWatch> logger)
+        TimeProvider time, IMeterFactory meters, IOptions<VigilServerOptions> options, ILogger<CallWatch> logger)
     {
-        (_time, _answers, _logger, _slow) = (time, answers, logger, options.Value.Observing.SlowCall);
+        (_time, _logger, _slow) = (time, logger, options.Value.Observing.SlowCall);
         _lines = new LineRate(time, MaxLines, TimeSpan.FromSeconds(1));
         var meter = Instruments.Of(meters);
         meter.CreateObservableCounter(
@@ -75,30 +69,17 @@ internal sealed partial class CallWatch
     /// <summary>Starts to observe a call.</summary>
     /// <param name="calls">The statistics of its method.</param>
     /// <param name="context">The HTTP request.</param>
-    /// <param name="isJson">Whether its answers are sent as JSON.</param>
     /// <returns>The call, to pass to <see cref="End"/>.</returns>
-    public WatchedCall Begin(MethodCalls calls, HttpContext context, bool isJson = false)
+    public WatchedCall Begin(MethodCalls calls, HttpContext context)
     {
-        if (calls.ReturnsPairs)
-        {
-            // The pairs and the connection's buffers; JSON is a third longer, and is built in a buffer that doubles.
-            _answers.Begin(context.Response, copies: isJson ? 6 : 2);
-        }
-
         calls.Begin();
         return new WatchedCall(
             calls, context, _time.GetTimestamp(), Tracing.BeginCall(calls, context.Request.Headers));
     }
 
     /// <summary>Records the end of a call.</summary>
-    public void End(WatchedCall call, StatusCode status, bool isJson = false)
+    public void End(WatchedCall call, StatusCode status)
     {
-        if (isJson)
-        {
-            // It has been sent, and a WebSocket does not report that.
-            _answers.Release();
-        }
-
         var calls = call.Method;
         calls.End(status);
         var duration = _time.GetElapsedTime(call.Begin);

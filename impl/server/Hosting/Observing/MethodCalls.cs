@@ -23,9 +23,6 @@ internal sealed class MethodCalls(IMethod method)
     /// <summary>Whether the method normally answers at once: it is no stream and does not wait for a lock.</summary>
     public bool IsPrompt { get; } = method.Type == MethodType.Unary && !OpenStreams.IsOf(method.FullName);
 
-    /// <summary>Whether a client decides how many key-value pairs it gets.</summary>
-    public bool ReturnsPairs { get; } = method.ServiceName is "etcdserverpb.KV" or "etcdserverpb.Watch";
-
     /// <summary>etcd's name for a request that reads the keys or goes through the log; null for other calls.</summary>
     public string? RequestType { get; } = (method.ServiceName, method.Name) switch
     {
