@@ -8,6 +8,8 @@ switch (args)
         return await VersusCommand.RunAsync(rest);
     case ["durable", .. var rest]:
         return await DurableCommand.RunAsync(rest);
+    case ["budget", var vigil] when File.Exists(vigil):
+        return await Budget.CheckAsync(Plan.Of(vigil, rounds: 1)) ? 0 : 1;
     case var names when names.All(Benchmarks.All.ContainsKey):
         foreach (var name in names.Length > 0 ? names : [.. Benchmarks.All.Keys])
         {
@@ -22,6 +24,7 @@ switch (args)
               none, or any of {string.Join(", ", Benchmarks.All.Keys)}: measures the embedded store
               versus <vigil.dll> [rounds] [part of a name]: compares reads, writes and watches with etcd
               durable <vigil.dll> [rounds] [part] [members]: compares durable members with etcd's
+              budget <vigil.dll>: checks three members under --memory-budget; needs 15 GB of disk
             """);
         return 1;
 }

@@ -31,6 +31,12 @@ internal sealed class Server(
     /// <summary>The memory that its process has in use, in MB.</summary>
     public long Megabytes => (_process?.Memory ?? 0) / 1_000_000;
 
+    /// <summary>The most memory that its process has had in use, in bytes.</summary>
+    public long PeakBytes => _process?.PeakMemory ?? 0;
+
+    /// <summary>Whether its process has ended by itself.</summary>
+    public bool HasEnded => _process?.ExitCode is not null;
+
     /// <summary>Starts a process with this directory.</summary>
     public void Start(string initialCluster)
     {
@@ -44,7 +50,8 @@ internal sealed class Server(
             "--heartbeat-interval", "100", "--election-timeout", "1000",
             "--quota-backend-bytes", "2147483648", "--log-level", "error",
             .. flags,
-        ]);
+        ],
+        line => Console.Error.WriteLine($"{name}: {line}"));
     }
 
     /// <summary>Kills the process with SIGKILL.</summary>

@@ -42,6 +42,9 @@ internal sealed class ServerProcess : IDisposable
     /// <summary>Its resident memory in bytes; 0 once it has ended.</summary>
     public long Memory => _process.HasExited ? 0 : Refreshed().WorkingSet64;
 
+    /// <summary>The peak of its resident memory in bytes; 0 once it has ended.</summary>
+    public long PeakMemory => _process.HasExited ? 0 : Refreshed().PeakWorkingSet64;
+
     public void Dispose()
     {
         _process.Kill();
