@@ -128,24 +128,27 @@ public sealed class WatchableStore
         }
     }
 
-    /// <summary>The most bytes of values that a request would read for its comparisons now.</summary>
-    internal long CountComparedBytes(Op op)
+    /// <summary>Whether the pairs whose values a request may compare now take at most this many bytes.</summary>
+    /// <remarks>Stops at the limit, so that its time is bounded too.</remarks>
+    internal bool ComparesAtMost(TxnOp request, long bytes)
     {
-        if (op is not TxnOp txn)
-        {
-            return 0;
-        }
+        return Fits(request);
 
-        var bytes = Math.Max(txn.Success.Sum(CountComparedBytes), txn.Failure.Sum(CountComparedBytes));
-        foreach (var compare in txn.Compares.Where(static compare => compare.Target == CompareTarget.Value))
+        bool Fits(TxnOp txn)
         {
-            using (_lock.Enter())
+            foreach (var compare in txn.Compares.Where(static compare => compare.Target == CompareTarget.Value))
             {
-                bytes += _mvcc.Writes.FindLive(compare.Range).Sum(static live => (long)live.Version.Length);
+                using (_lock.Enter())
+                {
+                    if (_mvcc.Writes.FindLive(compare.Range).Any(live => (bytes -= live.KeptBytes) < 0))
+                    {
+                        return false;
+                    }
+                }
             }
-        }
 
-        return bytes;
+            return txn.Success.Concat(txn.Failure).OfType<TxnOp>().All(Fits);
+        }
     }
 
     /// <summary>Puts a key.</summary>

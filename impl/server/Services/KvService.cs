@@ -170,14 +170,13 @@ internal sealed class KvService : KV.KVBase
     /// <remarks>Every member reads the compared values while it applies the entry, and sends no heartbeat.</remarks>
     private void AdmitComparisons(TxnOp write)
     {
-        var bytes = _store.CountComparedBytes(write);
         var max = Math.Min(ComparedBytesMax, _store.Options.AnswerBytesMax);
-        if (bytes > max)
+        if (!_store.ComparesAtMost(write, max))
         {
             throw new RpcException(new Status(
                 StatusCode.ResourceExhausted,
-                $"vigil: the transaction compares {bytes} bytes of values, and the limit for one that writes is {max};"
-                + " compare revisions, or fewer keys"));
+                $"vigil: the transaction compares more than {max} bytes of values, which is the limit for one that"
+                + " writes; compare revisions, or fewer keys"));
         }
     }
 

@@ -37,9 +37,9 @@ public sealed class LargeValueTests
     }
 
     [Theory]
-    [InlineData(5, true, true)]
-    [InlineData(6, true, false)]
-    [InlineData(6, false, true)]
+    [InlineData(4, true, true)]
+    [InlineData(5, true, false)]
+    [InlineData(5, false, true)]
     public void A_write_may_compare_values_up_to_the_largest_answer(int times, bool writes, bool isServed)
     {
         var stage = new ClusterStage(
