@@ -1,6 +1,6 @@
 namespace Vigil.Seams;
 
-/// <summary>Marks the simulator's synchronization context, which code must not leave.</summary>
+/// <summary>Marks the synchronization context of a simulation or an audit, which code must not leave.</summary>
 internal interface IControlledContext
 {
 }

@@ -13,7 +13,7 @@ internal sealed class Soak
 
     private readonly SoakOptions _options;
     private readonly Action<string> _print;
-    private readonly HistoryRecorder _history = new(TimeProvider.System);
+    private readonly HistoryRecorder _history;
     private readonly ExecutionHistory _seen;
     private readonly List<Violation> _violations = [];
     private readonly List<string> _complaints = [];
@@ -26,6 +26,7 @@ internal sealed class Soak
         _options = options;
         _lane = lane;
         _print = print;
+        _history = lane.NewHistory();
         _seen = _history.Finish(null, converged: false);
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Vigil.Seams;
+using Vigil.Sim.Harness.Checks.History;
 
 namespace Vigil.Sim.Audit.Hosting;
 
@@ -7,9 +8,9 @@ namespace Vigil.Sim.Audit.Hosting;
 /// <remarks>
 /// The history recorder and the simulator's clients are not thread-safe. Running on one thread also makes the
 /// recorded order consistent with real time: a call is recorded before it is sent, and its end after the response has
-/// arrived.
+/// arrived. The client library stays on it, as in a simulation, since it reports to the recorder too.
 /// </remarks>
-internal sealed class Lane : SynchronizationContext, ISpawner, IDisposable
+internal sealed class Lane : SynchronizationContext, IControlledContext, ISpawner, IDisposable
 {
     private readonly BlockingCollection<(SendOrPostCallback Callback, object? State)> _steps = [];
     private readonly Thread _thread;
@@ -20,6 +21,12 @@ internal sealed class Lane : SynchronizationContext, ISpawner, IDisposable
         _thread = new Thread(Run) { IsBackground = true, Name = "clients" };
         _thread.Start();
     }
+
+    /// <summary>Creates a history in real time, which throws when another thread records in it.</summary>
+    public HistoryRecorder NewHistory() => new(TimeProvider.System)
+    {
+        OnRecorded = _ => Invariant.Holds(Thread.CurrentThread == _thread, "Only the lane records the history."),
+    };
 
     /// <inheritdoc/>
     public Task Spawn(string name, Func<Task> body)

@@ -13,7 +13,7 @@ internal sealed class Round
     private readonly AuditPlan _story;
     private readonly AuditServers _servers;
     private readonly RoundOptions _options;
-    private readonly HistoryRecorder _history = new(TimeProvider.System);
+    private readonly HistoryRecorder _history;
     private readonly ExecutionHistory _seen;
     private readonly List<Violation> _violations = [];
     private readonly List<string> _complaints = [];
@@ -27,6 +27,7 @@ internal sealed class Round
         _story = story;
         _servers = servers;
         _options = options;
+        _history = lane.NewHistory();
         _seen = _history.Finish(null, converged: false);
         _fail = Fail;
         _clients = new RoundClients(story, servers, first, lane, _history, (law, text) => _fail(law, text));
