@@ -56,13 +56,18 @@ public sealed record Compare(
             return kv is not null && Relates(kv.Value.CompareTo(Value));
         }
 
+        // In etcd a target that it does not know equals everything, and a result that it does not know always holds.
+        if (!Enum.IsDefined(Target))
+        {
+            return Relates(0);
+        }
+
         var number = Target switch
         {
             CompareTarget.Version => kv?.Version,
             CompareTarget.Create => kv?.CreateRevision,
             CompareTarget.Mod => kv?.ModRevision,
-            CompareTarget.Lease => kv?.Lease,
-            _ => throw new InvalidOperationException($"There is no compare target {Target}."),
+            _ => kv?.Lease,
         };
         return Relates((number ?? 0).CompareTo(Number));
     }
@@ -86,6 +91,6 @@ public sealed record Compare(
         CompareResult.Greater => order > 0,
         CompareResult.Less => order < 0,
         CompareResult.NotEqual => order != 0,
-        _ => throw new InvalidOperationException($"There is no compare result {Result}."),
+        _ => true,
     };
 }

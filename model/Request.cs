@@ -15,3 +15,6 @@ public abstract record KvRequest : Request
     {
     }
 }
+
+/// <summary>An operation of a transaction that is empty, or of a later version of the API. It is refused.</summary>
+public sealed record UnknownOperation : KvRequest;

@@ -23,6 +23,7 @@ internal static class RequestCheck
         RangeRequest { Range.Key.IsEmpty: true } => ModelError.EmptyKey,
         RangeRequest range => IsSortOption(range) ? null : ModelError.InvalidSortOption,
         TxnRequest txn => RefuseTxn(txn, maxOperations),
+        UnknownOperation => ModelError.KeyNotFound,
         _ => throw new InvalidOperationException($"There is no operation of kind {request.GetType().Name}."),
     };
 

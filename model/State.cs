@@ -239,7 +239,7 @@ public sealed class State
 
     private StepResult Revoke(long id)
     {
-        if (!HasLease(id))
+        if (id == 0 || !HasLease(id))
         {
             return Refused(ModelError.LeaseNotFound);
         }

@@ -59,7 +59,7 @@ public sealed class MutantLaws(ITestOutputHelper output)
     {
         var schedule = Explained.Find("RepeatAfterSync", "Unique");
         var text = FailureText.Write(schedule.Run(isStrict: true), schedule, schedule.Workload.Size, null);
-        Assert.Matches("\nsettings  .*BufferEventsMax = ", text);
+        Assert.Matches("\nsettings  .*Tuning\\.SmallBuffers", text);
         Assert.DoesNotContain("Members = ", text, StringComparison.Ordinal);
     }
 

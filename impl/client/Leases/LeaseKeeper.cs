@@ -93,7 +93,9 @@ internal sealed class LeaseKeeper(
                 {
                     // The next attempt logs in again.
                 }
-                catch (Exception e) when (Refusals.IsTransient(e, endpoints.Count) || either.IsCancellationRequested)
+                catch (Exception e) when (
+                    Refusals.IsTransient(e, endpoints.Count) || Refusals.IsOverload(e)
+                    || either.IsCancellationRequested)
                 {
                     Requests.ThrowIfCanceled(e, cancellationToken);
                     if (timeout.IsCancellationRequested)

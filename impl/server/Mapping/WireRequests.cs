@@ -60,24 +60,41 @@ internal static class WireRequests
         RequestOp.RequestOneofCase.RequestDeleteRange => op.RequestDeleteRange.ToOp(),
         RequestOp.RequestOneofCase.RequestTxn => op.RequestTxn.ToOp(),
 
-        // Empty, or an unknown operation of a newer version: etcd returns this error for both.
-        _ => throw EtcdErrors.KeyNotFound.ToException(),
+        _ => new UnknownOp(),
     };
 
-    private static Core.Compare ToCompare(Api.Compare compare) => new(
-        WireBytes.ToRange(compare.Key, compare.RangeEnd),
-        (CompareTarget)compare.Target,
-        (CompareResult)compare.Result)
+    /// <remarks>
+    /// In etcd a target that it does not know equals everything, and a result that it does not know holds wherever
+    /// there is something to compare. They become known comparisons here, so that all builds apply them alike.
+    /// </remarks>
+    private static Core.Compare ToCompare(Api.Compare compare)
     {
-        // As in etcd, an operand of the wrong type is read as 0.
-        Number = compare.Target switch
+        var range = WireBytes.ToRange(compare.Key, compare.RangeEnd);
+        var (target, result) = ((CompareTarget)compare.Target, (CompareResult)compare.Result);
+        if (!Enum.IsDefined(target) || !Enum.IsDefined(result))
         {
-            Api.Compare.Types.CompareTarget.Version => compare.Version,
-            Api.Compare.Types.CompareTarget.Create => compare.CreateRevision,
-            Api.Compare.Types.CompareTarget.Mod => compare.ModRevision,
-            Api.Compare.Types.CompareTarget.Lease => compare.Lease,
-            _ => 0,
-        },
-        Value = compare.Value.ToStore(),
-    };
+            var holds = !Enum.IsDefined(result) || result == CompareResult.Equal;
+            return new Core.Compare(range, CompareTarget.Version, holds ? CompareResult.Greater : CompareResult.Less)
+            {
+                Number = target == CompareTarget.Value ? 0 : -1,
+            };
+        }
+
+        return new Core.Compare(range, target, result)
+        {
+            // As in etcd, an operand of the wrong type is read as 0.
+            Number = target switch
+            {
+                CompareTarget.Version => compare.Version,
+                CompareTarget.Create => compare.CreateRevision,
+                CompareTarget.Mod => compare.ModRevision,
+                CompareTarget.Lease => compare.Lease,
+                _ => 0,
+            },
+            Value = compare.Value.ToStore(),
+        };
+    }
+
+    /// <summary>An empty operation, or one of a newer version. The check of its transaction refuses it.</summary>
+    private sealed record UnknownOp : Op;
 }

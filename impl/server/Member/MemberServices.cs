@@ -66,13 +66,13 @@ internal sealed class MemberServices
     public void Bind(ServiceBinderBase binder)
     {
         binder = new InterceptedBinder(binder, Admission);
-        Api.KV.BindService(binder, Kv);
-        Api.Watch.BindService(binder, Watch);
-        Api.Lease.BindService(binder, Lease);
-        Api.Cluster.BindService(binder, Cluster);
-        Api.Maintenance.BindService(binder, Maintenance);
-        Api.Auth.BindService(binder, Auth);
-        Api.Lock.BindService(binder, Lock);
-        Api.Election.BindService(binder, Election);
+        WireBinding.Bind(binder, Kv);
+        WireBinding.Bind(binder, Watch);
+        WireBinding.Bind(binder, Lease);
+        WireBinding.Bind(binder, Cluster);
+        WireBinding.Bind(binder, Maintenance);
+        WireBinding.Bind(binder, Auth);
+        WireBinding.Bind(binder, Lock);
+        WireBinding.Bind(binder, Election);
     }
 }

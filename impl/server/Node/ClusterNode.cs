@@ -179,6 +179,9 @@ internal sealed class ClusterNode : ICluster
 
     internal WatchableStore Store => _machine.Store;
 
+    /// <summary>The times of leases that it would continue with as the leader. Only for the node's loop.</summary>
+    internal LeaseCheckpoints LeaseCheckpoints => _machine.LeaseCheckpoints;
+
     /// <summary>Operations that only the leader can perform, when another member forwards them to this one.</summary>
     internal LeaderOperations Leader => _leader;
 

@@ -1,36 +1,44 @@
+using System.Runtime.Loader;
 using System.Text.RegularExpressions;
 using Vigil.Sim.Harness.Mutation;
 
 namespace Vigil.Sim.Cli.Mutation;
 
 /// <summary>
-/// Runs this program with the assemblies that have the deliberate bugs. What ships has none.
+/// Runs this program with the assemblies that have the deliberate bugs, or that record their branches. What ships
+/// does neither.
 /// </summary>
 internal static partial class BuildWithBugs
 {
     private static readonly string[] Commands = ["mutants", "museum"];
 
-    /// <summary>
-    /// Whether a command line switches bugs on, by itself or by a schedule that was recorded with one, and this is the
-    /// shipped build.
-    /// </summary>
-    public static bool IsNeededFor(IReadOnlyList<string> words) => MutantSwitch.Find() is null
+    /// <summary>Whether this is the shipped build, and a command line needs another.</summary>
+    public static bool IsNeededFor(IReadOnlyList<string> words) =>
+        AssemblyLoadContext.GetLoadContext(typeof(BuildWithBugs).Assembly) == AssemblyLoadContext.Default
         && !words.Intersect(["--help", "-h", "-?"]).Any()
-        && (words.Take(1).Intersect(Commands).Any()
-            || words.Any(static word => word.StartsWith("--mutant", StringComparison.Ordinal) || IsOfMutant(word)));
+        && (NeedsBugs(words) || IsGuided(words));
 
     /// <summary>Runs a command line.</summary>
     /// <returns>The exit code.</returns>
     public static int Run(string[] words)
     {
-        if (Termination.Handle(BugsFolder.Get) is not { } folder)
+        if ((NeedsBugs(words) ? Termination.Handle(BugsFolder.Get) : AppContext.BaseDirectory) is not { } folder)
         {
             return ExitCodes.Unusable;
         }
 
-        var program = new BugsLoadContext(folder).LoadFromAssemblyPath(typeof(BuildWithBugs).Assembly.Location);
+        var program = new BugsLoadContext(folder, IsGuided(words))
+            .LoadFromAssemblyPath(typeof(BuildWithBugs).Assembly.Location);
         return (int?)program.EntryPoint?.Invoke(null, [words]) ?? ExitCodes.Unusable;
     }
+
+    private static bool IsGuided(IReadOnlyList<string> words) =>
+        words.Any(static word => word.StartsWith("--guided", StringComparison.Ordinal));
+
+    /// <summary>Whether a command line switches bugs on, by itself or by the schedule of one.</summary>
+    private static bool NeedsBugs(IReadOnlyList<string> words) => MutantSwitch.Find() is null
+        && (words.Take(1).Intersect(Commands).Any()
+            || words.Any(static word => word.StartsWith("--mutant", StringComparison.Ordinal) || IsOfMutant(word)));
 
     /// <summary>Whether a word is the path of a schedule that names a bug, which its first lines do.</summary>
     private static bool IsOfMutant(string path)

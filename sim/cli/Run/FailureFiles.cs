@@ -31,11 +31,15 @@ internal static class FailureFiles
 
     /// <summary>Atomically replaces a file by a schedule.</summary>
     /// <returns>False when it could not be written; the error is reported on stderr.</returns>
-    public static bool Replace(string path, Schedule schedule)
+    public static bool Replace(string path, Schedule schedule) => Replace(path, schedule.Write());
+
+    /// <summary>Atomically replaces a file by a text.</summary>
+    /// <returns>False when it could not be written; the error is reported on stderr.</returns>
+    public static bool Replace(string path, string text)
     {
         try
         {
-            Termination.Shield(() => AtomicFile.Write(path, schedule.Write()));
+            Termination.Shield(() => AtomicFile.Write(path, text));
             return true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -47,13 +51,16 @@ internal static class FailureFiles
 
     /// <summary>Writes a schedule to <c>failures/</c> in the current directory.</summary>
     /// <returns>The file's path; null when it could not be written, and the error is reported on stderr.</returns>
-    public static string? Save(Schedule schedule)
+    public static string? Save(Schedule schedule) => Save(schedule.FileName, schedule.Write());
+
+    /// <inheritdoc cref="Save(Schedule)"/>
+    public static string? Save(string name, string schedule)
     {
-        var path = Path.Combine("failures", schedule.FileName);
+        var path = Path.Combine("failures", name);
         try
         {
             Directory.CreateDirectory("failures");
-            Termination.WriteFile(path, schedule.Write());
+            Termination.WriteFile(path, schedule);
             return path;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -85,6 +85,11 @@ internal static class ReplayCommand
                 return PrintTest(path);
             }
 
+            if (!parsed.GetValue(Debug) && GuidedRun.Replay(path, parsed.GetValue(RecordedSchedule.Exact)) is { } code)
+            {
+                return code;
+            }
+
             var mode = parsed.GetValue(Debug) ? ReplayMode.Debugs : ReplayMode.Plain;
             return RecordedTest.IsIn(path) ? await RecordedTest.RunAsync(path, mode, RecordedTest.Print, stop)
                 : mode == ReplayMode.Debugs ? SearchOptions.ReportError(

@@ -53,7 +53,8 @@ internal static class RunCommand
 
     private static readonly Option<bool> Verbose = new("--verbose")
     {
-        Description = "Also print what was reached, each law, and how much is still unseen.",
+        Description = "Also print what was reached, each law, and how much is still unseen; with --guided, the lines "
+            + "that were not reached.",
     };
 
     public static Command Create()
@@ -72,7 +73,10 @@ internal static class RunCommand
             RunTests.Exhaust, RunTests.Schedule, RunTests.Determinism,
         ];
         Option[] ofVigil =
-            [SearchOptions.Members, Slowly, SearchOptions.Mutant, CheckEvery, StepSeconds, HashOnly, Verbose];
+        [
+            SearchOptions.Members, Slowly, SearchOptions.Mutant, GuidedRun.Guided, GuidedRun.Corpus, GuidedRun.Keep,
+            CheckEvery, StepSeconds, HashOnly, Verbose,
+        ];
         foreach (var option in ofTests.Concat(ofVigil))
         {
             command.Options.Add(option);
@@ -86,6 +90,9 @@ internal static class RunCommand
         command.Needs(RunTests.Assembly, ForTests, ofTests);
         command.Excludes(RunTests.Assembly, ForVigil, ofVigil);
         command.Excludes(HashOnly, "has no effect with --hash.", CheckEvery);
+        command.Needs(GuidedRun.Guided, "only has an effect with --guided.", GuidedRun.Corpus, GuidedRun.Keep);
+        command.Excludes(
+            GuidedRun.Guided, "has no effect with --guided.", By, SearchOptions.Members, Slowly, CheckEvery, HashOnly);
         RunTests.AddRules(command, Executions, SearchOptions.Seed, By);
         command.SetAction(async (parsed, stop) => parsed.GetValue(RunTests.Assembly) is { } assembly
             ? await RunTests.RunAsync(assembly, parsed, parsed.GetValue(Executions), parsed.GetValue(By), stop)
@@ -94,8 +101,10 @@ internal static class RunCommand
 
         static int Sweep(ParseResult parsed)
         {
+            var isGuided = parsed.GetValue(GuidedRun.Guided);
             if (SearchOptions.ReadSeed(parsed) is not { } seed
-                || SeededSweep.Read(parsed, seed, parsed.GetValue(By)) is not { } sweep
+                || (isGuided ? new(new(default, "", []), seed) : SeededSweep.Read(parsed, seed, parsed.GetValue(By)))
+                    is not { } sweep
                 || SearchOptions.ReadWorkers(parsed) is not { } workers)
             {
                 return ExitCodes.Unusable;
@@ -110,23 +119,23 @@ internal static class RunCommand
                     "--executions must be at least 1; --seconds, --check-every and --step-seconds at least 0.");
             }
 
-            var strategy = parsed.GetValue(By);
             var options = sweep.Options with
             {
                 Executions = executions,
                 Time = seconds > 0 ? TimeSpan.FromSeconds(seconds) : null,
                 CheckEvery = checkEvery,
             };
-            return sweep.Watch(stepSeconds, () => parsed.GetValue(HashOnly)
-                ? PrintHashes(options, sweep.Mutants, workers)
+            var loop = Harness.Search.Sweep.LoopOf(options, TimeProvider.System) with { Workers = workers };
+            return sweep.Watch(stepSeconds, () => isGuided ? GuidedRun.Run(parsed, loop, parsed.GetValue(Verbose))
+                : parsed.GetValue(HashOnly) ? PrintHashes(options, sweep.Mutants, loop)
                 : Run(options, sweep, workers, parsed.GetValue(Verbose)));
         }
     }
 
-    private static int PrintHashes(SweepOptions options, ActiveMutant mutants, IWorkers workers)
+    private static int PrintHashes(SweepOptions options, ActiveMutant mutants, SearchLoop loop)
     {
         var once = options with { CheckEvery = 0 };
-        (Sweep.LoopOf(options, TimeProvider.System) with { Workers = workers }).Run(
+        loop.Run(
             (chooser, seed, place) => Sweep.Execute(chooser, once, mutants, seed, place),
             static (report, seed) =>
             {

@@ -66,28 +66,31 @@ internal sealed class SeededSweep(SeedCommand command, ulong first)
 
     /// <summary>Prints and saves a failure as it was found; then shrinks it, and does both again.</summary>
     /// <param name="failure">The execution.</param>
-    /// <param name="seed">Its seed.</param>
+    /// <param name="found">Its schedule.</param>
     /// <param name="execution">Its number, from 1.</param>
+    /// <param name="bySeed">The command that brings it back from its seed.</param>
     /// <returns>The exit code.</returns>
-    public int Report(ExecutionReport failure, ulong seed, int execution)
+    public static int Report(ExecutionReport failure, Schedule found, int execution, string bySeed)
     {
-        var found = Schedule.Of(failure, command.Mutant, seed, command.Strategy.ToString());
         string? path = null;
         Termination.Shield(() =>
         {
             path = FailureFiles.Save(found);
             Console.Write(string.Create(
                 CultureInfo.InvariantCulture,
-                $"A law broke in execution {execution}.\n{FailureText.WriteFound(failure, path, CommandFor(seed))}"
+                $"A law broke in execution {execution}.\n{FailureText.WriteFound(failure, path, bySeed)}"
                 + $"Shrinking it …\n\n"));
         });
-        var smallest = SweepFailures.Shrink(failure, Mutants, MaxShrinking);
+        var smallest = SweepFailures.Shrink(failure, new ActiveMutant(found.Mutant), MaxShrinking);
         var schedule = found.As(smallest);
         path = path is not null && FailureFiles.Replace(path, schedule) ? path : null;
-        Console.Write(FailureText.Write(
-            smallest, schedule, failure.Workload.Size, path, ThisProgram.Anywhere, CommandFor(seed)));
+        Console.Write(FailureText.Write(smallest, schedule, failure.Workload.Size, path, ThisProgram.Anywhere, bySeed));
         return ExitCodes.Broken;
     }
+
+    /// <summary>The same for a failure of this sweep, with its seed.</summary>
+    public int Report(ExecutionReport failure, ulong seed, int execution) => Report(
+        failure, Schedule.Of(failure, command.Mutant, seed, command.Strategy.ToString()), execution, CommandFor(seed));
 
     private string CommandFor(ulong seed) => command.For(ThisProgram.Anywhere, seed, first);
 
@@ -96,7 +99,7 @@ internal sealed class SeededSweep(SeedCommand command, ulong first)
         var step = hung.Scheduler;
         var where = hung.Seed is { } seed
             ? $"in the execution of seed 0x{seed:x}. The command below runs it again"
-            : "while a failure was shrunk. The same command runs it again";
+            : "while a failure was shrunk, or in a guided search. The same command runs it again";
         Console.Error.Write(string.Create(
             CultureInfo.InvariantCulture,
             $"A step did not end in {hung.Limit.TotalSeconds} s of real time: step {step.Steps}, "

@@ -29,7 +29,7 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
         Setup.Clusters or Setup.Raft or Setup.Auth => 300,
         Setup.Storage => 1_000,
         Setup.Client => 2_000,
-        Setup.Locks or Setup.Recipes => 500,
+        Setup.Locks or Setup.Recipes or Setup.Requests => 500,
         Setup.RangeStreams or Setup.Operators => 50,
         _ => throw Invariant.Unreachable("The setup has no number of seeds."),
     };

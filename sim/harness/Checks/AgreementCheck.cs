@@ -17,7 +17,7 @@ internal static class AgreementCheck
     /// <param name="fail">Called for each violation.</param>
     public static void Check(ClusterHost cluster, bool compacts, Action<Law, string> fail)
     {
-        var states = new List<(MemberHost Member, long Applied, string State)>();
+        var states = new List<(MemberHost Member, long Applied, List<(string Name, string Value)> State)>();
         foreach (var member in cluster.Members)
         {
             if (member is { IsRunning: true, Node: { } node, Store: { } store })
@@ -54,10 +54,12 @@ internal static class AgreementCheck
                     + $"all faults were healed. {member.Name}: {member.Node?.Describe()}. {reference.Member.Name}: "
                     + $"{reference.Member.Node?.Describe()}.");
             }
-            else if (state != reference.State)
+            else if (state.Zip(reference.State).FirstOrDefault(static pair => pair.First != pair.Second)
+                is ({ Name: not null } its, var other))
             {
-                fail(Law.MembersAgree,
-                    $"{member.Name} holds {state}, and {reference.Member.Name} holds {reference.State}.");
+                fail(
+                    Law.MembersAgree,
+                    $"{its.Name} is {its.Value} in {member.Name}, and {other.Value} in {reference.Member.Name}.");
             }
         }
     }
@@ -98,21 +100,34 @@ internal static class AgreementCheck
         }
     }
 
-    private static string Describe(MemberHost member, Vigil.Server.Node.ClusterNode node, Core.WatchableStore store)
+    /// <summary>The hash comes last, since any other difference says more.</summary>
+    private static List<(string Name, string Value)> Describe(
+        MemberHost member, Vigil.Server.Node.ClusterNode node, Core.WatchableStore store)
     {
         var hash = store.Hash().Value;
-        var leases = store.ListLeases().Select(lease => store.FindLease(lease.Id));
-        return $"revision {hash.Revision}, compacted {hash.CompactRevision}, hash {hash.Hash:x8}, "
-            + $"leases {Dump(leases)}, members {Dump(node.Membership)}, alarms {Dump(member.Alarms)}, "
-            + $"users {Dump(member.Auth?.State)}";
+        return
+        [
+            .. Dump("revision", hash.Revision),
+            .. Dump("compact revision", hash.CompactRevision),
+            .. Dump("leases", store.ListLeases().Select(lease => store.FindLease(lease.Id))),
+            .. Dump("members", node.Membership),
+            .. Dump("alarms", member.Alarms),
+            .. Dump("users", member.Auth?.State),
+            .. Dump("the hash of the keys", hash.Hash),
+        ];
     }
 
     /// <summary>All fields of a value, by reflection: the format of snapshots could hide one that it forgets.</summary>
-    private static string Dump(object? value) => value switch
+    /// <remarks>What decides which fields follow comes before them, so a first difference has one name.</remarks>
+    private static IEnumerable<(string Name, string Value)> Dump(string name, object? value) => value switch
     {
-        null or string or Enum or IMessage or Core.Bytes => $"{value}",
-        IEnumerable items => $"[{string.Join(' ', items.Cast<object?>().Select(Dump))}]",
-        _ when value.GetType().IsPrimitive => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "",
-        _ => $"({string.Join(' ', value.GetType().GetFields(Fields).Select(field => Dump(field.GetValue(value))))})",
+        null => [(name, "missing")],
+        string or Enum or IMessage or Core.Bytes => [(name, $"{value}")],
+        IEnumerable items => items.Cast<object?>().SelectMany((item, place) => Dump($"{name}[{place}]", item))
+            .Prepend(($"the number of {name}", $"{items.Cast<object?>().Count()}")),
+        _ when value.GetType().IsPrimitive => [(name, Convert.ToString(value, CultureInfo.InvariantCulture) ?? "")],
+        _ => value.GetType().GetFields(Fields)
+            .SelectMany(field => Dump($"{name}.{field.Name.TrimStart('<', '_').Split('>')[0]}", field.GetValue(value)))
+            .Prepend((name, "present")),
     };
 }

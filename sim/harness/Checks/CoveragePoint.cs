@@ -187,4 +187,7 @@ public enum CoveragePoint
 
     /// <summary>A member that was short of memory.</summary>
     LowMemory,
+
+    /// <summary>A task that stalled while its process went on.</summary>
+    Stall,
 }

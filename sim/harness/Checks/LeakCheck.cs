@@ -38,13 +38,13 @@ internal static class LeakCheck
 
     /// <summary>Checks that members without callers hold no pending or abandoned requests.</summary>
     /// <param name="cluster">The cluster to check.</param>
-    /// <param name="compacts">Whether the members compact automatically; a compaction may then be pending.</param>
+    /// <param name="hasUpkeep">Whether the members compact or compare by themselves, which may be pending.</param>
     /// <param name="fail">Called for each leak.</param>
-    public static void CheckMembers(ClusterHost cluster, bool compacts, Action<Law, string> fail)
+    public static void CheckMembers(ClusterHost cluster, bool hasUpkeep, Action<Law, string> fail)
     {
         foreach (var member in cluster.Members)
         {
-            if (member.Node?.Unanswered is { } left && (left.Forgotten > 0 || (left.Waiting > 0 && !compacts)))
+            if (member.Node?.Unanswered is { } left && (left.Forgotten > 0 || (left.Waiting > 0 && !hasUpkeep)))
             {
                 fail(
                     Law.NoLeak,

@@ -124,7 +124,7 @@ internal sealed class QuotaCheck(
 
             truth.Closed();
             var isAlone = !isDisputed && truth.Open == 0 && truth.Requests == requests;
-            if (isAlone && alarms.IsRaised(alarm.MemberID, alarm.Alarm) != isRaise)
+            if (isAlone && alarm.Alarm != Api.AlarmType.None && alarms.IsRaised(alarm.MemberID, alarm.Alarm) != isRaise)
             {
                 fail(Law.QuotaKept, $"{name} confirmed {request}, but has {DescribeAlarms()}.");
             }

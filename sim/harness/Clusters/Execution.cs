@@ -89,6 +89,7 @@ internal sealed class Execution
                 _scheduler, _network, workload.World, ClusterPlan.Of(workload.World, mutants, Failed, Fail) with
                 {
                     MayLackMemory = workload.Faults.Any(static fault => fault.Kind == FaultKind.LowMemory),
+                    OnNote = _history.Note,
                     NewCompaction = RecordedCompactionPolicy.FactoryFor(workload.World, _history, Fail),
                 });
         for (var i = 0; i < workload.Clients.Count; i++)
@@ -103,7 +104,12 @@ internal sealed class Execution
 
         _faults = new FaultInjector(
             workload.Faults, _servers, _network, _history, _driver,
-            client => _clients[client % _clients.Count].Process);
+            client => _clients[client % _clients.Count].Process,
+            (client, step) => _clients[client % _clients.Count].TakeBeside(step));
+        if (_servers is ClusterHost cluster && !workload.World.HasOlderMember)
+        {
+            _scheduler.OnStep += new LeaseTimeCheck(cluster, _history, _scheduler, Fail).AfterStep;
+        }
     }
 
     /// <summary>Runs a workload and judges it.</summary>
@@ -231,15 +237,10 @@ internal sealed class Execution
     /// <summary>Injects the faults while the clients run their scripts.</summary>
     private async Task InjectAsync()
     {
-        using var stopFaults = new CancellationTokenSource();
-        var faults = _workload.Faults.Count == 0
-            ? Task.CompletedTask
-            : _driver.Spawn("nemesis", () => _faults.RunAsync(stopFaults.Token));
-        await WithinAsync(
-            SpawnAll("script", client => client.RunScriptAsync()), _times.Script, "the clients' scripts");
-        stopFaults.Cancel();
-        await faults;
+        await _faults.RunBesideAsync("nemesis", () => WithinAsync(
+            SpawnAll("script", client => client.RunScriptAsync()), _times.Script, "the clients' scripts"));
         _busy = _scheduler.Now;
+        ShortFaultCheck.Check(_workload, _history.Finish(null, converged: false), _failures.Add);
         await Task.Delay(_times.Quiet, _driver.Clock);
         if (_workload.World.FreezesWhenQuiet)
         {
@@ -393,7 +394,7 @@ internal sealed class Execution
         await RecordedCompactionPolicy.CheckRestAsync(_workload.World, cluster, _driver.Clock, Fail);
         var compacts = _workload.World is not { KeepsMs: 0, KeepsRevisions: 0 };
         AgreementCheck.Check(cluster, compacts, Fail);
-        LeakCheck.CheckMembers(cluster, compacts, Fail);
+        LeakCheck.CheckMembers(cluster, compacts || _workload.World.Tuning.HasFlag(Tuning.CorruptCheck), Fail);
         await DirectoryCheck.CheckSpaceAsync(cluster, _driver.Clock, Fail);
         foreach (var member in cluster.Members.Where(member => member.IsRunning))
         {
@@ -452,7 +453,7 @@ internal sealed class Execution
     }
 
     private void Failed(string where, Exception failure) =>
-        Fail(Law.InvariantHeld, $"{where}: {failure.GetType().Name}: {failure.Message}");
+        Fail(Law.InvariantHeld, $"{where}: {ExceptionText.Of(failure)}");
 
     private void Fail(Law law, string message) => _failures.Add(new Violation(law, message));
 }

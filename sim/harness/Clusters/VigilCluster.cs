@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Core;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.History;
@@ -99,6 +100,13 @@ internal sealed class VigilCluster
         var clients = Enumerable.Range(0, count).Select(number => _world.Start(
             $"client-{number}", WorkloadGenerator.DrawDrift(_draw, _faults), one => main(one, number))).ToArray();
         var steps = WorkloadGenerator.DrawFaults(_draw, _faults, count, Names.Count);
+        steps.AddRange(PointFaults.Draw(
+            new WorkloadRandom(_world.Scheduler.Choices, ChoiceKind.Addition),
+            AdditionShares.Dense.Points,
+            _faults,
+            count,
+            Names.Count,
+            request: null));
         if (steps.Exists(static step => step.Kind == FaultKind.HostilePeer))
         {
             _world.Network.Tap = new Wiretap(_world.Network, PeerMethods);
@@ -106,17 +114,18 @@ internal sealed class VigilCluster
 
         var history = new HistoryRecorder(_world.Clock) { OnFault = what => _world.Log("test", $"FAULT {what}") };
         var injector = new FaultInjector(steps, _host, _world.Network, history, _world.Test, i => clients[i].Process);
-        using var over = new CancellationTokenSource();
-        var faults = _world.Test.Spawn("faults", () => injector.RunAsync(over.Token));
-        var work = Task.WhenAll(clients.Select(static client => client.Completion));
-        if (await Task.WhenAny(work, Task.Delay(Timeout, _world.Clock, over.Token)) != work)
+        await injector.RunBesideAsync("faults", async () =>
         {
-            var waiting = clients.Select(static client => client.Describe()).Where(static text => text.Length > 0);
-            _world.Fail(Progress, $"after {Timeout.TotalMinutes} minutes, {string.Join("; ", waiting)}");
-        }
+            using var over = new CancellationTokenSource();
+            var work = Task.WhenAll(clients.Select(static client => client.Completion));
+            if (await Task.WhenAny(work, Task.Delay(Timeout, _world.Clock, over.Token)) != work)
+            {
+                var waiting = clients.Select(static client => client.Describe()).Where(static text => text.Length > 0);
+                _world.Fail(Progress, $"after {Timeout.TotalMinutes} minutes, {string.Join("; ", waiting)}");
+            }
 
-        over.Cancel();
-        await faults;
+            over.Cancel();
+        });
         _world.Network.Heal();
         _host.StartAll();
     }

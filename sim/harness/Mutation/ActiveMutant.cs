@@ -19,6 +19,10 @@ internal readonly record struct ActiveMutant(string? Name)
     public static ActiveMutant? Find(string name) =>
         name.Length == 0 || DeliberateBugs.OfSweep(name) is not null ? new ActiveMutant(name) : null;
 
+    /// <summary>The same for any bug of this build, whichever search its header names.</summary>
+    public static ActiveMutant? FindAny(string name) =>
+        MutantSwitch.Find()?.Names.Contains(name) == true ? new ActiveMutant(name) : Find(name);
+
     /// <summary>Switches the bug on in this execution context, until the result is disposed of.</summary>
     /// <exception cref="InvalidOperationException">This build has no such bug.</exception>
     public IDisposable? SwitchOn() =>

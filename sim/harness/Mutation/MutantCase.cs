@@ -4,12 +4,9 @@ using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites.Auth;
-using Vigil.Sim.Harness.Suites.Client;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Harness.Suites.Recipes;
-using Vigil.Sim.Harness.Suites.Services;
-using Vigil.Sim.Harness.Suites.Storage;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
@@ -115,14 +112,7 @@ internal sealed record MutantCase(string Name, Setup Setup)
         return (report, report.Violations is [var first, ..] && Laws.Contains(first.Law.Name));
     }
 
-    private Task RunTestAsync(SimWorld world) => Setup switch
-    {
-        Setup.Storage => StorageTest.RunAsync(world),
-        Setup.Client => ClientTest.RunAsync(world),
-        Setup.Auth => AuthTest.RunAsync(world),
-        Setup.Locks => LockTest.RunAsync(world),
-        Setup.Operators => OperatorTest.RunAsync(world),
-        Setup.RangeStreams => RangeStreamTest.RunAsync(world),
-        _ => Scope.Length == 0 ? RecipeTest.RunAsync(world) : RecipeTest.RunAsync(world, Enum.Parse<RecipeKind>(Scope)),
-    };
+    private Task RunTestAsync(SimWorld world) => Scope.Length == 0
+        ? SuiteRun.TestOf(Setup).Test(world)
+        : RecipeTest.RunAsync(world, Enum.Parse<RecipeKind>(Scope));
 }

@@ -32,4 +32,7 @@ internal enum Setup
 
     /// <summary>Operators who change members, alarms, leases and users while a member is away.</summary>
     Operators,
+
+    /// <summary>One server and the model, with requests that are drawn from the schema.</summary>
+    Requests,
 }

@@ -56,13 +56,17 @@ internal static class HistoryTrace
         }
 
         seen.AddRange(history.Faults.Select(fault => (fault.Seq, false, "fault", fault.Text)));
-        seen.Sort((a, b) => a.Seq.CompareTo(b.Seq));
+        seen.AddRange(history.Notes.Select(static note => (note.Seq, false, note.Who, What: note.What()))
+            .Where(static note => note.What.Length > 0));
+
+        // The sort is stable, so a note stays behind what was recorded before it.
+        seen = [.. seen.OrderBy(static line => line.Seq)];
         var lines = new List<HistoryLine>();
         for (var i = 0; i < seen.Count;)
         {
-            // Repeated items, such as failed reconnects, are written once.
+            // Repeated items, such as failed reconnects, are written once, unless one of them is marked.
             var alike = i + 1;
-            while (alike < seen.Count && seen[alike].Who == seen[i].Who && seen[alike].What == seen[i].What)
+            while (alike < seen.Count && seen[alike] with { Seq = seen[i].Seq } == seen[i])
             {
                 alike++;
             }

@@ -90,7 +90,7 @@ internal sealed record Schedule
     /// <exception cref="InvalidOperationException">This build does not have the mutant.</exception>
     internal ExecutionReport Run(IChooser chooser, MessageLog? log = null)
     {
-        var mutants = ActiveMutant.Find(Mutant)
+        var mutants = ActiveMutant.FindAny(Mutant)
             ?? throw new InvalidOperationException($"This build has no mutant {Mutant}.");
         return Execution.Run(Workload, new ChoiceStream(chooser), mutants, log);
     }

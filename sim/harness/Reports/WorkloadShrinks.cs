@@ -86,7 +86,7 @@ public static class WorkloadShrinks
         FaultStep[] candidates =
         [
             fault with { Kind = FaultKind.Reset, Client = Math.Max(0, fault.Client), LastsMs = 5, Overlaps = false },
-            .. RecordDefaults.Resets(fault),
+            .. RecordDefaults.Resets(fault).Where(simpler => simpler.At == fault.At || fault.Kind < FaultKind.Stall),
             fault with { After = 0 },
             fault with { After = fault.After / 2 },
             fault with { After = Math.Max(0, fault.After - 1) },

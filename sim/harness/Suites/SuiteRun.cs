@@ -1,22 +1,25 @@
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites.Auth;
 using Vigil.Sim.Harness.Suites.Client;
 using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Harness.Suites.Recipes;
+using Vigil.Sim.Harness.Suites.Requests;
 using Vigil.Sim.Harness.Suites.Services;
 using Vigil.Sim.Harness.Suites.Storage;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Harness.Mutation.Scoring;
+namespace Vigil.Sim.Harness.Suites;
 
-/// <summary>One execution of a setup, with the laws that it broke.</summary>
+/// <summary>One execution of any suite, with the laws that it broke.</summary>
 /// <param name="Laws">The distinct names of the broken laws; empty when all held.</param>
 /// <param name="Message">What happened instead; null when all held.</param>
-/// <param name="Choices">The choices made; empty when the execution ended with an exception.</param>
-internal sealed record ScoredRun(IReadOnlyList<string> Laws, string? Message, IReadOnlyList<Choice> Choices)
+/// <param name="Report">The suite's own report; null when the execution ended with an exception.</param>
+internal sealed record SuiteRun(IReadOnlyList<string> Laws, string? Message, IExecution? Report) : IExecution
 {
     /// <summary>The scope for running Raft alone.</summary>
     public static readonly RaftScope RaftAlone = new();
@@ -44,70 +47,81 @@ internal sealed record ScoredRun(IReadOnlyList<string> Laws, string? Message, IR
     private static readonly SweepOptions Clusters =
         new() { Scope = WorkloadScope.OfCluster(3, 1, 5, 2) with { Added = AdditionShares.Dense } };
 
-    /// <summary>The report for a setup of the whole system; null for others, and after an exception.</summary>
-    public ExecutionReport? System { get; private init; }
+    /// <inheritdoc/>
+    public IReadOnlyList<Choice> Choices => Report?.Choices ?? [];
 
-    /// <summary>The report for Raft alone; null for other setups.</summary>
-    public RaftReport? Raft { get; private init; }
+    /// <inheritdoc/>
+    public ulong Hash => Report?.Hash ?? 0;
+
+    /// <inheritdoc/>
+    public (int, int) Size => Report?.Size ?? default;
+
+    /// <summary>What tells its failure from others; null when all laws held.</summary>
+    public string? Key => (Report as TestReport)?.Broken?.Key ?? (Laws.Count > 0 ? Laws[0] : null);
+
+    /// <summary>The lines of the story, if they were asked for and the suite has no workload.</summary>
+    public IReadOnlyList<string> Story => Report switch
+    {
+        RaftReport raft => raft.Trace,
+        TestReport test => [.. test.Trace.Select(static line => $"{line}")],
+        _ => [],
+    };
 
     /// <summary>Runs an execution.</summary>
-    public static ScoredRun Of(Setup setup, IChooser chooser)
+    /// <param name="setup">The suite.</param>
+    /// <param name="chooser">Makes the choices.</param>
+    /// <param name="mutant">The deliberate bug to switch on.</param>
+    /// <param name="keepsStory">Whether to record <see cref="Story"/>.</param>
+    public static SuiteRun Of(Setup setup, IChooser chooser, ActiveMutant mutant = default, bool keepsStory = false)
     {
+        using var bug = mutant.SwitchOn();
         try
         {
             return setup switch
             {
-                Setup.Raft => OfRaft(chooser),
-                Setup.Storage => OfTest(chooser, StorageTest.RunAsync, Recovered),
-                Setup.Client => OfTest(chooser, ClientTest.RunAsync, Documented),
-                Setup.Auth => OfTest(chooser, AuthTest.RunAsync, Authorized),
-                Setup.Locks => OfTest(chooser, LockTest.RunAsync),
-                Setup.Recipes => OfTest(chooser, RecipeTest.RunAsync),
-                Setup.RangeStreams => OfTest(chooser, RangeStreamTest.RunAsync, Documented),
-                Setup.Operators => OfTest(chooser, OperatorTest.RunAsync, Documented),
-                Setup.Server => OfSystem(chooser, OneServer),
-                _ => OfSystem(chooser, Clusters),
+                Setup.Server => OfSweep(Sweep.Execute(chooser, OneServer, mutant)),
+                Setup.Clusters => OfSweep(Sweep.Execute(chooser, Clusters, mutant)),
+                Setup.Raft => OfRaft(
+                    RaftExecution.Run(new ChoiceStream(chooser), RaftAlone with { KeepsTrace = keepsStory })),
+                _ => OfTest(setup, chooser, keepsStory),
             };
         }
-        catch (OutOfMemoryException)
-        {
-            throw;
-        }
-        catch (Exception failure)
+        catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             // A mutant may cause any exception, and every one counts as a detection.
-            return new ScoredRun([Exception], $"{failure.GetType().Name}: {failure.Message}", []);
+            return new SuiteRun([Exception], ExceptionText.Of(failure), null);
         }
     }
 
-    private static ScoredRun OfRaft(IChooser chooser)
+    /// <summary>The test of a suite that runs in the world that users get, and the name of its law.</summary>
+    public static (Func<SimWorld, Task> Test, string Law) TestOf(Setup setup) => setup switch
     {
-        var report = RaftExecution.Run(new ChoiceStream(chooser), RaftAlone);
-        return new ScoredRun(
-            [.. report.Violations.Select(violation => violation.Law.ToString()).Distinct()],
-            report.Violations.Select(violation => violation.ToString()).FirstOrDefault(),
-            report.Choices)
-        {
-            Raft = report,
-        };
-    }
+        Setup.Storage => (StorageTest.RunAsync, Recovered),
+        Setup.Client => (ClientTest.RunAsync, Documented),
+        Setup.Auth => (AuthTest.RunAsync, Authorized),
+        Setup.Locks => (LockTest.RunAsync, Held),
+        Setup.Recipes => (RecipeTest.RunAsync, Held),
+        Setup.RangeStreams => (RangeStreamTest.RunAsync, Documented),
+        Setup.Operators => (OperatorTest.RunAsync, Documented),
+        Setup.Requests => (RequestTest.RunAsync, Documented),
+        _ => throw new ArgumentOutOfRangeException(nameof(setup), setup, "This suite is not a test."),
+    };
 
-    /// <summary>Runs one execution of a test in the world that users get.</summary>
-    private static ScoredRun OfTest(IChooser chooser, Func<SimWorld, Task> test, string law = Held)
-    {
-        var report = TestExecution.Run(test, chooser, TestBounds.Of(VigilCluster.Options));
-        return new ScoredRun(report.Broken is null ? [] : [law], report.Broken?.Message, report.Choices);
-    }
+    private static SuiteRun OfRaft(RaftReport report) => new(
+        [.. report.Violations.Select(static violation => violation.Law.ToString()).Distinct()],
+        report.Violations.Select(static violation => $"{violation.Law.Name}: {violation.Message}").FirstOrDefault(),
+        report);
 
-    private static ScoredRun OfSystem(IChooser chooser, SweepOptions options)
+    private static SuiteRun OfSweep(ExecutionReport report) => new(
+        [.. report.Violations.Select(static violation => violation.Law.Name).Distinct()],
+        report.Violations.Select(static violation => violation.ToString()).FirstOrDefault(),
+        report);
+
+    private static SuiteRun OfTest(Setup setup, IChooser chooser, bool keepsStory)
     {
-        var report = Sweep.Execute(chooser, options, default);
-        return new ScoredRun(
-            [.. report.Violations.Select(violation => violation.Law.Name).Distinct()],
-            report.Violations.Select(violation => violation.ToString()).FirstOrDefault(),
-            report.Choices)
-        {
-            System = report,
-        };
+        var (test, law) = TestOf(setup);
+        var report = TestExecution.Run(
+            test, chooser, TestBounds.Of(VigilCluster.Options), keepsStory ? new TraceRecorder() : null);
+        return new SuiteRun(report.Broken is null ? [] : [law], report.Broken?.Message, report);
     }
 }

@@ -17,7 +17,15 @@ public sealed record AdditionShares
         Mistakes = 50,
         Members = 20,
         Cancellations = 20,
-        Probes = 60,
+        Probes = 15,
+        Checkpoints = 25,
+        Tunings = 20,
+        Points = 40,
+        ShortFaults = 15,
+        Gateway = 10,
+        Stops = 15,
+        LowMemory = 10,
+        Defragmentations = 15,
     };
 
     /// <summary>A quota that writes can exceed, with operators that list, raise and disarm alarms.</summary>
@@ -82,4 +90,13 @@ public sealed record AdditionShares
 
     /// <summary>A defragmentation after values were overwritten and compacted. Clusters only.</summary>
     public int Defragmentations { get; init; } = 6;
+
+    /// <summary>Only the first fault, and briefly, so that all calls must succeed. Clusters only.</summary>
+    public int ShortFaults { get; init; } = 5;
+
+    /// <summary>Each <see cref="Tuning"/>.</summary>
+    public int Tunings { get; init; } = 5;
+
+    /// <summary>Each of three points at which work stalls, while a fault strikes and requests arrive.</summary>
+    public int Points { get; init; } = 10;
 }

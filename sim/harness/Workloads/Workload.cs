@@ -17,7 +17,7 @@ public sealed record Workload(
 
     /// <summary>The longest pause of a watch's reader after a response.</summary>
     internal TimeSpan LongestRest => TimeSpan.FromMilliseconds(
-        Clients.SelectMany(client => client.Steps).Max(step => step switch
+        Clients.SelectMany(client => client.Steps).Concat(Faults.Select(fault => fault.Request)).Max(step => step switch
         {
             WatchStep watch => watch.RestMs,
             StreamStep stream => stream.Watches[0].RestMs,

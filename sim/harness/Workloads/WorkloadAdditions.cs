@@ -10,6 +10,10 @@ internal static class WorkloadAdditions
     /// <summary>The bytes of log after which values are flushed, where files matter.</summary>
     private const int SnapshotSoon = 300;
 
+    /// <summary>The duration of a fault that no client should notice.</summary>
+    private const int ShortMs = 500;
+
+    private static readonly long[] Starts = [0, 0, 0, 0, 0, 0, 0, 1, long.MaxValue];
     private static readonly long[] Quotas = [1_200, 2_500, 6_000];
     private static readonly int[] Paddings = [0, 300, 1_500];
     private static readonly int[] Periods = [5_000, 12_000];
@@ -51,8 +55,10 @@ internal static class WorkloadAdditions
 
         if (draw.Chance("watches", added.Watches))
         {
-            Insert(draw, scripts, [WorkloadGenerator.DrawStream(draw, world) with
+            var stream = WorkloadGenerator.DrawStream(draw, world);
+            Insert(draw, scripts, [stream with
             {
+                Watches = [.. stream.Watches.Select(one => one with { Exact = draw.OneOf("exact start", Starts) })],
                 ChoosesIds = draw.Chance("ids", 75),
                 CancelsAfter = 1 + draw.Below("cancels after", 4),
                 Recreates = 1 + draw.Below("recreates", 3),
@@ -114,7 +120,28 @@ internal static class WorkloadAdditions
             world = AddOperations(draw, added, world, scripts, faults);
         }
 
-        return new Workload(world, [.. scripts.Select(steps => new ClientScript(steps))], faults);
+        foreach (var tuning in Enum.GetValues<Tuning>().Skip(1).Where(one => draw.Chance($"{one}", added.Tunings)))
+        {
+            world = world with { Tuning = world.Tuning | tuning };
+        }
+
+        if (world.Members > 0 && faults.Count > 0 && draw.Chance("one short fault", added.ShortFaults))
+        {
+            faults = [faults[0] with { LastsMs = Math.Min(faults[0].LastsMs, ShortMs) }];
+        }
+
+        ScriptStep[] steps =
+            [.. scripts.SelectMany(static one => one).Where(static one => one is not (SleepStep or PauseStep))];
+        faults.AddRange(PointFaults.Draw(draw, added.Points, scope.Faults, scripts.Count, world.Members, DrawRequest));
+        return new Workload(world, [.. scripts.Select(static one => new ClientScript(one))], faults);
+
+        // Mostly a copy, so that it is about the same keys and leases as the scripts.
+        ScriptStep? DrawRequest(WorkloadRandom its) => its.Below("request", 4) switch
+        {
+            0 => null,
+            1 or 2 when steps.Length > 0 => its.OneOf("copy", steps),
+            _ => WorkloadGenerator.DrawStep(its, world),
+        };
     }
 
     /// <summary>Adds what happens to a member's directory and memory.</summary>
@@ -273,7 +300,9 @@ internal static class WorkloadAdditions
         lives.Add(new SleepStep(draw.OneOf("sleep", Sleeps)));
         if (draw.Chance("renewed", 50))
         {
-            lives.Add(draw.Chance("kept", 50) ? new KeepStep(1, draw.OneOf("keep", Keeps)) : new KeepAliveStep(1));
+            var lease = 1 + draw.Below("lease", 2);
+            lives.Add(
+                draw.Chance("kept", 50) ? new KeepStep(lease, draw.OneOf("keep", Keeps)) : new KeepAliveStep(lease));
             lives.Add(new SleepStep(draw.OneOf("sleep", Sleeps)));
         }
 

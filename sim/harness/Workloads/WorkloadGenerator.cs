@@ -168,6 +168,10 @@ internal static class WorkloadGenerator
         return new ClientScript(steps);
     }
 
+    /// <summary>Draws a step of any kind.</summary>
+    public static ScriptStep DrawStep(WorkloadRandom draw, WorldOptions world) =>
+        DrawStep(draw, world, [.. Enumerable.Repeat(true, StepKinds)]);
+
     private static ScriptStep DrawStep(WorkloadRandom draw, WorldOptions world, bool[] allowed)
     {
         var kind = draw.Below("step", 23) switch
@@ -366,7 +370,8 @@ internal static class WorkloadGenerator
         return faults;
     }
 
-    private static FaultStep DrawFault(
+    /// <summary>Draws a fault of a kind.</summary>
+    public static FaultStep DrawFault(
         WorkloadRandom draw, FaultOptions options, FaultKind kind, int clients, int members)
     {
         var waits = members == 0 ? 0 : draw.OneOf("waits", options.WaitsMs);

@@ -163,6 +163,10 @@ public sealed record WorldOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool UsesGateway { get; init; }
 
+    /// <summary>The options that differ from their defaults.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Tuning Tuning { get; init; }
+
     /// <summary>Above the size of every normal request in a workload, but low enough for a test to exceed.</summary>
     private const int RequestBytesMax = 128 * 1024;
 
@@ -188,6 +192,7 @@ public sealed record WorldOptions
     internal StoreOptions ToStoreOptions() => new()
     {
         BufferEventsMax = BufferEventsMax,
+        BufferBytesMax = Tuning.HasFlag(Tuning.SmallBuffers) ? 300 : new StoreOptions().BufferBytesMax,
         BatchEventsMax = BatchEventsMax,
         SyncRevisionsMax = SyncRevisionsMax,
         BuffersBytesMax = BuffersBytesMax,

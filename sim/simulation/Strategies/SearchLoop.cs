@@ -21,6 +21,9 @@ internal sealed record SearchLoop(Strategy Strategy, ulong Seed, int Executions,
     /// <summary>Runs the executions; null for the calling thread. The result does not depend on it.</summary>
     public IWorkers? Workers { get; init; }
 
+    /// <summary>Makes the choices instead of <see cref="Strategy"/>; null for none.</summary>
+    public ISearch? Search { get; init; }
+
     /// <summary>Runs the executions instead of <see cref="Workers"/>; null for none.</summary>
     public SearchEngine? Engine { get; init; }
 
@@ -53,7 +56,7 @@ internal sealed record SearchLoop(Strategy Strategy, ulong Seed, int Executions,
         }
 
         var executions = (Workers ?? OneWorker.Instance).InOrder(
-            Searches.Create(Strategy),
+            Search ?? Searches.Create(Strategy),
             Executions,
             SeedOf,
             (place, chooser) => execute(chooser, SeedOf(place), place),

@@ -25,6 +25,8 @@ public sealed class SimCommandTests
     [InlineData("run a.dll --determinism --faults http", "--faults can't be combined with --determinism")]
     [InlineData("run a.dll --exhaust --strategy Pos", "--strategy can't be combined with --exhaust")]
     [InlineData("run --hash --check-every 5", "--check-every has no effect with --hash")]
+    [InlineData("run --keep x", "--keep only has an effect with --guided")]
+    [InlineData("run --guided --members 3", "--members has no effect with --guided")]
     [InlineData("mutants --keep x", "--keep only has an effect with --shrink")]
     [InlineData("museum --list --seeds 3", "--seeds has no effect with --list")]
     [InlineData("exhaust --sample 300", "--sample only has an effect with --estimate")]

@@ -13,7 +13,10 @@ namespace Vigil.Tests.Sim.Faults;
 /// <summary>Only allowed faults are generated, and each kind of fault has its documented effect.</summary>
 public sealed class FaultOptionsTests
 {
-    public static TheoryData<FaultKind> Kinds => [.. Enum.GetValues<FaultKind>()];
+    /// <summary>These belong to points (<see cref="PointTests"/>), and no option names them.</summary>
+    private static readonly FaultKind[] OfPoints = [FaultKind.Stall, FaultKind.StallWoken, FaultKind.Request];
+
+    public static TheoryData<FaultKind> Kinds => [.. Enum.GetValues<FaultKind>().Except(OfPoints)];
 
     [Theory]
     [MemberData(nameof(Kinds))]
@@ -24,9 +27,9 @@ public sealed class FaultOptionsTests
         for (var seed = 0UL; seed < 50; seed++)
         {
             var workload = WorkloadGenerator.Draw(new ChoiceStream(new RandomWalk(seed)), scope);
-            Assert.All(workload.Faults, fault => Assert.Equal(kind, fault.Kind));
+            Assert.All(workload.Faults, fault => Assert.Contains(fault.Kind, OfPoints.Append(kind)));
             Assert.Equal((0, 0), (workload.World.ServerDrift, workload.World.ClientDrift));
-            drawn += workload.Faults.Count;
+            drawn += workload.Faults.Count(fault => fault.Kind == kind);
         }
 
         Assert.True(drawn > 10);

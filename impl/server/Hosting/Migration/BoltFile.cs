@@ -12,7 +12,7 @@ namespace Vigil.Server.Hosting.Migration;
 /// </remarks>
 internal sealed class BoltFile
 {
-    private readonly SafeFileHandle _file;
+    private readonly ReadAt _file;
     private readonly BoltMeta _meta;
 
     /// <summary>The pages that were already read.</summary>
@@ -20,13 +20,16 @@ internal sealed class BoltFile
 
     private readonly Action<double> _onRead;
 
-    private BoltFile(SafeFileHandle file, BoltMeta meta, Action<double> onRead)
+    private BoltFile(ReadAt file, BoltMeta meta, Action<double> onRead)
     {
         _file = file;
         _meta = meta;
         _onRead = onRead;
         _seen = new BitArray((int)meta.Pages);
     }
+
+    /// <summary>Reads from an offset, and returns the number of bytes; 0 at the end.</summary>
+    public delegate int ReadAt(Span<byte> buffer, long at);
 
     /// <summary>The size of all pages in bytes, including free ones.</summary>
     public long Bytes => (long)_meta.Pages * _meta.PageSize;
@@ -36,7 +39,11 @@ internal sealed class BoltFile
     /// <param name="onRead">Called with the size of each page that was read; null for no callback.</param>
     /// <returns>Null if it is not a bbolt file, or its start is damaged too much to tell.</returns>
     /// <exception cref="InvalidDataException">The file is truncated.</exception>
-    public static BoltFile? Open(SafeFileHandle file, Action<double>? onRead = null)
+    public static BoltFile? Open(SafeFileHandle file, Action<double>? onRead = null) =>
+        Open((buffer, at) => RandomAccess.Read(file, buffer, at), RandomAccess.GetLength(file), onRead);
+
+    /// <summary>The same for a file of some length that is read by a function.</summary>
+    public static BoltFile? Open(ReadAt file, long length, Action<double>? onRead = null)
     {
         var newest = ReadMeta(file, 0);
 
@@ -58,7 +65,6 @@ internal sealed class BoltFile
             return null;
         }
 
-        var length = RandomAccess.GetLength(file);
         return newest.Pages <= (ulong)(length / newest.PageSize) && newest.Pages <= int.MaxValue
             ? new BoltFile(file, newest, onRead ?? (static _ => { }))
             : throw new InvalidDataException(
@@ -88,7 +94,7 @@ internal sealed class BoltFile
         return Walk(root == 0 ? Parse(bucket.Value[Head..], 0, _meta.Root) : ReadPage(root));
     }
 
-    private static BoltMeta? ReadMeta(SafeFileHandle file, long at)
+    private static BoltMeta? ReadMeta(ReadAt file, long at)
     {
         Span<byte> page = stackalloc byte[BoltMeta.Bytes];
         return BoltMeta.Read(page[..ReadWhole(file, page, at)]);
@@ -190,10 +196,10 @@ internal sealed class BoltFile
     }
 
     /// <summary>Fills the buffer, unless the file ends early.</summary>
-    private static int ReadWhole(SafeFileHandle file, Span<byte> buffer, long at)
+    private static int ReadWhole(ReadAt file, Span<byte> buffer, long at)
     {
         var done = 0;
-        while (done < buffer.Length && RandomAccess.Read(file, buffer[done..], at + done) is var count and > 0)
+        while (done < buffer.Length && file(buffer[done..], at + done) is var count and > 0)
         {
             done += count;
         }

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vigil.Server.Mapping;
 using Vigil.Server.Node.Proofs;
 
 namespace Vigil.Server.Node.Peers;
@@ -44,7 +45,7 @@ internal sealed class PeerSide
     /// <summary>Binds both services.</summary>
     public void Bind(ServiceBinderBase binder)
     {
-        Api.Peers.Peer.BindService(binder, Open);
-        Api.Peers.ProvenPeer.BindService(binder, Proven);
+        WireBinding.Bind(binder, Open);
+        WireBinding.Bind(binder, Proven);
     }
 }

@@ -25,6 +25,9 @@ public sealed record ExecutionHistory(
     /// <summary>The hashes that members reported of their key-value history, in order.</summary>
     public IReadOnlyList<HashRecord> Hashes { get; init; } = [];
 
+    /// <summary>What else helps to read its story, such as what servers did. No law looks at it.</summary>
+    internal IReadOnlyList<HistoryNote> Notes { get; init; } = [];
+
     /// <summary>How often a user of a watch crashed and resumed from a saved position.</summary>
     public int Revivals { get; init; }
 

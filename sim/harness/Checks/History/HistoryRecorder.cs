@@ -18,6 +18,7 @@ public sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
     private readonly List<FaultRecord> _faults = [];
     private readonly List<SnapshotRecord> _snapshots = [];
     private readonly List<HashRecord> _hashes = [];
+    private readonly List<HistoryNote> _notes = [];
     private int _revivals;
     private int _recreations;
     private readonly long _start = time.GetTimestamp();
@@ -142,9 +143,22 @@ public sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
         {
             Snapshots = _snapshots,
             Hashes = _hashes,
+            Notes = _notes,
             Revivals = _revivals,
             Recreations = _recreations,
         };
+
+    /// <summary>Adds a <see cref="HistoryNote"/>, unless the history has ended.</summary>
+    internal void Note(string who, Func<string> what)
+    {
+        if (!_isOver)
+        {
+            _notes.Add(new HistoryNote(_seq, who, what));
+        }
+    }
+
+    /// <summary>Whether a lease would end earlier than a response promised, if a member gave it so much time.</summary>
+    internal bool IsTooShort(long id, long seconds, TimeSpan left) => _leases.IsTooShort(id, seconds, left, Now);
 
     /// <summary>
     /// Returns the next sequence number. Leases whose guaranteed TTL is over by now are recorded first, as

@@ -42,6 +42,16 @@ internal sealed class LeaseClocks(int drift)
         }
     }
 
+    /// <summary>Whether a lease would end earlier than a response promised, if a member gave it so much time.</summary>
+    /// <param name="id">The ID of the lease.</param>
+    /// <param name="seconds">Its TTL, which tells it from another grant of the ID.</param>
+    /// <param name="left">The time, by the member's clock.</param>
+    /// <param name="now">The current time.</param>
+    public bool IsTooShort(long id, long seconds, TimeSpan left, TimeSpan now) =>
+        _clocks.GetValueOrDefault(id) is [{ Grant.Outcome.Response: LeaseGrantResponse granted } clock]
+        && granted.Seconds == seconds
+        && (clock.Until - now).TotalMilliseconds > Math.Max(0, left.TotalMilliseconds * 1000 / (1000 + drift)) + 1;
+
     /// <summary>
     /// Removes and returns the leases that may have expired at <paramref name="now"/>. Each grant is returned once.
     /// </summary>

@@ -101,7 +101,8 @@ public sealed class Law
     /// <summary>Nobody waits for the disk reads of another caller.</summary>
     public static Law ReadsUnlocked { get; } = new(
         nameof(ReadsUnlocked),
-        "No value is read from a file under the store's lock, unless a write compares it or keeps it.");
+        "No value is read from a file under the store's lock, unless a write compares it or keeps it; and whoever "
+        + "reads a file holds a pin.");
 
     /// <summary>Compaction frees memory.</summary>
     public static Law MemoryFreed { get; } = new(
@@ -180,7 +181,7 @@ public sealed class Law
         nameof(Available),
         "While one member of three or more is lost and everything else works, clients that know another one are "
         + "served: their writes and reads are answered, and their watches continue, whatever membership changes an "
-        + "operator requests meanwhile.");
+        + "operator requests meanwhile. A short fault that only delays makes no call fail.");
 
     /// <summary>Once faults are healed, everything is delivered.</summary>
     public static Law Convergence { get; } = new(

@@ -40,8 +40,7 @@ internal sealed class Probing(
             return;
         }
 
-        await new RequestProbe(server, calls, world.ToServerLimits()).RunAsync();
-        await new WatchProbe(server, calls, process.Clock).RunAsync();
+        await new LimitProbe(server, calls, world.ToServerLimits()).RunAsync();
         await new LeaseProbe(server, calls, process.Clock).RunAsync();
         await new OperatorProbe(server, calls).RunAsync();
         await new AlarmProbe(server, calls).RunAsync();

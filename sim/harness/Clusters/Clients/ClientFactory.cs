@@ -73,6 +73,7 @@ internal sealed class ClientFactory(
             // Room for either a single response or more than there ever is.
             SharedBytesMax = world.BuffersBytesMax < 1_000 ? 1 : new VigilClientOptions().SharedBytesMax,
             RequireLeader = world.RequiresLeader,
+            RoundRobin = world.Tuning.HasFlag(Tuning.RoundRobin),
         };
         options = world.RequestTimeoutMs > 0
             ? options with { RequestTimeout = TimeSpan.FromMilliseconds(world.RequestTimeoutMs) }

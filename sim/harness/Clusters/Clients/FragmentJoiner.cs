@@ -6,7 +6,7 @@ namespace Vigil.Sim.Harness.Clusters.Clients;
 /// <param name="isWanted">Whether the stream's watches requested fragments.</param>
 /// <param name="maxBytes">The maximum size of a fragment in bytes, unless it contains a single event.</param>
 /// <param name="fail">Called for each violation.</param>
-internal sealed class FragmentJoiner(bool isWanted, int maxBytes, Action<Law, string> fail)
+internal sealed class FragmentJoiner(bool isWanted, int? maxBytes, Action<Law, string> fail)
 {
     /// <summary>The fragments received so far of an incomplete response; null between responses.</summary>
     private Api.WatchResponse? _joining;

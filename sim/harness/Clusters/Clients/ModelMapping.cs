@@ -79,6 +79,40 @@ internal static class ModelMapping
         return request;
     }
 
+    public static PutRequest FromApi(Api.PutRequest put) => new(FromApi(put.Key), FromApi(put.Value))
+    {
+        PrevKv = put.PrevKv,
+        IgnoreValue = put.IgnoreValue,
+        IgnoreLease = put.IgnoreLease,
+        Lease = put.Lease,
+    };
+
+    public static DeleteRangeRequest FromApi(Api.DeleteRangeRequest delete) =>
+        new(new KeyRange(FromApi(delete.Key), FromApi(delete.RangeEnd))) { PrevKv = delete.PrevKv };
+
+    public static RangeRequest FromApi(Api.RangeRequest range) =>
+        new(new KeyRange(FromApi(range.Key), FromApi(range.RangeEnd)))
+        {
+            Revision = range.Revision,
+            Limit = range.Limit,
+            CountOnly = range.CountOnly,
+            KeysOnly = range.KeysOnly,
+            Serializable = range.Serializable,
+            SortOrder = (SortOrder)range.SortOrder,
+            SortTarget = (SortTarget)range.SortTarget,
+            MinModRevision = range.MinModRevision,
+            MaxModRevision = range.MaxModRevision,
+            MinCreateRevision = range.MinCreateRevision,
+            MaxCreateRevision = range.MaxCreateRevision,
+        };
+
+    public static TxnRequest FromApi(Api.TxnRequest txn) => new()
+    {
+        Compares = [.. txn.Compare.Select(FromApi)],
+        Success = [.. txn.Success.Select(FromApi)],
+        Failure = [.. txn.Failure.Select(FromApi)],
+    };
+
     public static PutResponse FromApi(Api.PutResponse response) =>
         new(response.Header.Revision, FromApi(response.PrevKv));
 
@@ -159,6 +193,29 @@ internal static class ModelMapping
         RangeRequest range => new Api.RequestOp { RequestRange = ToApi(range) },
         TxnRequest txn => new Api.RequestOp { RequestTxn = ToApi(txn) },
         _ => throw Invariant.Unreachable("Unknown request."),
+    };
+
+    /// <summary>An operand of another target is not set, and so 0.</summary>
+    private static Compare FromApi(Api.Compare compare) => new(
+        new KeyRange(FromApi(compare.Key), FromApi(compare.RangeEnd)),
+        (CompareTarget)compare.Target,
+        (CompareResult)compare.Result,
+        (CompareTarget)compare.Target switch
+        {
+            CompareTarget.Version => compare.Version,
+            CompareTarget.Create => compare.CreateRevision,
+            CompareTarget.Mod => compare.ModRevision,
+            _ => compare.Lease,
+        },
+        FromApi(compare.Value));
+
+    private static KvRequest FromApi(Api.RequestOp operation) => operation switch
+    {
+        { RequestPut: { } put } => FromApi(put),
+        { RequestDeleteRange: { } delete } => FromApi(delete),
+        { RequestRange: { } range } => FromApi(range),
+        { RequestTxn: { } txn } => FromApi(txn),
+        _ => new UnknownOperation(),
     };
 
     private static Response FromApi(Api.ResponseOp response) => response.ResponseCase switch

@@ -115,7 +115,7 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
         tries.Count++;
         if (tries.Count > options.AttemptsMax && !tries.IsUnlimited && !AllRetriesUnlimited)
         {
-            fail(Law.BacksOff, $"{client.Name} sent a request {tries.Count} times, not at most {options.AttemptsMax}.");
+            fail(Law.BacksOff, $"{client.Name} sent {request} {tries.Count} times, not at most {options.AttemptsMax}.");
         }
     }
 

@@ -6,6 +6,7 @@ using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Workloads;
 using KeyRange = Vigil.Model.KeyRange;
 
@@ -41,6 +42,9 @@ internal sealed class SimClient
     private long _compacted;
     private readonly ReaderPauses _pauses;
     private int _values;
+
+    /// <summary>The step of the script that was begun last.</summary>
+    private ScriptStep? _current;
 
     public SimClient(
         int number,
@@ -89,6 +93,7 @@ internal sealed class SimClient
     {
         foreach (var step in _script.Steps)
         {
+            _current = step;
             await TakeAsync(step);
             if (_thinksMs > 0)
             {
@@ -96,6 +101,10 @@ internal sealed class SimClient
             }
         }
     }
+
+    /// <summary>Takes a step beside those of the script; for null, a copy of the one that it is taking.</summary>
+    public Task TakeBeside(ScriptStep? step) =>
+        (step ?? _current) is { } taken ? _spawner.Spawn("beside", () => TakeAsync(taken)) : Task.CompletedTask;
 
     /// <summary>Disables the pauses of slow readers.</summary>
     /// <param name="wakes">Whether to end current pauses immediately.</param>
@@ -346,6 +355,8 @@ internal sealed class SimClient
             Clock = _clock,
             Pacing = Pacing,
         };
+        var id = consumer.Id;
+        _history.Note($"client {_number}", () => OptionsOf(id, step));
         _readers.Add(consumer);
         _watches.Add((stop, _spawner.Spawn($"watch {consumer.Id}", () => consumer.RunAsync(stop.Token))));
         return consumer;
@@ -356,6 +367,7 @@ internal sealed class SimClient
         var stop = new CancellationTokenSource();
         var consumer = new StreamConsumer(
             _server,
+            _number,
             step,
             FragmentBytes,
             Start,
@@ -369,9 +381,17 @@ internal sealed class SimClient
         (WatchRecord, ClientWatchOptions) Start(WatchStep watch)
         {
             var record = _history.StartWatch(_number, ToRequest(watch));
+            _history.Note($"client {_number}", () => OptionsOf(record.Id, watch));
             return (record, WatchConsumer.ToOptions(record.Request, watch.ProgressNotify));
         }
     }
+
+    /// <summary>The options of a watch that its request does not show; empty if none is set.</summary>
+    private static string OptionsOf(int watch, WatchStep step) => CSharpLiteral.Changes(
+        step with { Exact = 0, FromCompacted = false, PrevKv = false, NoPut = false, NoDelete = false },
+        new WatchStep(step.Key, step.Count, step.Back)) is [_, ..] set
+            ? $"watch {watch} has {string.Join(", ", set)}"
+            : "";
 
     private Checks.History.WatchRequest ToRequest(WatchStep step) => new(EdgeCaseKeys.RangeOf(step.Key, step.Count))
     {

@@ -12,6 +12,7 @@ namespace Vigil.Sim.Harness.Clusters.Clients;
 /// <remarks>The stream is not reopened when it breaks; its watches then end for their user.</remarks>
 internal sealed class StreamConsumer(
     CallInvoker server,
+    int client,
     StreamStep step,
     int fragmentBytes,
     Func<WatchStep, (WatchRecord Record, ClientWatchOptions Options)> start,
@@ -224,6 +225,7 @@ internal sealed class StreamConsumer(
         {
             // Otherwise a watch may be waiting for a future revision, and there would be no response.
             _owed.Progress(_seen);
+            history.Note($"client {client}", static () => "requests progress for its stream");
             await requests.WriteAsync(new Api.WatchRequest { ProgressRequest = new Api.WatchProgressRequest() }, stop);
         }
     }

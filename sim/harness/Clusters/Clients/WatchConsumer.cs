@@ -235,6 +235,8 @@ internal sealed class WatchConsumer(
         var wasOwed = _isProgressOwed;
         _isProgressOwed = _record.Request.StartRevision <= _shown + 1;
         _owedSince = wasOwed ? _owedSince : Clock.GetTimestamp();
+        var id = _record.Id;
+        history.Note($"client {clientNumber}", () => $"watch {id} requests progress");
         return watch.RequestProgressAsync();
     }
 

@@ -60,6 +60,9 @@ internal sealed record ClusterPlan(
     /// </summary>
     public Func<string, Recovered, Recovered>? Rot { get; init; }
 
+    /// <summary>Adds a line about a member to the story, given its name; null for no story.</summary>
+    public Action<string, Func<string>>? OnNote { get; init; }
+
     /// <summary>Called with the violated law and a description.</summary>
     public required Action<Law, string> OnBroken { get; init; }
 
@@ -109,11 +112,17 @@ internal sealed record ClusterPlan(
             ReadMode = mutants.Reads,
             LeaseGrace = world.CheckpointsAllLeases ? TimeSpan.Zero : ticks.LeaseGrace,
             LeaseCheckpointInterval = world.CheckpointsAllLeases ? 6 * Tick : ticks.LeaseCheckpointInterval,
+            CorruptCheckInterval = world.Tuning.HasFlag(Tuning.CorruptCheck) ? 17 * Tick : ticks.CorruptCheckInterval,
+            SnapshotAfterEntries = world.Tuning.HasFlag(Tuning.SnapshotCount) ? 5 : ticks.SnapshotAfterEntries,
+            KeepBytes = world.Tuning.HasFlag(Tuning.ShortCatchUp) ? 100 : ticks.KeepBytes,
+            MaxCatchUpBytes = world.Tuning.HasFlag(Tuning.ShortCatchUp) ? 400 : ticks.MaxCatchUpBytes,
+            MaxMessages = world.Tuning.HasFlag(Tuning.FewMessages) ? 8 : ticks.MaxMessages,
         };
         var storage = new StorageOptions
         {
             SegmentBytes = world.SegmentBytes,
             FillBytes = (int)Math.Min(FillBytes, world.SegmentBytes),
+            Scale = world.Tuning.HasFlag(Tuning.SmallLog) ? StorageScale.Small : StorageScale.Default,
         };
         return new ClusterPlan(world.ToStoreOptions(), node, storage, world.ToServerLimits(), onFailure)
         {

@@ -23,6 +23,9 @@ namespace Vigil.Sim.Harness.Clusters.Servers;
 /// <summary>One member of a cluster: its machine, which survives restarts, and its current process.</summary>
 internal sealed class MemberHost
 {
+    /// <summary>The name of the task that runs the node's loop.</summary>
+    private const string LifeName = "member";
+
     /// <summary>Methods that wait for another caller or for the disk, without a time limit.</summary>
     private static readonly string[] Waiting =
         ["/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign", "/etcdserverpb.Maintenance/Defragment"];
@@ -156,7 +159,7 @@ internal sealed class MemberHost
         Process.EntropyOffset = ServerNames.PlaceOf(Name);
         Process.OnFailure = _plan.OnFailure;
         _stop = new CancellationTokenSource();
-        _life = Process.Spawn("member", RunAsync);
+        _life = Process.Spawn(LifeName, RunAsync);
     }
 
     public void Kill(bool isSilent)
@@ -287,13 +290,31 @@ internal sealed class MemberHost
         }
     }
 
+    /// <summary>
+    /// Checks that no other thread could close a file while it is read. Only the member's own task deletes files.
+    /// </summary>
+    private void CheckPinned(string file)
+    {
+        if (_scheduler.Current is { Name: not LifeName } lane && lane.Process == Process
+            && Store?.Pins is { Numbers: var (oldest, next) } pins && oldest == next && pins.FindKeptFiles().Count == 0)
+        {
+            _plan.OnBroken(Law.ReadsUnlocked, $"{lane.Name} of {Name} reads {file} without a pin.");
+        }
+    }
+
+    private void Note(Func<string> what) => _plan.OnNote?.Invoke(Name, what);
+
     private bool IsRefusedStart(Exception failure) => HasLostDirectory && failure is StartException or StorageException
         && failure.Message.Contains("has already been bootstrapped", StringComparison.Ordinal);
 
     private async Task<NodeEnd> ServeAsync(SimProcess process, CancellationTokenSource ending)
     {
         var stop = ending.Token;
-        var disk = new SimDisk(process, Disk);
+        var disk = new SimDisk(process, Disk)
+        {
+            OnDeleted = file => Note(() => $"deletes {file}"),
+            OnBlockingRead = CheckPinned,
+        };
         var (storage, recovered) = await OpenAsync(disk, process);
         recovered = _plan.Rot?.Invoke(Name, recovered) ?? recovered;
         var assembly = new MemberAssembly(
@@ -307,6 +328,7 @@ internal sealed class MemberHost
                 KnownPeers = _hosts,
                 Secret = _plan.Secret,
                 OnForged = _plan.OnForged,
+                Observer = new MemberNotes(Identity.MemberId, Note),
             },
             _plan.Auth,
             stop);

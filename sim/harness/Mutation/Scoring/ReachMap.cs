@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Suites;
 
 namespace Vigil.Sim.Harness.Mutation.Scoring;
 
@@ -37,7 +38,7 @@ internal sealed record ReachMap(
             for (ulong seed = 1; seed <= (ulong)count; seed++)
             {
                 Array.Clear(reached);
-                var run = ScoredRun.Of(setup, new RandomWalk(seed));
+                var run = SuiteRun.Of(setup, new RandomWalk(seed));
                 if (run.Laws.Count > 0)
                 {
                     throw new InvalidOperationException(

@@ -1,5 +1,6 @@
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Raft;
 
 namespace Vigil.Sim.Harness.Mutation.Scoring;
@@ -14,12 +15,12 @@ internal static class ShrunkStory
     /// <param name="run">An execution that broke a law.</param>
     /// <param name="isOver">Called after each execution; true stops shrinking with the best result so far.</param>
     /// <returns>The lines of the story; empty for an execution that ended with an exception.</returns>
-    public static IReadOnlyList<string> Of(ScoredRun run, Func<bool> isOver)
+    public static IReadOnlyList<string> Of(SuiteRun run, Func<bool> isOver)
     {
-        var lines = run switch
+        var lines = run.Report switch
         {
-            { System: { } system } => OfSystem(system, isOver),
-            { Raft: { } raft } => RaftFailure.Shrink(raft, ScoredRun.RaftAlone, raft.Violations[0].Law, isOver).Trace,
+            ExecutionReport system => OfSystem(system, isOver),
+            RaftReport raft => RaftFailure.Shrink(raft, SuiteRun.RaftAlone, raft.Violations[0].Law, isOver).Trace,
             _ => [],
         };
         return lines.Count <= MaxLines ? lines : [.. lines.Take(MaxLines), $"… {lines.Count - MaxLines:n0} more lines"];

@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Harness.Mutation.Scoring;
@@ -55,7 +56,7 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
         }
     }
 
-    private (TrialResult Result, ScoredRun? Run) Try(int id, string key, Action onRun)
+    private (TrialResult Result, SuiteRun? Run) Try(int id, string key, Action onRun)
     {
         var setups = Enum.GetValues<Setup>().Where(setup => reach.Of(setup, id).Count > 0).ToList();
         if (setups.Count == 0)
@@ -72,7 +73,7 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
             {
                 onRun();
                 executions++;
-                var run = ScoredRun.Of(setup, chooser);
+                var run = SuiteRun.Of(setup, chooser);
                 if (run.Laws.Count > 0)
                 {
                     var result = new TrialResult(
@@ -97,7 +98,7 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
     /// <summary>How many executions of the budget one of a setup takes. Measured time would differ by run.</summary>
     private static int CostOf(Setup setup) => setup switch
     {
-        Setup.Server or Setup.Raft or Setup.Storage or Setup.Client => 1,
+        Setup.Server or Setup.Raft or Setup.Storage or Setup.Client or Setup.Requests => 1,
         Setup.Locks or Setup.Recipes => 2,
         _ => 4,
     };

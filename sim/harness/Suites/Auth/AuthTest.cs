@@ -1,6 +1,9 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Microsoft.IdentityModel.Tokens;
 using Vigil.Api;
+using Vigil.Server.Auth.Jwt;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Testing;
 using WatchRequest = Vigil.Api.WatchRequest;
@@ -22,7 +25,7 @@ internal sealed class AuthTest
     private readonly RightsTimeline _truth;
     private readonly AuthTokenClock _clock;
 
-    private AuthTest(SimWorld world, VigilCluster cluster)
+    private AuthTest(SimWorld world, VigilCluster cluster, bool hasJwt)
     {
         _world = world;
         _cluster = cluster;
@@ -33,18 +36,28 @@ internal sealed class AuthTest
             RolesOf = none.RolesOf.AddRange(Users.Select(user => KeyValuePair.Create(user, none.NoRoles))),
             Roles = none.Roles.AddRange(Roles.Select(role => KeyValuePair.Create(role, none.NoPermissions))),
         });
-        _clock = new AuthTokenClock(world.Clock, cluster.IsCalm);
+        _clock = new AuthTokenClock(world.Clock, cluster.IsCalm, hasJwt);
     }
 
     /// <summary>Runs one execution. Each <see cref="AuthVerdict"/> is a mark.</summary>
     public static async Task RunAsync(SimWorld world)
     {
-        var cluster = await VigilCluster.StartAsync(world, adapt: static plan => plan with
+        var jwt = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "jwt", 25) ? NewJwtKeys() : null;
+        var cluster = await VigilCluster.StartAsync(world, adapt: plan => plan with
         {
             HasUsers = true,
-            Auth = plan.Auth with { TokenTtl = AuthTokenClock.Ttl },
+            Auth = plan.Auth with { TokenTtl = AuthTokenClock.Ttl, JwtKeys = jwt },
         });
-        await new AuthTest(world, cluster).RunAsync();
+        await new AuthTest(world, cluster, hasJwt: jwt is not null).RunAsync();
+    }
+
+    private static JwtKeys NewJwtKeys()
+    {
+        // The cache of signers has a thread of its own.
+        var key = new SymmetricSecurityKey(new byte[32]);
+        key.CryptoProviderFactory = new CryptoProviderFactory { CacheSignatureProviders = false };
+        var signing = new SigningCredentials(key, SecurityAlgorithms.HmacSha256);
+        return new JwtKeys(signing.Algorithm, signing, key, AuthTokenClock.Ttl);
     }
 
     private async Task RunAsync()
@@ -66,8 +79,14 @@ internal sealed class AuthTest
                 (Func<Task>)new AuthTester(_world, _cluster, caller, _truth, _clock, Member, Fail).RequestAsync),
         ];
         var times = 4 + Below("work", 20);
-        await _cluster.RunClientsAsync(actions.Length, (process, number) =>
+        var libraries = _world.Scheduler.Choices.Chance(ChoiceKind.Addition, "library", 40) ? 1 : 0;
+        await _cluster.RunClientsAsync(actions.Length + libraries, (process, number) =>
         {
+            if (number == actions.Length)
+            {
+                return new LibraryUser(_world, _cluster, process, Fail).RunAsync(times);
+            }
+
             callers[number].Process = process.Process;
             return RepeatAsync(actions[number], times);
         });

@@ -5,7 +5,8 @@ namespace Vigil.Sim.Harness.Suites.Auth;
 /// <param name="isCalm">
 /// Whether there are no faults. Otherwise a member may restart and forget all tokens, or learn of a login late.
 /// </param>
-internal sealed class AuthTokenClock(TimeProvider time, bool isCalm)
+/// <param name="hasJwt">Whether tokens are JWTs: use does not renew them, and any change of users may end them.</param>
+internal sealed class AuthTokenClock(TimeProvider time, bool isCalm, bool hasJwt)
 {
     /// <summary>The TTL of an unused token.</summary>
     public static readonly TimeSpan Ttl = TimeSpan.FromSeconds(60);
@@ -26,11 +27,11 @@ internal sealed class AuthTokenClock(TimeProvider time, bool isCalm)
     public void Used(string user, string member) => _used[(user, member)] = time.GetTimestamp();
 
     /// <summary>Whether a user's token may have expired on a member, or may have been forgotten.</summary>
-    public bool MayHaveEnded(string user, string member) => !isCalm || Idle(user, member) >= Ttl - Margin;
+    public bool MayHaveEnded(string user, string member) => !isCalm || hasJwt || Idle(user, member) >= Ttl - Margin;
 
     /// <summary>Whether a user's token must have expired on a member.</summary>
     public bool MustHaveEnded(string user, string member) => isCalm && Idle(user, member) >= Ttl + Margin;
 
     private TimeSpan Idle(string user, string member) => time.GetElapsedTime(Math.Max(
-        _begun.GetValueOrDefault(user), _used.GetValueOrDefault((user, member))));
+        _begun.GetValueOrDefault(user), hasJwt ? 0 : _used.GetValueOrDefault((user, member))));
 }

@@ -91,7 +91,7 @@ internal sealed class ClientTest
         await left.CheckAsync();
         await left.GiveUpAsync();
         await left.CheckAsync();
-        await FakeMembers.CheckAsync(client, Fail);
+        await new AnyMethodCheck(_process, options, Fail).RunAsync();
         _servers.KillAll();
         await new NoServerCheck(client, options, pacing, _process, Fail).TryAsync();
         _servers.Heal();
@@ -123,7 +123,7 @@ internal sealed class ClientTest
 
         for (var watches = users == 0 ? 1 + Below("watches", 3) : Below("watches", 3); watches > 0; watches--)
         {
-            var user = new WatchUser(client, _process, _servers, options.FragmentedBytesMax, Below, Fail);
+            var user = new WatchUser(client, pacing, _process, _servers, options.FragmentedBytesMax, Below, Fail);
             _watches.Add(user);
             _ = _process.Spawn("watch", user.RunAsync);
         }

@@ -13,7 +13,6 @@ internal sealed class FakeServers
     private readonly Scheduler _scheduler;
     private readonly SimNetwork _network;
     private readonly SimProcess[] _processes;
-    private readonly FakeMembers _members = new();
 
     /// <summary>Starts the servers.</summary>
     /// <param name="count">The number of servers; at least 1.</param>
@@ -96,7 +95,6 @@ internal sealed class FakeServers
         KV.BindService(server, Keys);
         Lease.BindService(server, Leases);
         Watch.BindService(server, Watches);
-        Cluster.BindService(server, _members);
         _network.Listen(server);
         return process;
     }

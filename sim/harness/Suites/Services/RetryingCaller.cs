@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Testing;
 
@@ -15,7 +16,7 @@ internal sealed class RetryingCaller(SimWorld world, VigilCluster cluster, Machi
     /// <summary>The virtual time at which it gives up.</summary>
     public TimeSpan Until { get; set; } = TimeSpan.MaxValue;
 
-    /// <summary>Returns the first answer; null when the time is up.</summary>
+    /// <summary>Returns an answer; null when the time is up.</summary>
     public async Task<T?> CallAsync<T>(Func<CallInvoker, CallOptions, Task<T>> call)
         where T : class
     {
@@ -26,7 +27,13 @@ internal sealed class RetryingCaller(SimWorld world, VigilCluster cluster, Machi
                 // Giving up and asking again would hide a call that is never answered.
                 var seconds = cluster.IsCalm ? 3600 : 1 + (5 * ((world.Choose("patience", 3) + failures) % 3));
                 using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(seconds), process.Clock);
-                return await call(_members[_member], new CallOptions(cancellationToken: timeout.Token));
+                var answer = await call(_members[_member], new CallOptions(cancellationToken: timeout.Token));
+
+                // What may be sent again after an error may also be sent again after an answer that was lost.
+                if (!world.Scheduler.Choices.Chance(ChoiceKind.Addition, "answer lost", 20))
+                {
+                    return answer;
+                }
             }
             catch (RpcException failure)
             {

@@ -7,14 +7,15 @@ using Vigil.Sim.Harness.Clusters.Servers;
 
 namespace Vigil.Sim.Harness.Workloads.Faults;
 
-/// <summary>Injects the workload's faults in order, at points that the chooser picks.</summary>
+/// <summary>Injects the workload's faults: those with a point there, and the others in order.</summary>
 internal sealed class FaultInjector(
     IReadOnlyList<FaultStep> faults,
     IServers servers,
     SimNetwork network,
     HistoryRecorder history,
     SimProcess process,
-    Func<int, SimProcess> client)
+    Func<int, SimProcess> client,
+    Func<int, ScriptStep?, Task>? request = null)
 {
     private const int Flaps = 3;
 
@@ -28,10 +29,35 @@ internal sealed class FaultInjector(
     /// <summary>The coverage points of the faults that were injected.</summary>
     public CoverageCounts Reached { get; } = new();
 
-    public async Task RunAsync(CancellationToken stop)
+    /// <summary>Injects the faults until some work has ended, and then ends them.</summary>
+    /// <param name="name">The name of the task that injects the faults without a point.</param>
+    /// <param name="work">Starts the work.</param>
+    public async Task RunBesideAsync(string name, Func<Task> work)
+    {
+        using var stop = new CancellationTokenSource();
+        List<Task> running = faults.Any(static fault => fault.At is null)
+            ? [process.Spawn(name, () => RunAsync(stop.Token))]
+            : [];
+        using (new Points(process.Scheduler, faults, (fault, lane) => running.Add(StartAt(fault, lane, stop.Token))))
+        {
+            await work();
+        }
+
+        stop.Cancel();
+        foreach (var one in running)
+        {
+            await one;
+        }
+    }
+
+    /// <summary>Transfers leadership in a cluster; does nothing for a single server.</summary>
+    public Task MoveLeaderAsync(int member, SimProcess caller) =>
+        _cluster?.MoveLeaderAsync(member, caller, CancellationToken.None) ?? Task.CompletedTask;
+
+    private async Task RunAsync(CancellationToken stop)
     {
         var lasting = new List<Task>();
-        foreach (var fault in faults)
+        foreach (var fault in faults.Where(static fault => fault.At is null))
         {
             if (fault.WaitsMs > 0)
             {
@@ -62,9 +88,48 @@ internal sealed class FaultInjector(
         }
     }
 
-    /// <summary>Transfers leadership in a cluster; does nothing for a single server.</summary>
-    public Task MoveLeaderAsync(int member, SimProcess caller) =>
-        _cluster?.MoveLeaderAsync(member, caller, CancellationToken.None) ?? Task.CompletedTask;
+    private Task StartAt(FaultStep fault, Lane lane, CancellationToken stop)
+    {
+        var member = servers is ClusterHost cluster
+            ? cluster.Members.Select(static one => one.Process).ToList().IndexOf(lane.Process)
+            : FaultStep.Leader;
+        return fault.Kind switch
+        {
+            FaultKind.Stall or FaultKind.StallWoken => Stall(fault, lane),
+            FaultKind.Request => request?.Invoke(fault.Client, fault.Request) ?? Task.CompletedTask,
+            _ => process.Spawn(
+                "point",
+                () => StrikeAsync(fault.Member == FaultStep.AtPoint ? fault with { Member = member } : fault, stop)),
+        };
+    }
+
+    /// <remarks>It begins at once, before another step is taken.</remarks>
+    private Task Stall(FaultStep fault, Lane lane)
+    {
+        var (victim, time) = (lane.Process, TimeSpan.FromMilliseconds(fault.LastsMs));
+        Lane[] lanes = fault.Kind == FaultKind.Stall
+            ? [lane]
+            : [.. process.Scheduler.Candidates.ToArray().Select(static step => step.Lane)
+                .Where(woken => woken.Process == victim).Distinct()];
+        if (lanes.Length == 0 || !servers.Processes.Contains(victim))
+        {
+            return Task.CompletedTask;
+        }
+
+        Reached.Reach(CoveragePoint.Stall);
+        var what = $"{string.Join(" and ", lanes.Select(static one => one.Name))} of {ServerNames.Called(victim.Name)}";
+        var begin = Begin(
+            $"{what} stalls for {fault.LastsMs} ms, after {process.Scheduler.DescribeStep()}", victim.Name);
+        victim.Disturb();
+        Array.ForEach(lanes, one => process.Scheduler.Stall(one, time));
+        return process.Spawn("stall", async () =>
+        {
+            // It ends before the stalled steps run, so calls that wait for them are not judged by their duration.
+            await Task.Delay(time - TimeSpan.FromMilliseconds(1), process.Clock);
+            victim.Disturb();
+            history.EndFault(begin, $"{what} goes on");
+        });
+    }
 
     private Task StrikeAsync(FaultStep fault, CancellationToken stop)
     {

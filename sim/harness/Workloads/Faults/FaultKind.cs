@@ -127,4 +127,13 @@ public enum FaultKind
 
     /// <summary>Some reads of a member's values fail for lack of memory.</summary>
     LowMemory,
+
+    /// <summary>The task that has reached a point stalls, while its process goes on.</summary>
+    Stall,
+
+    /// <summary>The tasks of its process that are ready to run then stall, such as those that it has woken.</summary>
+    StallWoken,
+
+    /// <summary>A client takes a step at a point, beside those of its script.</summary>
+    Request,
 }

@@ -1,6 +1,15 @@
+using System.Text.Json.Serialization;
+
 namespace Vigil.Sim.Harness.Workloads.Faults;
 
-/// <summary>One fault. It starts when the previous one is over, unless that one overlaps.</summary>
+/// <summary>A place in an execution: a step of a task, a stream or a timer.</summary>
+/// <param name="Work">The kind of work: a hash of the name with which it was started, from 0 to 62.</param>
+/// <param name="Step">The number of steps that work of this kind has taken before, in all processes.</param>
+public sealed record Point(int Work, int Step);
+
+/// <summary>
+/// One fault. It starts at its point, if it has one; otherwise when the previous one is over, unless that one overlaps.
+/// </summary>
 /// <param name="Kind">The kind of fault.</param>
 /// <param name="Client">
 /// The index of the client that it affects, if any. A fault of a process or clock affects a server if this is
@@ -19,7 +28,20 @@ public sealed record FaultStep(FaultKind Kind, int Client, int After, int LastsM
     /// <summary>Used in place of a member index: the current leader.</summary>
     public const int Leader = -1;
 
-    /// <summary>The index of the cluster member that it affects, if any, or <see cref="Leader"/>.</summary>
+    /// <summary>Used in place of a member index: the server that has reached <see cref="At"/>, or the leader.</summary>
+    public const int AtPoint = -2;
+
+    /// <summary>The point after which it starts; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Point? At { get; init; }
+
+    /// <summary>The step of a <see cref="FaultKind.Request"/>; null for the one that the client is taking.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ScriptStep? Request { get; init; }
+
+    /// <summary>
+    /// The index of the cluster member that it affects, if any, <see cref="Leader"/> or <see cref="AtPoint"/>.
+    /// </summary>
     public int Member { get; init; }
 
     /// <summary>

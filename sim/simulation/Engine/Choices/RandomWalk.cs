@@ -6,6 +6,8 @@ namespace Vigil.Sim.Engine.Choices;
 /// </remarks>
 internal sealed class RandomWalk(ulong seed) : IChooser
 {
+    private const ulong Increment = 0x9E3779B97F4A7C15UL;
+
     private ulong _state = seed;
 
     /// <summary>
@@ -21,11 +23,18 @@ internal sealed class RandomWalk(ulong seed) : IChooser
     public int Choose(ChoiceKind kind, string site, int bound) =>
         Draw(ref kind == ChoiceKind.Addition ? ref _additions : ref _state, bound);
 
+    /// <summary>The answer at an index of a seed's stream, without drawing those before it.</summary>
+    public static int At(ulong seed, int index, int bound)
+    {
+        var state = unchecked(seed + ((ulong)index * Increment));
+        return Draw(ref state, bound);
+    }
+
     private static int Draw(ref ulong state, int bound)
     {
         unchecked
         {
-            state += 0x9E3779B97F4A7C15UL;
+            state += Increment;
             var mixed = state;
             mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9UL;
             mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EBUL;

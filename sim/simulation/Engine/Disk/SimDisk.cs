@@ -33,6 +33,12 @@ internal sealed class SimDisk : IDisk
         _resource = process.Scheduler.Causality.NewObject();
     }
 
+    /// <summary>Called with the name of each file that is deleted; null for no callback.</summary>
+    public Action<string>? OnDeleted { get; init; }
+
+    /// <summary>Called with the name of a file before each blocking read of it; null for no callback.</summary>
+    public Action<string>? OnBlockingRead { get; init; }
+
     /// <inheritdoc/>
     public string Name => _image.Name;
 
@@ -76,6 +82,7 @@ internal sealed class SimDisk : IDisk
         Invariant.Holds(!_open.ContainsKey(name), "A file that is open is not deleted.");
         Refuse($"{name} can't be deleted", _image.Faults.FailWritePercent);
         _image.Delete(name);
+        OnDeleted?.Invoke(name);
     }
 
     /// <inheritdoc/>

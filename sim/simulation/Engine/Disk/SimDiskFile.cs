@@ -24,6 +24,7 @@ internal sealed class SimDiskFile(SimDisk disk, DiskNode node, string name) : ID
         Begin();
         _isBusy = false;
         disk.Allocate();
+        disk.OnBlockingRead?.Invoke(name);
         return node.Read(offset, buffer);
     }
 

@@ -89,8 +89,12 @@ internal static class ScheduleFile
 
     /// <summary>Whether a schedule is of a workload of Vigil's own simulation, and not of a test.</summary>
     /// <exception cref="ScheduleFormatException">The text is not a schedule. The message says why.</exception>
-    public static bool HasWorkload(string text) =>
-        Refusing(() => Parse(text))["setup"] is JsonObject setup && setup.ContainsKey("workload");
+    public static bool HasWorkload(string text) => HasInSetup(text, "workload");
+
+    /// <summary>Whether the setup of a schedule has a value of some name.</summary>
+    /// <exception cref="ScheduleFormatException">The text is not a schedule. The message says why.</exception>
+    public static bool HasInSetup(string text, string name) =>
+        Refusing(() => Parse(text))["setup"] is JsonObject setup && setup.ContainsKey(name);
 
     private static T Refusing<T>(Func<T> read)
     {

@@ -11,6 +11,9 @@ namespace Vigil.Sim.Engine.Scheduling;
 /// </remarks>
 internal sealed class Lane : SynchronizationContext, IControlledContext
 {
+    /// <summary>The number of values of <see cref="Kind"/>.</summary>
+    public const int Kinds = 63;
+
     private readonly Scheduler _scheduler;
 
     internal Lane(Scheduler scheduler, SimProcess process, string name, int number, int shared, Lane? parent)
@@ -21,6 +24,19 @@ internal sealed class Lane : SynchronizationContext, IControlledContext
         Number = number;
         Resource = shared;
         Parent = parent;
+        Kind = KindOf(name);
+    }
+
+    /// <summary>The <see cref="Kind"/> of lanes with a name.</summary>
+    public static int KindOf(string name)
+    {
+        var hash = 0UL;
+        foreach (var letter in name)
+        {
+            hash = char.IsAsciiDigit(letter) ? hash : StepId.Mix(hash, letter);
+        }
+
+        return (int)(hash % Kinds);
     }
 
     /// <summary>The process that it belongs to, and ends with.</summary>
@@ -28,6 +44,12 @@ internal sealed class Lane : SynchronizationContext, IControlledContext
 
     /// <summary>The name that its creator gave it.</summary>
     public string Name { get; }
+
+    /// <summary>A hash of its name without digits, which only number the lanes of one kind.</summary>
+    public int Kind { get; }
+
+    /// <summary>The virtual time before which none of its steps is enabled.</summary>
+    public TimeSpan StallsUntil { get; set; }
 
     /// <summary>The number of the lane in its execution, from 0.</summary>
     public int Number { get; }

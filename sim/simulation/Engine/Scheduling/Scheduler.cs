@@ -42,6 +42,9 @@ internal sealed class Scheduler(ChoiceStream choices)
     /// <summary>Called after each step with its lane; null for no callback.</summary>
     internal Action<Lane>? OnStep { get; set; }
 
+    /// <summary>Called before each step with its lane; null for no callback.</summary>
+    internal Action<Lane>? OnBegin { get; set; }
+
     /// <summary>The ID of the current step, or of the last one.</summary>
     internal StepId CurrentStep => _current;
 
@@ -175,6 +178,7 @@ internal sealed class Scheduler(ChoiceStream choices)
         Steps++;
         (_current, _made, Current) = (step.Id, 0, step.Lane);
         Causality.Begin(step.Id, step.Footprint, step.Lane.Resource);
+        OnBegin?.Invoke(step.Lane);
     }
 
     /// <summary>Ends the current step.</summary>
@@ -256,15 +260,23 @@ internal sealed class Scheduler(ChoiceStream choices)
         if (lane.Process.IsAlive)
         {
             var step = new Step(lane, callback, state, _sequence++, name.Id, name.Cause, _epoch, footprint);
-            if (lane.Process.StepTime > TimeSpan.Zero)
+            if (lane.Process.StepTime > TimeSpan.Zero || lane.StallsUntil > Now)
             {
-                _timers.Enqueue(new Later(null, 0, new Delayed(step)), (Now + lane.Process.StepTime, _timersSet++));
+                Delay(step);
             }
             else if (!lane.Process.Parks(step))
             {
                 _enabled.Add(step);
             }
         }
+    }
+
+    /// <summary>Holds the steps of a lane back for some time, while the rest of its process goes on.</summary>
+    internal void Stall(Lane lane, TimeSpan time)
+    {
+        lane.StallsUntil = Now + time > lane.StallsUntil ? Now + time : lane.StallsUntil;
+        _enabled.FindAll(step => step.Lane == lane).ForEach(Delay);
+        _enabled.RemoveAll(step => step.Lane == lane);
     }
 
     internal void SetTimer(SimTimer timer, TimeSpan after)
@@ -307,6 +319,14 @@ internal sealed class Scheduler(ChoiceStream choices)
 
     internal void Drop(SimProcess process) => _enabled.RemoveAll(step => step.Lane.Process == process);
 
+    private void Delay(Step step)
+    {
+        var due = Now + step.Lane.Process.StepTime;
+        _timers.Enqueue(
+            new Later(null, 0, new Delayed(step)),
+            (due > step.Lane.StallsUntil ? due : step.Lane.StallsUntil, _timersSet++));
+    }
+
     /// <summary>
     /// Advances time until another step is enabled, and enables everything that is due then; false when no timer is
     /// left.
@@ -343,8 +363,8 @@ internal sealed class Scheduler(ChoiceStream choices)
     }
 
     /// <summary>
-    /// A step of a slow process. It is a separate object so that the entries for timers, of which there are many,
-    /// stay small.
+    /// A step of a slow process or a stalled lane. It is a separate object so that the entries for timers, of which
+    /// there are many, stay small.
     /// </summary>
     private sealed record Delayed(Step Step);
 

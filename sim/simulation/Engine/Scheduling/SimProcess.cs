@@ -17,6 +17,9 @@ internal sealed class SimProcess : ISpawner, IEntropy
     private readonly List<Step> _parked = [];
     private readonly Lane _timers;
 
+    /// <summary><see cref="PendingWork"/>; 0 when it has to be computed again.</summary>
+    private ulong _pendingWork;
+
     internal SimProcess(Scheduler scheduler, string name, int drift)
     {
         _scheduler = scheduler;
@@ -48,7 +51,7 @@ internal sealed class SimProcess : ISpawner, IEntropy
     }
 
     /// <summary>
-    /// The number of pauses and changes of speed. Durations that include one say nothing about the process's work.
+    /// The number of pauses, stalls and changes of speed. Durations that include one say nothing about its work.
     /// </summary>
     public int Disturbances { get; private set; }
 
@@ -66,6 +69,11 @@ internal sealed class SimProcess : ISpawner, IEntropy
 
     /// <summary>The names of the spawned tasks that have not ended.</summary>
     public IEnumerable<string> Running => _running.Values.Select(lane => lane.Name);
+
+    /// <summary>Their kinds as a set of bits, above bit 0, which is always set.</summary>
+    public ulong PendingWork => _pendingWork != 0
+        ? _pendingWork
+        : _pendingWork = _running.Values.Aggregate(1UL, static (work, lane) => work | (2UL << lane.Kind));
 
     /// <summary>The same tasks, each with where it waits and for what.</summary>
     public IEnumerable<string> Waiting =>
@@ -90,6 +98,7 @@ internal sealed class SimProcess : ISpawner, IEntropy
         // posted to its own lane in any case.
         var end = new TaskCompletionSource();
         _running.Add(lane.Number, lane);
+        _pendingWork = 0;
         var start = new Start(this, lane, body, end);
         lane.Post(static state => ((Start)(state ?? throw new InvalidOperationException())).Run(), start);
         return end.Task;
@@ -136,6 +145,9 @@ internal sealed class SimProcess : ISpawner, IEntropy
         }
     }
 
+    /// <summary>Notes that a stall of some of its tasks begins or ends.</summary>
+    public void Disturb() => Disturbances++;
+
     /// <summary>Holds a step back if the process is paused; false when it is not.</summary>
     internal bool Parks(Step step)
     {
@@ -172,6 +184,12 @@ internal sealed class SimProcess : ISpawner, IEntropy
         _scheduler.Drop(this);
     }
 
+    private void Remove(Lane lane)
+    {
+        _running.Remove(lane.Number);
+        _pendingWork = 0;
+    }
+
     private sealed class Start(SimProcess process, Lane lane, Func<Task> body, TaskCompletionSource end)
     {
         private readonly ExecutionContext? _context = ExecutionContext.Capture();
@@ -197,17 +215,17 @@ internal sealed class SimProcess : ISpawner, IEntropy
             {
                 lane.Work = body();
                 await lane.Work;
-                process._running.Remove(lane.Number);
+                process.Remove(lane);
                 end.TrySetResult();
             }
             catch (OperationCanceledException canceled)
             {
-                process._running.Remove(lane.Number);
+                process.Remove(lane);
                 end.TrySetCanceled(canceled.CancellationToken);
             }
             catch (Exception failure) when (process.IsAlive)
             {
-                process._running.Remove(lane.Number);
+                process.Remove(lane);
                 process.OnFailure?.Invoke(lane.Name, failure);
                 end.TrySetException(failure);
             }

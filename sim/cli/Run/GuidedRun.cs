@@ -1,0 +1,185 @@
+using System.CommandLine;
+using System.Globalization;
+using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search.Guided;
+using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Cli.Run;
+
+/// <summary><c>sim run --guided</c>: searches all suites, steered by the branches that they reach.</summary>
+internal static class GuidedRun
+{
+    private const string Name = "Guided";
+
+    /// <summary>Without a workload to simplify, more executions hardly make a story shorter.</summary>
+    private const int MaxShrinking = 1_000;
+
+    public static readonly Option<bool> Guided = new("--guided")
+    {
+        Description = "Search servers, clusters, Raft, the log, the client and the services, and vary the executions "
+            + "that reach rare branches of their code.",
+    };
+
+    public static readonly Option<string[]> Corpus = new("--corpus")
+    {
+        Description = "With --guided: files with the inputs to begin with, in place of the stored ones.",
+        HelpName = "file",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    public static readonly Option<string> Keep = new("--keep")
+    {
+        Description = "With --guided: write a corpus to this file, of few inputs that reach all that was reached.",
+        HelpName = "file",
+    };
+
+    /// <summary>Runs the search.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="loop">The first seed, the limits and the workers.</param>
+    /// <param name="isVerbose">Whether to list the lines that were not reached.</param>
+    /// <returns>The exit code.</returns>
+    public static int Run(ParseResult parsed, SearchLoop loop, bool isVerbose)
+    {
+        var (name, files) = (parsed.GetValue(SearchOptions.Mutant) ?? "", parsed.GetValue(Corpus) ?? []);
+        if (ActiveMutant.FindAny(name) is not { } mutant)
+        {
+            return SearchOptions.ReportError($"--mutant: there is no '{name}'. The bugs are in sim/mutants/patches.");
+        }
+
+        var keep = parsed.GetValue(Keep);
+        if (keep is not null && !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(keep))))
+        {
+            return SearchOptions.ReportError($"--keep: the folder of {keep} does not exist.");
+        }
+
+        if (Read(files) is not { } corpus)
+        {
+            return ExitCodes.Unusable;
+        }
+
+        var search = new GuidedSearch(corpus);
+        var result = Progress.Show(
+            loop.Executions,
+            onProgress => GuidedSweep.Run(search, loop with { OnProgress = done => onProgress(done, 0) }, mutant));
+        var executions = result.Executions.Values.Sum();
+        var isKept = keep is null
+            || FailureFiles.Replace(keep, string.Concat(search.Coverage.Corpus().Select(static input => $"{input}\n")));
+        if (result.Failure is var (input, failure))
+        {
+            var again = $"{ThisProgram.Anywhere} run --guided --seed 0x{loop.Seed:x} -n {executions}"
+                + (name.Length > 0 ? $" --mutant {name}" : "")
+                + string.Concat(files.Select(static file => $" --corpus {Shell.Quote(Path.GetFullPath(file))}"));
+            return Report(failure, new SuiteSetup(input.Suite, name), input.Seed, executions, again);
+        }
+
+        Print(result, CoveredLine.Of(search.Coverage), isVerbose);
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"All laws held in {executions:n0} executions ({Name}, from seed 0x{loop.Seed:x}), "
+            + $"{result.Elapsed.TotalSeconds:n1} s. {Math.Min(executions, corpus.Count):n0} were of the corpus."));
+        return isKept ? ExitCodes.Held : ExitCodes.Unusable;
+    }
+
+    /// <summary>Replays a file if it is the schedule of a suite; otherwise returns null.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="isExact">True to refuse a schedule whose choices no longer fit.</param>
+    /// <returns>The exit code.</returns>
+    public static int? Replay(string path, bool isExact)
+    {
+        try
+        {
+            if (!File.Exists(path) || SuiteSchedule.Read(File.ReadAllText(path)) is not { } schedule)
+            {
+                return null;
+            }
+
+            var (run, fits) = schedule.Replay();
+            if (run.Laws.Count > 0 && (fits || !isExact))
+            {
+                var replay = FailureText.CommandFor(Path.GetFullPath(path), ThisProgram.Anywhere);
+                Console.Write(schedule.Describe(run, replay));
+                return ExitCodes.Broken;
+            }
+
+            Console.WriteLine(isExact
+                ? $"{path} no longer fits this build. Leave --exact out."
+                : $"gone: {path} was recorded in another build. All laws held with its order of events.");
+            return isExact ? ExitCodes.Diverged : ExitCodes.Held;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException
+            or ScheduleFormatException or InvalidOperationException)
+        {
+            return SearchOptions.ReportError($"{path} can't be used. {failure.Message}");
+        }
+    }
+
+    private static List<Input>? Read(string[] files)
+    {
+        List<Input> corpus = files.Length == 0 ? [.. GuidedSweep.StoredCorpus()] : [];
+        foreach (var file in files)
+        {
+            try
+            {
+                corpus.AddRange(Input.ParseAll(File.ReadAllText(file)));
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or FormatException)
+            {
+                SearchOptions.ReportError($"--corpus: {file} can't be used: {failure.Message}");
+                return null;
+            }
+        }
+
+        return corpus;
+    }
+
+    private static void Print(GuidedResult result, IReadOnlyList<CoveredLine> lines, bool isVerbose)
+    {
+        var listed = lines.Where(line => isVerbose && !line.IsReached);
+        foreach (var member in listed.GroupBy(static line => $"{line.File} {line.Member}", static line => line.Number))
+        {
+            Console.WriteLine($"unreached {member.Key} {string.Join(',', member)}");
+        }
+
+        var suites = result.Executions.Select(static suite => $"{suite.Key} {suite.Value}");
+        Console.WriteLine($"Executions: {string.Join(", ", suites)}.");
+        Console.WriteLine("Lines reached, outside Hosting:");
+        foreach (var project in lines.GroupBy(static line => line.Project))
+        {
+            var (reached, all) = (project.Count(static line => line.IsReached), project.Count());
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture,
+                $"  {project.Key,-13} {100.0 * reached / all,5:0.0} %  {reached,5:n0} of {all:n0}"));
+        }
+    }
+
+    private static int Report(SuiteRun failure, SuiteSetup setup, ulong seed, int execution, string again)
+    {
+        if (failure.Report is ExecutionReport report)
+        {
+            return SeededSweep.Report(report, Schedule.Of(report, setup.Mutant, seed, Name), execution, again);
+        }
+
+        var found = failure.Report is null ? null : SuiteSchedule.Of(failure, setup, seed, Name);
+        var path = found is null ? null : FailureFiles.Save(found.FileName, found.Write());
+        Console.Write(string.Create(
+            CultureInfo.InvariantCulture,
+            $"A law broke in execution {execution}.\n"
+            + $"{FailureSections.Found(failure.Message ?? "", path is null ? null : Path.GetFullPath(path), again)}"));
+        if (found is not null)
+        {
+            Console.Write("Shrinking it …\n\n");
+            var smallest = found.Shrink(MaxShrinking);
+            var replay = path is not null && FailureFiles.Replace(path, smallest.Write())
+                ? FailureText.CommandFor(Path.GetFullPath(path), ThisProgram.Anywhere)
+                : null;
+            Console.Write(smallest.Describe(smallest.Replay().Run, replay) + FailureSections.BySeed(again));
+        }
+
+        return ExitCodes.Broken;
+    }
+}

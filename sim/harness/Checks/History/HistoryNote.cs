@@ -1,0 +1,7 @@
+namespace Vigil.Sim.Harness.Checks.History;
+
+/// <summary>A line of a story that no law looks at.</summary>
+/// <param name="Seq">The sequence number of what was recorded before it.</param>
+/// <param name="Who">The name of a client or a server.</param>
+/// <param name="What">Formats what it did; only failures need that.</param>
+internal sealed record HistoryNote(long Seq, string Who, Func<string> What);

@@ -1,0 +1,64 @@
+using Vigil.Api.Peers;
+using Vigil.Raft;
+using Vigil.Server.Node;
+using Vigil.Server.Node.Machine;
+
+namespace Vigil.Sim.Harness.Clusters.Servers;
+
+/// <summary>Tells the story of an execution what a member does besides serving requests.</summary>
+/// <param name="id">The ID of the member.</param>
+/// <param name="note">Adds a line.</param>
+internal sealed class MemberNotes(ulong id, Action<Func<string>> note) : INodeObserver
+{
+    public void LeaderChanged(long term, ulong leader)
+    {
+        if (leader == id)
+        {
+            note(() => $"leads in term {term}");
+        }
+    }
+
+    public void Applied(Entry entry, EntryContent content, ApplyResult result, TimeSpan duration)
+    {
+        if (content.Proposal?.Leases is { } times)
+        {
+            note(() => $"applies a checkpoint of leases at entry {entry.Index}: {times}");
+        }
+    }
+
+    public void SnapshotSaved(long index, long bytes) => note(() => $"saves a snapshot at entry {index}");
+
+    public void SnapshotSent(ulong member, long bytes) => note(() => $"has sent a snapshot of {bytes} bytes");
+
+    public void SnapshotInstalled(long index, long bytes) => note(() => $"installs a snapshot at entry {index}");
+
+    public IDisposable? Proposing(ulong origin, ulong sequence) => null;
+
+    public void Synced(IReadOnlyList<Entry> entries, TimeSpan duration)
+    {
+    }
+
+    public void TurnApplied(TimeSpan duration)
+    {
+    }
+
+    public void Sending(ulong member, RaftBatch batch)
+    {
+    }
+
+    public void Received(ulong member, RaftBatch batch)
+    {
+    }
+
+    public void SnapshotReceived(ulong member, long bytes)
+    {
+    }
+
+    public void BrokenOff(ulong member)
+    {
+    }
+
+    public void Unreachable(ulong member)
+    {
+    }
+}

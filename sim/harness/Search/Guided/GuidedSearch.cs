@@ -1,0 +1,116 @@
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Strategies;
+
+namespace Vigil.Sim.Harness.Search.Guided;
+
+/// <summary>Searches all suites, and varies the inputs that reached the rarest branches of <c>impl</c>.</summary>
+/// <remarks>
+/// It learns in rounds: the inputs of one depend only on the rounds before, so the number of workers changes nothing.
+/// </remarks>
+/// <param name="corpus">The inputs that are run first.</param>
+internal sealed class GuidedSearch(IReadOnlyList<Input> corpus) : ISearch
+{
+    private const int Round = 64;
+    private const int EditsMax = 6;
+    private const int SeedsMax = 9_999;
+
+    /// <summary>The site of the order of steps.</summary>
+    private const string Steps = "step";
+
+    /// <summary>How often each suite is run. An execution with a cluster costs as much as ten without.</summary>
+    private static readonly Setup[] Suites =
+    [
+        .. new (Setup Suite, int Share)[]
+        {
+            (Setup.Server, 20), (Setup.Clusters, 10), (Setup.Raft, 25), (Setup.Storage, 25), (Setup.Client, 8),
+            (Setup.Auth, 2), (Setup.Locks, 2), (Setup.Recipes, 3), (Setup.RangeStreams, 1), (Setup.Operators, 2),
+            (Setup.Requests, 12),
+        }.SelectMany(static one => Enumerable.Repeat(one.Suite, one.Share)),
+    ];
+
+    private readonly List<InputChooser> _ended = [];
+    private int _begun;
+
+    /// <summary>What the executions of the rounds so far have reached.</summary>
+    public BranchCoverage Coverage { get; } = new();
+
+    /// <summary>The percentage of inputs that vary an earlier one. The others are new.</summary>
+    public int VariedPercent { get; init; } = 60;
+
+    /// <summary>The percentage of those that differ by what happens right after a branch was reached.</summary>
+    public int AimedPercent { get; init; } = 50;
+
+    /// <inheritdoc/>
+    public int EndedBefore(int place) => place / Round * Round;
+
+    /// <inheritdoc/>
+    public IChooser Begin(ulong seed) => new InputChooser(_begun < corpus.Count ? corpus[_begun++] : Draw(seed));
+
+    /// <inheritdoc/>
+    public void End(IChooser chooser, IReadOnlyList<Choice> choices)
+    {
+        _ended.Add((InputChooser)chooser);
+        if (_ended.Count == Round)
+        {
+            EndRound();
+        }
+    }
+
+    /// <summary>Learns from the executions that have ended.</summary>
+    public void EndRound()
+    {
+        _ended.ForEach(Coverage.Add);
+        _ended.Clear();
+    }
+
+    private Input Draw(ulong seed)
+    {
+        var chance = new RandomWalk(seed);
+        var suite = Suites[Below(Suites.Length)];
+        var isAimed = Below(100) < AimedPercent;
+        if (Below(100) >= VariedPercent
+            || ((isAimed ? Coverage.PickParent(suite, Below, needsPoint: true) : null)
+                ?? Coverage.PickParent(suite, Below, needsPoint: false)) is not { } parent)
+        {
+            return new Input(suite, seed, []);
+        }
+
+        if (isAimed && parent.At is var (work, step))
+        {
+            // The execution is its parent's up to the point, so it reaches the branch again.
+            var sites = PointFaults.SitesOf(Below(PointFaults.Count));
+            return parent.Input with
+            {
+                Edits =
+                [
+                    .. parent.Input.Edits.Where(edit => !edit.Site.StartsWith(sites, StringComparison.Ordinal)),
+                    new Edit(sites, 0, 0, 1 + Below(SeedsMax)),
+                    new Edit($"{sites}on", 0, 1, Edit.Highest),
+                    new Edit($"{sites}work", 0, 1, work - Lane.Kinds),
+                    new Edit($"{sites}nth", 0, 1, Math.Min(step - PointFaults.StepsMax, Edit.Highest)),
+                    new Edit($"{sites}scale", 0, 1, Edit.Lowest),
+                ],
+            };
+        }
+
+        var edits = Enumerable.Range(0, 1 + Below(EditsMax)).Select(_ => DrawEdit());
+        return parent.Input with { Edits = [.. parent.Input.Edits, .. edits] };
+
+        int Below(int bound) => chance.Choose(ChoiceKind.Workload, "", bound);
+
+        // Sites are equally likely, so an option that is drawn once changes as often as the keys of all steps.
+        Edit DrawEdit()
+        {
+            var steps = Array.Find(parent.Sites, static site => site.Name == Steps);
+            var (site, count) = steps.Count > 0 && Below(8) == 0 ? steps : parent.Sites[Below(parent.Sites.Length)];
+
+            // Only single answers are extreme: a suite may rely on chance to end a loop.
+            return site == Steps || Below(4) == 0 ? new Edit(site, Below(count), 0, 1 + Below(SeedsMax))
+                : Below(3) == 0 ? new Edit(site, Below(count), 1, 1 + Below(SeedsMax))
+                : new Edit(site, Below(count), 1, Below(3) == 0 ? Edit.Lowest : Edit.Highest);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using Vigil.Seams;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites;
+
+namespace Vigil.Sim.Harness.Search.Guided;
+
+/// <summary>Makes the choices of an input, and notes what the search needs to vary it.</summary>
+internal sealed class InputChooser(Input input) : IChooser
+{
+    /// <summary>The scripts of most executions end within 2 to the power of this many steps.</summary>
+    private const int StepBits = 14;
+
+    private readonly OrderedDictionary<string, Site> _sites = new(StringComparer.Ordinal);
+    private bool _isFollowed;
+
+    /// <summary>The input.</summary>
+    public Input Input => input;
+
+    /// <summary>The branches that its execution reached; empty until that has ended.</summary>
+    public ReachedBranch[] Reached { get; private set; } = [];
+
+    /// <summary>The sites that were asked, each with the number of its choices.</summary>
+    public (string Name, int Count)[] Sites => [.. _sites.Select(static site => (site.Key, site.Value.Count))];
+
+    /// <summary>Runs its execution on this thread, and records what that reaches.</summary>
+    public SuiteRun Run(ActiveMutant mutant)
+    {
+        SuiteRun? run = null;
+        var steps = 1 << RandomWalk.At(input.Seed, input.Edits.Count, StepBits);
+        Reached = Branches.Record(() => run = SuiteRun.Of(input.Suite, this, mutant), steps);
+        return run ?? throw Invariant.Unreachable("The execution did not run.");
+    }
+
+    /// <inheritdoc/>
+    public int Choose(ChoiceKind kind, string site, int bound)
+    {
+        if (!_sites.TryGetValue(site, out var stream))
+        {
+            _sites.Add(site, stream = new Site(site, input));
+        }
+
+        return stream.Next(bound);
+    }
+
+    /// <inheritdoc/>
+    public void Taken(Step step, IReadOnlyList<Footprint> touched)
+    {
+        if (!_isFollowed)
+        {
+            _isFollowed = true;
+            Branches.Follow(step.Lane.Process.Scheduler);
+        }
+    }
+
+    private sealed class Site(string name, Input input)
+    {
+        private readonly ulong _seed = name.Aggregate(input.Seed, static (hash, letter) => StepId.Mix(hash, letter));
+        private readonly Edit[] _edits = [.. input.Edits.Where(edit => edit.Concerns(name)).Reverse()];
+
+        public int Count { get; private set; }
+
+        public int Next(int bound)
+        {
+            var index = Count++;
+            foreach (var edit in _edits)
+            {
+                if (edit.Covers(index))
+                {
+                    return edit.Seed switch
+                    {
+                        Edit.Lowest => 0,
+                        < 0 => Math.Max(0, bound + edit.Seed),
+                        _ => RandomWalk.At(StepId.Mix(_seed, (ulong)edit.Seed), index, bound),
+                    };
+                }
+            }
+
+            return RandomWalk.At(_seed, index, bound);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using Grpc.Core;
+using Vigil.Client;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Harness.Suites.Auth;
+
+/// <summary>
+/// Root as a user of the client library, which finds the members and logs in by itself. Whatever happens to its tokens,
+/// no call is refused, its renewals go on, and its watch delivers every put.
+/// </summary>
+internal sealed class LibraryUser(SimWorld world, VigilCluster cluster, MachineProcess machine, Action<string> fail)
+{
+    private const string Key = "library";
+
+    /// <summary>Longer than all faults together.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+
+    private readonly List<long> _delivered = [];
+
+    /// <summary>Puts a key some times, and waits for the events.</summary>
+    public async Task RunAsync(int times)
+    {
+        var process = machine.Process;
+        await using var client = new VigilClient(
+            [.. cluster.Names.Select(static name => $"http://{name}:2379")],
+            new Connections(address => (machine.Connect(new Uri(address).Host), new CancellationTokenSource())),
+            new VigilClientOptions { User = "root", Password = AuthOperator.Password },
+            process.Clock,
+            process,
+            process);
+        client.KeepSynced(AuthTokenClock.Ttl * world.Choose("syncs", 3));
+        using var stop = new CancellationTokenSource();
+        var watching = process.Spawn("watch", () => WatchAsync(client, stop.Token));
+        var written = new List<long>();
+        for (; times > 0; times--)
+        {
+            await Task.Delay(AuthTokenClock.Ttl * (world.Choose("rests", 8) == 7 ? 1.5 : 0.001), process.Clock);
+            await client.KeepLeaseAliveAsync(AuthRequests.Lease, CancellationToken.None).AnyAsync();
+            try
+            {
+                written.Add((await client.PutAsync(Key, "", CancellationToken.None)).Header.Revision);
+                await client.GetAsync(KeySelector.Exactly(Key), CancellationToken.None);
+            }
+            catch (RpcException failure) when (!cluster.IsCalm && AuthCaller.HasUnknownOutcome(failure))
+            {
+                // A fault has struck.
+            }
+        }
+
+        for (var end = cluster.Now + Patience; written.Except(_delivered).Any() && cluster.Now < end;)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), process.Clock);
+        }
+
+        stop.Cancel();
+        await watching;
+        if (!_delivered.Where(written.Contains).SequenceEqual(written))
+        {
+            fail($"root put {string.Join(", ", written)}, and its watch delivered {string.Join(", ", _delivered)}");
+        }
+    }
+
+    private async Task WatchAsync(VigilClient client, CancellationToken stop)
+    {
+        var options = ClientWatchOptions.For(Key) with { StartRevision = 1, NoDelete = true };
+        try
+        {
+            await foreach (var response in client.WatchAsync(options, stop))
+            {
+                _delivered.AddRange(response.Events.Select(static change => change.Kv.ModRevision));
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // It was ended above.
+        }
+    }
+}

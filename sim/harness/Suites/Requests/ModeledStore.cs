@@ -1,0 +1,160 @@
+using Grpc.Core;
+using Vigil.Model;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Harness.Suites.Requests;
+
+/// <summary>Sends one request at a time to a server and to the model, and compares their answers.</summary>
+internal sealed class ModeledStore(SimWorld world, CallInvoker server)
+{
+    private readonly Api.KV.KVClient _kv = new(server);
+    private readonly Api.Lease.LeaseClient _lease = new(server);
+
+    /// <summary>The model.</summary>
+    public State State { get; private set; } = State.Initial;
+
+    /// <summary>All changes so far.</summary>
+    public List<Change> Changes { get; } = [];
+
+    /// <summary>The TTL of each lease in seconds, and the virtual time of its grant.</summary>
+    public SortedDictionary<long, (long Seconds, TimeSpan At)> Leases { get; } = [];
+
+    /// <summary>The number of requests that may have been written to the log.</summary>
+    public int Writes { get; private set; }
+
+    /// <summary>Reads a range.</summary>
+    public Task SendAsync(Api.RangeRequest range) =>
+        CompareAsync(ModelMapping.FromApi(range), _kv.RangeAsync(range), ModelMapping.FromApi);
+
+    /// <summary>Puts a key.</summary>
+    public Task SendAsync(Api.PutRequest put) =>
+        CompareAsync(ModelMapping.FromApi(put), _kv.PutAsync(put), ModelMapping.FromApi);
+
+    /// <summary>Deletes a range.</summary>
+    public Task SendAsync(Api.DeleteRangeRequest delete) =>
+        CompareAsync(ModelMapping.FromApi(delete), _kv.DeleteRangeAsync(delete), ModelMapping.FromApi);
+
+    /// <summary>Runs a transaction.</summary>
+    public Task SendAsync(Api.TxnRequest txn) =>
+        CompareAsync(ModelMapping.FromApi(txn), _kv.TxnAsync(txn), ModelMapping.FromApi);
+
+    /// <summary>Compacts the history.</summary>
+    public Task SendAsync(Api.CompactionRequest compact) => CompareAsync(
+        new CompactRequest(compact.Revision),
+        _kv.CompactAsync(compact),
+        static answer => new CompactResponse(answer.Header.Revision));
+
+    /// <summary>Grants a lease.</summary>
+    public async Task SendAsync(Api.LeaseGrantRequest grant)
+    {
+        var (call, at) = (_lease.LeaseGrantAsync(grant), world.Scheduler.Now);
+        var answer = await AnswerAsync(call.ResponseAsync, ModelMapping.FromApi);
+        var granted = answer as LeaseGrantResponse;
+        Compare(new LeaseGrantRequest(grant.ID == 0 ? granted?.Id ?? 0 : grant.ID, grant.TTL), answer);
+        if (granted is not null)
+        {
+            Leases[granted.Id] = (granted.Seconds, at);
+        }
+    }
+
+    /// <summary>Revokes a lease.</summary>
+    public Task SendAsync(Api.LeaseRevokeRequest revoke)
+    {
+        Leases.Remove(revoke.ID);
+        return CompareAsync(
+            new LeaseRevokeRequest(revoke.ID),
+            _lease.LeaseRevokeAsync(revoke),
+            static answer => new LeaseRevokeResponse(answer.Header.Revision));
+    }
+
+    /// <summary>Renews leases on one stream, and ends its requests before it reads the responses.</summary>
+    public async Task SendAsync(IReadOnlyList<Api.LeaseKeepAliveRequest> renewals)
+    {
+        using var call = _lease.LeaseKeepAlive();
+        var writing = world.Test.Spawn("renewals", async () =>
+        {
+            foreach (var renewal in renewals)
+            {
+                await call.RequestStream.WriteAsync(renewal);
+            }
+
+            await call.RequestStream.CompleteAsync();
+        });
+        var answers = new List<(long, long, long)>();
+        while (await call.ResponseStream.MoveNext(CancellationToken.None))
+        {
+            var answer = call.ResponseStream.Current;
+            answers.Add((answer.ID, answer.TTL, answer.Header.Revision));
+        }
+
+        await writing;
+        Writes += renewals.Count;
+        Compare(
+            $"the renewals {string.Join(", ", renewals)}",
+            answers,
+            renewals.Select(one => (one.ID, Leases.GetValueOrDefault(one.ID).Seconds, State.Revision)));
+    }
+
+    /// <summary>Looks a lease up.</summary>
+    public async Task SendAsync(Api.LeaseTimeToLiveRequest find)
+    {
+        var answer = await _lease.LeaseTimeToLiveAsync(find);
+        var (seconds, at) = Leases.GetValueOrDefault(find.ID);
+
+        // A new leader adds an election time-out, and seconds are rounded down.
+        var isInTime = seconds == 0
+            ? answer.TTL == -1
+            : answer.TTL <= seconds + 2 && answer.TTL >= seconds - 1 - (world.Scheduler.Now - at).TotalSeconds;
+        Compare($"{find}, with {answer.TTL} s", [(answer.ID, answer.GrantedTTL, isInTime)], [(find.ID, seconds, true)]);
+        Compare(
+            $"{find}",
+            answer.Keys.Select(ModelMapping.FromApi).Order(),
+            State.Live(KeyRange.All).Where(kv => find.Keys && seconds > 0 && kv.Lease == find.ID).Select(kv => kv.Key));
+    }
+
+    /// <summary>Lists the leases.</summary>
+    public async Task SendAsync(Api.LeaseLeasesRequest list) => Compare(
+        "the list of leases",
+        (await _lease.LeaseLeasesAsync(list)).Leases.Select(static lease => lease.ID).Order(),
+        Leases.Keys);
+
+    private static async Task<Response> AnswerAsync<T>(Task<T> call, Func<T, Response> translate)
+    {
+        try
+        {
+            return translate(await call);
+        }
+        catch (RpcException failure) when (ModelMapping.OutcomeOf(failure).Error is { } refusal)
+        {
+            return new RefusedResponse(refusal);
+        }
+    }
+
+    private async Task CompareAsync<T>(Request request, AsyncUnaryCall<T> call, Func<T, Response> translate) =>
+        Compare(request, await AnswerAsync(call.ResponseAsync, translate));
+
+    private void Compare(Request request, Response answer)
+    {
+        (State, var expected, var changes) = State.Step(request);
+        Changes.AddRange(changes);
+        Writes += request is RangeRequest ? 0 : 1;
+        if (expected != answer
+            && (expected.Revision != answer.Revision || !ResponseMatch.IsEqual(request, expected, answer, out _)))
+        {
+            Fail($"{request}", ResponseText.Of(answer), ResponseText.Of(expected));
+        }
+    }
+
+    private void Compare<T>(string request, IEnumerable<T> answer, IEnumerable<T> expected)
+    {
+        if (!answer.SequenceEqual(expected))
+        {
+            Fail(request, $"[{string.Join(", ", answer)}]", $"[{string.Join(", ", expected)}]");
+        }
+    }
+
+    private void Fail(string request, string answer, string expected) =>
+        world.Fail(Law.Compatible.Name, $"{request} was answered with {answer}, and by the model with {expected}");
+}

@@ -1,0 +1,278 @@
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Client.Namespaces;
+using Vigil.Core;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Harness.Suites.Requests;
+
+/// <summary>
+/// Sends a server requests that are drawn from the schema of etcd's API, one at a time, and restarts it between them.
+/// The model knows the answers about keys, leases and watches. The other services must only survive their requests.
+/// </summary>
+internal sealed class RequestTest
+{
+    /// <summary>The members, the term's first entry, the member's attributes, and checkpoints of leases.</summary>
+    private const int EntriesPerStart = 5;
+
+    /// <summary>Time passes only when nothing else can happen, so after this every effect has arrived.</summary>
+    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(2);
+
+    /// <summary>Longer than a start or a call takes.</summary>
+    private static readonly TimeSpan Long = TimeSpan.FromSeconds(10);
+
+    private static readonly int[] Lengths = [30, 30, 60, 60, 60, 60, 100, 600];
+    private static readonly int[] Weights = [0, 1, 1, 3];
+    private static readonly int[] FragmentSizes = [0, 1, 200];
+
+    private static readonly MethodDescriptor[] Unmodeled =
+    [
+        .. new[]
+        {
+            Cluster.Descriptor, Maintenance.Descriptor, Api.Auth.Descriptor, Api.Lock.Descriptor, Election.Descriptor,
+        }.SelectMany(static service => service.Methods).Where(static method => !method.IsServerStreaming),
+    ];
+
+    private readonly SimWorld _world;
+    private readonly WorkloadRandom _draw;
+    private readonly IServers _servers;
+    private readonly CallInvoker _server;
+    private readonly ModeledStore _store;
+    private readonly SchemaRandom _schema;
+    private readonly List<ModeledStream> _streams = [];
+    private ModeledBackup? _backup;
+    private int _starts;
+
+    private RequestTest(SimWorld world)
+    {
+        _world = world;
+        _draw = new WorkloadRandom(world.Scheduler.Choices);
+        var scope = _draw.Chance("has disk", 35) ? WorkloadScope.OfCluster(1) : new WorkloadScope();
+        var options = WorkloadGenerator.DrawWorld(_draw, scope with { Faults = FaultOptions.None }) with
+        {
+            MemberSyncsMs = [],
+            UsesGateway = _draw.Chance("gateway", 10),
+            FragmentBytes = _draw.OneOf("fragment bytes", FragmentSizes),
+            Tuning = (Tuning)_draw.Below("tuning", 2 * (int)Tuning.RoundRobin) & ~Tuning.CorruptCheck,
+        };
+        world.Network.Options =
+            new LinkOptions { LatencyMin = TimeSpan.Zero, Latencies = 1, WindowBytes = options.WindowBytes };
+        _servers = options.Members == 0
+            ? new ServerHost(
+                world.Scheduler,
+                world.Network,
+                new WatchableStore(options.ToStoreOptions()),
+                Threw,
+                options.ToServerLimits(),
+                Fail,
+                usesGateway: options.UsesGateway)
+            : new ClusterHost(world.Scheduler, world.Network, options, ClusterPlan.Of(options, default, Threw, Fail));
+        _server = world.Network.Connect(world.Test, _servers.Names[0]);
+        if (_draw.Chance("namespace", 20))
+        {
+            _server = new NamespaceInvoker(_server, new NamespaceKeys(ByteString.CopyFromUtf8("n/")));
+        }
+
+        _store = new ModeledStore(world, _server);
+        _schema = new SchemaRandom(_draw, () => _store.State.Revision);
+    }
+
+    /// <summary>Runs one execution.</summary>
+    public static Task RunAsync(SimWorld world) => new RequestTest(world).RunAsync();
+
+    private async Task RunAsync()
+    {
+        (int Weight, Func<Task> Act)[] all =
+        [
+            (10, () => _store.SendAsync(_schema.Draw<PutRequest>())),
+            (8, () => _store.SendAsync(Bounded(_schema.Draw<TxnRequest>()))),
+            (5, () => _store.SendAsync(_schema.Draw<RangeRequest>())),
+            (2, () => _store.SendAsync(_schema.Draw<DeleteRangeRequest>())),
+            (2, () => _store.SendAsync(_schema.Draw<CompactionRequest>())),
+            (3, () => _store.SendAsync(_schema.Draw<LeaseGrantRequest>())),
+            (1, () => _store.SendAsync(_schema.Draw<LeaseRevokeRequest>())),
+            (1, () => _store.SendAsync([_schema.Draw<LeaseKeepAliveRequest>(), _schema.Draw<LeaseKeepAliveRequest>()])),
+            (1, () => _store.SendAsync(_schema.Draw<LeaseTimeToLiveRequest>())),
+            (1, () => _store.SendAsync(_schema.Draw<LeaseLeasesRequest>())),
+            (10, WatchAsync),
+            (1, MaintainAsync),
+            (1, BackUpAsync),
+        ];
+        Func<Task>[] acts =
+        [
+            all[0].Act,
+            .. all.SelectMany(one => Enumerable.Repeat(one.Act, one.Weight * _draw.OneOf("weight", Weights))),
+        ];
+        await StartAsync();
+        for (var left = _draw.OneOf("requests", Lengths); left > 0; left--)
+        {
+            await RevokeAsync(within: TimeSpan.FromSeconds(1));
+            await SettleAsync(_draw.OneOf("request", acts));
+        }
+
+        await _store.SendAsync(new RangeRequest { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) });
+        await CloseAsync();
+        if (_servers is ClusterHost cluster)
+        {
+            await CheckCostsAsync(cluster);
+        }
+
+        for (var left = _draw.Chance("other services", 15) ? 30 : 0; left > 0; left--)
+        {
+            await CallAsync(_draw.OneOf("method", Unmodeled));
+        }
+    }
+
+    /// <summary>A namespace gives a deletion an end, and only then does it conflict with puts, as in etcd.</summary>
+    private TxnRequest Bounded(TxnRequest txn)
+    {
+        foreach (var operation in _server is NamespaceInvoker ? txn.Success.Concat(txn.Failure) : [])
+        {
+            if (operation.RequestTxn is { } nested)
+            {
+                Bounded(nested);
+            }
+            else if (operation.RequestDeleteRange is { RangeEnd.Span: [0] } delete)
+            {
+                delete.RangeEnd = ByteString.CopyFrom(0xff, 0xff);
+            }
+        }
+
+        return txn;
+    }
+
+    /// <summary>Does something, and checks what the watches get for it.</summary>
+    private async Task SettleAsync(Func<Task> act)
+    {
+        var before = _store.Changes.Count;
+        await act();
+        _streams.ForEach(stream => stream.Notify(_store.Changes[before..]));
+        await _world.Delay(Moment);
+        _streams.ForEach(static stream => stream.Check());
+    }
+
+    /// <summary>Revokes the leases that could expire soon, since the model has no time.</summary>
+    private async Task RevokeAsync(TimeSpan within)
+    {
+        var end = _world.Scheduler.Now + within;
+        var ending = _store.Leases.Where(one => (end - one.Value.At).TotalSeconds > one.Value.Seconds).ToList();
+        foreach (var (id, _) in ending)
+        {
+            await SettleAsync(() => _store.SendAsync(new LeaseRevokeRequest { ID = id }));
+        }
+    }
+
+    private Task WatchAsync()
+    {
+        if (_streams.Count == 0 || _draw.Chance("new stream", 5))
+        {
+            _streams.Add(new ModeledStream(_world, _server));
+        }
+
+        var stream = _draw.OneOf("stream", _streams);
+        if (!stream.IsWritable || _draw.Chance("cancels stream", 2))
+        {
+            _streams.Remove(stream);
+            stream.Dispose();
+            return Task.CompletedTask;
+        }
+
+        var request = _draw.Chance("ends requests", 2) ? null : _schema.Draw<WatchRequest>();
+        return stream.SendAsync(request, _store.State, _store.Changes);
+    }
+
+    /// <summary>Begins a backup, or finishes the one that was begun. It has the keys of all namespaces.</summary>
+    private async Task BackUpAsync()
+    {
+        using var begun = _backup;
+        _backup = begun is null && _server is not NamespaceInvoker ? new ModeledBackup(_world, _server, _store) : null;
+        await (begun?.CheckAsync() ?? Task.CompletedTask);
+    }
+
+    /// <summary>Does what must change nothing that clients see.</summary>
+    private async Task MaintainAsync()
+    {
+        await CloseAsync();
+        await RevokeAsync(within: 2 * Long);
+        if (_draw.Chance("defragments", 30))
+        {
+            await new Maintenance.MaintenanceClient(_server).DefragmentAsync(new DefragmentRequest());
+            return;
+        }
+
+        _servers.Kill(0, isSilent: false);
+        _servers.Start(0);
+        await StartAsync();
+    }
+
+    private Task StartAsync()
+    {
+        _starts++;
+        return _servers is ClusterHost cluster
+            ? new IdleWait(cluster, _world.Network, _world.Clock, int.MaxValue).WaitAsync(Moment, Long)
+            : _world.Delay(Moment);
+    }
+
+    private async Task CloseAsync()
+    {
+        _streams.ForEach(static stream => stream.Dispose());
+        _streams.Clear();
+        await (_backup is null ? Task.CompletedTask : BackUpAsync());
+        await _world.Delay(Moment);
+        LeakCheck.CheckStores(_servers.Stores, Fail);
+    }
+
+    /// <summary>Checks what the requests have cost, which must hold for a long execution as for a short one.</summary>
+    private async Task CheckCostsAsync(ClusterHost cluster)
+    {
+        await RevokeAsync(within: 5 * Long);
+
+        // Files that nobody needs are deleted at a tick.
+        await _world.Delay(TimeSpan.FromSeconds(2));
+        await DirectoryCheck.CheckSpaceAsync(cluster, _world.Clock, Fail);
+        AgreementCheck.Check(cluster, compacts: true, Fail);
+        var (member, writes) = (cluster.Members[0], _store.Writes);
+        var (entries, files) = (member.Node?.Status.Applied ?? 0, member.ValueFiles.Count);
+        if (entries > writes + (EntriesPerStart * _starts))
+        {
+            Fail(Law.MemoryBounded, $"{writes} writes and {_starts} starts have cost {entries} entries of the log");
+        }
+
+        // Small files are merged, as the digits of a counter are.
+        if (member.Store?.Scale == StoreScale.Default && files > 4 + (2 * Math.Log2(1 + writes)))
+        {
+            Fail(Law.MemoryBounded, $"{writes} writes have left {files} files of values");
+        }
+    }
+
+    private async Task CallAsync(MethodDescriptor method)
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(1), _world.Clock);
+        var unary = new Method<IMessage, IMessage>(
+            MethodType.Unary, method.Service.FullName, method.Name, Of(method.InputType), Of(method.OutputType));
+        try
+        {
+            await _server.AsyncUnaryCall(
+                unary, host: null, new CallOptions(cancellationToken: timeout.Token), _schema.Draw(method.InputType));
+        }
+        catch (RpcException)
+        {
+            // Most are refused. The server reports it if a handler has thrown.
+        }
+
+        static Marshaller<IMessage> Of(MessageDescriptor type) =>
+            Marshallers.Create(static message => message.ToByteArray(), bytes => type.Parser.ParseFrom(bytes));
+    }
+
+    private void Threw(string task, Exception failure) => _world.Threw("the server", task, failure);
+
+    private void Fail(Law law, string what) => _world.Fail(law.Name, what);
+}

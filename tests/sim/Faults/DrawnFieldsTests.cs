@@ -1,0 +1,57 @@
+using System.Collections;
+using System.Reflection;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
+using Xunit;
+
+namespace Vigil.Tests.Sim.Faults;
+
+/// <summary>What a workload can say, some drawn workload does say.</summary>
+public sealed class DrawnFieldsTests
+{
+    /// <summary>For exhaustive searches and for measuring, which set them by hand.</summary>
+    private static readonly string[] NotForSweeps =
+    [
+        $"{nameof(WorldOptions)}.{nameof(WorldOptions.FreezesWhenQuiet)}",
+        $"{nameof(WorldOptions)}.{nameof(WorldOptions.HasShortTicks)}",
+    ];
+
+    [Fact]
+    public void Every_field_of_every_step_and_option_is_drawn_with_two_values()
+    {
+        var values = new Dictionary<string, HashSet<string>>();
+        WorkloadScope[] scopes = [new(), WorkloadScope.Clusters, WorkloadScope.Clusters.Slowly()];
+        for (var seed = 1UL; seed <= 600; seed++)
+        {
+            Visit(WorkloadGenerator.Draw(new ChoiceStream(new RandomWalk(seed)), scopes[seed % 3]));
+        }
+
+        var types = typeof(ScriptStep).Assembly.GetTypes().Where(static type => type.IsSubclassOf(typeof(ScriptStep)))
+            .Concat([typeof(WorldOptions), typeof(FaultStep), typeof(Point), typeof(ComparedRange)]);
+        var fixedFields = types.SelectMany(static type => type.GetProperties().Select(NameOf))
+            .Where(name => values.GetValueOrDefault(name) is not { Count: > 1 });
+        Assert.Equal(NotForSweeps, fixedFields);
+        Assert.Empty(Enum.GetNames<FaultKind>().Except(values[$"{nameof(FaultStep)}.{nameof(FaultStep.Kind)}"]));
+
+        void Visit(object? value)
+        {
+            foreach (var item in value as IEnumerable ?? Array.Empty<object>())
+            {
+                Visit(item);
+            }
+
+            var isRecord = value?.GetType() is { IsClass: true, IsArray: false } type
+                && type.Assembly == typeof(Workload).Assembly && value is not IEnumerable;
+            foreach (var property in isRecord ? value!.GetType().GetProperties() : [])
+            {
+                var its = property.GetValue(value);
+                values.TryAdd(NameOf(property), []);
+                values[NameOf(property)].Add(its is IEnumerable list ? $"{list.Cast<object>().Count()}" : $"{its}");
+                Visit(its);
+            }
+        }
+    }
+
+    private static string NameOf(PropertyInfo property) => $"{property.DeclaringType!.Name}.{property.Name}";
+}
