@@ -147,10 +147,10 @@ internal sealed class ClientWatcher(
     /// </summary>
     /// <remarks>
     /// <see cref="StatusCode.ResourceExhausted"/> and <see cref="StatusCode.Unknown"/> are not transient: a message
-    /// is too large, or the server has a bug that the next stream would meet again. Overload is: a login can meet it.
+    /// is too large, or the server has a bug that the next stream would meet again.
     /// </remarks>
     private bool IsTransient(Exception failure) =>
-        streams.IsTransient(failure) || Refusals.IsOverload(failure)
+        streams.IsTransient(failure)
         || failure is OperationCanceledException or RpcException
         {
             StatusCode: StatusCode.Cancelled or StatusCode.Internal or StatusCode.Aborted

@@ -52,6 +52,7 @@ internal static class Examples
             "run MyTests.dll", "run MyTests.dll --filter Cache --seconds 300 --junit results.xml",
             "run MyTests.dll --faults pause,clock,http", "run MyTests.dll --filter Stock --exhaust -n 20000",
             "run", "run --members 3", "run -n 100000 --seed 0x2a --strategy Portfolio", "run --mutant RepeatAfterSync",
+            "run --guided -n 1000000 --seconds 600 --keep corpus.txt",
         ],
         ["score"] =
         [

@@ -307,9 +307,8 @@ public sealed class Lessor
     {
         lock (_gate)
         {
-            var frequency = _time.TimestampFrequency;
-            var deadline = Now()
-                + (long)Math.Min(long.MaxValue / 4, (lease.Seconds + more.TotalSeconds) * frequency);
+            var length = (Int128)((lease.Seconds + more.TotalSeconds) * _time.TimestampFrequency);
+            var deadline = long.CreateSaturating(Now() + length);
             if (_deadlines.TryGetValue(lease.Id, out var known) && known.Grant > lease.Grant)
             {
                 // This lease has ended, and its ID was granted again.

@@ -37,7 +37,7 @@ internal static class ShortFaultCheck
         var losses = workload.Faults.Count(static fault => Losses.Contains(fault.Kind))
             + steps.Count(static step => step is MoveLeaderStep);
         if (workload.World is not { Members: > 0, GivesUpAfter: 0 } || workload.World.Tuning.HasFlag(Tuning.FewMessages)
-            || losses > 1
+            || losses > 1 || steps.Exists(static step => step is GetStep { IsStreamed: true })
             || workload.Faults.Any(static fault => !Delays.Contains(fault.Kind) && !Losses.Contains(fault.Kind))
             || workload.Faults.Where(static fault => fault.Kind != FaultKind.ClockJump && Delays.Contains(fault.Kind))
                 .Sum(static fault => fault.LastsMs) > ShortMs)

@@ -10,7 +10,10 @@ internal static class ExceptionText
     private const int FramesMax = 4;
 
     /// <summary>Its type, its message, and its innermost frames outside .NET, each on a line.</summary>
-    public static string Of(Exception failure) => $"{failure.GetType().Name}: {failure.Message}" + string.Concat(
+    public static string Of(Exception failure) => $"{failure.GetType().Name}: {failure.Message}{FramesOf(failure)}";
+
+    /// <summary>The same frames alone, each after a line break.</summary>
+    public static string FramesOf(Exception failure) => string.Concat(
         new StackTrace(failure, fNeedFileInfo: true).GetFrames().Select(Describe).OfType<string>().Distinct()
             .Take(FramesMax));
 

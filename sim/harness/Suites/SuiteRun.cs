@@ -122,6 +122,12 @@ internal sealed record SuiteRun(IReadOnlyList<string> Laws, string? Message, IEx
         var (test, law) = TestOf(setup);
         var report = TestExecution.Run(
             test, chooser, TestBounds.Of(VigilCluster.Options), keepsStory ? new TraceRecorder() : null);
-        return new SuiteRun(report.Broken is null ? [] : [law], report.Broken?.Message, report);
+        return report.Broken switch
+        {
+            null => new SuiteRun([], null, report),
+            { Exception: { } thrown and not BrokenException } broken =>
+                new SuiteRun([law], broken.Message + ExceptionText.FramesOf(thrown), report),
+            var broken => new SuiteRun([law], broken.Message, report),
+        };
     }
 }

@@ -94,6 +94,9 @@ public sealed record AdditionShares
     /// <summary>Only the first fault, and briefly, so that all calls must succeed. Clusters only.</summary>
     public int ShortFaults { get; init; } = 5;
 
+    /// <summary>Reads by <c>RangeStream</c>.</summary>
+    public int StreamedReads { get; init; } = 10;
+
     /// <summary>Each <see cref="Tuning"/>.</summary>
     public int Tunings { get; init; } = 5;
 

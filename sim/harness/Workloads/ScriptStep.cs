@@ -70,6 +70,10 @@ public sealed record GetStep(int Key, int Count, int Back, int Limit) : ScriptSt
     /// </summary>
     public int Order { get; init; }
 
+    /// <summary>Whether to read by <c>RangeStream</c>, which takes no order and no filter, and is not retried.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStreamed { get; init; }
+
     /// <summary>Whether to omit the values.</summary>
     public bool KeysOnly { get; init; }
 

@@ -125,6 +125,12 @@ internal static class WorkloadAdditions
             world = world with { Tuning = world.Tuning | tuning };
         }
 
+        if (draw.Chance("streamed reads", added.StreamedReads))
+        {
+            Times(1 + draw.Below("streams", 6), () => Insert(
+                draw, scripts, [new GetStep(0, world.Keys, 0, draw.Below("limit", 3)) { IsStreamed = true }]));
+        }
+
         if (world.Members > 0 && faults.Count > 0 && draw.Chance("one short fault", added.ShortFaults))
         {
             faults = [faults[0] with { LastsMs = Math.Min(faults[0].LastsMs, ShortMs) }];

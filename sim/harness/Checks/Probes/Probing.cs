@@ -44,7 +44,9 @@ internal sealed class Probing(
         await new LeaseProbe(server, calls, process.Clock).RunAsync();
         await new OperatorProbe(server, calls).RunAsync();
         await new AlarmProbe(server, calls).RunAsync();
-        if (world is { Merges: true, GivesUpAfter: 0 })
+
+        // The probe counts streams, and a client that takes turns opens some at members that are gone.
+        if (world is { Merges: true, GivesUpAfter: 0 } && !world.Tuning.HasFlag(Tuning.RoundRobin))
         {
             await new SharingProbe(choices, process.Clock, options, fail).RunAsync(client);
         }

@@ -19,6 +19,18 @@ internal sealed class LibraryCalls(VigilClient client)
         return (_calls % 2 == 0 ? SendShorthand(request, stop) : null) ?? SendInFullAsync(request, stop);
     }
 
+    /// <summary>Reads a range in parts, and joins them.</summary>
+    public async Task<Response> StreamAsync(RangeRequest range, CancellationToken stop)
+    {
+        var whole = new Api.RangeResponse();
+        await foreach (var part in client.GetStreamAsync(ModelMapping.ToApi(range), stop))
+        {
+            whole.MergeFrom(part.RangeResponse);
+        }
+
+        return ModelMapping.FromApi(whole);
+    }
+
     /// <summary>Sends a simple request by its shorthand method; null if there is none.</summary>
     private Task<Response>? SendShorthand(Request request, CancellationToken stop) => request switch
     {

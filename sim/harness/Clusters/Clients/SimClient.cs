@@ -180,6 +180,9 @@ internal sealed class SimClient
             case DeleteStep delete:
                 await CallAsync(StepRequests.Of(delete));
                 break;
+            case GetStep { IsStreamed: true } get:
+                await StreamAsync(_requests.Of(get));
+                break;
             case GetStep get:
                 await CallAsync(_requests.Of(get));
                 break;
@@ -275,6 +278,23 @@ internal sealed class SimClient
         }
 
         _history.Return(operation, Outcome.Unknown);
+    }
+
+    /// <summary>A stream may break, or be compacted between its parts, so only its answer is judged.</summary>
+    private async Task StreamAsync(RangeRequest request)
+    {
+        var (operation, outcome) = (_history.Invoke(_number, request), Outcome.Unknown);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(15), _clock);
+        try
+        {
+            outcome = Outcome.Ok(await _calls.StreamAsync(request, timeout.Token));
+        }
+        catch (Exception e) when (e is RpcException or OperationCanceledException)
+        {
+            // The outcome is unknown and recorded as such.
+        }
+
+        _history.Return(operation, outcome);
     }
 
     private async Task<Outcome> CallAsync(Request request)

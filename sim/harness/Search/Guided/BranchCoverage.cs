@@ -6,7 +6,11 @@ namespace Vigil.Sim.Harness.Search.Guided;
 /// <param name="Input">The input.</param>
 /// <param name="Sites">The sites that its execution asked, each with the number of its choices.</param>
 /// <param name="At">The point at which it reached the branch that it stands for; null for none.</param>
-internal sealed record Parent(Input Input, (string Name, int Count)[] Sites, (int Work, int Step)? At);
+internal sealed record Parent(Input Input, (string Name, int Count)[] Sites, (int Work, int Step)? At)
+{
+    /// <summary>The number of its choices, and so about what it costs to run.</summary>
+    public required int Choices { get; init; }
+}
 
 /// <summary>How often each branch was reached, with which pending work, and by which inputs.</summary>
 internal sealed class BranchCoverage
@@ -38,13 +42,14 @@ internal sealed class BranchCoverage
         }
 
         var (sites, isFirst) = (ended.Sites, false);
+        var choices = sites.Sum(static site => site.Count);
         foreach (var (id, pending, point) in ended.Reached)
         {
             isFirst |= _counts[id]++ == 0;
-            if ((pending & ~suite.Pending[id]) != 0)
+            if ((pending & ~suite.Pending[id]) != 0 || choices < suite.Parents[id]?.Choices)
             {
                 suite.Pending[id] |= pending;
-                suite.Parents[id] = new Parent(ended.Input, sites, point);
+                suite.Parents[id] = new Parent(ended.Input, sites, point) { Choices = choices };
             }
         }
 
@@ -56,7 +61,7 @@ internal sealed class BranchCoverage
 
     /// <summary>
     /// Picks a branch that a suite has reached, the rarer the likelier, and returns the last input that reached it with
-    /// new pending work; null if there is none.
+    /// new pending work, or with fewer choices; null if there is none.
     /// </summary>
     /// <param name="setup">The suite.</param>
     /// <param name="below">Draws a number below a bound.</param>
@@ -86,7 +91,7 @@ internal sealed class BranchCoverage
 
         // To vary inputs, the rarest branches must outweigh the many common ones. Faults are worth trying at any.
         int WeightOf(int id) => suite.Parents[id] is not { } parent ? 0
-            : !needsPoint ? Rarest / _counts[id] / _counts[id]
+            : !needsPoint ? Rarest / _counts[id] / (1 + (_counts[id] / Few))
             : parent.At is null ? 0
             : Rarest / (_counts[id] + Few);
     }

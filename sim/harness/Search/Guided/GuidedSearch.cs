@@ -14,20 +14,16 @@ namespace Vigil.Sim.Harness.Search.Guided;
 internal sealed class GuidedSearch(IReadOnlyList<Input> corpus) : ISearch
 {
     private const int Round = 64;
-    private const int EditsMax = 6;
     private const int SeedsMax = 9_999;
 
-    /// <summary>The site of the order of steps.</summary>
-    private const string Steps = "step";
-
-    /// <summary>How often each suite is run. An execution with a cluster costs as much as ten without.</summary>
+    /// <summary>How often each suite is run. Clusters then take a third of the time, and one server a fifth.</summary>
     private static readonly Setup[] Suites =
     [
         .. new (Setup Suite, int Share)[]
         {
-            (Setup.Server, 20), (Setup.Clusters, 10), (Setup.Raft, 25), (Setup.Storage, 25), (Setup.Client, 8),
-            (Setup.Auth, 2), (Setup.Locks, 2), (Setup.Recipes, 3), (Setup.RangeStreams, 1), (Setup.Operators, 2),
-            (Setup.Requests, 12),
+            (Setup.Server, 200), (Setup.Clusters, 20), (Setup.Raft, 140), (Setup.Storage, 220), (Setup.Client, 30),
+            (Setup.Auth, 3), (Setup.Locks, 4), (Setup.Recipes, 7), (Setup.RangeStreams, 1), (Setup.Operators, 3),
+            (Setup.Requests, 20),
         }.SelectMany(static one => Enumerable.Repeat(one.Suite, one.Share)),
     ];
 
@@ -38,10 +34,10 @@ internal sealed class GuidedSearch(IReadOnlyList<Input> corpus) : ISearch
     public BranchCoverage Coverage { get; } = new();
 
     /// <summary>The percentage of inputs that vary an earlier one. The others are new.</summary>
-    public int VariedPercent { get; init; } = 60;
+    public int VariedPercent { get; init; } = 50;
 
     /// <summary>The percentage of those that differ by what happens right after a branch was reached.</summary>
-    public int AimedPercent { get; init; } = 50;
+    public int AimedPercent { get; init; } = 25;
 
     /// <inheritdoc/>
     public int EndedBefore(int place) => place / Round * Round;
@@ -96,21 +92,8 @@ internal sealed class GuidedSearch(IReadOnlyList<Input> corpus) : ISearch
             };
         }
 
-        var edits = Enumerable.Range(0, 1 + Below(EditsMax)).Select(_ => DrawEdit());
-        return parent.Input with { Edits = [.. parent.Input.Edits, .. edits] };
+        return parent.Input with { Edits = [.. parent.Input.Edits, new Edit(Edit.Some, 0, 0, 1 + Below(SeedsMax))] };
 
         int Below(int bound) => chance.Choose(ChoiceKind.Workload, "", bound);
-
-        // Sites are equally likely, so an option that is drawn once changes as often as the keys of all steps.
-        Edit DrawEdit()
-        {
-            var steps = Array.Find(parent.Sites, static site => site.Name == Steps);
-            var (site, count) = steps.Count > 0 && Below(8) == 0 ? steps : parent.Sites[Below(parent.Sites.Length)];
-
-            // Only single answers are extreme: a suite may rely on chance to end a loop.
-            return site == Steps || Below(4) == 0 ? new Edit(site, Below(count), 0, 1 + Below(SeedsMax))
-                : Below(3) == 0 ? new Edit(site, Below(count), 1, 1 + Below(SeedsMax))
-                : new Edit(site, Below(count), 1, Below(3) == 0 ? Edit.Lowest : Edit.Highest);
-        }
     }
 }

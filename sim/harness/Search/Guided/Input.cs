@@ -1,16 +1,20 @@
 using System.Globalization;
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Mutation;
 
 namespace Vigil.Sim.Harness.Search.Guided;
 
 /// <summary>Other answers for some consecutive choices of one site.</summary>
-/// <param name="Site">The site; with a dot at its end, all sites that begin with it.</param>
+/// <param name="Site">The site; with a dot at its end, all sites that begin with it; or <see cref="Some"/>.</param>
 /// <param name="From">The index of the first one among the choices of that site.</param>
 /// <param name="Count">Their number; 0 for all that follow.</param>
 /// <param name="Seed">The seed of the answers, or <see cref="Lowest"/>; if negative, the answer from the end.</param>
 internal sealed record Edit(string Site, int From, int Count, int Seed)
 {
+    /// <summary>In place of a site: a third of all sites, which the seed picks.</summary>
+    public const string Some = "*";
+
     /// <summary>The simplest answer: what has a chance does not happen.</summary>
     public const int Lowest = 0;
 
@@ -19,7 +23,13 @@ internal sealed record Edit(string Site, int From, int Count, int Seed)
 
     /// <summary>Whether it is about a site.</summary>
     public bool Concerns(string site) =>
-        Site.EndsWith('.') ? site.StartsWith(Site, StringComparison.Ordinal) : site == Site;
+        Site == Some ? RandomWalk.At(HashOf(site, (ulong)Seed), 0, 3) == 0
+        : Site.EndsWith('.') ? site.StartsWith(Site, StringComparison.Ordinal)
+        : site == Site;
+
+    /// <summary>A hash of the name of a site that is the same in every process.</summary>
+    public static ulong HashOf(string site, ulong seed) =>
+        site.Aggregate(seed, static (hash, letter) => StepId.Mix(hash, letter));
 
     /// <summary>Whether it decides the choice with an index.</summary>
     public bool Covers(int index) => index >= From && (Count == 0 || index - From < Count);

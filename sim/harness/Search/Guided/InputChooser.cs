@@ -56,7 +56,7 @@ internal sealed class InputChooser(Input input) : IChooser
 
     private sealed class Site(string name, Input input)
     {
-        private readonly ulong _seed = name.Aggregate(input.Seed, static (hash, letter) => StepId.Mix(hash, letter));
+        private readonly ulong _seed = Edit.HashOf(name, input.Seed);
         private readonly Edit[] _edits = [.. input.Edits.Where(edit => edit.Concerns(name)).Reverse()];
 
         public int Count { get; private set; }

@@ -21,7 +21,7 @@ internal sealed class ExpectedWatchEvents(
     /// </summary>
     private long? _done;
 
-    /// <summary>The newest revision when the watch started.</summary>
+    /// <summary>The newest revision when the watch last started without a position.</summary>
     private long _begun;
 
     /// <summary>The first revision of a delivered event; 0 before the first.</summary>
@@ -50,7 +50,7 @@ internal sealed class ExpectedWatchEvents(
             fail($"a watch's user was done with all below {_done}, and is to go on from {saved}");
         }
 
-        (_isFirst, _wasCreated, _begun) = (saved is null, false, servers.History.Revision);
+        (_isFirst, _wasCreated, _begun) = (saved is null, false, saved is null ? servers.History.Revision : _begun);
         (_asked, _answered, _askedAt) = (0, 0, 0);
         _next = saved ?? (IsFromRange ? 0 : options.StartRevision);
     }

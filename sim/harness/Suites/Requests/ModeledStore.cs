@@ -28,6 +28,26 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
     public Task SendAsync(Api.RangeRequest range) =>
         CompareAsync(ModelMapping.FromApi(range), _kv.RangeAsync(range), ModelMapping.FromApi);
 
+    /// <summary>Reads a range in parts, which is refused with an order or a filter.</summary>
+    public async Task StreamAsync(Api.RangeRequest range)
+    {
+        (range.SortOrder, range.SortTarget) = (default, default);
+        range.MinModRevision = range.MaxModRevision = range.MinCreateRevision = range.MaxCreateRevision = 0;
+        Compare(ModelMapping.FromApi(range), await AnswerAsync(JoinAsync(), ModelMapping.FromApi));
+
+        async Task<Api.RangeResponse> JoinAsync()
+        {
+            using var call = _kv.RangeStream(range);
+            var whole = new Api.RangeResponse();
+            while (await call.ResponseStream.MoveNext(CancellationToken.None))
+            {
+                whole.MergeFrom(call.ResponseStream.Current.RangeResponse);
+            }
+
+            return whole;
+        }
+    }
+
     /// <summary>Puts a key.</summary>
     public Task SendAsync(Api.PutRequest put) =>
         CompareAsync(ModelMapping.FromApi(put), _kv.PutAsync(put), ModelMapping.FromApi);

@@ -95,6 +95,7 @@ internal sealed class RequestTest
             (10, () => _store.SendAsync(_schema.Draw<PutRequest>())),
             (8, () => _store.SendAsync(Bounded(_schema.Draw<TxnRequest>()))),
             (5, () => _store.SendAsync(_schema.Draw<RangeRequest>())),
+            (2, () => _store.StreamAsync(_schema.Draw<RangeRequest>())),
             (2, () => _store.SendAsync(_schema.Draw<DeleteRangeRequest>())),
             (2, () => _store.SendAsync(_schema.Draw<CompactionRequest>())),
             (3, () => _store.SendAsync(_schema.Draw<LeaseGrantRequest>())),

@@ -183,7 +183,7 @@ internal sealed class DiskDamage(DiskImage image, Func<string, int, int> below)
             }).Write().CopyTo(others, 0);
             Forbidden = isLast ? "another member's log" : null;
         }
-        else if (name.EndsWith(SnapshotEnd, StringComparison.Ordinal))
+        else if (name.EndsWith(SnapshotEnd, StringComparison.Ordinal) && bytes.Length >= 48)
         {
             BinaryPrimitives.WriteUInt64LittleEndian(others.AsSpan(36), 0xFE);
             BinaryPrimitives.WriteUInt32LittleEndian(others.AsSpan(^4), Checksum.Of(others.AsSpan(..^4)));
