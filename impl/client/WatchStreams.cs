@@ -1,5 +1,3 @@
-using Grpc.Core;
-
 namespace Vigil.Client;
 
 /// <summary>Opens the consecutive streams of a watch, each on the current endpoint.</summary>
@@ -17,16 +15,8 @@ internal sealed class WatchStreams(
     public async ValueTask<ClientWatchStream> OpenAsync(CancellationToken cancellationToken)
     {
         var endpoint = _last = endpoints.Take();
-        try
-        {
-            var metadata = await headers.GetAsync(endpoint, cancellationToken);
-            return new ClientWatchStream(endpoint, options.RequestTimeout, metadata, time, cancellationToken);
-        }
-        catch (RpcException e) when (Refusals.IsOverload(e))
-        {
-            // The login is tried again. The same refusal of the stream itself is for a limit that the user must know.
-            throw new RpcException(new Status(StatusCode.Unavailable, e.Status.Detail, e));
-        }
+        var metadata = await headers.GetAsync(endpoint, cancellationToken);
+        return new ClientWatchStream(endpoint, options.RequestTimeout, metadata, time, cancellationToken);
     }
 
     /// <inheritdoc cref="Refusals.IsTransient"/>

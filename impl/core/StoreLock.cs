@@ -10,6 +10,9 @@ internal sealed class StoreLock
     private readonly object _gate = new();
     private WakeList _wakes;
 
+    /// <summary>Called after each release, where another thread could run. Only the simulator sets it.</summary>
+    public Action? OnReleased { get; set; }
+
     /// <summary>Takes the lock until the scope is disposed.</summary>
     public Scope Enter()
     {
@@ -33,6 +36,7 @@ internal sealed class StoreLock
         _wakes = default;
         Monitor.Exit(_gate);
         wakes.Wake();
+        OnReleased?.Invoke();
     }
 
     /// <summary>Holds the lock. It lives on the stack, so it can't be held over an await.</summary>

@@ -46,6 +46,12 @@ public sealed class WatchableStore
     /// <summary>The thresholds at which the store changes its algorithms.</summary>
     internal StoreScale Scale => _options.Scale;
 
+    /// <summary>The store's only lock.</summary>
+    internal StoreLock Lock => _lock;
+
+    /// <inheritdoc cref="WatchMemoryLimit.EvictedTotal"/>
+    internal long EvictedTotal => _registry.MemoryLimit.EvictedTotal;
+
     /// <summary>Who reads values outside the lock.</summary>
     internal ReadPins Pins { get; } = new();
 

@@ -13,6 +13,10 @@ public sealed class RequestLaws
         Simulation.Check(RequestTest.RunAsync, Budget.For(150));
 
     [Fact]
+    public void The_store_gives_them_with_other_calls_wherever_it_releases_its_lock() =>
+        Simulation.Check(StoreTest.RunAsync, Budget.For(500));
+
+    [Fact]
     [Trait("Category", "Long")]
     public void They_do_in_a_long_search() => Simulation.Check(RequestTest.RunAsync, Budget.For(3000));
 }

@@ -27,7 +27,7 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
     {
         Setup.Server => 1_500,
         Setup.Clusters or Setup.Raft or Setup.Auth => 300,
-        Setup.Storage => 1_000,
+        Setup.Storage or Setup.Store => 1_000,
         Setup.Client => 2_000,
         Setup.Locks or Setup.Recipes or Setup.Requests => 500,
         Setup.RangeStreams or Setup.Operators => 50,

@@ -106,6 +106,11 @@ internal sealed class Execution
             workload.Faults, _servers, _network, _history, _driver,
             client => _clients[client % _clients.Count].Process,
             (client, step) => _clients[client % _clients.Count].TakeBeside(step));
+        if (workload.World.BuffersBytesMax < new WorldOptions().BuffersBytesMax)
+        {
+            _scheduler.OnStep += new EvictionNotes(_servers, _history).AfterStep;
+        }
+
         if (_servers is ClusterHost cluster && !workload.World.HasOlderMember)
         {
             _scheduler.OnStep += new LeaseTimeCheck(cluster, _history, _scheduler, Fail).AfterStep;

@@ -35,4 +35,7 @@ internal enum Setup
 
     /// <summary>One server and the model, with requests that are drawn from the schema.</summary>
     Requests,
+
+    /// <summary>The store alone and the model, with other calls wherever one releases the lock.</summary>
+    Store,
 }

@@ -104,6 +104,7 @@ internal sealed record SuiteRun(IReadOnlyList<string> Laws, string? Message, IEx
         Setup.RangeStreams => (RangeStreamTest.RunAsync, Documented),
         Setup.Operators => (OperatorTest.RunAsync, Documented),
         Setup.Requests => (RequestTest.RunAsync, Documented),
+        Setup.Store => (StoreTest.RunAsync, Documented),
         _ => throw new ArgumentOutOfRangeException(nameof(setup), setup, "This suite is not a test."),
     };
 

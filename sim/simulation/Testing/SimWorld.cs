@@ -202,6 +202,9 @@ public sealed class SimWorld
 
     internal void Log(string who, string text) => _trace?.Add(who, text);
 
+    /// <summary>The same with a text that is only made if the story is recorded.</summary>
+    internal void Log(string who, Func<string> text) => _trace?.Add(who, text());
+
     /// <summary>Leaves messages out of the trace, such as heartbeats, by how their method's name begins.</summary>
     internal void OmitFromTrace(string methods) => _trace?.OmittedMethods = methods;
 

@@ -21,7 +21,7 @@ internal sealed class PeerRefusals(TimeProvider time, Action<string, bool>? onFo
     /// <summary>Counts and reports a refused message.</summary>
     /// <param name="reason">The reason for the refusal.</param>
     /// <param name="isForged">
-    /// True if no correct member sends such a message; false if only its sender is unknown.
+    /// True if no correct member sends such a message; false if its sender is unknown, or this member.
     /// </param>
     public void Add(string reason, bool isForged)
     {

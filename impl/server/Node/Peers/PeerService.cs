@@ -201,9 +201,17 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
     /// <exception cref="InvalidDataException">The sender is missing or invalid.</exception>
     private async ValueTask AdmitAsync(Api.Member? sender, CancellationToken ending)
     {
-        if (sender is null || sender.ID == 0 || sender.ID == node.Id)
+        if (sender is null || sender.ID == 0)
         {
-            throw new InvalidDataException("A batch names its sender, which is another member.");
+            throw new InvalidDataException("A batch names its sender.");
+        }
+
+        // A member that was added again reaches itself, until it has applied the removal of its former ID.
+        if (sender.ID == node.Id)
+        {
+            const string Own = "a batch is from this member itself: another member is listed with its peer URL";
+            node.Refusals.Add(Own, isForged: false);
+            throw new RpcException(new Status(StatusCode.InvalidArgument, $"vigil: {Own}"));
         }
 
         if (node.Membership.IsRemoved(sender.ID))

@@ -241,7 +241,7 @@ internal static class ModelMapping
         return [.. pairs];
     }
 
-    private static KeyValue? FromApi(Api.KeyValue? kv) => kv is null
+    public static KeyValue? FromApi(Api.KeyValue? kv) => kv is null
         ? null
         : new KeyValue(FromApi(kv.Key), FromApi(kv.Value), kv.CreateRevision, kv.ModRevision, kv.Version, kv.Lease);
 }

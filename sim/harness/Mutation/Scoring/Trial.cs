@@ -98,7 +98,7 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
     /// <summary>How many executions of the budget one of a setup takes. Measured time would differ by run.</summary>
     private static int CostOf(Setup setup) => setup switch
     {
-        Setup.Server or Setup.Raft or Setup.Storage or Setup.Client or Setup.Requests => 1,
+        Setup.Server or Setup.Raft or Setup.Storage or Setup.Client or Setup.Requests or Setup.Store => 1,
         Setup.Locks or Setup.Recipes => 2,
         _ => 4,
     };

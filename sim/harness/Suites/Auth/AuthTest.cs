@@ -43,12 +43,13 @@ internal sealed class AuthTest
     public static async Task RunAsync(SimWorld world)
     {
         var jwt = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "jwt", 25) ? NewJwtKeys() : null;
+        var hasLibrary = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "library", 40);
         var cluster = await VigilCluster.StartAsync(world, adapt: plan => plan with
         {
             HasUsers = true,
             Auth = plan.Auth with { TokenTtl = AuthTokenClock.Ttl, JwtKeys = jwt },
         });
-        await new AuthTest(world, cluster, hasJwt: jwt is not null).RunAsync();
+        await new AuthTest(world, cluster, hasJwt: jwt is not null).RunAsync(hasLibrary);
     }
 
     private static JwtKeys NewJwtKeys()
@@ -60,7 +61,7 @@ internal sealed class AuthTest
         return new JwtKeys(signing.Algorithm, signing, key, AuthTokenClock.Ttl);
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(bool hasLibrary)
     {
         var callers = Users.Prepend("root").Select(NewCaller).ToArray();
         var root = new AuthOperator(callers[0], _truth, Member, Below, Fail);
@@ -79,8 +80,7 @@ internal sealed class AuthTest
                 (Func<Task>)new AuthTester(_world, _cluster, caller, _truth, _clock, Member, Fail).RequestAsync),
         ];
         var times = 4 + Below("work", 20);
-        var libraries = _world.Scheduler.Choices.Chance(ChoiceKind.Addition, "library", 40) ? 1 : 0;
-        await _cluster.RunClientsAsync(actions.Length + libraries, (process, number) =>
+        await _cluster.RunClientsAsync(actions.Length + (hasLibrary ? 1 : 0), (process, number) =>
         {
             if (number == actions.Length)
             {

@@ -63,17 +63,26 @@ internal sealed class LibraryUser(SimWorld world, VigilCluster cluster, MachineP
 
     private async Task WatchAsync(VigilClient client, CancellationToken stop)
     {
-        var options = ClientWatchOptions.For(Key) with { StartRevision = 1, NoDelete = true };
-        try
+        while (!stop.IsCancellationRequested)
         {
-            await foreach (var response in client.WatchAsync(options, stop))
+            var start = 1 + _delivered.LastOrDefault();
+            try
             {
-                _delivered.AddRange(response.Events.Select(static change => change.Kv.ModRevision));
+                await foreach (var response in client.WatchAsync(
+                    ClientWatchOptions.For(Key) with { StartRevision = start, NoDelete = true }, stop))
+                {
+                    _delivered.AddRange(response.Events.Select(static change => change.Kv.ModRevision));
+                }
             }
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // It was ended above.
+            catch (RpcException e) when (!cluster.IsCalm && AuthCaller.Says(e, Api.EtcdErrors.RequestTooManyRequests))
+            {
+                // As with etcd's client, the user learns of this refusal.
+                await Task.Delay(TimeSpan.FromSeconds(1), machine.Process.Clock, CancellationToken.None);
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                // It was ended above.
+            }
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using Google.Protobuf;
 using Vigil.Client;
 using Vigil.Client.Concurrency;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Harness.Suites.Recipes;
@@ -49,6 +50,7 @@ internal sealed class StmScenario(SimWorld world) : IRecipeScenario
                         world.Fail("Serializable", $"{worker.Name} sees {from}, {to} and {count} together");
                     }
 
+                    await CheckOwnWritesAsync(worker, keys, count);
                     keys.Put(worker.Shared("from"), Text(from - 1));
                     keys.Put(worker.Shared("to"), Text(to + 1));
                     keys.Put(worker.Shared("count"), Text(count + 1));
@@ -62,6 +64,28 @@ internal sealed class StmScenario(SimWorld world) : IRecipeScenario
             _unknown++;
             throw;
         }
+    }
+
+    /// <summary>Writes and reads the counter in any order, before its final write.</summary>
+    private async Task CheckOwnWritesAsync(RecipeWorker worker, StmTransaction keys, long count)
+    {
+        var key = worker.Shared("count");
+        for (var left = Below("own writes", 5); left > 0; left--)
+        {
+            count = Below("own write", 2) * (count + 100);
+            if (count == 0)
+            {
+                keys.Delete(key);
+            }
+            else
+            {
+                keys.Put(key, Text(count));
+            }
+
+            world.Check(Number(await keys.GetAsync(key)) == count, "A transaction does not read its own write.");
+        }
+
+        int Below(string site, int bound) => world.Scheduler.Choices.Next(ChoiceKind.Addition, site, bound);
     }
 
     private Task ToggleAsync(RecipeWorker worker, Session session) => new Stm(session).RunAsync(

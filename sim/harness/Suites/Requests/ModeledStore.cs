@@ -24,6 +24,10 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
     /// <summary>The number of requests that may have been written to the log.</summary>
     public int Writes { get; private set; }
 
+    /// <summary>Whether an answer is that of the model.</summary>
+    public static bool IsEqual(Request request, Response expected, Response answer) => expected == answer
+        || (expected.Revision == answer.Revision && ResponseMatch.IsEqual(request, expected, answer, out _));
+
     /// <summary>Reads a range.</summary>
     public Task SendAsync(Api.RangeRequest range) =>
         CompareAsync(ModelMapping.FromApi(range), _kv.RangeAsync(range), ModelMapping.FromApi);
@@ -160,8 +164,7 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
         (State, var expected, var changes) = State.Step(request);
         Changes.AddRange(changes);
         Writes += request is RangeRequest ? 0 : 1;
-        if (expected != answer
-            && (expected.Revision != answer.Revision || !ResponseMatch.IsEqual(request, expected, answer, out _)))
+        if (!IsEqual(request, expected, answer))
         {
             Fail($"{request}", ResponseText.Of(answer), ResponseText.Of(expected));
         }

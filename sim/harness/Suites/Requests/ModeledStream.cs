@@ -36,6 +36,16 @@ internal sealed class ModeledStream : IDisposable
     /// <summary>Whether requests can still be sent. Responses go on arriving afterwards.</summary>
     public bool IsWritable { get; private set; } = true;
 
+    /// <summary>The changes that are in the range of a watch, and pass its filters.</summary>
+    public static IEnumerable<Change> Matching(Api.WatchCreateRequest watch, IEnumerable<Change> changes)
+    {
+        var range = RangeOf(watch);
+        return changes.Where(change => range.Contains(change.Kv.Key)
+            && !watch.Filters.Contains(change.Type == ChangeType.Put
+                ? Api.WatchCreateRequest.Types.FilterType.Noput
+                : Api.WatchCreateRequest.Types.FilterType.Nodelete));
+    }
+
     /// <summary>Sends a request.</summary>
     /// <param name="request">The request; null to end the requests.</param>
     /// <param name="state">The store.</param>
@@ -140,12 +150,7 @@ internal sealed class ModeledStream : IDisposable
     private void Expect(long id, IEnumerable<Change> changes, long compacted)
     {
         var (watch, start) = _watches[id];
-        var range = RangeOf(watch);
-        _expected.AddRange(changes
-            .Where(change => change.Revision >= start && range.Contains(change.Kv.Key)
-                && !watch.Filters.Contains(change.Type == ChangeType.Put
-                    ? Api.WatchCreateRequest.Types.FilterType.Noput
-                    : Api.WatchCreateRequest.Types.FilterType.Nodelete))
+        _expected.AddRange(Matching(watch, changes.Where(change => change.Revision >= start))
             .Select(change => (id, Describe(new WatchEvent(
                 change.Type, change.Kv, watch.PrevKv && change.Revision > compacted ? change.PrevKv : null)))));
     }

@@ -59,7 +59,21 @@ internal sealed class SchemaRandom(WorkloadRandom draw, Func<long> revision)
             field.Accessor.SetValue(message, DrawValue(field, depth));
         }
 
+        OrderRange(message);
         return message;
+    }
+
+    /// <summary>Most ranges begin before they end, or half of them would be empty.</summary>
+    private void OrderRange(IMessage message)
+    {
+        var type = message.Descriptor;
+        if ((type.FindFieldByName("key")?.Accessor, type.FindFieldByName("range_end")?.Accessor) is ({ } key, { } end)
+            && (key.GetValue(message), end.GetValue(message)) is (ByteString first, ByteString { Length: > 1 } last)
+            && first.Span.SequenceCompareTo(last.Span) > 0 && draw.Chance("ordered", 80))
+        {
+            key.SetValue(message, last);
+            end.SetValue(message, first);
+        }
     }
 
     private bool IsOdd() => draw.Chance("odd", _odd);

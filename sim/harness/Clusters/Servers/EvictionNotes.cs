@@ -1,0 +1,21 @@
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks.History;
+
+namespace Vigil.Sim.Harness.Clusters.Servers;
+
+/// <summary>Tells the story of an execution when a server releases the buffers of watchers to free memory.</summary>
+internal sealed class EvictionNotes(IServers servers, HistoryRecorder history)
+{
+    private long _evicted;
+
+    /// <summary>Adds a line if the step has released any.</summary>
+    public void AfterStep(Lane lane)
+    {
+        var before = _evicted;
+        _evicted = servers.Stores.Sum(static store => store.EvictedTotal);
+        if (_evicted > before)
+        {
+            history.Note(lane.Process.Name, static () => "releases the buffer of a watcher, which falls behind");
+        }
+    }
+}

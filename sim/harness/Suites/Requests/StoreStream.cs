@@ -1,0 +1,141 @@
+using Vigil.Core;
+using Vigil.Model;
+using Vigil.Server.Mapping;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Harness.Suites.Requests;
+
+/// <summary>A stream of the store whose reader may lag by any amount, beside the changes of the model.</summary>
+internal sealed class StoreStream(
+    SimWorld world, string name, WatchStream stream, List<Change> changes, Func<State> model) : IDisposable
+{
+    private readonly SortedDictionary<long, Watch> _watches = [];
+
+    /// <summary>The wait of the reader for the next response.</summary>
+    private Task _waiting = Task.CompletedTask;
+
+    /// <summary>Creates a watch.</summary>
+    public void Create(Api.WatchCreateRequest request)
+    {
+        if (stream.Create(request.ToStore()) is { } id)
+        {
+            world.Log(name, () => $"creates watch {id}: {request}");
+            var start = request.StartRevision == 0 ? model().Revision + 1 : request.StartRevision;
+            _watches.Add(id, new Watch(request) { Next = start });
+        }
+    }
+
+    /// <summary>Cancels one of its watches, if it has any.</summary>
+    public void Cancel(Func<string, int, int> below)
+    {
+        if (_watches.Count > 0 && _watches.ElementAt(below("watch", _watches.Count)) is var (id, watch))
+        {
+            world.Log(name, () => $"cancels watch {id}");
+            watch.IsCanceled |= stream.Cancel(id);
+        }
+    }
+
+    /// <summary>Asks for the progress of the stream, or for that of its idle watches.</summary>
+    public void RequestProgress(Func<string, int, int> below) =>
+        (below("of each", 2) == 0 ? stream.RequestProgress : (Action)stream.NotifyProgress)();
+
+    /// <summary>Reads some responses. A reader that is not woken must have everything.</summary>
+    public void Read(int responses)
+    {
+        for (; responses > 0 && _waiting.IsCompleted; responses--)
+        {
+            if (stream.TryRead(out var response))
+            {
+                Take(response);
+            }
+
+            _waiting = stream.WaitToReadAsync(CancellationToken.None).AsTask();
+        }
+
+        foreach (var (id, watch) in _watches.Where(_ => !_waiting.IsCompleted))
+        {
+            Require(!watch.IsCanceled && !Owed(watch, long.MaxValue).Any(), Law.Convergence, id, "waits in vain");
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => stream.Dispose();
+
+    private void Take(WatchResponse response)
+    {
+        var (id, events) = (response.WatchId, response.Events.ToArray());
+        world.Log(name, () => $"reads {response.Kind} of {id} at {response.Revision}: {string.Join("; ", events)}");
+        if (response.Kind == WatchResponseKind.Progress)
+        {
+            foreach (var (other, one) in _watches.Where(one => id == WatchResponse.NoWatchId || one.Key == id))
+            {
+                var isTrue = one is not { IsCreated: true, IsCanceled: false } || !Owed(one, response.Revision).Any();
+                Require(isTrue, Law.Bookmarkable, other, $"is told of progress at {response.Revision}");
+            }
+
+            return;
+        }
+
+        Require(_watches.ContainsKey(id) || response.Kind == WatchResponseKind.Refused, Law.Faithful, id, "is unknown");
+        switch (response.Kind)
+        {
+            case WatchResponseKind.Created:
+                _watches[id].IsCreated = true;
+                break;
+            case WatchResponseKind.Events:
+                TakeEvents(id, events);
+                break;
+            case WatchResponseKind.Canceled:
+                var (watch, at) = (_watches[id], response.CompactRevision);
+                var isRight = at == 0 ? watch.IsCanceled : watch.Next < at && at <= model().CompactRevision;
+                Require(isRight, Law.CompactionError, id, $"is canceled, with the compacted revision {at}");
+                _watches.Remove(id);
+                break;
+            default:
+                break;
+        }
+    }
+
+    private void TakeEvents(long id, Event[] events)
+    {
+        var (watch, last) = (_watches[id], events[^1].Kv.ModRevision);
+        var owed = Owed(watch, last).ToList();
+        Require(
+            watch.IsCreated && owed.Count == events.Length && !owed.Zip(events, IsEqual).Contains(false),
+            Law.Reliable,
+            id,
+            $"gets other events up to {last} than the model has");
+        watch.Next = last + 1;
+
+        // The previous pair is gone once the revision of its change is compacted.
+        bool IsEqual(Change change, Event got) => change.Kv == ModelMapping.FromApi(got.Kv.ToWire())
+            && (!watch.Request.PrevKv || change.PrevKv == ModelMapping.FromApi(got.PrevKv?.ToWire())
+                || (got.PrevKv is null && change.Revision <= model().CompactRevision));
+    }
+
+    private IEnumerable<Change> Owed(Watch watch, long last) =>
+        ModeledStream.Matching(watch.Request, changes.Where(one => one.Revision >= watch.Next && one.Revision <= last));
+
+    private void Require(bool holds, Law law, long id, string what)
+    {
+        if (!holds)
+        {
+            var from = _watches.TryGetValue(id, out var watch) ? $", which has all below {watch.Next}," : "";
+            world.Fail(law.Name, $"watch {id} of {name}{from} {what}");
+        }
+    }
+
+    private sealed class Watch(Api.WatchCreateRequest request)
+    {
+        public Api.WatchCreateRequest Request => request;
+
+        /// <summary>The first revision of which no events were read.</summary>
+        public long Next { get; set; }
+
+        public bool IsCreated { get; set; }
+
+        public bool IsCanceled { get; set; }
+    }
+}
