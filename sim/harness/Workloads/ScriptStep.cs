@@ -70,7 +70,7 @@ public sealed record GetStep(int Key, int Count, int Back, int Limit) : ScriptSt
     /// </summary>
     public int Order { get; init; }
 
-    /// <summary>Whether to read by <c>RangeStream</c>, which takes no order and no filter, and is not retried.</summary>
+    /// <summary>Whether to read by <c>RangeStream</c>, which has no order or filter, and no retry.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStreamed { get; init; }
 
