@@ -29,13 +29,14 @@ internal static class ShortFaultCheck
     /// <summary>Checks the calls when the scripts have ended.</summary>
     /// <param name="workload">The workload; nothing is checked unless its faults are short.</param>
     /// <param name="history">The history.</param>
+    /// <param name="installs">The snapshots that members have installed. They can't answer the writes in one.</param>
     /// <param name="fail">Called for each violation.</param>
-    public static void Check(Workload workload, ExecutionHistory history, Action<Violation> fail)
+    public static void Check(Workload workload, ExecutionHistory history, long installs, Action<Violation> fail)
     {
         var steps = workload.Clients.SelectMany(static client => client.Steps)
             .Concat(workload.Faults.Select(static fault => fault.Request)).ToList();
         var losses = workload.Faults.Count(static fault => Losses.Contains(fault.Kind))
-            + steps.Count(static step => step is MoveLeaderStep);
+            + steps.Count(static step => step is MoveLeaderStep) + installs;
         if (workload.World is not { Members: > 0, GivesUpAfter: 0 } || workload.World.Tuning.HasFlag(Tuning.FewMessages)
             || losses > 1 || steps.Exists(static step => step is GetStep { IsStreamed: true })
             || workload.Faults.Any(static fault => !Delays.Contains(fault.Kind) && !Losses.Contains(fault.Kind))

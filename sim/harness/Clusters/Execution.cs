@@ -245,7 +245,8 @@ internal sealed class Execution
         await _faults.RunBesideAsync("nemesis", () => WithinAsync(
             SpawnAll("script", client => client.RunScriptAsync()), _times.Script, "the clients' scripts"));
         _busy = _scheduler.Now;
-        ShortFaultCheck.Check(_workload, _history.Finish(null, converged: false), _failures.Add);
+        var installs = (_servers as ClusterHost)?.Members.Sum(static one => one.Counts.SnapshotsInstalled) ?? 0;
+        ShortFaultCheck.Check(_workload, _history.Finish(null, converged: false), installs, _failures.Add);
         await Task.Delay(_times.Quiet, _driver.Clock);
         if (_workload.World.FreezesWhenQuiet)
         {
