@@ -1,4 +1,5 @@
 using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Tests.Support;
@@ -40,8 +41,11 @@ public sealed class HostileLaws
             Scope = scope with { Faults = faults },
         });
         var result = Sweep.Run(options, TimeProvider.System);
-        Assert.True(
-            result.Failure is null,
-            $"Seed 0x{result.FailureSeed:x}: {string.Join("\n", result.Failure?.Violations ?? [])}");
+        if (result.Failure is { } failure)
+        {
+            var smallest = SweepFailures.Shrink(failure, default, maxExecutions: Executions);
+            var schedule = Schedule.Of(smallest, "", result.FailureSeed, $"{options.Strategy}");
+            Assert.Fail(FailureText.Write(smallest, schedule, failure.Workload.Size, path: null));
+        }
     }
 }

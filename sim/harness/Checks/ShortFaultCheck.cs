@@ -46,11 +46,13 @@ internal static class ShortFaultCheck
             return;
         }
 
-        // Before the first write the cluster may have had no leader. A lease that is kept ends with an open renewal.
-        var serves = history.Operations.Where(static one => one.Outcome.Response is PutResponse)
-            .Min(static one => (long?)one.Returned);
+        // Before the first write the cluster may have had no leader. Other members learn of it a little later, and
+        // until then refuse clients that require one. A lease that is kept ends with an open renewal.
+        var first = history.Operations.Where(static one => one.Outcome.Response is PutResponse)
+            .MinBy(static one => one.Returned);
         var failed = history.Operations.FirstOrDefault(one => one is { IsOfClient: true, Outcome.IsUnknown: true }
-            && one.Invoked > serves
+            && one.Invoked > first?.Returned
+            && (!workload.World.RequiresLeader || one.InvokedAt > first.ReturnedAt + TimeSpan.FromMilliseconds(ShortMs))
             && (one.Request is LeaseKeepAliveRequest
                 ? !steps.Exists(static step => step is KeepStep)
                 : losses == 0 || one.Request is RangeRequest));

@@ -181,7 +181,8 @@ public sealed class Law
         nameof(Available),
         "While one member of three or more is lost and everything else works, clients that know another one are "
         + "served: their writes and reads are answered, and their watches continue, whatever membership changes an "
-        + "operator requests meanwhile. A short fault that only delays makes no call fail.");
+        + "operator requests meanwhile. A short fault that only delays makes no call fail, except a write at a "
+        + "member that catches up by a snapshot.");
 
     /// <summary>Once faults are healed, everything is delivered.</summary>
     public static Law Convergence { get; } = new(
