@@ -54,6 +54,11 @@ internal static class Examples
             "run", "run --members 3", "run -n 100000 --seed 0x2a --strategy Portfolio", "run --mutant RepeatAfterSync",
             "run --guided -n 1000000 --seconds 600 --keep corpus.txt",
         ],
+        ["test"] =
+        [
+            "test", "test Shop.slnx --filter 'Name~Cache&Category!=Slow' --faults cancel",
+            "test --total-seconds 600 --shard 1/4 --baseline known-failures.txt --junit results.xml",
+        ],
         ["score"] =
         [
             "score --sample 200", "score --project core --shard 1/4 --out score",

@@ -68,6 +68,7 @@ internal static class SimCommand
         var root = new RootCommand(
             "Finds races in your own .NET tests, and replays them. The same search tests Vigil itself.")
         {
+            TestCommand.Create(),
             RunCommand.Create(),
             CheckCommand.Create(),
             ReplayCommand.Create(),
@@ -85,7 +86,7 @@ internal static class SimCommand
             AuditCommand.Create(),
             ScoreWorkerCommand.Create(),
         };
-        HelpPage.Group(root, "Your tests", "run", "check", "replay", "explain");
+        HelpPage.Group(root, "Your tests", "test", "run", "check", "replay", "explain");
         HelpPage.Group(
             root, "Vigil's simulation", "shrink", "sweep", "merge", "exhaust", "raft", "mutants", "museum", "compare",
             "bench", "score");

@@ -61,6 +61,9 @@ public abstract class Controller
     /// <summary>Called when the thread spins for a moment.</summary>
     public virtual int SpinWait() => Passes;
 
+    /// <summary>Called before each round of a <c>SpinWait</c>, with the address of its count of rounds.</summary>
+    public virtual int SpinRound(nint rounds) => Passes;
+
     /// <summary>Called when the thread yields.</summary>
     public virtual int Yield() => Passes;
 
@@ -112,6 +115,15 @@ public abstract class Controller
 
     /// <summary>Called before the process is ended by <c>Environment.FailFast</c>, with the message.</summary>
     public virtual int FailingFast(object? message) => Passes;
+
+    /// <summary>Called when a task fails, with the object that keeps its exceptions.</summary>
+    public virtual int TaskFailed(object holder) => Passes;
+
+    /// <summary>Called before a method is invoked by reflection, as frameworks invoke tests.</summary>
+    public virtual int Invoking(object method) => Passes;
+
+    /// <summary>Called when that method has returned.</summary>
+    public virtual int Invoked(object method, object? result) => Passes;
 
     /// <summary>Called before another process is started.</summary>
     public virtual int StartingProcess() => Passes;

@@ -45,7 +45,8 @@ public sealed class SimulatedAttribute : TestAttribute, IWrapSetUpTearDown
     /// <inheritdoc cref="ScheduleOptions.ResetsStatics"/>
     public bool ResetsStatics { get; set; }
 
-    TestCommand ICommandWrapper.Wrap(TestCommand command) => new SearchCommand(command.Test);
+    TestCommand ICommandWrapper.Wrap(TestCommand command) =>
+        TestSearch.IsRunning ? command : new SearchCommand(command.Test);
 
     private sealed class SearchCommand(Test test) : TestCommand(test)
     {

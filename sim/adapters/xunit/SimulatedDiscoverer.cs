@@ -1,3 +1,4 @@
+using Vigil.Sim.Control;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -10,11 +11,16 @@ internal sealed class SimulatedDiscoverer(IMessageSink diagnostics) : IXunitTest
     /// <inheritdoc/>
     public IEnumerable<IXunitTestCase> Discover(
         ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo factAttribute) =>
-    [
-        new SimulatedTestCase(
-            diagnostics,
-            discoveryOptions.MethodDisplayOrDefault(),
-            discoveryOptions.MethodDisplayOptionsOrDefault(),
-            testMethod),
-    ];
+        !TestSearch.IsRunning
+            ?
+            [
+                new SimulatedTestCase(
+                    diagnostics,
+                    discoveryOptions.MethodDisplayOrDefault(),
+                    discoveryOptions.MethodDisplayOptionsOrDefault(),
+                    testMethod),
+            ]
+            : testMethod.Method.GetParameters().Any()
+            ? new TheoryDiscoverer(diagnostics).Discover(discoveryOptions, testMethod, factAttribute)
+            : new FactDiscoverer(diagnostics).Discover(discoveryOptions, testMethod, factAttribute);
 }

@@ -1,3 +1,5 @@
+using Vigil.Sim.Control;
+using Xunit;
 using Xunit.Sdk;
 using Xunit.v3;
 
@@ -10,5 +12,12 @@ internal sealed class SimulatedDiscoverer : FactDiscoverer
     /// <remarks>All rows of a theory are one test.</remarks>
     public override ValueTask<IReadOnlyCollection<IXunitTestCase>> Discover(
         ITestFrameworkDiscoveryOptions discoveryOptions, IXunitTestMethod testMethod, IFactAttribute factAttribute) =>
-        new([new SimulatedTestCase((XunitTestCase)CreateTestCase(discoveryOptions, testMethod, factAttribute))]);
+        !TestSearch.IsRunning
+            ? new([new SimulatedTestCase((XunitTestCase)CreateTestCase(discoveryOptions, testMethod, factAttribute))])
+            : testMethod.Parameters.Count > 0
+            ? new TheoryDiscoverer().Discover(
+                discoveryOptions,
+                testMethod,
+                new TheoryAttribute { Skip = factAttribute.Skip, Timeout = factAttribute.Timeout })
+            : base.Discover(discoveryOptions, testMethod, factAttribute);
 }

@@ -55,7 +55,7 @@ internal static class ReplayCommand
         Option[] ofTests =
         [
             RunTests.Filter, RunTests.ShrinkSeconds, RunTests.NoEscalation, RunTests.Locks, RunTests.Races,
-            RunTests.RacesIn, RunTests.Faults, RunTests.ResetStatics,
+            RunTests.RacesIn, RunTests.Faults, RunTests.ResetStatics, RunTests.Settings,
         ];
         Add("With a schedule file", ofFile);
         Add("By seed", ofSeed);

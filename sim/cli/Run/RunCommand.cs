@@ -15,7 +15,7 @@ internal static class RunCommand
     private const string ForTests = "is for tests of your own: name their assembly, as in `run MyTests.dll`.";
     public const string ForVigil = "is for Vigil's own simulation, and has no effect on an assembly of tests.";
 
-    private static readonly Option<int?> Executions = new("--executions", "-n")
+    public static readonly Option<int?> Executions = new("--executions", "-n")
     {
         Description = "The number of executions; 5000 by default. For each test of an assembly, 1000 to 10000 within "
             + "20 seconds, unless --seconds is given.",
@@ -70,7 +70,7 @@ internal static class RunCommand
         [
             RunTests.Filter, RunTests.Output, RunTests.JUnit, RunTests.ShrinkSeconds, RunTests.NoEscalation,
             RunTests.Locks, RunTests.Races, RunTests.RacesIn, RunTests.Faults, RunTests.ResetStatics,
-            RunTests.Exhaust, RunTests.Schedule, RunTests.Determinism,
+            RunTests.Exhaust, RunTests.Schedule, RunTests.Determinism, RunTests.Settings,
         ];
         Option[] ofVigil =
         [
@@ -125,12 +125,23 @@ internal static class RunCommand
                 Time = seconds > 0 ? TimeSpan.FromSeconds(seconds) : null,
                 CheckEvery = checkEvery,
             };
+            if (!parsed.GetValue(HashOnly))
+            {
+                Console.Error.WriteLine(FirstLine());
+            }
+
             var loop = Harness.Search.Sweep.LoopOf(options, TimeProvider.System) with { Workers = workers };
             return sweep.Watch(stepSeconds, () => isGuided ? GuidedRun.Run(parsed, loop, parsed.GetValue(Verbose))
                 : parsed.GetValue(HashOnly) ? PrintHashes(options, sweep.Mutants, loop)
                 : Run(options, sweep, workers, parsed.GetValue(Verbose)));
         }
     }
+
+    /// <summary>Says what is simulated, since one who stands in a project may expect its tests.</summary>
+    private static string FirstLine() => "Simulating Vigil's own store, with its servers and clients."
+        + (TestProjects.In(".").Count > 0 && !File.Exists("sim/Vigil.Sim.csproj")
+            ? $" To search the tests in this folder: {ThisProgram.Name} test"
+            : "");
 
     private static int PrintHashes(SweepOptions options, ActiveMutant mutants, SearchLoop loop)
     {

@@ -19,7 +19,7 @@ internal static class CheckCommand
             "Tells for each test whether `run` can search it, and what the search would not control. It runs "
             + "each test a few times.")
         {
-            Assembly, RunTests.Filter, SearchOptions.Workers,
+            Assembly, RunTests.Filter, RunTests.Settings, SearchOptions.Workers,
         };
         command.SetAction((parsed, stop) => RunTests.OpenAsync(
             parsed.GetRequiredValue(Assembly), parsed, async (tests, chosen) =>

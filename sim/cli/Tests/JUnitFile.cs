@@ -8,10 +8,13 @@ namespace Vigil.Sim.Cli.Tests;
 /// <summary>Writes the verdicts of tests as JUnit XML, which CI servers show.</summary>
 internal static class JUnitFile
 {
-    /// <summary>Writes one suite.</summary>
-    public static void Write(Stream file, string suite, IReadOnlyList<TestVerdict> verdicts)
-    {
-        var element = new XElement(
+    /// <summary>Writes a suite for each assembly.</summary>
+    public static void Write(Stream file, IEnumerable<(string Name, IReadOnlyList<TestVerdict> Verdicts)> suites) =>
+        new XDocument(new XElement("testsuites", suites.Select(static one => SuiteOf(one.Name, one.Verdicts))))
+            .Save(file);
+
+    private static XElement SuiteOf(string suite, IReadOnlyList<TestVerdict> verdicts) =>
+        new(
             "testsuite",
             new XAttribute("name", Clean(suite)),
             new XAttribute("tests", verdicts.Count),
@@ -20,8 +23,6 @@ internal static class JUnitFile
             new XAttribute("skipped", verdicts.Count(static one => KindOf(one) == "skipped")),
             TimeOf(verdicts.Aggregate(TimeSpan.Zero, static (sum, one) => sum + one.Took)),
             verdicts.Select(CaseOf));
-        new XDocument(new XElement("testsuites", element)).Save(file);
-    }
 
     private static XElement CaseOf(TestVerdict verdict)
     {

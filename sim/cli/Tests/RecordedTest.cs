@@ -61,7 +61,7 @@ internal static class RecordedTest
 
             Termination.Defer(RunTests.StopTime);
             var tests = await ControlledTests.OpenAsync(
-                place.Assembly, static step => Console.Error.WriteLine(step + " …"), lists: false, stop);
+                place.Assembly, static step => Console.Error.WriteLine(step + " …"), lists: false, stop: stop);
             return await RunAsync(tests, place, schedule, mode, then, stop);
         }
         catch (ScheduleFormatException failure)

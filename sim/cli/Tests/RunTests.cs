@@ -26,6 +26,12 @@ internal static class RunTests
         DefaultValueFactory = static _ => "",
     };
 
+    public static readonly Option<string> Settings = new("--settings")
+    {
+        Description = "A .runsettings file, whose environment variables and parameters the tests get.",
+        HelpName = "file",
+    };
+
     public static readonly Option<TestsFormat> Output = new("--output")
     {
         Description = "The format of the results: text, or json with one line for each test.",
@@ -68,7 +74,8 @@ internal static class RunTests
 
     public static readonly Option<string> Faults = new("--faults")
     {
-        Description = "Faults to inject into tests: pause, clock, http and socket, separated by commas.",
+        Description = "Faults to inject into tests: pause, clock, http, socket, cancel and dispose, separated by "
+            + "commas.",
         DefaultValueFactory = static _ => "",
     };
 
@@ -139,25 +146,8 @@ internal static class RunTests
                 return await DeterminismTable.PrintAsync(chosen, name => tests.CompareAsync(name, options, stop));
             }
 
-            // The file is created first, so that a path that can't be written is refused before the search.
-            await using var junit = parsed.GetValue(JUnit) is { } path ? File.Create(path) : null;
-            var verdicts = await TestQueue.RunAsync(
-                chosen,
-                parsed.GetValue(SearchOptions.Workers),
-                (name, onProgress) => parsed.GetValue(Exhaust)
-                    ? tests.ExhaustAsync(name, options, onProgress, stop)
-                    : tests.SearchAsync(name, options, onProgress, stop),
-                parsed.GetValue(Output) == TestsFormat.Json ? TestsText.AsJson : TestsText.AsText,
-                new TestSeeds(assembly, options, tests.RacesIn),
-                stop);
-            if (junit is not null)
-            {
-                Termination.Shield(() => JUnitFile.Write(junit, Path.GetFileNameWithoutExtension(assembly), verdicts));
-            }
-
-            (parsed.GetValue(Output) == TestsFormat.Json ? Console.Error : Console.Out)
-                .Write(TestsText.Summary(verdicts, chosen.Count));
-            return TestVerdict.ExitCodeOf(verdicts, chosen.Count);
+            var run = new TestRun(parsed, options) { Exhausts = parsed.GetValue(Exhaust) };
+            return await run.RunAsync([(tests, chosen)], stop);
         }, stop);
     }
 
@@ -177,8 +167,10 @@ internal static class RunTests
             return ExitCodes.Unusable;
         }
 
-        return await OpenAsync(assembly, async tests =>
+        return await ReportErrorsAsync(async () =>
         {
+            var tests = await OpenAsync(assembly, parsed.GetValue(Settings), stop);
+
             // The whole name of a test may be a part of another's.
             var filter = parsed.GetValue(Filter) ?? "";
             var named = tests.Names.Where(name => TestSeeds.WordFor(name) == filter).Take(1).ToList();
@@ -196,10 +188,10 @@ internal static class RunTests
                 workers: 1,
                 (name, onProgress) => tests.SearchAsync(name, options, onProgress, stop),
                 TestsText.AsText,
-                new TestSeeds(assembly, options, tests.RacesIn),
+                new TestSeeds(tests, options),
                 stop);
             return TestVerdict.ExitCodeOf(verdicts, chosen.Count);
-        }, stop);
+        });
     }
 
     /// <summary>Opens an assembly and selects its tests; reports what prevents that, or what fails later.</summary>
@@ -215,24 +207,30 @@ internal static class RunTests
             return ExitCodes.Unusable;
         }
 
-        return await OpenAsync(assembly, async tests =>
+        return await ReportErrorsAsync(async () =>
         {
+            var tests = await OpenAsync(assembly, parsed.GetValue(Settings), stop);
             var filter = parsed.GetValue(Filter) ?? "";
             var chosen = Select(tests, filter);
             return chosen.Count > 0 ? await then(tests, chosen) : SearchOptions.ReportError(tests.Names.Count == 0
                 ? $"{assembly} has no tests of {TestFrameworks.Names} that are not skipped."
                 : $"none of the {tests.Names.Count} tests in {assembly} has '{filter}' in its name.");
-        }, stop);
+        });
     }
 
-    private static async Task<int> OpenAsync(
-        string assembly, Func<ControlledTests, Task<int>> then, CancellationToken stop)
+    /// <summary>Opens an assembly, and lists its tests.</summary>
+    public static Task<ControlledTests> OpenAsync(string assembly, string? settings, CancellationToken stop) =>
+        ControlledTests.OpenAsync(
+            assembly, static step => Console.Error.WriteLine(step + " …"), settings: settings, stop: stop);
+
+    /// <summary>Runs a command for tests, and reports what makes its files or its tests unusable.</summary>
+    /// <returns>The exit code.</returns>
+    public static async Task<int> ReportErrorsAsync(Func<Task<int>> command)
     {
         Termination.Defer(StopTime);
         try
         {
-            return await then(await ControlledTests.OpenAsync(
-                assembly, static step => Console.Error.WriteLine(step + " …"), stop: stop));
+            return await command();
         }
         catch (Exception failure) when (failure is FrameworkException or ControlledTestException or IOException
             or UnauthorizedAccessException or ScheduleFormatException)
@@ -245,7 +243,7 @@ internal static class RunTests
         [.. tests.Names.Where(name => name.Contains(filter, StringComparison.OrdinalIgnoreCase))];
 
     /// <summary>Reads the options of the search; null, after an error message, when one is invalid.</summary>
-    private static ScheduleOptions? ReadOptions(ParseResult parsed, ulong seed, int? count, Strategy strategy)
+    public static ScheduleOptions? ReadOptions(ParseResult parsed, ulong seed, int? count, Strategy strategy)
     {
         if (ReadFaults(parsed) is not { } faults)
         {
@@ -291,14 +289,14 @@ internal static class RunTests
         }
 
         SearchOptions.ReportError(
-            $"--faults: '{text}' must be a list of pause, clock, http and socket, separated by commas.");
+            $"--faults: '{text}' must be a list of pause, clock, http, socket, cancel and dispose, with commas.");
         return null;
     }
 
     private static async Task<int> ReplayAsync(ControlledTests tests, string file, CancellationToken stop)
     {
         var schedule = SimulationSchedule.Read(await File.ReadAllTextAsync(file, stop));
-        return schedule.Place is { } place && tests.Names.Contains(place.Name)
+        return schedule.Place is { } place && tests.Names.Any(name => name.Split('(')[0] == place.Name.Split('(')[0])
             ? await RecordedTest.RunAsync(tests, place, schedule, ReplayMode.Plain, RecordedTest.Print, stop)
             : SearchOptions.ReportError($"{file} is of the test '{schedule.Test}', which is not in that assembly.");
     }

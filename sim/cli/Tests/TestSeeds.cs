@@ -7,19 +7,19 @@ using Vigil.Sim.Testing.Hosting;
 namespace Vigil.Sim.Cli.Tests;
 
 /// <summary>Writes the commands that bring the failures of a search of tests back from their seeds.</summary>
-/// <param name="Assembly">The path of the assembly.</param>
+/// <param name="Tests">The assembly.</param>
 /// <param name="Options">The options of the search.</param>
-/// <param name="RacesIn">The packages that are searched for data races.</param>
-internal sealed record TestSeeds(string Assembly, ScheduleOptions Options, IReadOnlyList<string> RacesIn)
+internal sealed record TestSeeds(ControlledTests Tests, ScheduleOptions Options)
 {
     /// <summary>The command for some executions of a test; null for none, as in an exhaustive search.</summary>
     public string? CommandFor(string test, SeedRange? seeds) => seeds is null ? null
-        : $"{ThisProgram.Anywhere} replay {Shell.Quote(Path.GetFullPath(Assembly))} "
+        : $"{ThisProgram.Anywhere} replay {Shell.Quote(Tests.AssemblyPath)} "
             + $"--filter {Shell.Quote(WordFor(test))} {SeedCommand.WordsFor(seeds.Last, seeds.First, Options.Strategy)}"
+            + (Tests.Settings is { } settings ? $" --settings {Shell.Quote(settings)}" : "")
             + (Options.Escalates ? "" : " --no-escalation")
             + (Options.SwitchesAtLocks ? " --locks" : "")
             + (Options.FindsRaces ? " --races" : "")
-            + string.Concat(RacesIn.Select(static name => $" --races-in {Shell.Quote(name)}"))
+            + string.Concat(Tests.RacesIn.Select(static name => $" --races-in {Shell.Quote(name)}"))
             + (Options.Faults == Faults.None ? "" : $" --faults {Shell.Quote($"{Options.Faults}".ToLowerInvariant())}")
             + (seeds.ResetsStatics ? " --reset-statics" : "");
 

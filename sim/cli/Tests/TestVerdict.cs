@@ -23,6 +23,12 @@ internal enum Outcome
 
     /// <summary>A signal stopped the search.</summary>
     Stopped,
+
+    /// <summary>No execution failed, but the time was up before all of the test's own code was tried.</summary>
+    Incomplete,
+
+    /// <summary>The test failed, and is in the baseline.</summary>
+    Known,
 }
 
 /// <summary>The search of a test as it is reported.</summary>
@@ -52,18 +58,21 @@ internal sealed record TestVerdict(ControlledResult Result, Outcome Outcome, Tim
         var outcome = result.NotSearched is not null ? Outcome.NotSearched
             : result.Failure is { Found.IsRace: false } ? Outcome.Broken
             : result.IsRed ? Outcome.Race
+            : result.Untried is not null ? Outcome.Incomplete
             : Outcome.Passed;
         return new TestVerdict(result, outcome, took)
         {
             Message = result.NotSearched ?? result.Failure?.Message
-                ?? result.Races.Select(static race => $"data race: {race}").FirstOrDefault(),
+                ?? result.Races.Select(static race => $"data race: {race}").FirstOrDefault()
+                ?? (result.Untried is { } untried ? $"{untried}; raise --seconds or --total-seconds" : null),
             Files = result.Failure is { } failure ? Save(failure, result.Test) : null,
         };
     }
 
     /// <summary>The exit code after some of a number of tests have ended. A failure counts most.</summary>
-    public static int ExitCodeOf(IReadOnlyList<TestVerdict> verdicts, int tests) =>
-        verdicts.Any(static one => one.IsRed) ? ExitCodes.Broken
+    public static int ExitCodeOf(IReadOnlyList<TestVerdict> verdicts, int tests, bool isStrict = false) =>
+        verdicts.Any(one => one.IsRed || (isStrict && one.Outcome is Outcome.NotSearched or Outcome.Incomplete))
+            ? ExitCodes.Broken
         : verdicts.Count(static one => one.Outcome != Outcome.Stopped) < tests ? ExitCodes.Stopped
         : verdicts.Any(static one => one.Outcome == Outcome.Unfinished) ? ExitCodes.Unusable
         : ExitCodes.Held;

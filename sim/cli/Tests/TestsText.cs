@@ -36,7 +36,10 @@ internal static class TestsText
             string.Create(CultureInfo.InvariantCulture, $"{result.Counted}, {verdict.Took.TotalSeconds:0.0} s");
         var first = verdict.Outcome switch
         {
-            Outcome.Passed => $"passed  {result.Test}: {counts}; {Explored(verdict)}",
+            Outcome.Passed => $"passed  {result.Test}: {counts}; {Explored(verdict)}"
+                + (verdict.Message is null ? "" : $"\n{Margin}{verdict.Message}"),
+            Outcome.Incomplete => $"incomplete  {result.Test}: {counts}; {verdict.Message}",
+            Outcome.Known => $"known   {result.Test}: {counts}; {verdict.Message?.Split('\n')[0]}",
             Outcome.Broken => $"BROKEN  {result.Test}: {counts}",
             Outcome.Race => $"RACE    {result.Test}: {counts}",
             Outcome.NotSearched => $"not searched  {result.Test}: {verdict.Message}",
@@ -44,7 +47,7 @@ internal static class TestsText
             _ => $"stopped  {result.Test}: {counts}. {verdict.Message ?? "None has failed."}",
         };
         return $"{first}\n{string.Concat(result.Remarks.Select(static remark => $"{Margin}{remark}\n"))}"
-            + (Report(verdict) is { } report ? $"\n{report}\n\n" : "");
+            + (verdict.Outcome != Outcome.Known && Report(verdict) is { } report ? $"\n{report}\n\n" : "");
     }
 
     /// <summary>A verdict for programs.</summary>
@@ -80,11 +83,14 @@ internal static class TestsText
         var red = verdicts.Count(static one => one.IsRed || one.Unshrunk is not null);
         var passed = Count(Outcome.Passed);
         var text = new StringBuilder().AppendLine(
-            passed == tests ? $"All {tests:n0} tests passed."
+            passed == tests ? tests == 1 ? "The test passed." : $"All {tests:n0} tests passed."
             : red > 0 ? $"{red:n0} of {tests:n0} tests failed or have a data race."
+            : Count(Outcome.Known) > 0 ? $"None of {tests:n0} tests has a new failure; {passed:n0} passed."
             : $"None of {tests:n0} tests failed; {passed:n0} passed.");
         (int Count, string What)[] others =
         [
+            (Count(Outcome.Known), "failed as the baseline says"),
+            (Count(Outcome.Incomplete), "had too little time for a complete search"),
             (Count(Outcome.NotSearched), "could not be searched, for the reasons above"),
             (Count(Outcome.Unfinished), "could not be run to the end, so their result is unknown"),
             (Count(Outcome.Stopped) + tests - verdicts.Count, "were stopped, or had not begun"),
@@ -103,7 +109,8 @@ internal static class TestsText
     public static string Explored(TestVerdict verdict) => verdict.Result.All switch
     {
         null => verdict.Result.Explored,
-        { IsComplete: true } => "all schedules were run, except equivalent ones",
+        { IsComplete: true } => "all schedules were run, except equivalent ones; not weak memory, time, random "
+            + "numbers, the choice of a pool thread, or switches inside packages",
         _ => "not all schedules were run: increase -n",
     };
 }

@@ -30,6 +30,9 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     /// <summary>What was explored and what was not, in one line.</summary>
     public string Explored { get; init; } = "";
 
+    /// <summary>What the search has left out of the test's own code when its time was up; null for nothing.</summary>
+    public string? Untried { get; init; }
+
     /// <summary>What the test did that the search does not control, such as watching files.</summary>
     public IReadOnlyList<string> Uncontrolled { get; init; } = [];
 
@@ -41,6 +44,9 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
 
     /// <summary>Why the search began again with fresh static fields; null if it did not.</summary>
     public string? Restart { get; init; }
+
+    /// <summary>The earlier version of .NET that a test was built for if it always fails; otherwise null.</summary>
+    public int? BuiltFor { get; init; }
 
     /// <summary>The result of running all schedules; null for a search.</summary>
     public AllSchedules? All { get; init; }
@@ -59,6 +65,7 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
             : Array.Empty<string>(),
         .. Uncontrolled.Select(static what => $"not controlled by the search: {what}"),
         .. Restart is null ? [] : new[] { $"searched with fresh static fields, since {Restart}" },
+        .. BuiltFor is null ? [] : new[] { $"built for .NET {BuiltFor} but run on a later one, maybe the cause" },
     ];
 }
 
@@ -88,7 +95,7 @@ internal sealed record ControlledFailure(WorkerFailure Found, string? Doubt)
             Doubt is not null
                 ? $"not the same in a new process: {Doubt}. Some state outlives an execution, such as a static "
                     + "field or a file. ResetsStatics, or --reset-statics, resets static fields each time."
-                : Found.FailsAlways ? "the test fails under every schedule that was tried, and without the search too"
+                : Found.FailsAlways ? "the test fails under every schedule that was tried"
                 : "the failure is the same in a new process")
         + Section("page", page)
         + (Section("replay", replay) + BySeed(bySeed)).TrimEnd();

@@ -12,24 +12,37 @@ namespace Vigil.Sim.Control;
 /// </remarks>
 internal sealed class ControlledTests
 {
+    /// <summary>The number of executions that look for races of first use.</summary>
+    private const int ExecutionsOfFirstUse = 40;
+
+    /// <summary>Each of them loads and compiles all assemblies again, which takes seconds with more.</summary>
+    private const int MaxAssembliesToReload = 20;
+
     /// <summary>
     /// The time for a second search with fresh static fields, which is slow, if the first had no limit.
     /// </summary>
     private static readonly TimeSpan MaxRestartTime = TimeSpan.FromSeconds(30);
 
     private readonly IReadOnlyList<string> _knownRaces;
-    private readonly string _path;
     private readonly Worker _worker;
 
-    private ControlledTests(string path, Worker worker, IReadOnlyList<string> names)
+    private ControlledTests(string path, string? settings, Worker worker, IReadOnlyList<ListedTest> tests)
     {
         _knownRaces = KnownRaces.Read(path);
-        _path = path;
-        _worker = worker;
-        Names = names;
+        (AssemblyPath, Settings, _worker, Tests) = (path, settings, worker, tests);
+        Names = [.. tests.Select(static test => test.Name)];
     }
 
-    /// <summary>The names of the tests, with the arguments of theories. Skipped tests are left out.</summary>
+    /// <summary>The full path of the assembly.</summary>
+    public string AssemblyPath { get; }
+
+    /// <summary>The full path of its .runsettings file; null for none.</summary>
+    public string? Settings { get; }
+
+    /// <summary>The tests. Skipped ones are left out.</summary>
+    public IReadOnlyList<ListedTest> Tests { get; }
+
+    /// <summary>Their names, with the arguments of theories.</summary>
     public IReadOnlyList<string> Names { get; }
 
     /// <summary>
@@ -42,13 +55,18 @@ internal sealed class ControlledTests
     /// <param name="path">The path of the built test assembly.</param>
     /// <param name="onStep">Called with a description of each step that takes long; null for no callback.</param>
     /// <param name="lists">False when the name of the test is known: <see cref="Names"/> is empty then.</param>
+    /// <param name="settings">The path of a .runsettings file; null for none.</param>
     /// <param name="stop">Cancels the operation.</param>
     /// <exception cref="FrameworkException">The controlled framework can't be built.</exception>
     /// <exception cref="ControlledTestException">The assembly can't be read.</exception>
     public static async Task<ControlledTests> OpenAsync(
-        string path, Action<string>? onStep = null, bool lists = true, CancellationToken stop = default)
+        string path,
+        Action<string>? onStep = null,
+        bool lists = true,
+        string? settings = null,
+        CancellationToken stop = default)
     {
-        path = Path.GetFullPath(path);
+        (path, settings) = (Path.GetFullPath(path), settings is null ? null : Path.GetFullPath(settings));
         if (!File.Exists(path))
         {
             throw new ControlledTestException($"{path} does not exist. Build the tests first, and name their .dll.");
@@ -61,18 +79,14 @@ internal sealed class ControlledTests
         catch (BadImageFormatException)
         {
             throw new ControlledTestException(
-                $"{path} is not an assembly. Build the tests, and name their .dll, as in bin/Debug/net10.0.");
+                $"{path} is not an assembly. Build the tests and name their .dll, or use `vigil-sim test`.");
         }
 
         var framework = await ControlledFramework.GetAsync(InstalledRuntime.For(path), onStep, stop);
         var worker = new Worker(framework.Host);
-        if (!lists)
-        {
-            return new ControlledTests(path, worker, []);
-        }
-
-        var answer = await worker.RunAsync(new WorkerRequest(path), onProgress: null, stop);
-        return new ControlledTests(path, worker, answer.Tests);
+        var request = new WorkerRequest(path) { Settings = settings };
+        return new ControlledTests(
+            path, settings, worker, lists ? (await worker.RunAsync(request, onProgress: null, stop)).Tests : []);
     }
 
     /// <summary>
@@ -84,29 +98,11 @@ internal sealed class ControlledTests
     /// <param name="onProgress">Called at intervals; null for no callback.</param>
     /// <param name="stop">Cancels the operation.</param>
     /// <exception cref="ControlledTestException">The process of the test ended without a result.</exception>
-    public async Task<ControlledResult> SearchAsync(
+    public Task<ControlledResult> SearchAsync(
         string name,
         ScheduleOptions options,
         Action<WorkerProgress>? onProgress = null,
-        CancellationToken stop = default)
-    {
-        var request = RequestFor(name, options);
-        var (result, restart) = await SearchOnceAsync(request, onProgress, stop);
-        if (restart is not var (why, seed))
-        {
-            return result;
-        }
-
-        if (!request.ResetsStatics)
-        {
-            request = request with { ResetsStatics = true, Seed = seed, Time = request.Time ?? MaxRestartTime };
-            (result, restart) = await SearchOnceAsync(request, onProgress, stop);
-        }
-
-        return restart is null
-            ? result with { Restart = why }
-            : result with { Failure = null, Races = [], NotSearched = $"{char.ToUpperInvariant(why[0])}{why[1..]}" };
-    }
+        CancellationToken stop = default) => SearchAsync(RequestFor(name, options), onProgress, stop);
 
     /// <summary>
     /// Runs a test under all schedules until one fails, leaving out those that are equivalent to another one. Threads
@@ -118,16 +114,14 @@ internal sealed class ControlledTests
     /// <param name="stop">Cancels the operation.</param>
     /// <returns>The result, with <see cref="ControlledResult.All"/>.</returns>
     /// <exception cref="ControlledTestException">The process of the test ended without a result.</exception>
-    public async Task<ControlledResult> ExhaustAsync(
+    public Task<ControlledResult> ExhaustAsync(
         string name,
         ScheduleOptions options,
         Action<WorkerProgress>? onProgress = null,
-        CancellationToken stop = default)
-    {
-        var request =
-            RequestFor(name, options with { FindsRaces = true }) with { ExhaustiveMode = ExhaustiveMode.Classes };
-        return (await SearchOnceAsync(request, onProgress, stop)).Result;
-    }
+        CancellationToken stop = default) => SearchAsync(
+            RequestFor(name, options with { FindsRaces = true }) with { ExhaustiveMode = ExhaustiveMode.Classes },
+            onProgress,
+            stop);
 
     /// <summary>Counts the schedules of a test, without stopping at failures.</summary>
     /// <param name="name">The test.</param>
@@ -180,13 +174,14 @@ internal sealed class ControlledTests
             + "and at the step that decides the failure.");
     }
 
-    private WorkerRequest RequestFor(string name, SimulationSchedule schedule) => new(_path)
+    private WorkerRequest RequestFor(string name, SimulationSchedule schedule) => new(AssemblyPath)
     {
         Test = name,
         Schedule = schedule.Write(),
+        Settings = Settings ?? (File.Exists(schedule.Place?.Settings) ? schedule.Place.Settings : null),
         Seed = schedule.Seed,
         Escalates = schedule.Place?.Escalates == true,
-        SearchesNearby = schedule.Place?.Escalates == true,
+        SearchesNearby = true,
         ResetsStatics = schedule.Place?.ResetsStatics == true,
         RacesIn = schedule.Place?.RacesIn ?? [],
         KnownRaces = _knownRaces,
@@ -196,12 +191,14 @@ internal sealed class ControlledTests
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Executions, 1, nameof(options));
         var escalates = options.Escalates && !options.OverridesDefaults;
-        return new WorkerRequest(_path)
+        var time = options.Time ?? (escalates && options.GivenExecutions is null ? ScheduleOptions.TimeDefault : null);
+        return new WorkerRequest(AssemblyPath)
         {
             Test = name,
+            Settings = Settings,
             Seed = options.Seed,
             Executions = options.GivenExecutions ?? (options.Time is null ? null : int.MaxValue),
-            Time = options.Time ?? (escalates && options.GivenExecutions is null ? ScheduleOptions.TimeDefault : null),
+            Time = time is null || options.TimeLeft < time ? options.TimeLeft : time,
             ShrinkTime = options.ShrinkTime,
             Escalates = escalates,
             Strategy = options.Strategy,
@@ -214,9 +211,71 @@ internal sealed class ControlledTests
         };
     }
 
+    private static string FirstLine(string text) => text.Split('\n')[0].TrimEnd();
+
+    /// <summary>Searches, and again with fresh static fields if the result depends on what executions leave.</summary>
+    private async Task<ControlledResult> SearchAsync(
+        WorkerRequest request, Action<WorkerProgress>? onProgress, CancellationToken stop)
+    {
+        var (result, answer, doubt) = await SearchOnceAsync(request, onProgress, stop);
+        var fresh = request with { ResetsStatics = true, Time = request.Time ?? MaxRestartTime };
+        if (doubt is not null && !request.ResetsStatics)
+        {
+            // The execution before a search has the complement of its seed.
+            var (why, seed) = (doubt, answer.Failure is null ? ~request.Seed : request.Seed);
+            (result, answer, doubt) = await SearchOnceAsync(fresh with { Seed = seed }, onProgress, stop);
+            result = result with { Restart = doubt is null ? why : null };
+        }
+
+        if (doubt is null)
+        {
+            return result is { IsRed: false, NotSearched: null } && answer.FirstUse.Count > 0
+                ? await SearchFirstUseAsync(request, result, answer, onProgress, stop)
+                : result;
+        }
+
+        // Only a failure that a new process does not have is set aside: nothing could replay it.
+        var first = answer.FirstSchedule is not { } schedule ? null
+            : (await _worker.RunAsync(RequestFor(request.Test, SimulationSchedule.Read(schedule)), null, stop)).Failure;
+        return first is not null
+            ? result with { Failure = new ControlledFailure(first, Doubt: null), Seeds = null }
+            : result with { Failure = null, Races = [], NotSearched = char.ToUpperInvariant(doubt[0]) + doubt[1..] };
+    }
+
+    /// <summary>
+    /// After a search that has passed, pauses threads where they met only while static caches were still empty.
+    /// </summary>
+    private async Task<ControlledResult> SearchFirstUseAsync(
+        WorkerRequest request,
+        ControlledResult passed,
+        WorkerAnswer before,
+        Action<WorkerProgress>? onProgress,
+        CancellationToken stop)
+    {
+        var unsearched = passed with { Explored = $"{passed.Explored}; not first use (--reset-statics)" };
+        if (before.Assemblies > MaxAssembliesToReload)
+        {
+            return unsearched;
+        }
+
+        request = request with
+        {
+            ResetsStatics = true,
+            FirstUse = before.FirstUse,
+            Executions = Math.Min(passed.Executions, ExecutionsOfFirstUse),
+            Time = request.Time / 2,
+        };
+        var (result, answer, doubt) = await SearchOnceAsync(request, onProgress, stop);
+
+        // Some code does not work in an assembly that can be unloaded.
+        return doubt is not null || (result.NotSearched ?? answer.FirstFailure) is not null ? unsearched
+            : result.Failure is null ? passed
+            : result with { Seeds = null, Restart = "its threads meet at the first use of something static" };
+    }
+
     /// <summary>Searches, and checks that a failure is not caused by the search itself.</summary>
-    /// <returns>The result; if it can't be trusted, also the reason and the first seed for another search.</returns>
-    private async Task<(ControlledResult Result, (string Why, ulong Seed)? Restart)> SearchOnceAsync(
+    /// <returns>The result, the answer that it is made of, and why it can't be trusted; null if it can.</returns>
+    private async Task<(ControlledResult Result, WorkerAnswer Answer, string? Doubt)> SearchOnceAsync(
         WorkerRequest request, Action<WorkerProgress>? onProgress, CancellationToken stop)
     {
         var answer = await _worker.RunAsync(request, onProgress, stop);
@@ -224,6 +283,7 @@ internal sealed class ControlledTests
         {
             NotSearched = answer.NotSearched,
             Explored = answer.Explored,
+            Untried = answer.Untried,
             Uncontrolled = answer.Uncontrolled,
             Races = answer.Races,
             Warnings = answer.Warnings,
@@ -234,30 +294,28 @@ internal sealed class ControlledTests
         };
         if (answer.Failure is not { } failure)
         {
-            // The execution before a search has the complement of its seed.
-            return (result, answer is { NotSearched: null, FirstFailure: { } first }
-                ? ($"only the first execution of a process failed: {FirstLine(first)}", ~request.Seed)
+            return (result, answer, answer is { NotSearched: null, FirstFailure: { } first }
+                ? $"only the first execution of a process failed: {FirstLine(first)}"
                 : null);
         }
 
-        var plainly = request with { RunsPlainly = true, Escalates = false, FindsRaces = false, ResetsStatics = false };
-        var passesPlainly = failure.FailsAlways && (await _worker.RunAsync(plainly, null, stop)).FirstFailure is null;
         var replay = RequestFor(request.Test, SimulationSchedule.Read(failure.Schedule));
         replay = replay with { SearchesNearby = replay.Escalates && failure.NeedsItsSchedule };
         var again = (await _worker.RunAsync(replay, null, stop)).Failure;
-        var doubt = again is null ? "the test passed"
+        var differs = again is null ? "the test passed"
             : again.Hash != failure.Hash && again.Message != failure.Message
                 ? $"the execution differed, and failed with: {FirstLine(again.Message).TrimEnd('.')}"
             : null;
-
-        // Names that follow from the seeds may have met the files of an earlier run, which used the same seeds.
+        var built = failure.FailsAlways ? InstalledRuntime.MajorOf(AssemblyPath) : null;
         return (
-            result with { Failure = new ControlledFailure(failure, doubt) },
-            passesPlainly ? ($"the test passes by itself, but fails under every schedule: {FirstLine(failure.Message)}",
-                (ulong)Random.Shared.NextInt64())
-            : again is null ? ($"a failure did not repeat in a new process: {FirstLine(failure.Message)}", request.Seed)
+            result with
+            {
+                Failure = new ControlledFailure(failure, differs),
+                BuiltFor = built < Environment.Version.Major ? built : null,
+            },
+            answer,
+            answer.PassesOnlyOnce ? $"the test passes only once in a process: {FirstLine(failure.Message)}"
+            : again is null ? $"a failure did not repeat in a new process: {FirstLine(failure.Message)}"
             : null);
     }
-
-    private static string FirstLine(string text) => text.Split('\n')[0].TrimEnd();
 }

@@ -25,6 +25,9 @@ internal sealed class ControlledThread(string name)
     /// <summary>A description of what it runs.</summary>
     public string Name => name;
 
+    /// <summary>The name of the assembly whose code it was started with; empty for a thread of the pool.</summary>
+    public string Owner { get; set; } = "";
+
     /// <summary>The .NET thread. Set before it has the turn.</summary>
     public Thread? Thread { get; set; }
 
@@ -57,6 +60,21 @@ internal sealed class ControlledThread(string name)
 
     /// <summary>The number of calls on its stack that touch .NET's task state.</summary>
     public int InTasks { get; set; }
+
+    /// <summary>The object from which it has last taken the address of a field or an element; null for none.</summary>
+    public object? Addressed { get; set; }
+
+    /// <summary>The database command that it is running; empty if its text is not needed, and null for none.</summary>
+    public string? Command { get; set; }
+
+    /// <summary>The monitor that it waits for, or else the last <see cref="Lock"/> that it came to.</summary>
+    public object? Entering { get; set; }
+
+    /// <summary>Whether instrumented code has just said that it enters a lock.</summary>
+    public bool IsAtLock { get; set; }
+
+    /// <summary>Whether it has read a clock since the last round of a spin.</summary>
+    public bool HasReadClock { get; set; }
 
     /// <summary>True once the thread has ended.</summary>
     public bool HasEnded { get; set; }

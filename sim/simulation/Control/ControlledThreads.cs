@@ -1,5 +1,5 @@
+using System.Reflection;
 using System.Runtime.ExceptionServices;
-using Vigil.Sim.Control.Instrumentation;
 using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Reports;
 using Vigil.Sim.Control.Tests;
@@ -51,8 +51,17 @@ internal sealed class ControlledThreads : IThreads
     /// <summary>What is explored in an execution. Set between executions.</summary>
     public static ExecutionPlan Plan { get; set; } = new();
 
-    /// <summary>The task of the test in the current execution; null until its method has returned one.</summary>
+    /// <summary>The method of the test.</summary>
+    public static MethodInfo? TestMethod { get; set; }
+
+    /// <summary>The task of the test in the current execution, with its set-up; null until there is one.</summary>
     public static Task? Test { get; set; }
+
+    /// <summary>The task that its method has returned; null for none.</summary>
+    public static Task? TestBody { get; set; }
+
+    /// <summary>The faults of the current execution; null before the first.</summary>
+    public static FaultInjector? Faults { get; private set; }
 
     /// <summary>Called before each execution; null for no callback.</summary>
     public static Action? OnExecution { get; set; }
@@ -85,22 +94,22 @@ internal sealed class ControlledThreads : IThreads
     public bool Run(Scheduler scheduler, Task end, int maxSteps)
     {
         OnExecution?.Invoke();
-        Test = null;
+        (Test, TestBody) = (null, null);
+        TaskExceptions.Forget();
         ThreadPoolInternals.Reset();
         TestOutput.Begin(isKept: OnTrace is not null);
         var plan = Plan;
         var trace = OnTrace;
         var faults = new FaultInjector(
             scheduler, plan, trace is null ? null : (who, what) => trace(who, TraceLine.Fault + what));
+        Faults = faults;
         var stop = plan.BreaksAfter is { } choices ? new DebuggerStop(scheduler, choices) : null;
         var sharing = trace is null && plan.Sites is { } sites ? new SharingDetector(scheduler, sites) : null;
         var observer = stop ?? sharing ?? (IStepObserver?)(trace is null ? null : new Narrator(trace));
-        var threads = new ThreadScheduler(
-            scheduler, new Footprints(scheduler, plan.FootprintDetail), faults, observer, end, maxSteps);
+        var threads = new ThreadScheduler(scheduler, plan, faults, observer, end, maxSteps);
         var chance = new Chance(scheduler.Choices, plan.HasUniqueGuids);
         _threads = threads;
-        Controller.Current = new Hooks(
-            threads, chance, faults, new SwitchPoints(threads, chance, plan, sharing, stop), plan);
+        Controller.Current = new Hooks(threads, chance, faults, new SwitchPoints(threads, chance, plan, stop), plan);
         try
         {
             return threads.Run();

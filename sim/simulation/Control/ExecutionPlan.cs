@@ -10,11 +10,8 @@ internal sealed record ExecutionPlan
     /// <summary>Whether threads may switch before any free lock is entered.</summary>
     public bool Locks { get; init; }
 
-    /// <summary>
-    /// Each lock needs a walk of the stack, which is slow in deep recursion. After this many frames in all, threads
-    /// don't switch at locks any more.
-    /// </summary>
-    public long MaxFrames { get; init; } = long.MaxValue;
+    /// <summary>Whether packages say when they enter a lock. Otherwise each lock needs a walk of the stack.</summary>
+    public bool IsInstrumented { get; init; }
 
     /// <summary>Whether threads may switch before any use of a field or a collection in instrumented code.</summary>
     public bool Fields { get; init; }
@@ -27,6 +24,12 @@ internal sealed record ExecutionPlan
 
     /// <summary>Whether a pause may last for a few milliseconds, in which timers become due.</summary>
     public bool PausesTakeTime { get; init; }
+
+    /// <summary>Whether the answer to a database command may be a later step.</summary>
+    public bool DelaysAnswers { get; init; }
+
+    /// <summary>Whether another thread of the pool may run a work item than the one that is just free.</summary>
+    public bool MovesWork { get; init; }
 
     /// <summary>The faults to inject.</summary>
     public Faults Faults { get; init; }
@@ -52,6 +55,9 @@ internal sealed record ExecutionPlan
     /// <summary>Called whenever the code under test draws random bytes.</summary>
     public Action? OnRandom { get; init; }
 
+    /// <summary>Called when several steps could run, unless all are the test framework's.</summary>
+    public Action? OnConcurrency { get; init; }
+
     /// <summary>Called with each data race; true ends the execution with it. Null to ignore races.</summary>
     public Func<DataRace, bool>? IsFailure { get; init; }
 
@@ -69,6 +75,8 @@ internal sealed record ExecutionPlan
             Calls = sites.Contains(Chance.CallSite),
             Focus = sites.Where(SharedUse.IsSite).ToHashSet(StringComparer.Ordinal),
             PausesTakeTime = sites.Contains(SwitchPoints.TimeSite),
+            DelaysAnswers = sites.Contains(DelayedAnswer.Site),
+            MovesWork = sites.Contains(ThreadScheduler.WorkerSite),
             Faults = FaultInjector.In(choices),
             StallSteps = choices.Where(static choice => choice.Site == FaultInjector.StallSite)
                 .Select(static choice => choice.Bound - 1).FirstOrDefault(),

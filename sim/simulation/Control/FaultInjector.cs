@@ -35,7 +35,13 @@ internal sealed class FaultInjector
     private readonly Moment _jump;
     private readonly Moment _request;
     private readonly Moment _send;
+    private readonly Moment _cancel;
+    private readonly Moment _dispose;
+    private readonly List<CancellationTokenSource> _sources = [];
+    private readonly List<object> _disposables = [];
+    private readonly Faults _kinds;
     private readonly int _stalledStep;
+    private Faults _done;
 
     /// <summary>Chooses when each kind of fault occurs.</summary>
     /// <param name="scheduler">The scheduler of the execution.</param>
@@ -51,6 +57,9 @@ internal sealed class FaultInjector
         _jump = MomentOf(Faults.Clock, scales: 8);
         _request = MomentOf(Faults.Http, scales: 5);
         _send = MomentOf(Faults.Socket, scales: 6);
+        _cancel = MomentOf(Faults.Cancel, scales: 7);
+        _dispose = MomentOf(Faults.Dispose, scales: 7);
+        _kinds = plan.Faults;
         _stalledStep = scheduler.Choices.Next(ChoiceKind.Fault, StallSite, plan.StallSteps + 1);
 
         Moment MomentOf(Faults kind, int scales) =>
@@ -61,6 +70,48 @@ internal sealed class FaultInjector
     public static Faults In(IReadOnlyList<Choice> choices) => Enum.GetValues<Faults>()
         .Where(kind => choices.Any(choice => choice.Site == SiteOf(kind)))
         .Aggregate(Faults.None, static (all, kind) => all | kind);
+
+    /// <summary>Whether a test may end with an exception of a type, since a fault has asked for that.</summary>
+    public bool Excuses(string type) =>
+        type is nameof(OperationCanceledException) or nameof(TaskCanceledException) ? _done != Faults.None
+        : type == nameof(ObjectDisposedException) && _done.HasFlag(Faults.Dispose);
+
+    /// <summary>Called when the code of the test has created an object that it keeps.</summary>
+    public void Created(object? made)
+    {
+        if (made is CancellationTokenSource source)
+        {
+            _sources.AddRange(_kinds.HasFlag(Faults.Cancel) ? [source] : []);
+        }
+        else if (made is (IDisposable or IAsyncDisposable) and not Task && _kinds.HasFlag(Faults.Dispose))
+        {
+            _disposables.Add(made);
+        }
+    }
+
+    /// <summary>Called at the end of each step.</summary>
+    /// <param name="pool">Runs what a fault does to the objects of the test.</param>
+    public void AfterStep(PoolWork pool)
+    {
+        if (_sources.Count > 0 && _cancel.IsNow())
+        {
+            var source = _sources[_scheduler.Choices.Next(ChoiceKind.Fault, "fault.cancel.one", _sources.Count)];
+            Start(Faults.Cancel, $"cancels the test's token {_sources.IndexOf(source) + 1}", () => Cancel(source));
+        }
+
+        if (_disposables.Count > 0 && _dispose.IsNow())
+        {
+            var one = _disposables[_scheduler.Choices.Next(ChoiceKind.Fault, "fault.dispose.one", _disposables.Count)];
+            Start(Faults.Dispose, $"disposes the test's {one.GetType().Name.Split('`')[0]}", () => Dispose(one));
+        }
+
+        void Start(Faults kind, string what, Action action) => pool.Enqueue(new FaultWork(() =>
+        {
+            _done |= kind;
+            ControlledThread.RunInside(() => _onFault?.Invoke("another thread", what));
+            action();
+        }));
+    }
 
     /// <summary>Called between two steps.</summary>
     public void BeforeStep()
@@ -148,6 +199,30 @@ internal sealed class FaultInjector
         }
     }
 
+    private static void Cancel(CancellationTokenSource source)
+    {
+        try
+        {
+            source.Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The test is done with it. What callbacks throw arrives in an AggregateException.
+        }
+    }
+
+    private static void Dispose(object one)
+    {
+        if (one is IDisposable disposable)
+        {
+            disposable.Dispose();
+        }
+        else
+        {
+            ((IAsyncDisposable)one).DisposeAsync().AsTask().GetAwaiter().GetResult();
+        }
+    }
+
     private static string SiteOf(Faults kind) => $"fault.{kind}".ToLowerInvariant();
 
     private static string Seconds(TimeSpan time) =>
@@ -157,4 +232,9 @@ internal sealed class FaultInjector
         Durations[_scheduler.Choices.Next(ChoiceKind.Fault, site, Durations.Length)];
 
     private void Tell(string whose, string what) => _untold.Add((whose, what));
+
+    private sealed class FaultWork(Action action) : IThreadPoolWorkItem
+    {
+        public void Execute() => action();
+    }
 }

@@ -31,4 +31,16 @@ public enum Faults
 
     /// <summary>What a socket sends arrives late or in two parts, or its connection is reset.</summary>
     Socket = 8,
+
+    /// <summary>
+    /// Another thread cancels a <c>CancellationTokenSource</c> that the test has created. The test may then end with an
+    /// <c>OperationCanceledException</c>. The search still escalates.
+    /// </summary>
+    Cancel = 16,
+
+    /// <summary>
+    /// Another thread disposes an object that the test has created. The test may then end with an
+    /// <c>ObjectDisposedException</c> or be canceled. The search still escalates.
+    /// </summary>
+    Dispose = 32,
 }

@@ -1,4 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.InteropServices;
 using Vigil.Sim.Control.Instrumentation;
 using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Sockets;
@@ -19,7 +21,7 @@ internal sealed class Hooks(
     ThreadScheduler scheduler, Chance chance, FaultInjector faults, SwitchPoints switches, ExecutionPlan plan)
     : Controller
 {
-    private readonly PoolWork _work = new(scheduler);
+    private readonly PoolWork _work = scheduler.Pool;
     private readonly Monitors _monitors = new(scheduler);
     private readonly Handles _handles = new(scheduler);
     private readonly Threads _threads = new(scheduler);
@@ -39,7 +41,7 @@ internal sealed class Hooks(
 
     public override long WallClock(long real)
     {
-        if (!IsControlled(out _))
+        if (!ReadsClock())
         {
             return real;
         }
@@ -48,9 +50,9 @@ internal sealed class Hooks(
         return _clocks.Wall();
     }
 
-    public override long TickCount(long real) => IsControlled(out _) ? _clocks.Milliseconds() : real;
+    public override long TickCount(long real) => ReadsClock() ? _clocks.Milliseconds() : real;
 
-    public override long Timestamp(long real) => IsControlled(out _) ? _clocks.Nanoseconds() : real;
+    public override long Timestamp(long real) => ReadsClock() ? _clocks.Nanoseconds() : real;
 
     public override int FillRandom(nint buffer, int length)
     {
@@ -88,7 +90,51 @@ internal sealed class Hooks(
         return 1;
     });
 
-    public override int EnteringLock(object monitor) => switches.AreAtLocks ? BeforeLock(monitor) : Passes;
+    public override int SpinRound(nint rounds)
+    {
+        var count = Marshal.ReadInt32(rounds);
+        return Do(me => _threads.SpinRound(me, count));
+    }
+
+    public override int EnteringLock(object monitor)
+    {
+        if (monitor is Lock && IsControlled(out var me))
+        {
+            me.Entering = monitor;
+        }
+
+        return switches.AreAtLocks ? BeforeLock(monitor) : Passes;
+    }
+
+    /// <summary>Called by instrumented code with the task of a database command.</summary>
+    public Task Answered(Task task)
+    {
+        Do(me =>
+        {
+            if (switches.Delay(me, task) is { } answer)
+            {
+                _work.Enqueue(answer);
+                task = answer.Task;
+            }
+
+            return Passes;
+        });
+        return task;
+    }
+
+    /// <summary>Called by the instrumented code of a test when it has created an object that it keeps.</summary>
+    public void Created(object? made) => Do(_ =>
+    {
+        faults.Created(made);
+        return Passes;
+    });
+
+    /// <summary>Called by ASP.NET Core, if it is instrumented, when it begins to serve a request.</summary>
+    public void Serving(object context) => Do(_ =>
+    {
+        scheduler.Observer?.Serving(context);
+        return Passes;
+    });
 
     /// <summary>
     /// Called by instrumented code before it uses what threads may share. That is too often for a lambda.
@@ -198,6 +244,24 @@ internal sealed class Hooks(
         throw new ExecutionOverException();
     });
 
+    public override int TaskFailed(object holder) => Do(_ =>
+    {
+        TaskExceptions.Add(holder, scheduler.IsOver);
+        return Passes;
+    });
+
+    public override int Invoking(object method) => !IsTest(method) ? Passes : Do(_ =>
+    {
+        scheduler.Observer?.TestBegins();
+        return Passes;
+    });
+
+    public override int Invoked(object method, object? result)
+    {
+        ControlledThreads.TestBody = IsTest(method) ? result as Task : ControlledThreads.TestBody;
+        return Passes;
+    }
+
     public override int StartingProcess() => Do(_ => throw scheduler.Refuse("starts another process"));
 
     public override int SocketCall(object name, nint first, nint second, nint third, nint fourth, nint fifth) =>
@@ -250,6 +314,16 @@ internal sealed class Hooks(
         switches.BeforeLock(me, monitor);
         return Passes;
     });
+
+    /// <summary>Threads that are unwound after the end run in no step, and so on no machine.</summary>
+    private bool ReadsClock()
+    {
+        ControlledThread.Current?.HasReadClock = true;
+        return IsControlled(out _) && !scheduler.IsOver;
+    }
+
+    private static bool IsTest(object method) =>
+        ControlledThreads.TestMethod?.HasSameMetadataDefinitionAs((MethodInfo)method) == true;
 
     private static bool IsControlled([NotNullWhen(true)] out ControlledThread? me)
     {

@@ -1,3 +1,4 @@
+using Vigil.Sim.Control.Races;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control;
@@ -10,8 +11,41 @@ internal interface IStepObserver
     /// <summary>Called when a step has been chosen, before it runs.</summary>
     void Began(Step step);
 
+    /// <summary>Called when the current step calls the method of the test.</summary>
+    void TestBegins()
+    {
+    }
+
     /// <summary>Called when the current step queues a work item.</summary>
     void Queued(object item)
+    {
+    }
+
+    /// <summary>Called when the current step is about to use what threads may share.</summary>
+    /// <param name="owner">The object; null if it is not known, or for a static field.</param>
+    /// <param name="use">The place in the code.</param>
+    /// <param name="what">The name of the use, or the text of its command.</param>
+    void Using(object? owner, SharedUse use, string what)
+    {
+    }
+
+    /// <summary>Called before the current step is paused at a use.</summary>
+    void Pausing(SharedUse use)
+    {
+    }
+
+    /// <summary>Called when the answer to a database command becomes a later step.</summary>
+    void Delayed(string command)
+    {
+    }
+
+    /// <summary>Called when the current step is given to another thread of the pool than the last one.</summary>
+    void Moved()
+    {
+    }
+
+    /// <summary>Called when the current step begins to serve a request, with ASP.NET Core's context of it.</summary>
+    void Serving(object context)
     {
     }
 

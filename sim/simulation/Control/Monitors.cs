@@ -10,7 +10,7 @@ internal sealed class Monitors(ThreadScheduler scheduler)
     {
         while (!Monitor.TryEnter(monitor) && !scheduler.EnterAfterUncontrolled(me, monitor))
         {
-            scheduler.Wait(me, LockOf(monitor), Timeout.Infinite, () => IsFree(monitor), next: monitor);
+            scheduler.WaitForLock(me, LockOf(monitor), monitor, () => IsFree(monitor));
         }
 
         return 1;

@@ -15,6 +15,11 @@ internal sealed class PoolWork
     private readonly ConditionalWeakTable<object, Queued> _queued = [];
     private readonly Dictionary<object, ITimer> _timers = new(ReferenceEqualityComparer.Instance);
 
+    /// <summary>The items that found all threads of the pool busy.</summary>
+    private readonly Queue<object> _starved = new();
+
+    private int _running;
+
     public PoolWork(ThreadScheduler scheduler) => (_scheduler, _run) = (scheduler, Run);
 
     /// <summary>Queues an item from a controlled thread.</summary>
@@ -97,11 +102,25 @@ internal sealed class PoolWork
         // Pool threads have no synchronization context: awaits on them resume on the pool.
         SynchronizationContext.SetSynchronizationContext(null);
         me.IsInside = true;
+        ThreadPool.GetMaxThreads(out var threads, out _);
+        if (_running >= threads)
+        {
+            _starved.Enqueue(item);
+            return;
+        }
+
+        _running++;
         me.Items++;
         _scheduler.Footprints.BeginWork(me, item);
         me.IsInside = false;
         ThreadPoolInternals.Execute(item, Thread.CurrentThread);
         _scheduler.Footprints.EndWork();
+        _running--;
+        if (_starved.TryDequeue(out var next))
+        {
+            me.IsInside = true;
+            Enqueue(next);
+        }
     }
 
     private SimProcess Process =>

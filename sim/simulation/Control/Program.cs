@@ -7,6 +7,7 @@ using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Framework;
 using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Control;
 
@@ -19,9 +20,6 @@ internal static class Program
 {
     /// <summary>The runtime property for the program's folder, which must be the folder of the tests.</summary>
     private const string BaseDirectory = "APP_CONTEXT_BASE_DIRECTORY";
-
-    /// <summary>A test that takes longer without the simulation is taken to hang.</summary>
-    private static readonly TimeSpan MaxPlainTime = TimeSpan.FromSeconds(10);
 
     private static async Task<int> Main(string[] arguments)
     {
@@ -59,13 +57,12 @@ internal static class Program
 
         // The answer is written to the same stream. Output that bypasses the console appears between its lines.
         var output = new StreamWriter(Console.OpenStandardOutput()) { AutoFlush = true };
-        var synchronized = TextWriter.Synchronized(TestOutput.Instance);
-        Console.SetOut(synchronized);
         AppContext.SetData(BaseDirectory, Path.GetDirectoryName(request.Assembly) + Path.DirectorySeparatorChar);
         var errors = Console.Error;
         try
         {
-            Console.SetError(synchronized);
+            TestOutput.Begin(isKept: false);
+            AssertListener.Install();
             var answer = Answer(request, progress => Tell(new WorkerMessage(progress, null)));
             Tell(new WorkerMessage(null, answer with { Uncontrolled = ControlledThreads.Uncontrolled }));
         }
@@ -85,31 +82,25 @@ internal static class Program
         var load = Loader(request, findsRaces: request.FindsRaces || recorded.Fields || recorded.Calls);
         if (request.Test.Length == 0)
         {
-            return new WorkerAnswer { Tests = [.. load().List().Select(static test => test.Name)] };
-        }
-
-        if (request.RunsPlainly)
-        {
-            var running = Task.Run(load().Find(request.Test).RunAsync);
             return new WorkerAnswer
             {
-                FirstFailure = Task.WaitAny([running], MaxPlainTime) < 0
-                    ? "The test does not end."
-                    : running.IsCompletedSuccessfully ? null : $"{running.Exception?.InnerException?.Message}",
+                Tests = [.. load().List().Select(static one => new ListedTest(one.Name, one.Test.Traits))],
             };
         }
 
         ControlledThreads.Install();
-        ControlledThreads.OnExecution = TemporaryFiles.Clear;
         var test = load().Find(request.Test);
-        var searched = new SearchedTest(request, request.ResetsStatics ? Reload : () => test, tell);
-        return schedule is null ? searched.Search() : searched.Replay(schedule);
-
-        TestRunner Reload()
+        ControlledThreads.OnExecution = () =>
         {
-            TypeInitializers.Forget();
-            return load().Find(request.Test);
-        }
+            TemporaryFiles.Clear();
+            if (request.ResetsStatics)
+            {
+                TypeInitializers.Forget();
+                test = Watchdog.Excuse(() => load().Find(request.Test));
+            }
+        };
+        var searched = new SearchedTest(request, () => test, tell);
+        return schedule is null ? searched.Search() : searched.Replay(schedule);
     }
 
     /// <summary>Returns a function that loads the tests, with the instrumentation that a request needs.</summary>
@@ -124,11 +115,12 @@ internal static class Program
 
         var copies = new InstrumentedCopies(Path.GetDirectoryName(request.Assembly) ?? "", tellsAll);
         var own = Path.GetFileNameWithoutExtension(request.Assembly);
-        return () => new TestAssembly(new TestLoadContext(
-            request.Assembly,
-            copies,
-            name => named.Contains(name) || (request.Escalates && (name == own || !TestFrameworks.Contain(name))),
-            request.ResetsStatics));
+        var lasting = request.ResetsStatics ? new TestLoadContext(request.Assembly, copies, IsInstrumented) : null;
+        return () => new TestAssembly(
+            new TestLoadContext(request.Assembly, copies, IsInstrumented, lasting), request.Parameters);
+
+        bool IsInstrumented(string name) =>
+            named.Contains(name) || (request.Escalates && (name == own || !TestFrameworks.Contain(name)));
     }
 
     /// <summary>

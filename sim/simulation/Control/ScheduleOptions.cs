@@ -28,7 +28,7 @@ public sealed record ScheduleOptions
 
     /// <summary>
     /// True, by default, to go on by itself from waits to locks, to what threads share in the test's projects and
-    /// packages, and to short stalls of the machine. A strategy, faults, <see cref="SwitchesAtLocks"/> and
+    /// packages, and to short stalls of the machine. A strategy, most faults, <see cref="SwitchesAtLocks"/> and
     /// <see cref="FindsRaces"/> turn that off: the search then does what they say.
     /// </summary>
     public bool Escalates { get; init; } = true;
@@ -63,7 +63,11 @@ public sealed record ScheduleOptions
     /// <summary>The number of executions if it was set; otherwise null.</summary>
     internal int? GivenExecutions { get; init; }
 
+    /// <summary>The real time that the search must not exceed, whatever its own budget is; null for none.</summary>
+    internal TimeSpan? TimeLeft { get; init; }
+
     /// <summary>Whether any option says where threads switch, or what fails.</summary>
     internal bool OverridesDefaults =>
-        Strategy != Strategy.Random || SwitchesAtLocks || FindsRaces || Faults != Faults.None;
+        Strategy != Strategy.Random || SwitchesAtLocks || FindsRaces
+        || (Faults & ~(Faults.Cancel | Faults.Dispose)) != Faults.None;
 }

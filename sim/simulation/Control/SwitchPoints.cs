@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Diagnostics;
 using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Reports;
@@ -34,15 +35,17 @@ internal sealed class SwitchPoints
     /// </summary>
     private const int MaxSpins = 20;
 
+    /// <summary>After this many locks of instrumented code, threads don't switch at locks any more.</summary>
+    private const int MaxLocks = 10_000;
+
     private readonly ThreadScheduler _scheduler;
     private readonly Chance _chance;
     private readonly ExecutionPlan _plan;
-    private readonly SharingDetector? _sharing;
     private readonly DebuggerStop? _stop;
     private readonly RaceDetector _races;
     private SharedUse? _lastPoll;
     private int _paused;
-    private long _frames;
+    private int _locks;
     private int _spins;
     private int _step;
     private int _uses;
@@ -50,12 +53,10 @@ internal sealed class SwitchPoints
     /// <param name="scheduler">Passes the turn between threads.</param>
     /// <param name="chance">Decides at locks and fields.</param>
     /// <param name="plan">Where threads may switch.</param>
-    /// <param name="sharing">Is told each use; null for none.</param>
     /// <param name="stop">Stops a debugger; null for none.</param>
-    public SwitchPoints(
-        ThreadScheduler scheduler, Chance chance, ExecutionPlan plan, SharingDetector? sharing, DebuggerStop? stop)
+    public SwitchPoints(ThreadScheduler scheduler, Chance chance, ExecutionPlan plan, DebuggerStop? stop)
     {
-        (_scheduler, _chance, _plan, _sharing, _stop) = (scheduler, chance, plan, sharing, stop);
+        (_scheduler, _chance, _plan, _stop) = (scheduler, chance, plan, stop);
         _races = new RaceDetector { OnRace = Report };
         TypeInitializers = new TypeInitializers(scheduler);
     }
@@ -74,14 +75,11 @@ internal sealed class SwitchPoints
     /// <summary>Called before a thread enters a lock.</summary>
     public void BeforeLock(ControlledThread me, object monitor)
     {
-        if (TypeInitializers.IsRunning(me) || _frames >= _plan.MaxFrames)
-        {
-            return;
-        }
-
-        var stack = new StackTrace(fNeedFileInfo: false);
-        _frames += stack.FrameCount;
-        if (!UserStack.EntersLockOfTest(stack))
+        (var isAnnounced, me.IsAtLock) = (me.IsAtLock, false);
+        if (TypeInitializers.IsRunning(me)
+            || !(_plan.IsInstrumented
+                ? isAnnounced && _locks++ < MaxLocks
+                : UserStack.EntersLockOfTest(new StackTrace(fNeedFileInfo: false))))
         {
             return;
         }
@@ -111,6 +109,38 @@ internal sealed class SwitchPoints
             return;
         }
 
+        var what = use.Name;
+        me.IsAtLock = use.IsLock;
+        if (use.IsThroughInterface)
+        {
+            if (SharedCollections.Resolve(use, owner) is not { } known)
+            {
+                return;
+            }
+
+            (use, what) = (known, known.Name);
+        }
+        else if (use.IsCommand)
+        {
+            if (owner is not DbCommand command)
+            {
+                return;
+            }
+
+            // All commands count as using one database.
+            owner = null;
+            what = me.Command = _scheduler.Observer is Narrator ? DatabaseCalls.Shorten(command.CommandText) : "";
+        }
+        else if (use.Kind == UseKind.Atomic)
+        {
+            me.Addressed = owner;
+        }
+        else if (use.Kind is UseKind.MemoryRead or UseKind.MemoryWrite)
+        {
+            // An address most likely leads into the object from which the thread has last taken one.
+            owner ??= me.Addressed;
+        }
+
         _stop?.BreakIfDue();
         var polls = use.Kind is UseKind.Call or UseKind.AtomicRead;
         Count(me, polls && use == _lastPoll ? UsesPerPoll : 1);
@@ -118,27 +148,42 @@ internal sealed class SwitchPoints
         _races.Check(owner, use);
         if (Pauses(use))
         {
-            Pause(me, owner, use);
+            Pause(me, owner, use, what);
         }
 
-        _sharing?.See(owner, use);
-        if (use.Kind != UseKind.Call)
+        _scheduler.Observer?.Using(owner, use, what);
+        if (use.IsExact)
         {
             _scheduler.Footprints.Touch(owner, use.What, use.MayWrite);
         }
     }
 
+    /// <summary>Called with the task of what may have been a database command.</summary>
+    /// <returns>The answer if it is to be a later step; otherwise null.</returns>
+    public DelayedAnswer? Delay(ControlledThread me, Task task)
+    {
+        (var command, me.Command) = (me.Command, null);
+        if (command is null || !_plan.DelaysAnswers || !task.IsCompleted || _scheduler.IsOver
+            || _scheduler.Scheduler.Choices.Next(ChoiceKind.Step, DelayedAnswer.Site, 2) == 0)
+        {
+            return null;
+        }
+
+        _scheduler.Observer?.Delayed(command);
+        return DelayedAnswer.Of(task);
+    }
+
     private bool Pauses(SharedUse use) =>
         (use.Kind == UseKind.Call ? _plan.Calls : _plan.Fields)
-            ? !(_plan.Locks && use.Name == ThreadSafeCalls.Lock)
+            ? !(_plan.Locks && use.IsLock)
                 && _chance.Switches(use.Kind == UseKind.Call ? Chance.CallSite : Chance.FieldSite)
             : _plan.Focus is { Count: > 0 } focus && use.IsIn(focus) && CouldOthersRun && _spins < MaxSpins
                 && _scheduler.Scheduler.Choices.Next(ChoiceKind.Step, use.Site, 2) == 1;
 
-    private void Pause(ControlledThread me, object? owner, SharedUse use)
+    private void Pause(ControlledThread me, object? owner, SharedUse use, string what)
     {
         var stopped = _races.Stop(owner, use);
-        var part = use.Kind == UseKind.Call ? "" : use.What;
+        var (touched, part) = use.IsExact ? (owner, use.What) : (null, "");
         var time =
             MayTakeTime ? _scheduler.Scheduler.Choices.Next(ChoiceKind.Fault, TimeSite, MaxPaused - _paused + 1) : 0;
         if (time > 0)
@@ -147,7 +192,11 @@ internal sealed class SwitchPoints
             _scheduler.Scheduler.StandStill(TimeSpan.FromMilliseconds(time));
         }
 
-        _scheduler.Yield(me, $"{use}", lane => _scheduler.Footprints.Before(lane, owner, part, use.MayWrite));
+        _scheduler.Observer?.Pausing(use);
+        _scheduler.Yield(
+            me,
+            $"{what} is {use.Verb} in {use.Where}",
+            lane => _scheduler.Footprints.Before(lane, touched, part, use.MayWrite));
         _races.Remove(stopped);
     }
 

@@ -25,6 +25,9 @@ internal sealed record TestSearch(ScheduleOptions Options)
     /// <summary>The searches of marked methods, for frameworks that run each row of a theory as a test.</summary>
     private static readonly ConcurrentDictionary<(Type, string), Lazy<Task<TestOutcome>>> Marked = new();
 
+    /// <summary>Whether this is the process of a search, in which a marked test runs like any other.</summary>
+    public static bool IsRunning => ControlledThreads.IsPossible;
+
     /// <summary>The settings from the environment, and the commands that select a test.</summary>
     private TestSettings Settings { get; init; } = TestSettings.OfProcess();
 
@@ -41,6 +44,12 @@ internal sealed record TestSearch(ScheduleOptions Options)
     public static Task<TestOutcome> RunMarkedAsync(
         Type type, string method, CancellationToken stop, string? treeNode = null)
     {
+        if (IsRunning)
+        {
+            return Task.FromResult(
+                new TestOutcome(false, "Its [Simulated] is of an earlier release: update the package."));
+        }
+
         var search = new TestSearch(OptionsOf(type, method));
         search = search with { Settings = search.Settings with { TreeNode = treeNode } };
         return Marked.GetOrAdd((type, method), new Lazy<Task<TestOutcome>>(() => search.RunAsync(type, method, stop)))
@@ -75,7 +84,7 @@ internal sealed record TestSearch(ScheduleOptions Options)
         var fullName = $"{type.FullName}.{method}";
         List<TestOutcome> outcomes = [];
         foreach (var name in tests.Names.Where(name =>
-            name == fullName || name.StartsWith($"{fullName}(", StringComparison.Ordinal)))
+            name.StartsWith(fullName, StringComparison.Ordinal) && name[fullName.Length..] is "" or ['(' or ' ', ..]))
         {
             outcomes.Add(await RunAsync(tests, name, name, stop));
         }
@@ -122,7 +131,8 @@ internal sealed record TestSearch(ScheduleOptions Options)
         return result.IsRed ? throw new ControlledTestFailedException(
                 $"The test itself passed in {counts}.{remarks}\n{FailureSections.BySeed(PasteSeed(result.Seeds))}")
             : result.NotSearched is { } why ? new TestOutcome(false, $"{label} is not searched. {why}{remarks}")
-            : new TestOutcome(true, $"{label}: {counts}; {result.Explored}{remarks}");
+            : new TestOutcome(true, $"{label}: {counts}; {result.Explored}{remarks}"
+                + (result.Untried is { } untried ? $"\nincomplete: {untried}; raise Seconds" : ""));
 
         void SaveUnshrunk(WorkerProgress progress)
         {

@@ -89,12 +89,13 @@ internal static class ThreadPoolInternals
     public static extern void IsOfPool(Thread thread, bool value);
 
     /// <summary>The delegate that a thread will run which has not started yet.</summary>
-    public static Delegate? StartOf(Thread thread) =>
-        typeof(Thread).GetField("_startHelper", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(thread)
-            is { } helper
-            ? helper.GetType().GetField("_start", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(helper)
-                as Delegate
-            : null;
+    public static Delegate? StartOf(Thread thread) => FieldOf(FieldOf(thread, "_startHelper"), "_start") as Delegate;
+
+    /// <summary>The argument of that delegate.</summary>
+    public static object? ArgumentOf(Thread thread) => FieldOf(FieldOf(thread, "_startHelper"), "_startArg");
+
+    private static object? FieldOf(object? one, string name) =>
+        one?.GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(one);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "ExecuteFromThreadPool")]
     private static extern void Execute(Task task, Thread thread);

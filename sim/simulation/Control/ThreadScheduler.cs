@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using Vigil.Sim.Control.Instrumentation;
 using Vigil.Sim.Control.Reports;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control;
@@ -14,8 +15,14 @@ namespace Vigil.Sim.Control;
 /// <see cref="FromOutside"/> and <see cref="WaitForEnd"/>.
 /// </remarks>
 internal sealed class ThreadScheduler(
-    Scheduler scheduler, Footprints footprints, FaultInjector faults, IStepObserver? observer, Task end, int maxSteps)
+    Scheduler scheduler, ExecutionPlan plan, FaultInjector faults, IStepObserver? observer, Task end, int maxSteps)
 {
+    /// <summary>The site of the choice whether another thread of the pool runs the next work item.</summary>
+    public const string WorkerSite = "worker";
+
+    /// <summary>A thread that waits longer for a lock is deadlocked, even if timers keep other work going.</summary>
+    private static readonly TimeSpan MaxLockWait = TimeSpan.FromMinutes(30);
+
     /// <summary>How long a thread may take to unwind after the execution has ended.</summary>
     private static readonly TimeSpan UnwindTimeout = TimeSpan.FromSeconds(2);
 
@@ -51,14 +58,23 @@ internal sealed class ThreadScheduler(
     private readonly SemaphoreSlim _over = new(0);
     private readonly ManualResetEventSlim _ended = new();
     private readonly List<string> _waiting = [];
+    private readonly List<TimeSpan> _lockWaits = [];
+    private List<object> _awaitedLocks = [];
     private ExceptionDispatchInfo? _failure;
+    private bool _isConcurrent;
     private int _yields;
+
+    /// <summary>The number of steps that have done more than to spin.</summary>
+    private int _progress;
 
     /// <summary>The scheduler of the execution.</summary>
     public Scheduler Scheduler => scheduler;
 
     /// <summary>Records what the steps touch.</summary>
-    public Footprints Footprints => footprints;
+    public Footprints Footprints { get; } = new(scheduler, plan.FootprintDetail);
+
+    /// <summary>The work of the thread pool.</summary>
+    public PoolWork Pool => field ??= new PoolWork(this);
 
     /// <summary>Follows the steps; null for none.</summary>
     public IStepObserver? Observer => observer;
@@ -114,7 +130,7 @@ internal sealed class ThreadScheduler(
         _yields = 0;
         ThrowIf(me.IsInterrupted, me);
         var lane = scheduler.Current ?? throw new InvalidOperationException("A thread waited outside a step.");
-        var wakeup = new Wakeup(me, lane, what, footprints.Before(lane, next));
+        var wakeup = new Wakeup(me, lane, what, Footprints.Before(lane, next));
         using var timer = milliseconds < 0
             ? null
             : lane.Process.Clock.CreateTimer(
@@ -136,6 +152,25 @@ internal sealed class ThreadScheduler(
         return !wakeup.IsTimedOut;
     }
 
+    /// <summary>Waits without a timeout until a lock may be free.</summary>
+    public void WaitForLock(ControlledThread me, string what, object monitor, Func<bool> isFree)
+    {
+        var begin = scheduler.Now;
+        me.Entering = monitor;
+        _lockWaits.Add(begin);
+        Wait(me, what, Timeout.Infinite, isFree, next: monitor);
+        _lockWaits.Remove(begin);
+        me.Entering = null;
+    }
+
+    /// <summary>Waits until another thread has done more than to spin.</summary>
+    public void WaitForProgress(ControlledThread me)
+    {
+        var seen = _progress;
+        _progress--;
+        Wait(me, "another thread, by spinning", Timeout.Infinite, () => _progress > seen);
+    }
+
     /// <summary>The remaining part of a timeout, in milliseconds; negative for none.</summary>
     /// <param name="milliseconds">The whole timeout; negative for none.</param>
     /// <param name="begin">When the wait began, as <see cref="Scheduler.Now"/>.</param>
@@ -154,7 +189,7 @@ internal sealed class ThreadScheduler(
         {
             var isYield = next is null;
             _yields += isYield ? 1 : 0;
-            var wakeup = new Wakeup(me, lane, what, next?.Invoke(lane) ?? footprints.Before(lane))
+            var wakeup = new Wakeup(me, lane, what, next?.Invoke(lane) ?? Footprints.Before(lane))
             {
                 IsYield = isYield,
                 IsPause = !isYield,
@@ -188,13 +223,14 @@ internal sealed class ThreadScheduler(
     /// <summary>Adds a thread that the code under test starts. It begins to run when it is chosen.</summary>
     public ControlledThread Add(string name, Thread thread)
     {
+        ThrowIfOver();
         var controlled = new ControlledThread(name) { Thread = thread };
         _threads.Add(controlled);
         var process = scheduler.Current?.Process
             ?? throw new InvalidOperationException("A thread was started outside a step.");
-        footprints.Made(controlled);
-        var lane = scheduler.NewLane(process, name, footprints.NewLane(process));
-        new Wakeup(controlled, lane, "its start", footprints.Before(lane)).Fire();
+        Footprints.Made(controlled);
+        var lane = scheduler.NewLane(process, name, Footprints.NewLane(process));
+        new Wakeup(controlled, lane, "its start", Footprints.Before(lane)).Fire();
         return controlled;
     }
 
@@ -264,7 +300,9 @@ internal sealed class ThreadScheduler(
         if (scheduler.Current is not null)
         {
             RunOutside();
-            footprints.End(me);
+            faults.AfterStep(Pool);
+            _progress++;
+            Footprints.End(me);
             observer?.Ended();
             scheduler.End();
         }
@@ -282,22 +320,35 @@ internal sealed class ThreadScheduler(
             _yields = 0;
         }
 
-        if (_failure is null
+        if (_failure is null && !(_lockWaits is [var first, ..] && scheduler.Now - first > MaxLockWait)
             && (scheduler.CanStep(end, maxSteps) || (WaitForUncontrolledThreads() && scheduler.CanStep(end, maxSteps))))
         {
+            if (!_isConcurrent && plan.OnConcurrency is { } tell && scheduler.Candidates.Length > 1
+                && !scheduler.AllEnabled(static step => WorkCode.IsOfTestFramework(step.State)))
+            {
+                _isConcurrent = true;
+                tell();
+            }
+
             scheduler.Begin();
-            footprints.Begin((scheduler.Chosen.State as Wakeup)?.ControlledThread);
+            Footprints.Begin((scheduler.Chosen.State as Wakeup)?.ControlledThread);
             observer?.Began(scheduler.Chosen);
             return true;
         }
 
         scheduler.Leave();
         observer?.Over(isComplete: end.IsCompleted || _failure is not null);
-        if (!end.IsCompleted && _failure is null && ControlledThreads.Test is { IsCompleted: false } test)
+        if (!end.IsCompleted && _failure is null && ControlledThreads.TestBody is { IsCompleted: false } test)
         {
             _waiting.Add($"the test {WaitDescription.Describe(test, SourceLines.OfStateMachine)}");
         }
+        else if (!end.IsCompleted && ControlledThreads.Test is { IsCompleted: false })
+        {
+            _waiting.Add("the test waits for its set-up, its cleanup, or an async void method");
+        }
 
+        _awaitedLocks = [.. _threads.Where(static one => one.WaitsFor is not null).Select(static one => one.Entering)
+            .OfType<object>().Distinct(ReferenceEqualityComparer.Instance)];
         IsOver = true;
         return false;
     }
@@ -376,9 +427,9 @@ internal sealed class ThreadScheduler(
         if (!isLeaving)
         {
             me.Park();
-            if (IsOver && !end.IsCompleted)
+            if (IsOver && !end.IsCompleted && !UserStack.IsInTestFramework())
             {
-                _waiting.Add($"a thread {UserStack.Waiting(me.WaitsFor)}");
+                _waiting.Add(UserStack.DescribeStuck(me, _awaitedLocks));
             }
 
             ThrowIfOver();
@@ -432,6 +483,15 @@ internal sealed class ThreadScheduler(
             }
 
             hasStep = Next(me);
+            if (hasStep && plan.MovesWork && scheduler.Chosen.State is not (null or Wakeup or SimTimer)
+                && scheduler.Choices.Next(ChoiceKind.Step, WorkerSite, 2) == 1)
+            {
+                observer?.Moved();
+                var other = _idle.TryPop(out var idle) ? idle : NewWorker();
+                _idle.Push(me);
+                other.Wake();
+                me.Park();
+            }
         }
 
         if (!hasStep)

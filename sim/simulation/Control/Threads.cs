@@ -11,10 +11,9 @@ internal sealed class Threads(ThreadScheduler scheduler)
     /// Assemblies whose threads are not controlled: they block in the operating system, and hardly any test depends
     /// on what they report. They begin when the execution has ended, so that it never waits for their locks.
     /// </summary>
-    private static readonly string[] UncontrolledAssemblies = ["System.IO.FileSystem.Watcher", Sockets];
+    private static readonly string[] UncontrolledAssemblies = ["System.IO.FileSystem.Watcher", HookedMethods.Sockets];
 
-    /// <summary>The thread of this assembly has nothing to report, since the sockets are simulated.</summary>
-    private const string Sockets = HookedMethods.Sockets;
+    private const int MaxSpinRounds = 500;
 
     private readonly ConditionalWeakTable<Thread, ControlledThread> _threads = [];
     private readonly ConditionalWeakTable<Thread, string> _uncontrolled = [];
@@ -37,6 +36,22 @@ internal sealed class Threads(ThreadScheduler scheduler)
     {
         scheduler.Yield(me);
         return 1;
+    }
+
+    /// <summary>
+    /// Called before a round of a spin. One that has lasted long and looks at no clock can only end after another
+    /// thread has done something, so it waits for that. If none can, they are deadlocked.
+    /// </summary>
+    public int SpinRound(ControlledThread me, int rounds)
+    {
+        var waits = rounds > MaxSpinRounds && !me.HasReadClock;
+        me.HasReadClock = false;
+        if (waits)
+        {
+            scheduler.WaitForProgress(me);
+        }
+
+        return waits ? 1 : Controller.Passes;
     }
 
     /// <summary>Waits for another thread to end.</summary>
@@ -101,21 +116,25 @@ internal sealed class Threads(ThreadScheduler scheduler)
     /// <summary>Called before a thread is started.</summary>
     public int Starting(Thread thread)
     {
+        // xunit 2 starts a thread for each continuation. One of the pool does the same, much sooner.
+        if (ThreadPoolInternals.ArgumentOf(thread) is Task task
+            && WorkNames.ActionOf(task)?.Method.DeclaringType?.DeclaringType?.FullName == "Xunit.Sdk.XunitWorkerThread")
+        {
+            return scheduler.Pool.Enqueue(task);
+        }
+
         var start = ThreadPoolInternals.StartOf(thread)?.Method;
         var owner = start?.DeclaringType?.Assembly.GetName().Name ?? "";
         if (UncontrolledAssemblies.Contains(owner))
         {
-            if (owner != Sockets)
-            {
-                ControlledThreads.Note($"a thread of {owner}");
-            }
-
             _uncontrolled.Add(thread, owner);
             return Controller.Passes;
         }
 
         var name = thread.Name ?? (start is null ? "thread" : CodeNames.Of(start));
-        _threads.Add(thread, scheduler.Add(name, thread));
+        var controlled = scheduler.Add(name, thread);
+        controlled.Owner = owner;
+        _threads.Add(thread, controlled);
         return Controller.Passes;
     }
 

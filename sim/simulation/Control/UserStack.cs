@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Vigil.Sim.Control.Reports;
 using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Engine.Scheduling;
 
@@ -8,7 +9,7 @@ namespace Vigil.Sim.Control;
 /// <summary>Describes where a thread is in the user's code.</summary>
 internal static class UserStack
 {
-    private const int MaxFrames = 6;
+    private const int MaxFrames = 3;
 
     /// <summary>The types between the hook and the code that enters the lock.</summary>
     private static readonly Type[] Locks = [typeof(Monitor), typeof(Lock)];
@@ -40,6 +41,8 @@ internal static class UserStack
             && !Locks.Contains(type)
             ? CodeNames.Of(called).Replace(".get_", ".", StringComparison.Ordinal)
             : inside.Exists(static method => method?.DeclaringType == typeof(Task)) ? "Task.Wait"
+            : inside.Exists(static method => method?.Name == "WaitForCallbackToComplete")
+                ? "CancellationTokenRegistration.Dispose"
             : null;
         var text = name is not null ? $"{(what is null ? "yields" : "waits")} in {name}"
             : what is null ? "yields"
@@ -48,22 +51,49 @@ internal static class UserStack
         return text + Here(maxFrames);
     }
 
+    /// <summary>Says where the current thread waits when the execution has ended, and which locks it holds.</summary>
+    /// <param name="me">The thread.</param>
+    /// <param name="awaited">The locks that any thread may be waiting for.</param>
+    public static string DescribeStuck(ControlledThread me, List<object> awaited)
+    {
+        var text = Waiting(me.WaitsFor);
+        var waits = text.StartsWith("waits for a lock", StringComparison.Ordinal)
+            || text.StartsWith("waits for the lock", StringComparison.Ordinal);
+        var locks = awaited.Select((one, i) =>
+                (one is Lock gate ? gate.IsHeldByCurrentThread : Monitor.IsEntered(one)) ? $"holds lock {i + 1}"
+                : waits && one == me.Entering ? $"wants lock {i + 1}"
+                : null)
+            .OfType<string>().Order(StringComparer.Ordinal).ToList();
+        return $"a thread {text}{Callers(MaxFrames, more: 0)}"
+            + (locks.Count > 0 ? $"; it {string.Join(" and ", locks)}" : "");
+    }
+
     /// <summary>The innermost methods outside .NET and the simulation, with their lines.</summary>
     /// <param name="maxFrames">The maximum number of methods.</param>
     public static string Here(int maxFrames = MaxFrames) => Frames().Take(maxFrames).Select(Describe).ToList() is
         [_, ..] frames ? $", in {string.Join(", from ", frames)}" : "";
 
-    /// <summary>
-    /// The innermost method of the test's own projects if the thread is in a package; otherwise empty.
-    /// </summary>
-    public static string OwnCaller() => Frames().Index().FirstOrDefault(static one =>
-        one.Item.GetMethod() is { } method && TestLoadContext.IsOwn(method.Module.Assembly)) is ( > 0, var frame)
-        ? $", from {Describe(frame)}"
-        : "";
+    /// <summary>Some callers, and then the innermost method of the test's own projects unless it was named.</summary>
+    /// <param name="named">The number of innermost methods that were named already.</param>
+    /// <param name="more">The number of their callers to name in any case.</param>
+    public static string Callers(int named, int more)
+    {
+        var frames = Frames().ToList();
+        var own =
+            frames.FindIndex(static one => one.GetMethod() is { } its && TestLoadContext.IsOwn(its.Module.Assembly));
+        return string.Concat(frames.Where((_, i) => i >= named && (i < named + more || i == own))
+            .Select(static frame => $", from {Describe(frame)}"));
+    }
+
+    /// <summary>Whether the current thread runs the code of a test framework, and no other but .NET's.</summary>
+    public static bool IsInTestFramework() => !Frames().Any() && Array.Exists(
+        new StackTrace(fNeedFileInfo: false).GetFrames(),
+        static frame => frame.GetMethod() is { } method && method.Module != typeof(UserStack).Module
+            && TestFrameworks.Contain(method.Module.ScopeName));
 
     private static IEnumerable<StackFrame> Frames() => new StackTrace(fNeedFileInfo: true).GetFrames()
-        .Where(static frame => frame.GetMethod() is { } method
-            && !CodeNames.IsOfFramework(method) && method.Module != typeof(UserStack).Module)
+        .Where(static frame => frame.GetMethod() is { } method && !CodeNames.IsOfFramework(method)
+            && (TestLoadContext.IsOwn(method.Module.Assembly) || !TestFrameworks.Contain(method.Module.ScopeName)))
 
         // An async method appears twice: as the running state machine, and as the method that started it.
         .DistinctBy(static frame => frame.GetMethod() is { } method ? CodeNames.Of(method) : "");
@@ -73,5 +103,5 @@ internal static class UserStack
         : frame.GetFileName() is not { } file ? CodeNames.Of(method)
         : string.Create(
             CultureInfo.InvariantCulture,
-            $"{CodeNames.Of(method)} ({Path.GetFileName(file)}:{frame.GetFileLineNumber()})");
+            $"{CodeNames.Of(method)} ({SourceLines.NameOf(file)}:{frame.GetFileLineNumber()})");
 }

@@ -14,6 +14,9 @@ internal sealed class ControlledFramework
     /// <summary>The environment variable with the path of another cache folder.</summary>
     public const string CacheVariable = "VIGIL_SIM_FRAMEWORKS";
 
+    /// <summary>The errors of a file that another process has locked.</summary>
+    private const int WouldBlockOnLinux = 11, WouldBlockOnMac = 35;
+
     private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(200);
 
     private ControlledFramework(string root) => Root = root;
@@ -83,14 +86,14 @@ internal sealed class ControlledFramework
     /// The folder of the framework in a cache: a different one for each release of .NET and of the hooks.
     /// </summary>
     internal static string RootIn(string cache, InstalledRuntime runtime) =>
-        Path.Combine(cache, $"{runtime.Version}-{RuntimeInformation.RuntimeIdentifier}-{Release()}");
+        Path.Combine(cache, $"{runtime.Version}-{RuntimeInformation.RuntimeIdentifier}-{Release(runtime)}");
 
-    /// <summary>Identifies the hooks, because a framework with other hooks can't be used.</summary>
-    private static string Release()
+    /// <summary>Identifies the hooks, and the installation that the framework links to.</summary>
+    private static string Release(InstalledRuntime runtime)
     {
         var calls = string.Join(' ', HookedMethods.SocketCalls);
         var hooks = HookedMethods.All.Concat(HookedMethods.Gates.Select(static gate => gate.Method));
-        var text = $"{CoreLibWriter.Format} {calls} {string.Join(' ', hooks.Select(static one =>
+        var text = $"{CoreLibWriter.Format} {runtime.Root} {calls} {string.Join(' ', hooks.Select(static one =>
             $"{one} {one.Hook} {string.Join(',', one.Arguments)} {one.IsAtEnd} {one.IgnoresAnswer} "
             + $"{one.ReplacesArgument}"))}";
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12];
@@ -111,7 +114,7 @@ internal sealed class ControlledFramework
             {
                 return new FileStream(file, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
             }
-            catch (IOException) when (File.Exists(file))
+            catch (IOException held) when (held.HResult is WouldBlockOnLinux or WouldBlockOnMac)
             {
                 if (isFirst)
                 {
@@ -163,15 +166,10 @@ internal sealed class ControlledFramework
         CopyFolder(Path.Combine(runtime.Root, "host"), Path.Combine(to, "host"));
         var folder = Path.GetRelativePath(runtime.Root, runtime.Folder);
         CopyFolder(runtime.Folder, Path.Combine(to, folder));
-        // Frameworks that are based on it, such as ASP.NET Core, are copied unchanged.
-        foreach (var other in Directory.EnumerateDirectories(Path.Combine(runtime.Root, "shared")))
-        {
-            var version = Path.Combine(other, runtime.Version);
-            if (version != runtime.Folder && Directory.Exists(version))
-            {
-                CopyFolder(version, Path.Combine(to, Path.GetRelativePath(runtime.Root, version)));
-            }
-        }
+
+        // Each framework has versions of its own, and the host chooses among those that are installed when it starts.
+        var web = Path.Combine("shared", "Microsoft.AspNetCore.App");
+        Directory.CreateSymbolicLink(Path.Combine(to, web), Path.Combine(runtime.Root, web));
     }
 
     private static void CopyFolder(string from, string to)

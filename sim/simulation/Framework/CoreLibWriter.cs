@@ -57,11 +57,17 @@ internal sealed class CoreLibWriter
     {
         var options = new ModuleWriterOptions(module);
         options.MetadataOptions.Flags = MetadataFlags.PreserveAll;
+        LeaveOutNativeCode(module, options);
+        module.Write(to, options);
+    }
+
+    /// <summary>Makes the copy of a precompiled module one that has only its IL.</summary>
+    internal static void LeaveOutNativeCode(ModuleDefMD module, ModuleWriterOptions options)
+    {
         options.PEHeadersOptions.Machine = module.Metadata.PEImage.ImageNTHeaders.FileHeader.Machine.IsAMD64()
             ? Machine.AMD64
             : Machine.ARM64;
         options.Cor20HeaderOptions.Flags = ComImageFlags.ILOnly;
-        module.Write(to, options);
     }
 
     /// <summary>The methods of that name, and with these parameter types if there are any.</summary>
@@ -165,16 +171,24 @@ internal sealed class CoreLibWriter
 
     private List<Instruction> Call(MethodDef method, HookedMethod hooked, Instruction otherwise)
     {
+        var result = hooked.Arguments.Contains(HookedMethod.Result)
+            ? method.Body.Variables.Add(new Local(method.ReturnType))
+            : null;
         List<Instruction> call =
         [
+            .. result is null ? [] : new[] { OpCodes.Dup.ToInstruction(), OpCodes.Stloc.ToInstruction(result) },
             OpCodes.Ldsfld.ToInstruction(_controller.Current),
             OpCodes.Brfalse.ToInstruction(otherwise),
             OpCodes.Ldsfld.ToInstruction(_controller.Current),
         ];
         foreach (var place in hooked.Arguments)
         {
-            var argument = method.Parameters[place];
-            if (argument.Type.TypeName.StartsWith("ReadOnlySpan", StringComparison.Ordinal))
+            var argument = method.Parameters.ElementAtOrDefault(place);
+            if (argument is null)
+            {
+                call.Add(OpCodes.Ldloc.ToInstruction(result));
+            }
+            else if (argument.Type.TypeName.StartsWith("ReadOnlySpan", StringComparison.Ordinal))
             {
                 call.Add(OpCodes.Ldarga.ToInstruction(argument));
                 call.Add(OpCodes.Call.ToInstruction((IMethod)ToArray(argument.Type)));

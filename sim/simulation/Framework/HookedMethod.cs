@@ -7,6 +7,9 @@ namespace Vigil.Sim.Framework;
 /// <param name="Arguments">The indexes of the arguments to pass on. In an instance method, 0 is the instance.</param>
 internal sealed record HookedMethod(string Type, string Name, string Hook, params int[] Arguments)
 {
+    /// <summary>The index of an argument that stands for the method's result, in a hook at its end.</summary>
+    public const int Result = -1;
+
     /// <summary>The types of its parameters if it has overloads; otherwise null.</summary>
     public string[]? Parameters { get; init; }
 

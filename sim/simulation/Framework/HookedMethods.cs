@@ -74,6 +74,10 @@ internal static class HookedMethods
             Parameters = ["String", "Exception"],
             IgnoresAnswer = true,
         },
+        new(Threading + "SpinWait", "SpinOnceCore", "SpinRound", 0),
+        new(Threading + "Tasks.TaskExceptionHolder", ".ctor", "TaskFailed", 0) { IsAtEnd = true },
+        new("System.Reflection.RuntimeMethodInfo", "Invoke", "Invoking", 0) { IgnoresAnswer = true },
+        new("System.Reflection.RuntimeMethodInfo", "Invoke", "Invoked", 0, HookedMethod.Result) { IsAtEnd = true },
         new("System.Runtime.CompilerServices.RuntimeHelpers", "GetHashCode", "HashCode", 0),
         new("Interop", "GetRandomBytes", "FillRandom", 0, 1),
         new("Interop", "GetCryptographicallySecureRandomBytes", "FillRandom", 0, 1),
@@ -118,7 +122,7 @@ internal static class HookedMethods
     [
         "Socket", "Bind", "Listen", "Accept", "Connect", "Connectx", "Send", "SendMessage", "SendFile", "Receive",
         "ReceiveMessage", "Shutdown", "Disconnect", "Close", "GetSockName", "GetPeerName", "GetBytesAvailable",
-        "GetSocketErrorOption", "SetLingerOption", "Poll", "Select", "TryChangeSocketEventRegistration",
+        "GetSocketErrorOption", "SetLingerOption", "SetSockOpt", "Poll", "Select", "TryChangeSocketEventRegistration",
     ];
 
     /// <summary>The native clocks on which all others are based, and the hooks that map them.</summary>

@@ -33,9 +33,7 @@ internal sealed partial record InstalledRuntime(string Root, string Version)
     /// <exception cref="FrameworkException">That version is not installed.</exception>
     public static InstalledRuntime For(string assembly)
     {
-        var settings = Path.ChangeExtension(assembly, ".runtimeconfig.json");
-        var wanted = File.Exists(settings) ? TargetFramework().Match(File.ReadAllText(settings)).Groups[1].Value : "";
-        if (!int.TryParse(wanted, CultureInfo.InvariantCulture, out var major) || major <= Environment.Version.Major)
+        if (MajorOf(assembly) is not { } major || major <= Environment.Version.Major)
         {
             return Mine;
         }
@@ -48,6 +46,14 @@ internal sealed partial record InstalledRuntime(string Root, string Version)
                 ?? throw new FrameworkException(
                     $"{assembly} needs .NET {major}, which is not in {Mine.Root}. Install it."),
         };
+    }
+
+    /// <summary>The major version of .NET that an assembly was built for; null if it does not say.</summary>
+    public static int? MajorOf(string assembly)
+    {
+        var settings = Path.ChangeExtension(assembly, ".runtimeconfig.json");
+        var wanted = File.Exists(settings) ? TargetFramework().Match(File.ReadAllText(settings)).Groups[1].Value : "";
+        return int.TryParse(wanted, CultureInfo.InvariantCulture, out var major) ? major : null;
     }
 
     /// <summary>The folder of the framework's assemblies.</summary>

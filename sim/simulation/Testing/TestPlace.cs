@@ -12,6 +12,12 @@ internal sealed record TestPlace(string Assembly, string Name, IReadOnlyList<str
     /// <summary>Whether the search escalated, which instruments the test's projects and its packages.</summary>
     public bool Escalates { get; init; }
 
+    /// <summary>The path of a .runsettings file; null for none.</summary>
+    public string? Settings { get; init; }
+
+    /// <summary>Whether it must be the first execution of its process.</summary>
+    public bool IsFirst { get; init; }
+
     /// <summary>Whether GUIDs differ each time that the schedule is run.</summary>
     public bool HasUniqueGuids { get; init; }
 

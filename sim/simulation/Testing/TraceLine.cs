@@ -15,9 +15,13 @@ internal sealed record TraceLine(TimeSpan? At, string Who, string What)
     /// <summary>The beginning of the text when the search stops a thread that would have gone on.</summary>
     public const string Paused = "PAUSED ";
 
+    /// <summary>The text when the search lets another thread of the pool continue.</summary>
+    public const string Moved = "MOVED to another thread of the pool";
+
     /// <summary>Whether it tells what the search did to the test, and not what the test did.</summary>
     public bool IsOfSearch =>
-        What.StartsWith(Fault, StringComparison.Ordinal) || What.StartsWith(Paused, StringComparison.Ordinal);
+        What.StartsWith(Fault, StringComparison.Ordinal) || What.StartsWith(Paused, StringComparison.Ordinal)
+        || What == Moved;
 
     /// <summary>Its place among all that was recorded.</summary>
     public LogPlace Place { get; init; }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using System.Xml.Linq;
+using Vigil.Sim.Cli.Tests;
 using Vigil.Sim.Control;
 using Vigil.Sim.Control.Races;
 using Vigil.Tests.Support;
@@ -69,6 +70,57 @@ public sealed class CommandTests : IDisposable
         Assert.Equal(4, exitCode);
         Assert.EndsWith(
             "None of 2 tests failed; 1 passed.\n1 were stopped, or had not begun.\n", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_tests_of_a_project_get_its_settings_and_are_divided_among_shards()
+    {
+        string[] arguments =
+        [
+            "test", Path.Combine(Repository.Root, "tests/fixtures/verdicts"), "--no-build", "--filter",
+            "Category=Ambient", "--shard", "1/2", "-n", "2",
+        ];
+        var (exitCode, output, _) = Run(arguments);
+        Assert.Equal(0, exitCode);
+        Assert.Contains("MSTestTests.Culture_tuples_and_settings(1, 1)", output, StringComparison.Ordinal);
+        Assert.EndsWith("All 2 tests passed.\n", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_known_failure_does_not_fail_the_run_and_an_unsearched_test_fails_a_strict_one()
+    {
+        File.WriteAllText(
+            Path.Combine(_folder.FullName, "known.txt"), $"# Issue 7\r\n{Tests}.TUnitTests.Lost_update\r\n");
+        string[] arguments = ["test", Assembly, "--baseline", "known.txt", "--strict", "--shrink-seconds", "0"];
+        var (exitCode, output, _) = Run([.. arguments, "--filter", "TUnitTests.Lost"]);
+        Assert.Equal(0, exitCode);
+        Assert.StartsWith($"known   {Tests}.TUnitTests.Lost_update", output, StringComparison.Ordinal);
+        Assert.Equal(1, Run([.. arguments, "--filter", "TUnitTests.Skips"]).ExitCode);
+    }
+
+    [Fact]
+    public void GitHub_is_told_the_line_of_a_failure()
+    {
+        var (_, output, _) = SimProcessRun.Run(new ProcessStartInfo(
+            "dotnet", [SimProcessRun.Assembly, "test", Kinds, "--filter", "Name=Async_void_fails"])
+        {
+            WorkingDirectory = _folder.FullName,
+            Environment = { ["GITHUB_ACTIONS"] = "true", ["GITHUB_WORKSPACE"] = Repository.Root },
+        });
+        Assert.Matches(
+            @"\n::error file=tests/fixtures/kinds/AsyncTests.cs,line=\d+,title=\S+_fails::BROKEN .*It is late.%0A",
+            output);
+    }
+
+    [Fact]
+    public async Task A_search_that_has_no_time_to_pause_a_thread_is_incomplete()
+    {
+        var tests = await ControlledTests.OpenAsync(Kinds, lists: false);
+        var result = await tests.SearchAsync(
+            "Vigil.Fixtures.Kinds.BugTests.Lost_update", new ScheduleOptions { TimeLeft = TimeSpan.FromTicks(1) });
+        var verdict = TestVerdict.Of(result, TimeSpan.Zero);
+        Assert.Equal(Outcome.Incomplete, verdict.Outcome);
+        Assert.Equal((0, 1), (TestVerdict.ExitCodeOf([verdict], 1), TestVerdict.ExitCodeOf([verdict], 1, true)));
     }
 
     [Fact]

@@ -25,7 +25,8 @@ public sealed class EscalationTests
     [InlineData(
         "Two_semaphores_in_either_order",
         @"(lambda at .* waits in .*TakeBothAsync \(BugTests.cs:\d+\) for SemaphoreSlim.WaitAsync\n.*){2}")]
-    [InlineData("Lost_update", @"^  > .*PAUSED before BugTests._count is written in BugTests.cs:\d+$")]
+    [InlineData(
+        "Lost_update", @"_count → 0\n  > .*PAUSED before BugTests._count is written in BugTests.cs:\d+$", "_count = 1")]
     [InlineData(
         "Lost_update_that_ends_the_process",
         @"^BROKEN .*Environment.FailFast is called, in .*\(BugTests.cs:\d+\): An update is lost.$")]
@@ -37,8 +38,9 @@ public sealed class EscalationTests
     [InlineData("Stack_that_hands_out_an_item_twice", @"^  > .*PAUSED before Interlocked.CompareExchange is called")]
     [InlineData(
         "Registration_disposed_under_the_lock_of_its_callback",
-        @"^ +a thread waits for a lock, in BugTests.Locked \(BugTests.cs:\d+\)",
-        @"^ +a thread waits .*, in BugTests.Locked ",
+        "The test is deadlocked",
+        @"^ +a thread waits for a lock, in BugTests.Locked \(BugTests.cs:\d+\).*; it wants lock 1$",
+        @"^ +a thread waits in CancellationTokenRegistration.Dispose, in BugTests.Locked .*; it holds lock 1$",
         @"more steps like these$")]
     [Trait("Category", "Long")]
     public async Task A_bug_is_found_and_told_in_the_names_of_the_test(string test, params string[] lines)
@@ -89,7 +91,7 @@ public sealed class EscalationTests
     {
         var result = await SearchAsync("Static_counter");
         Assert.Null(result.Failure?.Text ?? result.NotSearched);
-        Assert.StartsWith("the test passes by itself", result.Restart, StringComparison.Ordinal);
+        Assert.StartsWith("the test passes only once", result.Restart, StringComparison.Ordinal);
         Assert.Equal("nothing in it runs concurrently", result.Explored);
     }
 

@@ -28,7 +28,8 @@ public sealed class RewritingTests
     public void Every_rewritten_method_compiles(Type ofAssembly, bool tellsAll)
     {
         var context = new AssemblyLoadContext("rewritten");
-        var (assembly, _, _) = SharedUseWriter.Rewrite(ofAssembly.Assembly.Location, first: 0, "unused.pdb", tellsAll);
+        var (assembly, _, _) =
+            SharedUseWriter.Rewrite(ofAssembly.Assembly.Location, first: 0, "unused.pdb", CodeOwner.Tests, tellsAll);
         var methods = context.LoadFromStream(new MemoryStream(assembly)).GetTypes()
             .Select(Close)
             .OfType<Type>()

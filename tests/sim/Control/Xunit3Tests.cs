@@ -51,6 +51,11 @@ public sealed class Xunit3Tests
         var tests = await ControlledTests.OpenAsync(Assembly);
         var names =
             tests.Names.Where(static name => name.Contains(".FeatureTests.", StringComparison.Ordinal)).ToList();
+        var conditional = $"{Tests}.FeatureTests.Skipped_since_its_condition_holds";
+        Assert.True(names.Remove(conditional));
+        Assert.Equal(
+            "The test skips itself: It does not apply.",
+            (await tests.SearchAsync(conditional, new ScheduleOptions())).NotSearched);
         Assert.Equal(6, names.Count);
         foreach (var name in names)
         {

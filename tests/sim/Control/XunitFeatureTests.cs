@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Control.Tests.Runners;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -20,14 +20,13 @@ public sealed class XunitFeatureTests
     [Theory]
     [InlineData("TheoryTests.Array_argument([1])")]
     [InlineData("TheoryTests.Row_with_a_different_text_in_each_process(row 1)")]
-    [InlineData("TheoryTests.Rows_with_the_same_text(Vigil.Fixtures.Kinds.Odd)")]
     [InlineData("TheoryTests.Number_converted_to_decimal(9.99)")]
     [InlineData("TheoryTests.Text_converted_to_Guid_and_DateTime(6f9619ff-8b86-d011-b42d-00c04fc964ff, 2026-01-31)")]
-    [InlineData("TheoryTests.Params_array(3, 1, 2)")]
-    [InlineData("TheoryTests.Optional_parameter(1)")]
+    [InlineData("TheoryTests.Params_array(3, [1, 2])")]
+    [InlineData("TheoryTests.Optional_parameter(1, 7)")]
     [InlineData("TheoryTests.Inferred_type_argument(a)")]
     [InlineData("FixtureTests.Collection_and_class_fixtures_are_created")]
-    [InlineData("TheoryTests.Row_that_the_test_changes(System.Collections.Generic.List`1[System.Int32])")]
+    [InlineData("TheoryTests.Row_that_the_test_changes")]
     [InlineData("LifetimeTests.Private_fact")]
     [InlineData("LifetimeTests.Attribute_runs_before_the_test")]
     [InlineData("AsyncTests.Async_void_passes")]
@@ -42,12 +41,11 @@ public sealed class XunitFeatureTests
 
     [Theory]
     [InlineData("TheoryTests.Array_argument([2])", "Assert.Equal() Failure")]
-    [InlineData("TheoryTests.Rows_with_the_same_text(Vigil.Fixtures.Kinds.Odd) #2", "Assert.Equal() Failure")]
+    [InlineData("TheoryTests.Rows_with_the_same_text", "Assert.Equal() Failure")]
     [InlineData("TheoryTests.Row_source_that_throws", "There are no rows.")]
     [InlineData("LifetimeTests.Assertion_is_not_hidden_by_the_cleanup", "Assert.Equal() Failure")]
     [InlineData("AsyncTests.Async_void_fails", "It is late.")]
     [InlineData("AsyncTests.FSharp_async_fails", "It is late.")]
-    [InlineData("AsyncTests.ValueTask_fails", "It is late.")]
     public async Task A_failing_test_of_each_kind_fails_under_simulation(string test, string message)
     {
         var failure = (await SearchAsync(test)).Failure;

@@ -74,6 +74,32 @@ internal sealed class Addresses
         return false;
     }
 
+    /// <summary>Whether a value is a variable of the method, the address of one, a copy, or a new collection.</summary>
+    /// <param name="place">The index of the instruction that uses the value.</param>
+    /// <param name="above">The number of values on the stack above it.</param>
+    public bool IsLocal(int place, int above)
+    {
+        var i = Find(place, above, out _);
+        return i >= 0 && _method.Body.Instructions[i] is var one && one.OpCode.Code switch
+        {
+            Code.Ldloca or Code.Ldarga or Code.Newarr or Code.Localloc => true,
+            Code.Dup => IsLocal(i, 0),
+            Code.Ldflda when one.Operand is IField field =>
+                (SharedFields.Find(field) is { } known && SharedFields.IsOfStateMachine(known.DeclaringType))
+                || (IsOfValue(field) && IsLocal(i, 0)),
+            _ => one.Operand switch
+            {
+                Local local => local.Type.IsValueType,
+                Parameter { IsHiddenThisParameter: true } => _method.IsConstructor,
+                Parameter parameter => parameter.Type.IsValueType || parameter.ParamDef?.IsOut == true,
+                IField { IsField: true } field => field.FieldSig.Type.IsValueType && one.OpCode.Code != Code.Ldsflda,
+                IMethod { IsMethod: true } called => called.MethodSig.RetType.IsValueType
+                    || called.DeclaringType.Name == "<PrivateImplementationDetails>",
+                _ => false,
+            },
+        };
+    }
+
     /// <summary>Finds the instruction that has pushed a value; negative if there may be several.</summary>
     /// <param name="place">The index of the instruction that uses the value.</param>
     /// <param name="above">The number of values above it.</param>

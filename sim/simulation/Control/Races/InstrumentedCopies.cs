@@ -25,8 +25,8 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
     /// The path of an assembly's copy; that of the assembly, with a note, if it can't be instrumented.
     /// </summary>
     /// <param name="file">The path of the assembly.</param>
-    /// <param name="isOwn">False for a package.</param>
-    public string Of(string file, bool isOwn)
+    /// <param name="owner">Whose code it is.</param>
+    public string Of(string file, CodeOwner owner)
     {
         lock (_loaded)
         {
@@ -34,7 +34,7 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
             {
                 try
                 {
-                    copy = Load(new FileInfo(file), isOwn);
+                    copy = Load(new FileInfo(file), owner);
                 }
                 catch (Exception failure) when (failure is NotSupportedException or ModuleWriterException
                     or BadImageFormatException)
@@ -50,7 +50,7 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
         }
     }
 
-    private string Load(FileInfo file, bool isOwn)
+    private string Load(FileInfo file, CodeOwner owner)
     {
         if (file.Length > MaxMegabytes << 20)
         {
@@ -60,13 +60,14 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
         var name = Path.GetFileNameWithoutExtension(file.Name);
         var first = SharedUses.FirstOf(name);
         var version = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(
-            $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks} {first} "
+            $"{file.FullName} {file.Length} {file.LastWriteTimeUtc.Ticks} {first} {owner} "
             + $"{typeof(InstrumentedCopies).Module.ModuleVersionId} {(tellsAll ? InstrumentedCode.All : "")}")))[..12];
         var stem = $".{name}.{Mark}.{version}";
         var path = Path.Combine(folder, stem);
         if (!File.Exists($"{path}.il"))
         {
-            var (assembly, symbols, uses) = SharedUseWriter.Rewrite(file.FullName, first, $"{stem}.pdb", tellsAll);
+            var (assembly, symbols, uses) =
+                SharedUseWriter.Rewrite(file.FullName, first, $"{stem}.pdb", owner, tellsAll);
             (string, byte[])[] files = [("uses", SharedUses.Write(uses)), ("pdb", symbols), ("il", assembly)];
             try
             {
@@ -81,7 +82,7 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
             }
         }
 
-        SharedUses.Add(first, File.ReadAllBytes($"{path}.uses"), isOwn);
+        SharedUses.Add(first, File.ReadAllBytes($"{path}.uses"), owner);
         return $"{path}.il";
     }
 

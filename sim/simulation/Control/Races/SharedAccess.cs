@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.CompilerServices;
 using Vigil.Sim.Control.Instrumentation;
 
 namespace Vigil.Sim.Control.Races;
@@ -15,8 +16,23 @@ public static class SharedAccess
     /// otherwise.
     /// </param>
     /// <param name="use">The number of the place in the code.</param>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Before(object? owner, int use) =>
         (Controller.Current as Hooks)?.Using(owner, SharedUses.Find(use));
+
+    /// <summary>Called with the task of a database command that has just been started.</summary>
+    /// <param name="task">The task.</param>
+    /// <returns>A task of the same type and with the same result, which may complete later.</returns>
+    public static object? Answered(object? task) =>
+        task is Task running && Controller.Current is Hooks hooks ? hooks.Answered(running) : task;
+
+    /// <summary>Called when the code of a test has created an object that it keeps.</summary>
+    /// <param name="made">The object.</param>
+    public static void Created(object? made) => (Controller.Current as Hooks)?.Created(made);
+
+    /// <summary>Called when ASP.NET Core begins to serve a request.</summary>
+    /// <param name="context">Its context of the request.</param>
+    public static void Serving(object context) => (Controller.Current as Hooks)?.Serving(context);
 
     /// <summary>Called before an operation that does not report what it touches.</summary>
     /// <param name="what">What it may touch, as a number of <see cref="Outside"/>.</param>

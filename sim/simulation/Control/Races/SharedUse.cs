@@ -23,6 +23,31 @@ internal enum UseKind
 
     /// <summary>A call of something that is thread-safe.</summary>
     Call,
+
+    /// <summary>
+    /// A read of an element, of a field of a struct, or through a reference. It never races, since it is not known
+    /// exactly what it reads.
+    /// </summary>
+    MemoryRead,
+
+    /// <summary>Such a write.</summary>
+    MemoryWrite,
+}
+
+/// <summary>Whose code an assembly is.</summary>
+internal enum CodeOwner
+{
+    /// <summary>Logging or dependency injection, which every application has and few have a bug in.</summary>
+    Infrastructure,
+
+    /// <summary>Any other package.</summary>
+    Package,
+
+    /// <summary>A project that the tests refer to.</summary>
+    Project,
+
+    /// <summary>The tests.</summary>
+    Tests,
 }
 
 /// <summary>
@@ -36,6 +61,9 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
 {
     private const string SitePrefix = "pause.";
 
+    private static int s_count;
+
+    private readonly int _id = Interlocked.Increment(ref s_count);
     private (IReadOnlySet<string>? Sites, bool IsIn) _lookedUp;
 
     /// <summary>Identifies the field, or the type of the collection.</summary>
@@ -53,8 +81,23 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
     /// <summary>True for the items of a collection, which a race can corrupt or lose; false for their number.</summary>
     public bool IsOfContents { get; init; }
 
+    /// <summary>Whether it enters a lock.</summary>
+    public bool IsLock { get; } = name == ThreadSafeCalls.Lock;
+
+    /// <summary>Whether it may run a database command.</summary>
+    public bool IsCommand { get; } = what == DatabaseCalls.What;
+
+    /// <summary>Whether it calls a collection through an interface.</summary>
+    public bool IsThroughInterface { get; } = what == SharedCollections.Unknown;
+
+    /// <summary>Whose code it is in.</summary>
+    public CodeOwner Owner { get; init; }
+
     /// <summary>True in the test's own projects, false in packages.</summary>
-    public bool IsOwn { get; init; }
+    public bool IsOwn => Owner >= CodeOwner.Project;
+
+    /// <summary>Whether it says what it uses exactly enough to tell which steps depend on it.</summary>
+    public bool IsExact => kind is not (UseKind.Call or UseKind.MemoryRead or UseKind.MemoryWrite);
 
     /// <summary>A small number that is the same for all uses of <see cref="What"/> in this process.</summary>
     public int Number { get; init; }
@@ -65,14 +108,15 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
         $"{SitePrefix}{$"{what} {this}".Aggregate(0UL, static (hash, letter) => StepId.Mix(hash, letter)) >> 16:x12}");
 
     /// <summary>False when it only reads.</summary>
-    public bool MayWrite => kind is not (UseKind.Read or UseKind.AtomicRead);
+    public bool MayWrite => kind is not (UseKind.Read or UseKind.AtomicRead or UseKind.MemoryRead);
 
     /// <summary>The kind of use as a participle.</summary>
     public string Verb => kind switch
     {
-        UseKind.Read or UseKind.AtomicRead => "read",
-        UseKind.Write => "written",
-        UseKind.Call when name == ThreadSafeCalls.Lock => "entered",
+        UseKind.Read or UseKind.AtomicRead or UseKind.MemoryRead => "read",
+        UseKind.Write or UseKind.MemoryWrite => "written",
+        UseKind.Call when IsCommand => "run",
+        UseKind.Call when IsLock => "entered",
         UseKind.Call => "called",
         _ => "used",
     };
@@ -88,6 +132,13 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
     public bool RacesWith(SharedUse other) =>
         kind is UseKind.Read or UseKind.Write && other.Kind is UseKind.Read or UseKind.Write
         && (kind == UseKind.Write || other.Kind == UseKind.Write) && what == other.What;
+
+    /// <inheritdoc/>
+    /// <remarks>The default would go through a hook, at each use.</remarks>
+    public override int GetHashCode() => _id;
+
+    /// <inheritdoc/>
+    public override bool Equals(object? obj) => ReferenceEquals(this, obj);
 
     /// <inheritdoc/>
     public override string ToString() => $"{name} is {Verb} in {where}";

@@ -34,6 +34,16 @@ internal static class SharedUses
         return slot << IndexBits;
     }
 
+    /// <summary>The <see cref="SharedUse.Number"/> of all uses of something.</summary>
+    public static int NumberOf(string what)
+    {
+        lock (Numbers)
+        {
+            Numbers.TryAdd(what, Numbers.Count);
+            return Numbers[what];
+        }
+    }
+
     /// <summary>Writes uses for <see cref="Add"/>.</summary>
     public static byte[] Write(IReadOnlyList<SharedUse> uses)
     {
@@ -57,20 +67,19 @@ internal static class SharedUses
     /// <summary>Adds the uses of an assembly.</summary>
     /// <param name="first">The result of <see cref="FirstOf"/>.</param>
     /// <param name="written">The result of <see cref="Write"/>.</param>
-    /// <param name="isOwn">False for a package.</param>
-    public static void Add(int first, byte[] written, bool isOwn)
+    /// <param name="owner">Whose code it is.</param>
+    public static void Add(int first, byte[] written, CodeOwner owner)
     {
         using var reader = new BinaryReader(new MemoryStream(written));
         var uses = new SharedUse[reader.ReadInt32()];
         for (var i = 0; i < uses.Length; i++)
         {
             var what = reader.ReadString();
-            Numbers.TryAdd(what, Numbers.Count);
             uses[i] = new SharedUse(what, reader.ReadString(), (UseKind)reader.ReadByte(), reader.ReadString())
             {
                 IsOfContents = reader.ReadBoolean(),
-                IsOwn = isOwn,
-                Number = Numbers[what],
+                Owner = owner,
+                Number = NumberOf(what),
             };
         }
 

@@ -41,8 +41,8 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
         _steps.Add((_numbers.GetValueOrDefault(step.Cause, -1), step.Sequence, step.Lane));
     }
 
-    /// <summary>Called when the current step uses something.</summary>
-    public void See(object? owner, SharedUse use)
+    /// <inheritdoc/>
+    public void Using(object? owner, SharedUse use, string what)
     {
         if (!_latest.TryGetValue(use.Number, out var latest))
         {

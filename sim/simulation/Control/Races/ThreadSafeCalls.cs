@@ -4,14 +4,18 @@ using dnlib.DotNet.Emit;
 namespace Vigil.Sim.Control.Races;
 
 /// <summary>
-/// Recognizes calls to the thread-safe types of .NET. Each call is atomic, but another thread may run between two.
+/// Recognizes calls to the thread-safe types of .NET, to its caches and to files. Each call is atomic, but another
+/// thread may run between two.
 /// </summary>
 internal static class ThreadSafeCalls
 {
     /// <summary>The name of a use that enters a lock.</summary>
     public const string Lock = "a lock";
 
-    /// <summary>All calls count as using one object, since theirs is not known.</summary>
+    /// <summary>The <see cref="SharedUse.What"/> of all calls of caches.</summary>
+    public const string Cache = "cache";
+
+    /// <summary>All other calls count as using one object, since theirs is not known.</summary>
     private const string What = "calls";
 
     /// <summary>The beginnings of the full names of the types.</summary>
@@ -24,6 +28,12 @@ internal static class ThreadSafeCalls
         "System.Threading.SpinLock", "System.Threading.Tasks.Sources.Manual", "System.Threading.Timer",
         "System.Threading.Tasks.TaskCompletionSource", "System.Threading.Volatile", "System.Threading.WaitHandle",
     ];
+
+    private static readonly HashSet<string> Caches = new(StringComparer.Ordinal)
+    {
+        "IMemoryCache", "MemoryCache", "CacheExtensions", "IDistributedCache", "DistributedCacheExtensions",
+        "HybridCache",
+    };
 
     /// <summary>Their members that no other thread can influence.</summary>
     private static readonly string[] Constant =
@@ -40,8 +50,16 @@ internal static class ThreadSafeCalls
         }
 
         var method = called.Name.String;
+        if (type.StartsWith("Microsoft.Extensions.Caching.", StringComparison.Ordinal))
+        {
+            return Caches.Contains(type[(type.LastIndexOf('.') + 1)..]) && !method.Contains('_')
+                ? new SharedUse(Cache, $"cache.{method}", UseKind.Call, where)
+                : null;
+        }
+
         var name = type switch
         {
+            "System.IO.File" or "System.IO.Directory" => Name(),
             "System.Threading.Monitor" or "System.Threading.Lock" =>
                 method is "Enter" or "TryEnter" or "EnterScope" ? Lock : null,
             "System.Threading.Tasks.Task" =>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Vigil.Sim.Control.Races;
@@ -13,14 +12,13 @@ namespace Vigil.Sim.Control.Reports;
 /// <summary>Writes the failure of an unmodified test as text and as a page.</summary>
 internal static class FailureReport
 {
-    /// <summary>The number of lines up to which a story, or the output, is told in full.</summary>
-    private const int MaxLines = 40;
+    /// <summary>The maximum number of lines of a story, with its heading. The page has all of them.</summary>
+    private const int MaxLines = 25;
 
-    /// <summary>The number of lines that a longer one keeps at its end, and around each one that decides.</summary>
-    private const int LastLines = 12;
+    /// <summary>The number of lines that are told from the end of the output.</summary>
+    private const int MaxOutputLines = 10;
 
-    private const int LinesAround = 3;
-
+    private const int MaxMessageLength = 4000;
 
     /// <summary>Describes a failure whose story was the last one to be recorded.</summary>
     /// <param name="failure">The failure.</param>
@@ -65,8 +63,14 @@ internal static class FailureReport
     {
         null => broken.Message,
         DataRaceException race => $"data race: {race.Message}",
-        var thrown => $"{thrown.GetType().Name}: {thrown.Message}",
+        var thrown => MessageOf(thrown),
     };
+
+    /// <summary>The type of an exception, and the beginning of its message.</summary>
+    public static string MessageOf(Exception thrown) => $"{TestFailedException.TypeNameOf(thrown)}: "
+        + (thrown.Message.Length > MaxMessageLength
+            ? $"{string.Concat(thrown.Message.EnumerateRunes().Take(MaxMessageLength))}…"
+            : thrown.Message);
 
     /// <summary>
     /// Leaves out the name of the test's method where its file and line follow: it is long, and known.
@@ -77,8 +81,8 @@ internal static class FailureReport
         return line with { What = Regex.Replace(line.What, $@"{Regex.Escape(name)} \(([^()]+:\d+)\)", "$1") };
     }
 
-    private static string EndOf(string output) => output.Split('\n') is { Length: > MaxLines } lines
-        ? string.Join('\n', lines[^MaxLines..].Prepend("… the page shows more"))
+    private static string EndOf(string output) => output.Split('\n') is { Length: > MaxOutputLines } lines
+        ? string.Join('\n', lines[^MaxOutputLines..].Prepend("… the page shows more"))
         : output;
 
     /// <summary>The pauses and faults that shrinking has left, or else the step after a number of choices.</summary>
@@ -95,25 +99,44 @@ internal static class FailureReport
         ];
     }
 
+    /// <summary>
+    /// The lines to tell of a story: first those that decide, then those that say what was used, then the nearest to
+    /// these and to the end. Each gap between them takes a line too.
+    /// </summary>
+    private static SortedSet<int> Told(IReadOnlyList<TraceLine> lines, List<int> deciding)
+    {
+        var count = lines.Count - 1;
+        SortedSet<int> told = [];
+        var subjects = deciding.Select(i => lines[i].Who).ToHashSet();
+        var byWeight = Enumerable.Range(0, count).OrderBy(i => (
+            !deciding.Contains(i),
+            !lines[i].What.Contains(StepUses.Separator, StringComparison.Ordinal),
+            !subjects.Contains(lines[i].Who),
+            deciding.Append(count).Min(line => Math.Abs(line - i))));
+        foreach (var i in count < MaxLines ? Enumerable.Range(0, count) : byWeight)
+        {
+            told.Add(i);
+            var gaps = told.Append(count).Count(line => line > 0 && !told.Contains(line - 1));
+            if (1 + told.Count + gaps > MaxLines)
+            {
+                told.Remove(i);
+            }
+        }
+
+        return told;
+    }
+
     private static string Story(SimulationFailure failure, List<int> deciding)
     {
         var count = failure.Lines.Count - 1;
         var text = new StringBuilder(
             count == 0 ? "" : deciding.Count == 0 ? "story\n" : "story     > marks what decides\n");
-        var leftOut = 0;
-        for (var i = 0; i < count; i++)
+        var next = 0;
+        foreach (var i in Told(failure.Lines, deciding).Append(count))
         {
-            if (count > MaxLines && i >= LinesAround && i < count - LastLines
-                && !deciding.TakeLast(MaxLines / LinesAround).Any(line => Math.Abs(line - i) <= LinesAround))
-            {
-                leftOut++;
-                continue;
-            }
-
-            text.Append(leftOut == 0 ? "" : $"{Indent}… {leftOut} more, which the page shows\n");
-            text.Append(
-                CultureInfo.InvariantCulture, $"  {(deciding.Contains(i) ? '>' : ' ')} {i + 1,3} {failure.Lines[i]}\n");
-            leftOut = 0;
+            text.Append(i == next ? "" : $"{Indent}… {i - next} more, which the page shows\n");
+            text.Append(i == count ? "" : $"  {(deciding.Contains(i) ? '>' : ' ')} {i + 1,3} {failure.Lines[i]}\n");
+            next = i + 1;
         }
 
         return text.ToString();

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Reflection;
+using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Testing;
@@ -8,8 +9,9 @@ namespace Vigil.Sim.Control.Reports;
 
 /// <summary>Tells the steps of an execution in the names and lines of the code under test.</summary>
 /// <remarks>
-/// The subject of a line is a task with all the async methods that it awaits, or a thread. Steps in which only .NET
-/// runs are left out, and the tasks of a package are one subject until one of them waits or is paused.
+/// The subject of a line is a request, a task with all the async methods that it awaits, or a thread. Steps in which
+/// only .NET, logging or dependency injection runs are left out, and the tasks of a package are one subject until one
+/// of them waits or is paused.
 /// </remarks>
 /// <param name="tell">Called with the subject and the text of each line.</param>
 internal sealed class Narrator(Action<string, string> tell) : IStepObserver
@@ -21,15 +23,18 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
     private const int StepsMax = 3000;
 
     /// <summary>After this many steps in a row that were told before, further ones are only counted.</summary>
-    private const int MaxRepeats = 10;
+    private const int MaxRepeats = 3;
 
     private readonly Dictionary<object, Subject> _subjects = new(ReferenceEqualityComparer.Instance);
-    private readonly List<Subject> _all = [];
+    private readonly List<Subject> _all = [new Subject("the test")];
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
     private readonly HashSet<(Subject, string)> _told = [];
-    private (Subject? Subject, object? Item, string Text, string Pause) _step;
+    private readonly StepUses _uses = new();
+    private (Subject? Subject, object? Item, string Text, string Stop, string Pause, bool IsMoved) _step;
+    private AsyncLocal<Subject>? _request;
     private int _repeats;
     private int _steps;
+    private bool _hasBegun;
 
     /// <summary>What runs after the test has ended has no part in its result.</summary>
     private bool Tells => _steps is >= 0 and <= StepsMax;
@@ -43,7 +48,16 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
             : step.State is { } item and not SimTimer ? Begin(item)
             : default;
         subject?.HasThread = false;
-        _step = (subject, step.State, text, "");
+        _step = (subject, step.State, text, "", "", false);
+    }
+
+    /// <inheritdoc/>
+    public void TestBegins()
+    {
+        if (!_hasBegun)
+        {
+            (_hasBegun, _step.Subject, _step.Text) = (true, _all[0], "begins");
+        }
     }
 
     /// <inheritdoc/>
@@ -52,45 +66,95 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
     /// </remarks>
     public void Queued(object item)
     {
-        if (Tells && _all.Count > 0 && item is Task && WaitDescription.MachineOf(item) is null)
+        if (Tells && item is Task && WaitDescription.MachineOf(item) is null)
         {
             Begin(item);
         }
     }
 
     /// <inheritdoc/>
+    public void Using(object? owner, SharedUse use, string what)
+    {
+        if (Tells)
+        {
+            _uses.Add(owner, use, what);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Pausing(SharedUse use) => _uses.Pausing(use);
+
+    /// <inheritdoc/>
+    public void Delayed(string command)
+    {
+        if (Tells)
+        {
+            Name().Package = null;
+            _step.Pause = $"the answer to {command}{UserStack.Callers(named: 0, more: 0)}";
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Moved() => _step.IsMoved = true;
+
+    /// <inheritdoc/>
+    /// <remarks>All that runs in the execution context of the request belongs to it.</remarks>
+    public void Serving(object context)
+    {
+        if (Tells && context.Get("HttpContext")?.Get("Request") is { } request)
+        {
+            _request ??= new AsyncLocal<Subject>(change =>
+            {
+                if (change.CurrentValue is { } subject && Tells && _step.Subject?.IsRequest != true)
+                {
+                    (_step.Subject, _step.Text) = (subject, "goes on");
+                }
+            });
+            var subject = Add($"{request.Get("Method")} {request.Get("Path")?.Get("Value")}", package: null);
+            (subject.IsRequest, _step.Subject, _step.Text) = (true, subject, "begins");
+            _request.Value = subject;
+        }
+    }
+
+    /// <inheritdoc/>
     public void Stopping(Wakeup wakeup)
     {
-        if (!Tells)
+        if (!Tells || UserStack.IsInTestFramework())
         {
             return;
         }
 
-        if (_step.Subject is not { } subject)
-        {
-            (_step.Subject, _step.Text) = (subject = Add("a thread of the pool", package: null), "runs");
-        }
-
+        var subject = Name();
         _subjects[wakeup.ControlledThread] = subject;
         subject.HasThread = true;
         subject.Package = wakeup.IsYield ? subject.Package : null;
         if (wakeup.IsPause)
         {
             _step.Pause = (wakeup.What.Length == 0 ? $"a lock is entered{UserStack.Here(maxFrames: 1)}" : wakeup.What)
-                + UserStack.OwnCaller();
+                + UserStack.Callers(named: 1, more: 2);
         }
         else
         {
-            _step.Text += $", then {UserStack.Waiting(wakeup.IsYield ? null : wakeup.What, maxFrames: 1)}"
-                + UserStack.OwnCaller();
+            _step.Stop = $", then {UserStack.Waiting(wakeup.IsYield ? null : wakeup.What, maxFrames: 1)}"
+                + UserStack.Callers(named: 1, more: 0);
         }
     }
 
     /// <inheritdoc/>
     public void Ended()
     {
-        if (_step.Subject is { } subject)
+        _all[0].Task = ControlledThreads.TestBody;
+        var uses = _uses.Take();
+        if ((uses.Length > 0 && Tells ? Name() : _step.Subject) is { } subject
+            && (!subject.IsInfrastructure || uses.Length + _step.Pause.Length > 0))
         {
+            subject.IsInfrastructure = false;
+            _step.Text += uses + _step.Stop;
+            if (_step.IsMoved)
+            {
+                tell(subject.Package ?? subject.Name, TraceLine.Moved);
+            }
+
             subject.Task ??= ResultOf(_step.Item);
             if (_told.Add((subject, _step.Text)) || _step.Pause.Length > 0)
             {
@@ -137,6 +201,17 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
             ? SourceLines.Of(method) is { } line ? $"lambda at {line}" : $"lambda in {CodeNames.Of(method)}"
             : CodeNames.Of(method);
 
+    /// <summary>The subject of the current step, which gets one if it has none.</summary>
+    private Subject Name()
+    {
+        if (_step.Subject is null)
+        {
+            _step.Text = "runs";
+        }
+
+        return _step.Subject ??= Add(_hasBegun ? "a thread of the pool" : "the set-up", package: null);
+    }
+
     private void TellRepeats(int later)
     {
         if (Math.Max(0, _repeats - MaxRepeats) + later is var count and > 0)
@@ -148,17 +223,13 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
     }
 
     private (Subject?, string) Resume(Wakeup wakeup) =>
-        _subjects.TryGetValue(wakeup.ControlledThread, out var subject)
+        _subjects.Remove(wakeup.ControlledThread, out var subject)
             ? (subject, wakeup.IsTimedOut ? "goes on when the time is up" : "goes on")
-            : (Add($"thread {wakeup.ControlledThread.Name}", package: null), "begins");
+            : wakeup.ControlledThread.Items > 0 ? default
+            : (Add($"thread {wakeup.ControlledThread.Name}", package: null, wakeup.ControlledThread.Owner), "begins");
 
     private (Subject?, string) Begin(object item)
     {
-        if (item is Task task && WorkNames.ActionOf(task)?.Method.Module == typeof(Narrator).Module && _all.Count == 0)
-        {
-            return (Add("the test", package: null), "begins");
-        }
-
         if (WorkCode.Of(item) is not var (method, owner))
         {
             return default;
@@ -169,7 +240,8 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
         {
             var assembly = method.Module.Assembly;
             var isOwn = TestLoadContext.IsOwn(assembly) || CodeNames.IsOfFramework(method);
-            subject = _subjects[owner] = Add(NameOf(method), isOwn ? null : assembly.GetName().Name);
+            var name = assembly.GetName().Name;
+            subject = _subjects[owner] = Add(NameOf(method), isOwn ? null : name, name);
             subject.Task = machine is null ? null : owner as Task;
         }
 
@@ -178,10 +250,14 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
             : $"runs {CodeNames.Of(method)}");
     }
 
-    private Subject Add(string name, string? package)
+    private Subject Add(string name, string? package, string? assembly = null)
     {
         var count = _counts[name] = _counts.GetValueOrDefault(name) + 1;
-        _all.Add(new Subject(count == 1 ? name : $"{name} ({count})") { Package = package });
+        _all.Add(new Subject(count == 1 ? name : $"{name} ({count})")
+        {
+            Package = package,
+            IsInfrastructure = TestLoadContext.IsInfrastructure(assembly ?? ""),
+        });
         return _all[^1];
     }
 
@@ -209,6 +285,12 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
 
         /// <summary>Whether it has stopped in the middle of its code, and so keeps a thread.</summary>
         public bool HasThread { get; set; }
+
+        /// <summary>Whether it is logging or dependency injection, and has not been paused.</summary>
+        public bool IsInfrastructure { get; set; }
+
+        /// <summary>Whether it is a request that a server serves.</summary>
+        public bool IsRequest { get; set; }
 
         /// <summary>Its outermost async method; null for none.</summary>
         public Task? Task { get; set; }

@@ -19,8 +19,11 @@ internal static class SourceLines
     /// <summary>The file and line of an instruction, as <c>Cache.cs:12</c>; null for one that has none.</summary>
     public static string? Of(Instruction instruction) =>
         instruction.SequencePoint is { StartLine: var line and < Hidden, Document.Url: var file }
-            ? string.Create(CultureInfo.InvariantCulture, $"{file[(file.LastIndexOfAny(['/', '\\']) + 1)..]}:{line}")
+            ? string.Create(CultureInfo.InvariantCulture, $"{NameOf(file)}:{line}")
             : null;
+
+    /// <summary>The name of a source file, on whichever system it was compiled.</summary>
+    public static string NameOf(string path) => path[(path.LastIndexOfAny(['/', '\\']) + 1)..];
 
     /// <summary>The file and line at which a method begins; null without symbols.</summary>
     public static string? Of(MethodBase method) =>

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Vigil.Sim.Control.Tests;
 
 namespace Vigil.Sim.Control.Reports;
 
@@ -8,13 +9,14 @@ namespace Vigil.Sim.Control.Reports;
 internal static partial class StackTraces
 {
     private const int MaxInner = 5;
+    private const int MaxFrames = 40;
 
     private static readonly string[] Outside =
     [
         "at Vigil.Sim.Control.", "at Vigil.Sim.Engine.", "at Vigil.Sim.Testing.", "at Xunit.", "at NUnit.", "at TUnit.",
         "at Microsoft.VisualStudio.TestTools.", "at InvokeStub_", "--- End of", "at System.Threading.ExecutionContext.",
         "at System.Threading.Tasks.Task`1.InnerInvoke", "at System.Threading.Tasks.Task.Execute",
-        "at System.Runtime.CompilerServices.",
+        "at System.Runtime.CompilerServices.", "at System.Diagnostics.",
     ];
 
     /// <summary>The frames of an exception, then its inner exceptions with theirs; empty for null.</summary>
@@ -23,7 +25,7 @@ internal static partial class StackTraces
         List<string> lines = [];
         for (var depth = 0; failure is not null && depth <= MaxInner; failure = failure.InnerException, depth++)
         {
-            lines.AddRange(depth == 0 ? [] : [$"caused by {failure.GetType().Name}: {failure.Message}"]);
+            lines.AddRange(depth == 0 ? [] : [$"caused by {FailureReport.MessageOf(failure)}"]);
             var frames = (failure.StackTrace ?? "").Split('\n', StringSplitOptions.TrimEntries)
                 .Where(static frame => !Array.Exists(Outside, one => frame.StartsWith(one, StringComparison.Ordinal)))
                 .Select(static frame => Generated().Replace(frame, "${method} (lambda)"))
@@ -35,7 +37,9 @@ internal static partial class StackTraces
             // Below the test there is only what has started it.
             var count = 1 + frames.FindLastIndex(
                 static frame => frame.Length > 0 && !frame.StartsWith("at System.", StringComparison.Ordinal));
-            lines.AddRange(frames.Take(count).Select(static frame => $"   {frame}"));
+            lines.AddRange(frames
+                .Take(Math.Min(MaxFrames, count > 0 || failure is TestFailedException ? count : frames.Count))
+                .Where(static frame => frame.Length > 0).Select(static frame => $"   {frame}"));
         }
 
         return string.Join('\n', lines);

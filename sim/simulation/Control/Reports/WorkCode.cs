@@ -31,6 +31,16 @@ internal sealed record WorkCode(MethodInfo Method, object Owner)
             return new WorkCode(given, item);
         }
 
+        return Reachable(item).FirstOrDefault(static code => IsOfTest(code.Method));
+    }
+
+    /// <summary>Whether a work item runs the code of a test framework, and leads to none of the test.</summary>
+    public static bool IsOfTestFramework(object? item) =>
+        item is not null && item.GetType().Module != typeof(WorkCode).Module && Of(item) is null
+        && Reachable(item).Any(static code => TestFrameworks.Contain(code.Method.Module.ScopeName));
+
+    private static IEnumerable<WorkCode> Reachable(object item)
+    {
         List<object> found = [item];
         for (var i = 0; i < found.Count && i < MaxObjects; i++)
         {
@@ -40,15 +50,13 @@ internal sealed record WorkCode(MethodInfo Method, object Owner)
                 : one is IThreadPoolWorkItem
                     ? one.GetType().GetInterfaceMap(typeof(IThreadPoolWorkItem)).TargetMethods[0]
                 : null;
-            if (method is not null && IsOfTest(method))
+            if (method is not null)
             {
-                return new WorkCode(method, one is Delegate ? item : one);
+                yield return new WorkCode(method, one is Delegate ? item : one);
             }
 
             found.AddRange(Next(one).Where(next => !found.Exists(seen => ReferenceEquals(seen, next))));
         }
-
-        return null;
     }
 
     private static bool IsOfTest(MethodInfo method) =>
@@ -65,7 +73,9 @@ internal sealed record WorkCode(MethodInfo Method, object Owner)
         List<FieldInfo> fields = [];
         for (var type = one.GetType(); type is not null; type = type.BaseType)
         {
-            fields.AddRange(!CodeNames.IsOfFramework(type) ? [] : type.GetFields(
+            // The synchronization context of a test framework wraps what is posted to it.
+            var wraps = CodeNames.IsOfFramework(type) || TestFrameworks.Contain(type.Module.ScopeName);
+            fields.AddRange(!wraps ? [] : type.GetFields(
                 BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly));
         }
 

@@ -21,14 +21,14 @@ internal sealed class Escalation(ExecutionPlan basis)
     /// <summary>The maximum number of executions by default.</summary>
     private const int MaxExecutions = 10_000;
 
-    /// <summary>Its <see cref="ExecutionPlan.MaxFrames"/>: enough for thousands of locks.</summary>
-    public const int MaxFrames = 200_000;
-
     private const int ExecutionsPerSite = 200;
     private const int OnlyWaits = 8;
 
     /// <summary>Packages are left alone for this many executions, if the test's own code shares anything.</summary>
     private const int OnlyOwnCode = 40;
+
+    /// <summary>With more shared places than this, as in a web application, own ones get half of the turns.</summary>
+    private const int ManySites = 50;
 
     /// <summary>A test that had a single order in this many executions is taken to be sequential.</summary>
     private const int UntilSequential = 24;
@@ -68,10 +68,29 @@ internal sealed class Escalation(ExecutionPlan basis)
     public int Worthwhile => Math.Clamp(
         ExecutionsPerSite * _sites.All.Sum(static site => site.HasRaced ? 4 : 1), ExecutionsDefault, MaxExecutions);
 
+    /// <summary>The shared places that were seen.</summary>
+    public SharedSites Sites => _sites;
+
+    /// <summary>What a search that ends now has left out of the test's own code; null for nothing.</summary>
+    public string? Untried => _executions <= OnlyWaits && !IsSequential ? "no thread was paused yet"
+        : _sites.All.Count(static site => IsOwn(site) && site.Tries == 0) is var count and > 0
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"{count:n0} of the {_sites.All.Count(IsOwn):n0} shared places in your code were not tried")
+        : null;
+
     /// <summary>Plans the next execution.</summary>
     public (ExecutionPlan Plan, IChooser Chooser) Begin(ulong seed)
     {
-        var plan = basis with { Sites = _sites, OnRandom = OnRandom };
+        // Looking for more places takes a fifth of the time of a large program.
+        var looks = _sites.All.Count <= ManySites || _executions < OnlyOwnCode || _executions % 3 == 0;
+        var plan = basis with
+        {
+            Sites = looks ? _sites : null,
+            OnRandom = OnRandom,
+            OnConcurrency = _isConcurrent ? null : () => _isConcurrent = true,
+            DelaysAnswers = true,
+        };
         var chance = new RandomWalk(~seed);
         var stage = _executions < OnlyWaits ? Stage.Waits : Turns[_executions % Turns.Length];
         stage = stage == Stage.Sites && _sites.All.Count == 0 ? (Stage)Draw(chance, (int)Stage.Sites) : stage;
@@ -83,9 +102,9 @@ internal sealed class Escalation(ExecutionPlan basis)
                 new PausingChooser(seed)),
             Stage.Locks => (plan with { Locks = true }, new PausingChooser(seed)),
             Stage.Stall => (plan with { StallSteps = _steps }, new RandomWalk(seed)),
-            _ when _executions >= OnlyWaits && Draw(chance, 2) == 0 =>
-                (plan, new PctChooser(seed, depth: 3, _steps, isFair: true)),
-            _ => (plan, new RandomWalk(seed)),
+            _ when _executions < OnlyWaits => (plan, new RandomWalk(seed)),
+            _ when Draw(chance, 2) == 0 => (plan, new PctChooser(seed, depth: 3, _steps, isFair: true)),
+            _ => (plan with { MovesWork = true }, new RandomWalk(seed)),
         };
     }
 
@@ -93,8 +112,7 @@ internal sealed class Escalation(ExecutionPlan basis)
     public void End(TestReport report)
     {
         _steps = _executions++ < OnlyWaits ? Math.Max(_steps, report.Steps) : _steps;
-        _isConcurrent = _isConcurrent || report.Elapsed > TimeSpan.FromMilliseconds(FaultInjector.Stalls[^1])
-            || report.Choices.Any(static choice => choice.Site == "step");
+        _isConcurrent = _isConcurrent || report.Elapsed > TimeSpan.FromMilliseconds(FaultInjector.Stalls[^1]);
     }
 
     /// <summary>Says in one line what was explored, and what was not.</summary>
@@ -114,9 +132,11 @@ internal sealed class Escalation(ExecutionPlan basis)
             (tried.Count > 0, tried.Count == 0 && _sites.All.Count == 0 ? "" : string.Create(
                 CultureInfo.InvariantCulture,
                 $"{(tried.Count > 0 && tried.Count < _sites.All.Count ? $"{tried.Count:n0} of " : "")}"
-                + $"{_sites.All.Count:n0} shared places{(ofPackages > 0 ? $" ({ofPackages:n0} in packages)" : "")}")),
+                + $"{_sites.All.Count:n0} shared place{(_sites.All.Count == 1 ? "" : "s")}"
+                + $"{(ofPackages > 0 ? $" ({ofPackages:n0} in packages)" : "")}")),
             (_reached.Contains(Stage.Stall), $"stalls to {FaultInjector.Stalls[^1]} ms"),
-            (false, "--faults"),
+            (true, basis.Faults == Faults.None ? "" : $"{basis.Faults} faults".ToLowerInvariant()),
+            (false, basis.Faults == Faults.None ? "--faults" : "other faults"),
         ];
         return $"explored {Join(isExplored: true)}; not {Join(isExplored: false)}";
 
@@ -127,18 +147,25 @@ internal sealed class Escalation(ExecutionPlan basis)
     /// <summary>What only the first execution draws is one-time work, such as the seed of hash codes.</summary>
     private void OnRandom() => _isRandom |= _executions > 0;
 
+    /// <summary>A database command is the user's, whichever package sends it.</summary>
+    private static bool IsOwn(SharedSite site) => site.Use.IsOwn || site.Use.IsCommand;
+
     private static int Draw(RandomWalk chance, int bound) => chance.Choose(ChoiceKind.Step, "", bound);
 
     /// <summary>Draws 1, 2, 4 or more places, and prefers those that have raced or were seldom tried.</summary>
     private HashSet<string> DrawSites(RandomWalk chance)
     {
-        var own = _sites.All.Where(static site => site.Use.IsOwn).ToList();
-        var sites = own.Count > 0 && (_executions < OnlyOwnCode || Draw(chance, 4) == 0) ? own : _sites.All;
+        var own = _sites.All.Where(IsOwn).ToList();
+        var sites = own.Count > 0
+            && (_executions < OnlyOwnCode || Draw(chance, _sites.All.Count > ManySites ? 2 : 4) == 0)
+            ? own
+            : _sites.All;
         var count = 1 << Draw(chance, 2 + int.Log2(sites.Count));
 
         // Weighted sampling without replacement (Efraimidis and Spirakis 2006).
         var drawn = sites.OrderBy(site => -Math.Log((1.0 + Draw(chance, int.MaxValue)) / int.MaxValue)
-            / ((site.HasRaced ? 4 : 1) + (8.0 / (1 + site.Tries)))).Take(count).ToList();
+            / ((site.HasRaced ? 4 : 1) + (8.0 / (1 + site.Tries)))
+            * (site.Use.Owner == CodeOwner.Infrastructure ? 10 : 1)).Take(count).ToList();
         drawn.ForEach(static site => site.Tries++);
         return [.. drawn.Select(static site => site.Use.Site)];
     }

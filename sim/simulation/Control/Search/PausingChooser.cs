@@ -45,14 +45,14 @@ internal sealed class PausingChooser : IChooser
         }
 
         var isStop = Chance.IsStop(site);
-        if (!isStop && !SharedUse.IsSite(site))
+        if (!isStop && !SharedUse.IsSite(site) && site != DelayedAnswer.Site)
         {
             return _chance.Choose(kind, site, bound);
         }
 
-        // All locks have one site, so that its visits say little about any of them.
+        // All locks have one site, and so have all answers: its visits say little about any of them.
         var visits = _visits[site] = _visits.GetValueOrDefault(site) + 1;
-        var first = isStop ? _firstVisits * _firstVisits * 4 : _firstVisits;
+        var first = isStop || site == DelayedAnswer.Site ? _firstVisits * _firstVisits * 4 : _firstVisits;
         var pauses = _pauses < MaxPauses && Draw(_visitsPerPause * Math.Max(1, visits / first)) == 0;
         _pauses += pauses ? 1 : 0;
         return pauses ? bound - 1 : 0;
@@ -76,7 +76,7 @@ internal sealed class PausingChooser : IChooser
     }
 
     private int WeightOf(Step step) =>
-        step.State is Wakeup { IsPause: true } or Wakeup { IsYield: true } ? 1 : _timeout;
+        step.State is Wakeup { IsPause: true } or Wakeup { IsYield: true } or DelayedAnswer ? 1 : _timeout;
 
     private int Draw(int bound) => _chance.Choose(ChoiceKind.Step, "", bound);
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.Loader;
 using Vigil.Sim.Control.Instrumentation;
 using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Reports;
@@ -17,7 +18,7 @@ namespace Vigil.Sim.Control.Search;
 /// <param name="request">The request.</param>
 /// <param name="find">Returns the test for an execution.</param>
 /// <param name="tell">Sends progress to the caller.</param>
-internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find, Action<WorkerProgress> tell)
+internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, Action<WorkerProgress> tell)
 {
     /// <summary>The maximum number of executions to shrink a failure: each may start a whole host.</summary>
     private const int MaxShrink = 300;
@@ -32,6 +33,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
     private static readonly TimeSpan BetweenProgress = TimeSpan.FromMilliseconds(50);
 
     private readonly SortedDictionary<string, bool> _races = new(StringComparer.Ordinal);
+    private bool _isOutOfTime;
     private long _told = TimeProvider.System.GetTimestamp();
 
     /// <summary>Searches the test, until it fails or the budget is spent.</summary>
@@ -53,7 +55,9 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
             ShrinkExecutionsMax = MaxShrink,
             OnProgress = Progress,
         };
-        var first = request.Escalates || request.Locks || request.FindsRaces ? WarmUp(plan, ~request.Seed) : null;
+        var ofFirstUse = new SharedSites();
+        var warmsUp = request.Escalates || request.Locks || request.FindsRaces;
+        var first = warmsUp ? WarmUp(plan with { Sites = ofFirstUse }, ~request.Seed) : null;
         if (first is { Report: null or { Broken.Key: Broken.Uncontrolled } })
         {
             return new WorkerAnswer { NotSearched = first.Message };
@@ -72,7 +76,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
         }
 
         var analysis = new FailureAnalysis(RunAsync, options, request.ShrinkTime);
-        var escalation = request.Escalates ? new Escalation(plan) : null;
+        var escalation = request.Escalates ? new Escalation(plan with { Faults = request.Faults }) : null;
         var (result, all) = Search(
             options with
             {
@@ -93,7 +97,17 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
             Explored = escalation?.ToString() ?? request.Explored,
             Races = [.. _races.Where(static race => race.Value).Select(static race => race.Key)],
             Warnings = [.. _races.Where(static race => !race.Value).Select(static race => race.Key)],
+            Untried = _isOutOfTime ? escalation?.Untried : null,
+            FirstUse =
+            [
+                .. ofFirstUse.All.Where(site => escalation?.Sites.Contains(site.Use) == false)
+                    .Select(static site => site.Use.Site),
+            ],
+            Assemblies = AssemblyLoadContext.All.OfType<TestLoadContext>().Max(static one => one.Assemblies.Count()),
             FirstFailure = first?.Message,
+            FirstSchedule = first is null ? null
+                : (first.Schedule with { Test = request.Test, Place = Place(plan) with { IsFirst = true } }).Write(),
+            PassesOnlyOnce = warmsUp && first is null && analysis.FailsAlways,
         };
         return result.Failure is not { } failure ? answer
             : WhyNotSearched(failure, result, analysis.FailsAlways) is { } why ? answer with { NotSearched = why }
@@ -115,7 +129,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
         var place = schedule.Place ?? Place();
         var plan = Basis() with { Start = place.Start, HasUniqueGuids = place.HasUniqueGuids };
         var recorded = plan.For(schedule.Choices);
-        if (request.Escalates || recorded.Locks || recorded.Fields || recorded.Calls)
+        if (!place.IsFirst && (request.Escalates || recorded.Locks || recorded.Fields || recorded.Calls))
         {
             WarmUp(plan, ~request.Seed);
         }
@@ -203,22 +217,23 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
             { Broken.Key: Broken.Uncontrolled } => failure.Message,
             { Broken.Key: Broken.StepLimit, Elapsed.TotalMinutes: < 1, Steps: var steps }
                 when failsAlways || result.Steps - steps > (long)StepsOfLongTest * (result.Executions - 1) =>
-                string.Create(CultureInfo.InvariantCulture, $"The test takes more than {steps:n0} steps."),
-            { Broken.Exception: { } thrown } when failsAlways && StackTraces.Of(thrown).Length == 0 =>
-                $"The test can't be started: {failure.Message}",
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"The test takes more than {steps:n0} steps. If it repeats a race in a loop, one round is enough."),
             _ => null,
         };
 
     private ExecutionPlan Basis() => request.Escalates
-        ? new ExecutionPlan { IsFailure = IsFailure, ReadingTakesTime = true, MaxFrames = Escalation.MaxFrames }
+        ? new ExecutionPlan { IsFailure = IsFailure, ReadingTakesTime = true, IsInstrumented = true }
         : new ExecutionPlan { IsFailure = IsFailure };
 
-    private TestPlace Place() => new(request.Assembly, request.Test, request.RacesIn)
+    private TestPlace Place(ExecutionPlan? plan = null) => new(request.Assembly, request.Test, request.RacesIn)
     {
+        Settings = request.Settings,
         ResetsStatics = request.ResetsStatics,
         Escalates = request.Escalates,
-        HasUniqueGuids = ControlledThreads.Plan.HasUniqueGuids,
-        Start = ControlledThreads.Plan.Start,
+        HasUniqueGuids = (plan ?? ControlledThreads.Plan).HasUniqueGuids,
+        Start = (plan ?? ControlledThreads.Plan).Start,
     };
 
     /// <summary>The test starts on the pool, without a synchronization context, as its code may expect.</summary>
@@ -227,6 +242,8 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
         try
         {
             var test = find();
+            ControlledThreads.TestMethod = test.Method;
+            using var scope = AssemblyLoadContext.EnterContextualReflection(test.Type.Assembly);
             var running = await Task.Factory.StartNew(
                 () => ControlledThreads.Test = test.RunAsync(),
                 CancellationToken.None,
@@ -237,6 +254,17 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
         catch (UncontrolledException refused)
         {
             world.Break(new Broken(Broken.Uncontrolled, refused.Message));
+        }
+        catch (Exception failure)
+            when (ControlledThreads.Faults?.Excuses(TestFailedException.TypeNameOf(failure)) == true)
+        {
+            Console.WriteLine($"The test ends as the fault asks: {failure.Message}");
+        }
+        catch (TestFailedException failure)
+        {
+            var type = TestFailedException.TypeNameOf(failure);
+            world.Break(
+                new Broken($"{TestExecution.Name}: {type}", $"{type}: {failure.Message}") { Exception = failure });
         }
     }
 
@@ -252,7 +280,9 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
         var unshrunk = options with { Describe = (found, _, _) => TestFailures.Unshrunk(found, seed, options, 1) };
         var failure = Simulation.Search(unshrunk, RunAsync).Failure;
         TemporaryFiles.Keep();
-        return failure;
+        return failure?.Report?.Broken is { } broken
+            ? failure with { Message = FailureReport.MessageOf(broken) }
+            : failure;
     }
 
     private (SimulationResult Result, AllSchedules? All) Search(SimulationOptions options, Escalation? escalation) =>
@@ -280,10 +310,12 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
     private void Escalate(Escalation escalation, SimulationOptions options, SearchTally tally)
     {
         var begin = TimeProvider.System.GetTimestamp();
-        for (var done = 0; done < (request.Executions ?? escalation.Worthwhile) && !escalation.IsSequential; done++)
+        for (var done = 0; done < (request.Executions ?? escalation.Worthwhile) && !IsSequential(); done++)
         {
             var seed = unchecked(options.Seed + (ulong)done);
-            var (plan, chooser) = escalation.Begin(seed);
+            var (plan, chooser) = request.FirstUse.Count > 0
+                ? (Basis() with { Focus = request.FirstUse.ToHashSet() }, new PausingChooser(seed))
+                : escalation.Begin(seed);
             ControlledThreads.Plan = plan with { Start = Soon() };
             var report = tally.Run(chooser, seed);
             if (report.Broken is not null)
@@ -294,9 +326,12 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestRunner> find,
             escalation.End(report);
             if (TimeProvider.System.GetElapsedTime(begin) >= options.Time)
             {
+                _isOutOfTime = true;
                 return;
             }
         }
+
+        bool IsSequential() => request.FirstUse.Count == 0 && escalation.IsSequential;
     }
 
     /// <summary>Runs each seed once for its trace, and does not stop at failures.</summary>

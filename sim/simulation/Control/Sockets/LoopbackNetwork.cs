@@ -66,6 +66,7 @@ internal sealed class LoopbackNetwork
 
         socket.Local = new IPEndPoint(address, socket.Local?.Port ?? FreePort());
         var accepted = new SimSocket { Local = new IPEndPoint(As(local.AddressFamily, address), to.Port) };
+        accepted.Buffers = listener.Buffers;
         SimSocket.Connect(socket, accepted);
         backlog.Enqueue(accepted);
         listener.OnChange?.Invoke();

@@ -11,8 +11,8 @@ internal sealed record SocketFault(int First, TimeSpan? Late);
 /// <remarks>No call blocks. Called only by the thread that has the turn.</remarks>
 internal sealed class SimSocket
 {
-    /// <summary>The number of bytes that can be sent before the other end reads: the most that Linux allows.</summary>
-    private const int Capacity = 4 << 20;
+    /// <summary>The most that Linux lets buffers grow to.</summary>
+    public const int MaxCapacity = 4 << 20;
 
     private readonly Queue<byte[]> _received = new();
     private int _offset;
@@ -42,6 +42,9 @@ internal sealed class SimSocket
     /// <summary>Whether closing it resets its connection.</summary>
     public bool ResetsOnClose { get; set; }
 
+    /// <summary>The sizes of its buffers; null for one that was not set, and so grows as needed.</summary>
+    public (int? Send, int? Receive) Buffers { get; set; }
+
     /// <summary>The error that the next call reports.</summary>
     public Errno Error { get; set; }
 
@@ -55,7 +58,10 @@ internal sealed class SimSocket
     public bool IsReadable => Backlog is { } waiting ? waiting.Count > 0 : Available > 0 || IsAtEnd || Peer is null;
 
     /// <summary>Whether sending would not block.</summary>
-    public bool IsWritable => Backlog is null && (Peer is null || _isReset || Peer._buffered < Capacity);
+    public bool IsWritable => Backlog is null && (Peer is null || _isReset || Peer._buffered < Peer.Capacity);
+
+    /// <summary>The number of bytes that the other end can send before this one reads.</summary>
+    private int Capacity => (Peer?.Buffers.Send + Buffers.Receive) ?? MaxCapacity;
 
     private bool IsAtEnd => _isReset || _hasStoppedReading || (_hasPeerFinished && _buffered == 0);
 
@@ -88,8 +94,8 @@ internal sealed class SimSocket
             return Errno.WouldBlock;
         }
 
-        sent = Math.Min(bytes.Length, Capacity - peer._buffered);
-        if (sent > 0 && peer._isClosed)
+        sent = Math.Min(bytes.Length, peer.Capacity - peer._buffered);
+        if (sent > 0 && peer is { _hasStoppedReading: true, _hasStoppedWriting: true } or { _isClosed: true })
         {
             // The other end answers with a reset, which only the next call notices.
             Abort(Errno.BrokenPipe);

@@ -11,6 +11,9 @@ namespace Vigil.Sim.Control.Sockets;
 /// <remarks>Called only by the thread that has the turn.</remarks>
 internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjector faults, PoolWork pool)
 {
+    /// <summary>The least that Linux allows.</summary>
+    private const int MinBuffer = 2304;
+
     private readonly LoopbackNetwork _network = new();
     private readonly Dictionary<nint, SimSocket> _sockets = [];
 
@@ -76,6 +79,18 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
                 return Errno.Success;
             case "SetLingerOption":
                 socket.ResetsOnClose = new Span<int>((void*)b, 2) is [not 0, 0];
+                return null;
+            case "SetSockOpt" when (SocketOptionLevel)b == SocketOptionLevel.Socket && e == sizeof(int):
+                // Linux doubles the sizes.
+                var size = (int)Math.Clamp(2L * *(int*)d, MinBuffer, SimSocket.MaxCapacity);
+                socket.Buffers = (SocketOptionName)c switch
+                {
+                    SocketOptionName.SendBuffer => socket.Buffers with { Send = size },
+                    SocketOptionName.ReceiveBuffer => socket.Buffers with { Receive = size },
+                    _ => socket.Buffers,
+                };
+                return null;
+            case "SetSockOpt":
                 return null;
             case "Disconnect":
                 socket.Reset();

@@ -2,17 +2,18 @@ using System.Reflection;
 
 namespace Vigil.Sim.Control.Tests;
 
-/// <summary>An unmodified test.</summary>
+/// <summary>An unmodified test: a method, or a row of a theory.</summary>
 /// <param name="Type">Its class.</param>
 /// <param name="Method">Its method.</param>
-internal sealed record TestCase(Type Type, MethodInfo Method)
+/// <param name="RunAsync">
+/// Runs it once as if it were the only one, with new fixtures and all that is set up and cleaned up around it. Throws
+/// its failure, or an <see cref="Engine.Scheduling.UncontrolledException"/> if it skips itself or can't be run.
+/// </param>
+internal sealed record TestCase(Type Type, MethodInfo Method, Func<Task> RunAsync)
 {
-    /// <summary>Creates the data of its row; each execution has its own, which it may change.</summary>
-    public Func<TheoryRow> Data { get; init; } = static () => new TheoryRow([]);
+    /// <summary>The arguments of its class and its row; empty for none.</summary>
+    public IReadOnlyList<object?> Arguments { get; init; } = [];
 
-    /// <summary>The arguments of a theory's row in brackets, unique within the theory; empty for a fact.</summary>
-    public string Row { get; init; } = "";
-
-    /// <summary>The name of the test as filters know it, with the arguments of a theory.</summary>
-    public string Name => $"{Type.FullName}.{Method.Name}{Row}";
+    /// <summary>Its categories and other traits, by the names that filters know.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> Traits { get; init; } = [];
 }

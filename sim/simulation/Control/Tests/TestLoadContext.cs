@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.Loader;
 using System.Text.Json;
@@ -7,18 +8,42 @@ using Vigil.Sim.Testing.Hosting;
 namespace Vigil.Sim.Control.Tests;
 
 /// <summary>
-/// Loads a test assembly with the versions of its dependencies that it was built with, whichever the simulator has.
+/// Loads a test assembly with the dependencies that the host of .NET would give it, whichever the simulator has.
 /// </summary>
 /// <param name="path">The path of the test assembly.</param>
 /// <param name="copies">Instruments assemblies to report the use of fields.</param>
 /// <param name="isInstrumented">Returns whether to instrument an assembly, by its name.</param>
-/// <param name="isCollectible">True if it is loaded for a single execution, and must be unloaded after it.</param>
+/// <param name="lasting">
+/// If it is loaded for a single execution and unloaded after it, the context that has its test framework; else null.
+/// </param>
 internal sealed class TestLoadContext(
-    string path, InstrumentedCopies copies, Func<string, bool> isInstrumented, bool isCollectible)
-    : AssemblyLoadContext("tests", isCollectible)
+    string path, InstrumentedCopies copies, Func<string, bool> isInstrumented, TestLoadContext? lasting = null)
+    : AssemblyLoadContext("tests", isCollectible: lasting is not null)
 {
     /// <summary>The assembly that the tests share with the simulator, because both must use the same types.</summary>
     public const string Shared = "Vigil.Simulation";
+
+    private static readonly string? BaseFolder = Path.GetDirectoryName(typeof(object).Assembly.Location);
+
+    /// <summary>The folders of the shared frameworks of this process.</summary>
+    private static readonly string[] Frameworks =
+    [
+        .. $"{AppContext.GetData("APP_CONTEXT_DEPS_FILES")}".Split(';').Select(Path.GetDirectoryName).OfType<string>()
+            .Where(static folder => Directory.GetParent(folder)?.Parent?.Name == "shared"),
+    ];
+
+    /// <summary>Parts of the base library that are searched like packages: no other part uses their types.</summary>
+    private static readonly string[] Libraries = ["System.Threading.Channels", "System.Threading.Tasks.Dataflow"];
+
+    /// <summary>Compiling these for each execution would take half a second.</summary>
+    private static readonly string[] Runners =
+    [
+        "xunit.abstractions", "xunit.assert", "xunit.core", "xunit.execution.dotnet", "xunit.v3.assert",
+        "xunit.v3.common", "xunit.v3.core", "nunit.framework",
+    ];
+
+    private static readonly string[] Infrastructure =
+        ["Microsoft.Extensions.Logging", "Microsoft.Extensions.DependencyInjection"];
 
     private readonly AssemblyDependencyResolver _resolver = new(path);
     private readonly HashSet<string> _projects = ProjectsOf(path);
@@ -27,6 +52,10 @@ internal sealed class TestLoadContext(
     public static bool IsOwn(Assembly assembly) =>
         GetLoadContext(assembly) is TestLoadContext context
             && context._projects.Contains(assembly.GetName().Name ?? "");
+
+    /// <summary>Whether the assembly with a name is <see cref="CodeOwner.Infrastructure"/>.</summary>
+    public static bool IsInfrastructure(string name) =>
+        Array.Exists(Infrastructure, one => name.StartsWith(one, StringComparison.Ordinal));
 
     /// <summary>
     /// The assemblies of the projects in a test's list of dependencies; only the test's own if it has no such list.
@@ -55,20 +84,54 @@ internal sealed class TestLoadContext(
     /// <summary>Loads the test assembly itself.</summary>
     public Assembly LoadTests() => LoadFile(path);
 
-    protected override Assembly? Load(AssemblyName assemblyName) =>
-        assemblyName.Name != Shared && _resolver.ResolveAssemblyToPath(assemblyName) is { } file
-            ? LoadFile(file)
+    /// <summary>Loads a dependency of the tests; null if they don't have it.</summary>
+    public Assembly? Find(string name) => _resolver.ResolveAssemblyToPath(new AssemblyName(name)) is null
+        ? null
+        : LoadFromAssemblyName(new AssemblyName(name));
+
+    /// <remarks>
+    /// Of an assembly beside the tests and one in a framework, the later version wins. ASP.NET Core is loaded here too,
+    /// so that it uses the same versions as the tests.
+    /// </remarks>
+    protected override Assembly? Load(AssemblyName assemblyName)
+    {
+        var name = assemblyName.Name ?? "";
+        if (lasting is not null && Runners.Contains(name))
+        {
+            return lasting.LoadFromAssemblyName(assemblyName);
+        }
+
+        var local = name == Shared ? null : _resolver.ResolveAssemblyToPath(assemblyName);
+        var shared = Frameworks.Select(folder => Path.Combine(folder, $"{name}.dll")).FirstOrDefault(File.Exists);
+        return local is not null && (shared is null || VersionOf(local).CompareTo(VersionOf(shared)) > 0)
+            ? LoadFile(local)
+            : shared is not null
+                && (Path.GetDirectoryName(shared) != BaseFolder || (Libraries.Contains(name) && isInstrumented(name)))
+            ? LoadFile(shared)
             : null;
+    }
 
     protected override nint LoadUnmanagedDll(string unmanagedDllName) =>
         _resolver.ResolveUnmanagedDllToPath(unmanagedDllName) is { } file ? LoadUnmanagedDllFromPath(file) : 0;
+
+    private static (Version? OfAssembly, Version OfFile) VersionOf(string file)
+    {
+        var info = FileVersionInfo.GetVersionInfo(file);
+        return (
+            AssemblyName.GetAssemblyName(file).Version,
+            new Version(info.FileMajorPart, info.FileMinorPart, info.FileBuildPart, info.FilePrivatePart));
+    }
 
     private Assembly LoadFile(string file)
     {
         var name = Path.GetFileNameWithoutExtension(file);
         if (isInstrumented(name) && !name.EndsWith(".resources", StringComparison.Ordinal))
         {
-            ControlledThread.RunInside(() => file = Watchdog.Excuse(() => copies.Of(file, _projects.Contains(name))));
+            var owner = name == Path.GetFileNameWithoutExtension(path) ? CodeOwner.Tests
+                : _projects.Contains(name) ? CodeOwner.Project
+                : IsInfrastructure(name) ? CodeOwner.Infrastructure
+                : CodeOwner.Package;
+            ControlledThread.RunInside(() => file = Watchdog.Excuse(() => copies.Of(file, owner)));
         }
 
         return LoadFromAssemblyPath(file);

@@ -11,6 +11,7 @@ internal sealed class TestOutput : TextWriter
     private const int MaxLength = 16_000;
 
     private static readonly StringBuilder Kept = new();
+    private static readonly TextWriter Writer = Synchronized(new TestOutput());
     private static bool s_isKept;
     private static bool s_isCut;
 
@@ -18,18 +19,17 @@ internal sealed class TestOutput : TextWriter
     {
     }
 
-    /// <summary>The writer. Call it only through the console, which has a lock.</summary>
-    public static TestOutput Instance { get; } = new();
-
     /// <summary>The output of the last execution for which it was kept.</summary>
     public static string Text => s_isCut ? $"…{Kept}" : $"{Kept}";
 
     /// <inheritdoc/>
     public override Encoding Encoding => Encoding.UTF8;
 
-    /// <summary>Called before each execution.</summary>
+    /// <summary>Takes over the console. Called before each execution, since one may end while it has another.</summary>
     public static void Begin(bool isKept)
     {
+        Console.SetOut(Writer);
+        Console.SetError(Writer);
         s_isKept = isKept;
         if (isKept)
         {

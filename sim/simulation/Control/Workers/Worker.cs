@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Vigil.Sim.Control.Tests;
 
 namespace Vigil.Sim.Control.Workers;
 
@@ -14,6 +15,15 @@ internal sealed class Worker(string host)
 
     /// <summary>The same on every system.</summary>
     private const char DepsSeparator = ';';
+
+    /// <summary>The number of characters that are kept of what a process writes to its standard error.</summary>
+    private const int MaxErrors = 8000;
+
+    /// <summary>The limit of the managed heap, unless the environment has one: 4 GiB, in hexadecimal.</summary>
+    private const string MaxHeap = "100000000";
+
+    /// <summary>A process that reports nothing for this long is ended. Each execution is reported.</summary>
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromMinutes(10);
 
     /// <summary>Runs a request.</summary>
     /// <param name="request">The request.</param>
@@ -38,9 +48,15 @@ internal sealed class Worker(string host)
         WorkerRequest request, Action<WorkerProgress>? onProgress, CancellationToken stop)
     {
         var mark = request.Mark;
-        using var process = Start(request.Assembly);
-        await using var stopping = stop.Register(() => process.Kill(entireProcessTree: true));
-        var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
+        var settings = RunSettings.Read(request.Settings);
+        request = request with { Parameters = settings.Parameters };
+        using var process = Start(request.Assembly, settings.Variables);
+        var patience =
+            request.WaitsForDebugger ? Timeout.InfiniteTimeSpan : MaxSilence + (request.ShrinkTime * 3);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        await using var stopping = end.Token.Register(() => process.Kill(entireProcessTree: true));
+        end.CancelAfter(patience);
+        var errors = ReadBeginningAsync(process.StandardError);
         try
         {
             await process.StandardInput.WriteLineAsync(
@@ -63,6 +79,7 @@ internal sealed class Worker(string host)
 
             var message = JsonSerializer.Deserialize(line[mark.Length..], WorkerJson.Default.WorkerMessage);
             answer = message?.Answer;
+            end.CancelAfter(patience);
             if (message?.Progress is { } progress)
             {
                 onProgress?.Invoke(progress);
@@ -81,11 +98,20 @@ internal sealed class Worker(string host)
         }
 
         return answer
-            ?? throw new ControlledTestException(
-                $"The process of the test ended with {process.ExitCode}: {await errors}");
+            ?? throw new ControlledTestException(end.IsCancellationRequested
+                ? $"The process of the test was ended: an execution took more than {MaxSilence.TotalMinutes} minutes."
+                : $"The process of the test ended with {process.ExitCode}: {await errors}");
     }
 
-    private Process Start(string assembly)
+    private static async Task<string> ReadBeginningAsync(StreamReader errors)
+    {
+        var text = new char[MaxErrors];
+        var length = await errors.ReadBlockAsync(text);
+        await errors.BaseStream.CopyToAsync(Stream.Null);
+        return new string(text, 0, length);
+    }
+
+    private Process Start(string assembly, Dictionary<string, string> variables)
     {
         var program = typeof(Worker).Assembly.Location;
         var folder = Path.GetDirectoryName(program);
@@ -126,6 +152,15 @@ internal sealed class Worker(string host)
         // With a single processor, code that spins yields at once, and so reaches the scheduler.
         start.Environment["DOTNET_PROCESSOR_COUNT"] = "1";
         start.Environment["DOTNET_TieredPGO"] = "0";
+
+        // No change of a file is reported anyway, and a host would take milliseconds to watch its settings.
+        start.Environment.TryAdd("DOTNET_hostBuilder__reloadConfigOnChange", "false");
+        start.Environment.TryAdd("DOTNET_GCHeapHardLimit", MaxHeap);
+        foreach (var (name, value) in variables)
+        {
+            start.Environment[name] = value;
+        }
+
         return Process.Start(start) ?? throw new ControlledTestException($"{host} can't be started.");
     }
 }

@@ -3,8 +3,8 @@ namespace Vigil.Sim.Control.Workers;
 /// <summary>The answer to a request.</summary>
 internal sealed record WorkerAnswer
 {
-    /// <summary>The names of all tests, if they were requested.</summary>
-    public IReadOnlyList<string> Tests { get; init; } = [];
+    /// <summary>All tests, if they were requested.</summary>
+    public IReadOnlyList<ListedTest> Tests { get; init; } = [];
 
     /// <summary>The number of executions.</summary>
     public int Executions { get; init; }
@@ -19,16 +19,31 @@ internal sealed record WorkerAnswer
     public WorkerFailure? Failure { get; init; }
 
     /// <summary>
-    /// The message of a failure that was not looked into: that of the execution before a search, of a plain run, or the
-    /// first one among traces. Null for none.
+    /// The message of a failure that was not looked into: that of the execution before a search, or the first one
+    /// among traces. Null for none.
     /// </summary>
     public string? FirstFailure { get; init; }
+
+    /// <summary>The schedule of the execution before a search if it has failed, as text; otherwise null.</summary>
+    public string? FirstSchedule { get; init; }
+
+    /// <summary>Whether that execution has passed, while every later one has failed.</summary>
+    public bool PassesOnlyOnce { get; init; }
 
     /// <summary>Why the test can't be searched; null when it can.</summary>
     public string? NotSearched { get; init; }
 
     /// <summary>What was explored and what was not.</summary>
     public string Explored { get; init; } = "";
+
+    /// <summary>What the search has left out of the test's own code when its time was up; null for nothing.</summary>
+    public string? Untried { get; init; }
+
+    /// <summary>The places that threads shared only in the first execution, as the sites of their choices.</summary>
+    public IReadOnlyList<string> FirstUse { get; init; } = [];
+
+    /// <summary>The number of assemblies that were loaded for the test.</summary>
+    public int Assemblies { get; init; }
 
     /// <summary>The data races that did no harm in a search that escalates, without duplicates.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
@@ -48,6 +63,11 @@ internal sealed record WorkerAnswer
     /// <summary>How long the executions took, in seconds of real time.</summary>
     public double Seconds { get; init; }
 }
+
+/// <summary>A test of an assembly.</summary>
+/// <param name="Name">Its name, with the arguments of a theory.</param>
+/// <param name="Traits">Its categories and other traits.</param>
+internal sealed record ListedTest(string Name, IReadOnlyList<KeyValuePair<string, string>> Traits);
 
 /// <summary>The result of running all schedules of a test.</summary>
 /// <param name="Executions">The number of completed executions.</param>

@@ -24,8 +24,11 @@ internal sealed record WorkerRequest(string Assembly)
     /// <summary>Whether the search decides by itself where threads switch, and whether the machine stalls.</summary>
     public bool Escalates { get; init; }
 
-    /// <summary>True to run the test once without the simulation.</summary>
-    public bool RunsPlainly { get; init; }
+    /// <summary>The path of a .runsettings file; null for none.</summary>
+    public string? Settings { get; init; }
+
+    /// <summary>The parameters in that file.</summary>
+    public Dictionary<string, string> Parameters { get; init; } = [];
 
     /// <summary>Whether a replay whose schedule does not fit tries similar ones.</summary>
     public bool SearchesNearby { get; init; }
@@ -64,6 +67,9 @@ internal sealed record WorkerRequest(string Assembly)
 
     /// <summary>Whether to load the assemblies anew for each execution.</summary>
     public bool ResetsStatics { get; init; }
+
+    /// <summary>The only places to pause at, from <see cref="WorkerAnswer.FirstUse"/>; empty for any.</summary>
+    public IReadOnlyList<string> FirstUse { get; init; } = [];
 
     /// <summary>The faults to inject in a search. A schedule has its own.</summary>
     public Faults Faults { get; init; }

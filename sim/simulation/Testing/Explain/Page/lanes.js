@@ -2,6 +2,8 @@
 
 const rowHeight = 22;
 const gutter = 46;
+/** An upper bound for the width of a character in a label. */
+const letterWidth = 7.4;
 const laneWidthMin = 190;
 const kindSigns = {
   note: "", call: "", answer: "↩", watch: "◉", delivered: "◂", fault: "⚡", send: "→", arrive: "·", lost: "✕", write: "◆",
@@ -13,9 +15,11 @@ function renderLanes() {
   const shown = data.moments.filter(isShown);
   const lanes = data.lanes.filter(lane => view.lanes.has(lane.name));
   const laneWidth = Math.max(laneWidthMin, Math.floor((box.clientWidth - gutter - 6) / Math.max(1, lanes.length)));
-  const width = gutter + laneWidth * lanes.length;
   const height = (shown.length + 1) * rowHeight;
   const at = new Map(lanes.map((lane, i) => [lane.name, gutter + laneWidth * i + 10]));
+  const width = Math.max(
+    gutter + laneWidth * lanes.length,
+    ...shown.filter(isWhole).map(moment => (at.get(moment.lane) ?? gutter) + 50 + letterWidth * moment.text.length));
   const row = rowsOf(shown);
 
   lanesView.rows = shown;
@@ -192,9 +196,15 @@ function labelOf(moment, at, row, laneWidth, width) {
   return label;
 }
 
+/** Whether a label is never cut: the steps of a test end with the file and line of its code. */
+function isWhole(moment) {
+  return Boolean(data.test) && moment.message < 0 && !moment.isBroken;
+}
+
 /** The width of a moment's label. It may extend over the next lanes, except for messages, whose arrow it would hide. */
 function roomOf(moment, x, laneWidth, width) {
-  return moment.message >= 0 ? laneWidth - 20 : Math.max(laneWidth - 20, Math.min(width - x - 16, 620));
+  return moment.message >= 0 ? laneWidth - 20
+    : Math.max(laneWidth - 20, Math.min(width - x - 16, isWhole(moment) ? Infinity : 620));
 }
 
 function shortWordsOf(moment) {

@@ -27,7 +27,9 @@ const view = {
   keys: new Set(data.keys),
   causalOnly: false,
   messages: true,
-  cursor: Math.max(0, data.target >= 0 ? data.target : data.moments.length - 1),
+  // The page of a test opens at the first step that decides.
+  cursor: (data.test ? data.moments.find(moment => moment.kind === "fault")?.id : undefined)
+    ?? Math.max(0, data.target >= 0 ? data.target : data.moments.length - 1),
 };
 
 /** Whether a moment is visible: a message needs both of its lanes, a fault at least one. */

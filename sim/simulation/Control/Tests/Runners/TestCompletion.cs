@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 
-namespace Vigil.Sim.Control.Tests;
+namespace Vigil.Sim.Control.Tests.Runners;
 
 /// <summary>Waits for the end of a test, whatever its method returns.</summary>
 internal static class TestCompletion
@@ -16,7 +16,7 @@ internal static class TestCompletion
             ? AsyncVoidContext.RunAsync(() => run())
             : AwaitAsync(run());
 
-    /// <summary>Waits for the result of a method. A result that can't be awaited is ignored, as in xunit.</summary>
+    /// <summary>Waits for the result of a method. A result that can't be awaited is ignored.</summary>
     /// <exception cref="NotSupportedException">The result can be awaited, but its type is not supported.</exception>
     public static async Task AwaitAsync(object? result)
     {

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Reflection;
 
-namespace Vigil.Sim.Control.Tests;
+namespace Vigil.Sim.Control.Tests.Runners;
 
 /// <summary>
 /// Converts the data of a theory's row to the parameters of its method: attributes can't hold values of every type,
@@ -9,7 +9,7 @@ namespace Vigil.Sim.Control.Tests;
 /// </summary>
 internal static class TheoryArguments
 {
-    /// <summary>Converts a row as xunit does.</summary>
+    /// <summary>Converts a row.</summary>
     /// <param name="method">The theory.</param>
     /// <param name="row">The data of the row.</param>
     /// <returns>
@@ -102,7 +102,7 @@ internal static class TheoryArguments
         }
         catch (Exception)
         {
-            // The value does not fit. The call reports that with the message that xunit users know.
+            // The value does not fit. The call reports that.
             return given;
         }
     }

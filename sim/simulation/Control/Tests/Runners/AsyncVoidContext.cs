@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Control.Tests;
+namespace Vigil.Sim.Control.Tests.Runners;
 
 /// <summary>
 /// Detects when an <c>async void</c> method ends, and what it throws: .NET reports that only to the synchronization

@@ -1,0 +1,140 @@
+using System.CommandLine;
+using System.Globalization;
+using Vigil.Cli;
+using Vigil.Sim.Cli.Run;
+using Vigil.Sim.Control;
+using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Control.Workers;
+
+namespace Vigil.Sim.Cli.Tests;
+
+/// <summary><c>sim test</c>: builds a project or a solution and searches its tests, as a team does in CI.</summary>
+internal static class TestCommand
+{
+    private static readonly Argument<string?> Target = new("project")
+    {
+        Description = "A project, a solution, a folder with one of them, or a built assembly; the current folder by "
+            + "default.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    private static readonly Option<string> Configuration = new("--configuration", "-c")
+    {
+        Description = "The configuration to build, such as Release.",
+    };
+
+    private static readonly Option<string> Framework = new("--framework", "-f")
+    {
+        Description = "The target framework; by default the latest of each project.",
+    };
+
+    private static readonly Option<bool> NoBuild = new("--no-build") { Description = "Use what is built already." };
+
+    private static readonly Option<string> Filter = new("--filter")
+    {
+        Description = "The tests to search, as for dotnet test: 'Name~Cache&Category!=Slow'.",
+        HelpName = "expression",
+    };
+
+    private static readonly Option<string> Shard = new("--shard")
+    {
+        Description = "Only a part of the tests, such as 1/4, for jobs that run side by side.",
+        HelpName = "i/n",
+    };
+
+    private static readonly Option<int> TotalSeconds = new("--total-seconds")
+    {
+        Description = "The time for all searches together, which the tests share; 0 for no limit.",
+    };
+
+    private static readonly Option<string> KnownFailures = new("--baseline")
+    {
+        Description = "A file with the names of tests that are known to fail; they don't fail the run.",
+        HelpName = "file",
+    };
+
+    private static readonly Option<bool> Strict = new("--strict")
+    {
+        Description = "Also fail the run if a test is not searched or incomplete.",
+    };
+
+    public static Command Create()
+    {
+        var command = new Command(
+            "test", "Builds your tests, and searches each for races: it runs unmodified, under many schedules.")
+        {
+            Target,
+        };
+        Add("Tests", Configuration, Framework, NoBuild, RunTests.Settings, Filter, Shard);
+        Add(
+            "Search", RunCommand.Executions, SearchOptions.Seconds, TotalSeconds, SearchOptions.Seed,
+            SearchOptions.Workers, RunTests.ShrinkSeconds, RunTests.Faults, RunTests.Races, RunTests.ResetStatics);
+        Add("Results", KnownFailures, Strict, RunTests.Output, RunTests.JUnit);
+        command.SetAction((parsed, stop) => RunTests.ReportErrorsAsync(() => RunAsync(parsed, stop)));
+        return command;
+
+        void Add(string heading, params Option[] options)
+        {
+            Array.ForEach(options, command.Options.Add);
+            HelpPage.Group(command, heading, [.. options.Select(static option => option.Name)]);
+        }
+    }
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
+    {
+        if (SearchOptions.ReadSeed(parsed) is not { } seed || SearchOptions.ReadWorkers(parsed) is null
+            || RunTests.ReadOptions(parsed, seed, parsed.GetValue(RunCommand.Executions), default) is not { } options)
+        {
+            return ExitCodes.Unusable;
+        }
+
+        if (ReadShard(parsed.GetValue(Shard) ?? "1/1") is not var (shard, shards) || parsed.GetValue(TotalSeconds) < 0)
+        {
+            return SearchOptions.ReportError("--shard must be like 1/4, from 1 up; --total-seconds at least 0.");
+        }
+
+        Func<ListedTest, bool> selects;
+        try
+        {
+            selects = TestFilter.Parse(parsed.GetValue(Filter) ?? "");
+        }
+        catch (FormatException failure)
+        {
+            return SearchOptions.ReportError(failure.Message);
+        }
+
+        var baseline = Baseline.Read(parsed.GetValue(KnownFailures));
+        var projects = new TestProjects(parsed.GetValue(Configuration), parsed.GetValue(Framework));
+        List<(ControlledTests Tests, List<string> Names)> suites = [];
+        var (listed, selected) = (0, 0);
+        foreach (var built in await projects.FindAsync(parsed.GetValue(Target) ?? ".", !parsed.GetValue(NoBuild), stop))
+        {
+            var settings = parsed.GetValue(RunTests.Settings) ?? built.Settings;
+            var tests = await RunTests.OpenAsync(built.Path, settings, stop);
+            listed += tests.Tests.Count;
+            var mine = tests.Tests.Where(test => selects(test) && selected++ % shards == shard - 1);
+            suites.Add((tests, [.. mine.Select(static test => test.Name)]));
+        }
+
+        if (selected == 0)
+        {
+            return SearchOptions.ReportError(listed == 0
+                ? $"there are no tests of {TestFrameworks.Names} that are not skipped."
+                : $"--filter selects none of the {listed} tests.");
+        }
+
+        var run = new TestRun(parsed, options)
+        {
+            Baseline = baseline,
+            IsStrict = parsed.GetValue(Strict),
+            Time = parsed.GetValue(TotalSeconds) is var seconds and > 0 ? TimeSpan.FromSeconds(seconds) : null,
+        };
+        return await run.RunAsync(suites, stop);
+    }
+
+    private static (int Shard, int Of)? ReadShard(string text) =>
+        text.Split('/') is [var first, var second] && int.TryParse(first, CultureInfo.InvariantCulture, out var shard)
+        && int.TryParse(second, CultureInfo.InvariantCulture, out var count) && shard >= 1 && shard <= count
+            ? (shard, count)
+            : null;
+}

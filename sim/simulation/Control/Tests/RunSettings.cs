@@ -1,0 +1,37 @@
+using System.Xml;
+using System.Xml.Linq;
+
+namespace Vigil.Sim.Control.Tests;
+
+/// <summary>The parts of a .runsettings file that tests see.</summary>
+/// <param name="Variables">The environment variables.</param>
+/// <param name="Parameters">The parameters of the run.</param>
+internal sealed record RunSettings(Dictionary<string, string> Variables, Dictionary<string, string> Parameters)
+{
+    /// <summary>Reads a file.</summary>
+    /// <param name="path">Its path; null for none.</param>
+    /// <exception cref="ControlledTestException">It can't be read.</exception>
+    public static RunSettings Read(string? path)
+    {
+        var settings = new RunSettings([], []);
+        try
+        {
+            var root = path is null ? new XElement("none") : XElement.Load(path);
+            foreach (var variable in root.Elements("RunConfiguration").Elements("EnvironmentVariables").Elements())
+            {
+                settings.Variables[variable.Name.LocalName] = variable.Value;
+            }
+
+            foreach (var parameter in root.Elements("TestRunParameters").Elements("Parameter"))
+            {
+                settings.Parameters[$"{parameter.Attribute("name")?.Value}"] = $"{parameter.Attribute("value")?.Value}";
+            }
+
+            return settings;
+        }
+        catch (Exception failure) when (failure is XmlException or IOException or UnauthorizedAccessException)
+        {
+            throw new ControlledTestException($"The run settings in {path} can't be read: {failure.Message}");
+        }
+    }
+}
