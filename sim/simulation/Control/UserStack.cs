@@ -75,13 +75,13 @@ internal static class UserStack
 
     /// <summary>Some callers, and then the innermost method of the test's own projects unless it was named.</summary>
     /// <param name="named">The number of innermost methods that were named already.</param>
-    /// <param name="more">The number of their callers to name in any case.</param>
+    /// <param name="more">The number of their callers to name, except packages that call the test's code.</param>
     public static string Callers(int named, int more)
     {
         var frames = Frames().ToList();
-        var own =
-            frames.FindIndex(static one => one.GetMethod() is { } its && TestLoadContext.IsOwn(its.Module.Assembly));
-        return string.Concat(frames.Where((_, i) => i >= named && (i < named + more || i == own))
+        var own = frames.FindIndex(IsOwn);
+        return string.Concat(frames
+            .Where((frame, i) => i >= named && (i == own || (i < named + more && (own < 0 || i < own || IsOwn(frame)))))
             .Select(static frame => $", from {Describe(frame)}"));
     }
 
@@ -90,6 +90,9 @@ internal static class UserStack
         new StackTrace(fNeedFileInfo: false).GetFrames(),
         static frame => frame.GetMethod() is { } method && method.Module != typeof(UserStack).Module
             && TestFrameworks.Contain(method.Module.ScopeName));
+
+    private static bool IsOwn(StackFrame frame) =>
+        frame.GetMethod() is { } method && TestLoadContext.IsOwn(method.Module.Assembly);
 
     private static IEnumerable<StackFrame> Frames() => new StackTrace(fNeedFileInfo: true).GetFrames()
         .Where(static frame => frame.GetMethod() is { } method && !CodeNames.IsOfFramework(method)

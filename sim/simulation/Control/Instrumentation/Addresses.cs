@@ -79,7 +79,7 @@ internal sealed class Addresses
     /// <param name="above">The number of values on the stack above it.</param>
     public bool IsLocal(int place, int above)
     {
-        var i = Find(place, above, out _);
+        var i = Find(place, above, out _, followsOnePath: true);
         return i >= 0 && _method.Body.Instructions[i] is var one && one.OpCode.Code switch
         {
             Code.Ldloca or Code.Ldarga or Code.Newarr or Code.Localloc => true,
@@ -104,15 +104,17 @@ internal sealed class Addresses
     /// <param name="place">The index of the instruction that uses the value.</param>
     /// <param name="above">The number of values above it.</param>
     /// <param name="isCalled">Whether there is a call in between, in which other threads may run.</param>
-    private int Find(int place, int above, out bool isCalled)
+    /// <param name="followsOnePath">True to take the path on which no branch is taken, if there are several.</param>
+    private int Find(int place, int above, out bool isCalled, bool followsOnePath = false)
     {
         var all = _method.Body.Instructions;
         isCalled = false;
-        for (var i = place - 1; i >= 0 && !_targets.Contains(all[i + 1]); i--)
+        for (var i = place - 1; i >= 0 && (followsOnePath || !_targets.Contains(all[i + 1])); i--)
         {
             var flow = all[i].OpCode.FlowControl;
             all[i].CalculateStackUsage(out var pushes, out var pops);
-            if (pops < 0 || flow is not (FlowControl.Next or FlowControl.Call or FlowControl.Meta))
+            if (pops < 0 || !(flow is FlowControl.Next or FlowControl.Call or FlowControl.Meta
+                || (followsOnePath && flow == FlowControl.Cond_Branch)))
             {
                 return -1;
             }

@@ -39,7 +39,12 @@ internal static class SharedMemory
         var kind = instruction.OpCode.Code == Code.Ldelema ? UseKind.Atomic
             : writes ? UseKind.MemoryWrite
             : UseKind.MemoryRead;
-        return what.Length == 0 || addresses.IsLocal(place, above) ? null : where => new(what, name, kind, where);
+
+        // A read through an address that has just been taken is part of that use.
+        return what.Length == 0 || addresses.IsLocal(place, above)
+            || (!writes && what != Element && addresses.IsTold(place, above))
+            ? null
+            : where => new(what, name, kind, where);
     }
 
     /// <summary>The types of the values on the stack above an array.</summary>

@@ -66,7 +66,7 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
     /// </remarks>
     public void Queued(object item)
     {
-        if (Tells && item is Task && WaitDescription.MachineOf(item) is null)
+        if (Tells && item is Task && WaitDescription.MachineOf(WorkCode.Of(item)?.Owner) is null)
         {
             Begin(item);
         }
