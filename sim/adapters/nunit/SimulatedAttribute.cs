@@ -13,10 +13,10 @@ namespace Vigil.Simulation.NUnit;
 /// <remarks>
 /// The search controls its tasks, threads, locks, timers, clocks and sockets, in virtual time and in a separate
 /// process. A failure has its story and a file that replays it. A test that can't be searched is skipped, with the
-/// reason.
+/// reason. On an assembly, each test runs as usual, and is searched as well.
 /// </remarks>
-[AttributeUsage(AttributeTargets.Method)]
-public sealed class SimulatedAttribute : TestAttribute, IWrapSetUpTearDown
+[AttributeUsage(AttributeTargets.Method | AttributeTargets.Assembly)]
+public sealed class SimulatedAttribute : TestAttribute, IWrapSetUpTearDown, ITestAction
 {
     /// <inheritdoc cref="ScheduleOptions.Executions"/>
     public int Executions { get; set; } = 1000;
@@ -44,6 +44,21 @@ public sealed class SimulatedAttribute : TestAttribute, IWrapSetUpTearDown
 
     /// <inheritdoc cref="ScheduleOptions.ResetsStatics"/>
     public bool ResetsStatics { get; set; }
+
+    ActionTargets ITestAction.Targets => ActionTargets.Test;
+
+    void ITestAction.BeforeTest(ITest test)
+    {
+        if (test is { TypeInfo.Type: var type, MethodName: { } method }
+            && TestSearch.SearchAlso(type, method) is [_, ..] explored)
+        {
+            TestContext.Out.WriteLine(explored);
+        }
+    }
+
+    void ITestAction.AfterTest(ITest test)
+    {
+    }
 
     TestCommand ICommandWrapper.Wrap(TestCommand command) =>
         TestSearch.IsRunning ? command : new SearchCommand(command.Test);

@@ -12,9 +12,9 @@ namespace Vigil.Simulation.TUnit;
 /// <remarks>
 /// The search controls its tasks, threads, locks, timers, clocks and sockets, in virtual time and in a separate
 /// process. A failure has its story and a file that replays it. A test that can't be searched is skipped, with the
-/// reason.
+/// reason. On an assembly, each test runs as usual, and is searched as well.
 /// </remarks>
-[AttributeUsage(AttributeTargets.Method)]
+[AttributeUsage(AttributeTargets.Method | AttributeTargets.Assembly)]
 public sealed class SimulatedAttribute : Attribute, ITestRegisteredEventReceiver, ITestExecutor
 {
     /// <inheritdoc cref="ScheduleOptions.Executions"/>
@@ -60,7 +60,11 @@ public sealed class SimulatedAttribute : Attribute, ITestRegisteredEventReceiver
             test.MethodName,
             context.Execution.CancellationToken,
             treeNode: $"/*/*/{test.ClassType.Name}/{test.MethodName}");
-        if (!outcome.IsSearched)
+        if (!test.ClassType.GetMember(test.MethodName).Any(static one => IsDefined(one, typeof(SimulatedAttribute))))
+        {
+            await action();
+        }
+        else if (!outcome.IsSearched)
         {
             throw new SkipTestException(outcome.Text);
         }

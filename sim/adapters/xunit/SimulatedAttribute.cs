@@ -11,11 +11,12 @@ namespace Vigil.Simulation.Xunit;
 /// <remarks>
 /// The search controls its tasks, threads, locks, timers, clocks and sockets, in virtual time and in a separate
 /// process. A failure has its story and a file that replays it. A test that can't be searched is skipped, with the
-/// reason.
+/// reason. On an assembly, each test runs as usual, and is searched as well.
 /// </remarks>
 [XunitTestCaseDiscoverer("Vigil.Simulation.Xunit.SimulatedDiscoverer", "Vigil.Simulation.Xunit")]
-[AttributeUsage(AttributeTargets.Method)]
-public sealed class SimulatedAttribute : FactAttribute
+[TestFrameworkDiscoverer("Vigil.Simulation.Xunit.SimulatedFrameworkDiscoverer", "Vigil.Simulation.Xunit")]
+[AttributeUsage(AttributeTargets.Method | AttributeTargets.Assembly)]
+public sealed class SimulatedAttribute : FactAttribute, ITestFrameworkAttribute
 {
     /// <inheritdoc cref="ScheduleOptions.Executions"/>
     public int Executions { get; set; } = 1000;

@@ -40,6 +40,17 @@ internal sealed class SimulatedTestCase : XunitTestCase
         return await new CaseRunner(this, ended, messageBus, aggregator, cancellationTokenSource).RunAsync();
     }
 
+    /// <summary>Whether a method has the attribute itself, and so no ordinary run beside its search.</summary>
+    internal static bool IsMarked(ITestMethod method) =>
+        method.Method.GetCustomAttributes(typeof(SimulatedAttribute)).Any();
+
+    /// <inheritdoc/>
+    protected override string GetDisplayName(IAttributeInfo factAttribute, string displayName) =>
+        IsMarked(TestMethod) ? base.GetDisplayName(factAttribute, displayName) : $"{displayName} (search)";
+
+    /// <inheritdoc/>
+    protected override string GetUniqueID() => base.GetUniqueID() + (IsMarked(TestMethod) ? "" : "-search");
+
     private sealed record EndedSearch(Task<TestOutcome> Outcome, TimeSpan Took)
     {
         public string? SkipReason =>

@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using Vigil.Sim.Control;
 using Vigil.Sim.Strategies;
@@ -12,15 +13,15 @@ namespace Vigil.Simulation.Xunit3;
 /// <remarks>
 /// The search controls its tasks, threads, locks, timers, clocks and sockets, in virtual time and in a separate
 /// process. A failure has its story and a file that replays it. A test that can't be searched is skipped, with the
-/// reason.
+/// reason. On an assembly, each test runs as usual, and is searched as well.
 /// </remarks>
 /// <param name="sourceFilePath">Supplied by the compiler: the source file of the test.</param>
 /// <param name="sourceLineNumber">Supplied by the compiler: the line of the test.</param>
 [XunitTestCaseDiscoverer(typeof(SimulatedDiscoverer))]
-[AttributeUsage(AttributeTargets.Method)]
+[AttributeUsage(AttributeTargets.Method | AttributeTargets.Assembly)]
 public sealed class SimulatedAttribute(
     [CallerFilePath] string? sourceFilePath = null, [CallerLineNumber] int sourceLineNumber = -1)
-    : FactAttribute(sourceFilePath, sourceLineNumber)
+    : FactAttribute(sourceFilePath, sourceLineNumber), IBeforeAfterTestAttribute
 {
     /// <inheritdoc cref="ScheduleOptions.Executions"/>
     public int Executions { get; set; } = 1000;
@@ -48,4 +49,17 @@ public sealed class SimulatedAttribute(
 
     /// <inheritdoc cref="ScheduleOptions.ResetsStatics"/>
     public bool ResetsStatics { get; set; }
+
+    void IBeforeAfterTestAttribute.Before(MethodInfo methodUnderTest, IXunitTest test)
+    {
+        if (methodUnderTest.ReflectedType is { } type && type != typeof(SimulatedTestCase)
+            && TestSearch.SearchAlso(type, methodUnderTest.Name) is [_, ..] explored)
+        {
+            TestContext.Current.TestOutputHelper?.WriteLine(explored);
+        }
+    }
+
+    void IBeforeAfterTestAttribute.After(MethodInfo methodUnderTest, IXunitTest test)
+    {
+    }
 }

@@ -57,11 +57,19 @@ internal sealed record TestSearch(ScheduleOptions Options)
     }
 
     /// <summary>
-    /// The options that the attribute of a method names. Its properties are the same in each package.
+    /// Searches a method before its ordinary run, for <c>[assembly: Simulated]</c>. If it can't be searched, that run
+    /// decides.
     /// </summary>
-    private static ScheduleOptions OptionsOf(Type type, string method) => type
-        .GetMember(method, TestAssembly.Any)
-        .SelectMany(static one => one.GetCustomAttributesData())
+    /// <returns>What was explored, or why nothing was; empty within a search.</returns>
+    /// <exception cref="ControlledTestFailedException">The test failed.</exception>
+    public static string SearchAlso(Type type, string method) =>
+        IsRunning ? "" : RunMarkedAsync(type, method, CancellationToken.None).GetAwaiter().GetResult().Text;
+
+    /// <summary>
+    /// The options that the attributes of a method and its assembly name. They are the same in each package.
+    /// </summary>
+    private static ScheduleOptions OptionsOf(Type type, string method) => type.Assembly.GetCustomAttributesData()
+        .Concat(type.GetMember(method, TestAssembly.Any).SelectMany(static one => one.GetCustomAttributesData()))
         .Where(static one => one.AttributeType.Name == "SimulatedAttribute")
         .SelectMany(static one => one.NamedArguments)
         .Aggregate(new ScheduleOptions(), static (options, named) => (named.MemberName, named.TypedValue.Value) switch

@@ -229,7 +229,8 @@ function wordsOf(moment) {
 
 function moveLanesCursor() {
   for (const [id, label] of lanesView.labels) {
-    label.classList.toggle("future", id > view.cursor);
+    // What follows the cause of a test's failure must be read with it.
+    label.classList.toggle("future", id > view.cursor && !isWhole(data.moments[id]));
     label.classList.toggle("current", id === view.cursor);
     if (id === view.cursor) {
       label.setAttribute("aria-current", "step");
@@ -250,8 +251,11 @@ function moveLanesCursor() {
     box.scrollTop = Math.max(0, y + head - box.clientHeight / 2);
   }
 
-  const x = lanesView.labels.get(view.cursor)?.lastChild.offsetLeft ?? box.scrollLeft;
-  if (x < box.scrollLeft || x + laneWidthMin / 2 > box.scrollLeft + box.clientWidth) {
+  const label = lanesView.labels.get(view.cursor)?.lastChild;
+  const x = label?.offsetLeft ?? box.scrollLeft;
+  if (label && isWhole(data.moments[view.cursor])) {
+    box.scrollLeft = Math.min(x - 24, x + label.offsetWidth + 12 - box.clientWidth);
+  } else if (x < box.scrollLeft || x + laneWidthMin / 2 > box.scrollLeft + box.clientWidth) {
     box.scrollLeft = x - box.clientWidth / 2;
   }
 }
