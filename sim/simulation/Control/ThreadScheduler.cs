@@ -272,7 +272,9 @@ internal sealed class ThreadScheduler(
     }
 
     /// <summary>Ends the execution with an exception that the code under test did not catch.</summary>
-    public void Fail(Exception failure) => _failure ??= ExceptionDispatchInfo.Capture(failure);
+    /// <remarks>Choices are frozen when the test has passed. What runs then has no part in its result.</remarks>
+    public void Fail(Exception failure) =>
+        _failure ??= scheduler.Choices.IsFrozen ? null : ExceptionDispatchInfo.Capture(failure);
 
     private static bool IsYield(Step step) => step.State is Wakeup { IsYield: true };
 
@@ -455,7 +457,7 @@ internal sealed class ThreadScheduler(
         catch (Exception fault)
         {
             // Without this, the execution would wait for ever for the turn that this thread has.
-            Fail(fault);
+            _failure ??= ExceptionDispatchInfo.Capture(fault);
             IsOver = true;
             _over.Release();
         }

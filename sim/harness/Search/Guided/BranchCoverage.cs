@@ -4,13 +4,9 @@ namespace Vigil.Sim.Harness.Search.Guided;
 
 /// <summary>An input that reached something new.</summary>
 /// <param name="Input">The input.</param>
-/// <param name="Sites">The sites that its execution asked, each with the number of its choices.</param>
+/// <param name="Choices">The number of its choices, and so about what it costs to run.</param>
 /// <param name="At">The point at which it reached the branch that it stands for; null for none.</param>
-internal sealed record Parent(Input Input, (string Name, int Count)[] Sites, (int Work, int Step)? At)
-{
-    /// <summary>The number of its choices, and so about what it costs to run.</summary>
-    public required int Choices { get; init; }
-}
+internal sealed record Parent(Input Input, int Choices, (int Work, int Step)? At);
 
 /// <summary>How often each branch was reached, with which pending work, and by which inputs.</summary>
 internal sealed class BranchCoverage
@@ -41,15 +37,14 @@ internal sealed class BranchCoverage
             _suites.Add(ended.Input.Suite, suite = new OfSuite(new ulong[_counts.Length], new Parent[_counts.Length]));
         }
 
-        var (sites, isFirst) = (ended.Sites, false);
-        var choices = sites.Sum(static site => site.Count);
+        var (choices, isFirst) = (ended.Choices, false);
         foreach (var (id, pending, point) in ended.Reached)
         {
             isFirst |= _counts[id]++ == 0;
             if ((pending & ~suite.Pending[id]) != 0 || choices < suite.Parents[id]?.Choices)
             {
                 suite.Pending[id] |= pending;
-                suite.Parents[id] = new Parent(ended.Input, sites, point) { Choices = choices };
+                suite.Parents[id] = new Parent(ended.Input, choices, point);
             }
         }
 

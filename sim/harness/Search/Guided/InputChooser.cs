@@ -21,8 +21,8 @@ internal sealed class InputChooser(Input input) : IChooser
     /// <summary>The branches that its execution reached; empty until that has ended.</summary>
     public ReachedBranch[] Reached { get; private set; } = [];
 
-    /// <summary>The sites that were asked, each with the number of its choices.</summary>
-    public (string Name, int Count)[] Sites => [.. _sites.Select(static site => (site.Key, site.Value.Count))];
+    /// <summary>The number of choices that its execution has asked for.</summary>
+    public int Choices => _sites.Sum(static site => site.Value.Count);
 
     /// <summary>Runs its execution on this thread, and records what that reaches.</summary>
     public SuiteRun Run(ActiveMutant mutant)

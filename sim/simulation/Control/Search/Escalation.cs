@@ -28,7 +28,7 @@ internal sealed class Escalation(ExecutionPlan basis)
     private const int OnlyOwnCode = 40;
 
     /// <summary>With more shared places than this, as in a web application, own ones get half of the turns.</summary>
-    private const int ManySites = 50;
+    private const int ManySites = 200;
 
     /// <summary>A test that had a single order in this many executions is taken to be sequential.</summary>
     private const int UntilSequential = 24;

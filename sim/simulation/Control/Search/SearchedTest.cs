@@ -29,6 +29,9 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     /// <summary>The maximum number of executions that look for a failure whose schedule does not fit.</summary>
     private const int MaxNearby = 300;
 
+    /// <summary>How often each thread may go on after the test has passed.</summary>
+    private const int MaxRoundsAfterTest = 50;
+
     private static readonly TimeSpan MaxNearbyTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenProgress = TimeSpan.FromMilliseconds(50);
 
@@ -250,6 +253,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
                 TaskCreationOptions.DenyChildAttach,
                 TaskScheduler.Default);
             await running;
+            await FinishReadyWorkAsync(world.Scheduler);
         }
         catch (UncontrolledException refused)
         {
@@ -265,6 +269,22 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
             var type = TestFailedException.TypeNameOf(failure);
             world.Break(
                 new Broken($"{TestExecution.Name}: {type}", $"{type}: {failure.Message}") { Exception = failure });
+        }
+    }
+
+    /// <summary>
+    /// After a test has passed, runs what is ready, without choices. Dropping it might leave a static object
+    /// without its background task, and the next execution would wait for it.
+    /// </summary>
+    private async Task FinishReadyWorkAsync(Scheduler scheduler)
+    {
+        if (request.Escalates && scheduler.HasEnabled)
+        {
+            scheduler.Choices.Freeze();
+            for (var round = 0; round < MaxRoundsAfterTest && scheduler.HasEnabled; round++)
+            {
+                await Task.Yield();
+            }
         }
     }
 
