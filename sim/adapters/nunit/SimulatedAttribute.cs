@@ -16,7 +16,7 @@ namespace Vigil.Simulation.NUnit;
 /// reason. On an assembly, each test runs as usual, and is searched as well.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Method | AttributeTargets.Assembly)]
-public sealed class SimulatedAttribute : TestAttribute, IWrapSetUpTearDown, ITestAction
+public sealed class SimulatedAttribute : TestAttribute, IWrapSetUpTearDown, ITestAction, IApplyToTest
 {
     /// <inheritdoc cref="ScheduleOptions.Executions"/>
     public int Executions { get; set; } = 1000;
@@ -46,6 +46,15 @@ public sealed class SimulatedAttribute : TestAttribute, IWrapSetUpTearDown, ITes
     public bool ResetsStatics { get; set; }
 
     ActionTargets ITestAction.Targets => ActionTargets.Test;
+
+    /// <remarks>The base class refuses an assembly.</remarks>
+    void IApplyToTest.ApplyToTest(Test test)
+    {
+        if (test.Method is not null)
+        {
+            ApplyToTest(test);
+        }
+    }
 
     void ITestAction.BeforeTest(ITest test)
     {
