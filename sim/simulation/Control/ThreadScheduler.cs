@@ -158,14 +158,21 @@ internal sealed class ThreadScheduler(
         var begin = scheduler.Now;
         me.Entering = monitor;
         _lockWaits.Add(begin);
-        Wait(me, what, Timeout.Infinite, isFree, next: monitor);
-        _lockWaits.Remove(begin);
-        me.Entering = null;
+        try
+        {
+            Wait(me, what, Timeout.Infinite, isFree, next: monitor);
+        }
+        finally
+        {
+            _lockWaits.Remove(begin);
+            me.Entering = null;
+        }
     }
 
     /// <summary>Waits until another thread has done more than to spin.</summary>
     public void WaitForProgress(ControlledThread me)
     {
+        // The end of this step will add one.
         var seen = _progress;
         _progress--;
         Wait(me, "another thread, by spinning", Timeout.Infinite, () => _progress > seen);

@@ -121,7 +121,9 @@ internal sealed class SharedUseWriter
             // A prefix instruction belongs to the one after it.
             var prefix = i > 0 && all[i - 1].OpCode.OpCodeType == OpCodeType.Prefix ? all[i - 1].OpCode.Code : Code.Nop;
             var (before, use, isTold) = Report(method, instruction, prefix, memory, where + line);
-            var answer = use is { IsCommand: true } ? ((IMethod)instruction.Operand).MethodSig.RetType : null;
+            var answer = use is { IsCommand: true } && prefix != Code.Tailcall
+                ? ((IMethod)instruction.Operand).MethodSig.RetType
+                : null;
             if (before.Count > 0)
             {
                 var back = prefix == Code.Nop ? 0 : 1;

@@ -51,8 +51,9 @@ internal sealed class Worker(string host)
         var settings = RunSettings.Read(request.Settings);
         request = request with { Parameters = settings.Parameters };
         using var process = Start(request.Assembly, settings.Variables);
-        var patience =
-            request.WaitsForDebugger ? Timeout.InfiniteTimeSpan : MaxSilence + (request.ShrinkTime * 3);
+        var patience = request.WaitsForDebugger || request.ShrinkTime.TotalDays > 1
+            ? Timeout.InfiniteTimeSpan
+            : MaxSilence + (request.ShrinkTime * 3);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
         await using var stopping = end.Token.Register(() => process.Kill(entireProcessTree: true));
         end.CancelAfter(patience);
