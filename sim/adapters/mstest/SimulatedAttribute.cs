@@ -50,6 +50,11 @@ public sealed class SimulatedAttribute(
     public override async Task<TestResult[]> ExecuteAsync(ITestMethod testMethod)
     {
         ArgumentNullException.ThrowIfNull(testMethod);
+        if (TestSearch.IsRunning)
+        {
+            return await base.ExecuteAsync(testMethod);
+        }
+
         var type = testMethod.MethodInfo.ReflectedType ?? throw new InvalidOperationException("A test is in a class.");
         var begin = TimeProvider.System.GetTimestamp();
         var result = new TestResult();

@@ -82,7 +82,7 @@ public sealed class CommandTests : IDisposable
         ];
         var (exitCode, output, _) = Run(arguments);
         Assert.Equal(0, exitCode);
-        Assert.Contains("MSTestTests.Culture_tuples_and_settings(1, 1)", output, StringComparison.Ordinal);
+        Assert.Contains("MSTestTests.Culture_tuples_and_settings(", output, StringComparison.Ordinal);
         Assert.EndsWith("All 2 tests passed.\n", output, StringComparison.Ordinal);
     }
 

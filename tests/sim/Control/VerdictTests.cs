@@ -40,9 +40,7 @@ public sealed class VerdictTests : IDisposable
             expected,
             found["passed"].Select(static one => $"{NameOf(one)} Passed")
                 .Concat(found["broken"].Select(static one => $"{NameOf(one)} Failed")).Order());
-        Assert.Equal(
-            "The test needs [OSCondition], which only the runner of its framework provides.",
-            Assert.Single(found["notSearched"]).GetProperty("message").GetString());
+        Assert.Equal("MSTestTests.Other_platform", NameOf(Assert.Single(found["notSearched"])));
     }
 
     private static string NameOf(JsonElement result) =>

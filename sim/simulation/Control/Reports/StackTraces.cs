@@ -14,7 +14,7 @@ internal static partial class StackTraces
     private static readonly string[] Outside =
     [
         "at Vigil.Sim.Control.", "at Vigil.Sim.Engine.", "at Vigil.Sim.Testing.", "at Xunit.", "at NUnit.", "at TUnit.",
-        "at Microsoft.VisualStudio.TestTools.", "at InvokeStub_", "--- End of", "at System.Threading.ExecutionContext.",
+        "at Microsoft.VisualStudio.Test", "at InvokeStub_", "--- End of", "at System.Threading.ExecutionContext.",
         "at System.Threading.Tasks.Task`1.InnerInvoke", "at System.Threading.Tasks.Task.Execute",
         "at System.Runtime.CompilerServices.", "at System.Diagnostics.",
     ];

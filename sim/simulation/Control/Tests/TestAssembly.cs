@@ -52,7 +52,14 @@ internal sealed class TestAssembly
             _runners.Add(new NUnitRunner(_assembly, nunit, parameters));
         }
 
-        _runners.Add(new OwnRunner(_types, parameters));
+        const string Platform = "Microsoft.VisualStudio.TestPlatform";
+        if ((context.Find("MSTest.TestAdapter") ?? context.Find($"{Platform}.MSTest.TestAdapter")) is { } adapter
+            && context.Find($"{Platform}.ObjectModel") is { } model)
+        {
+            _runners.Add(new MSTestRunner(_assembly, context.TestsPath, adapter, model, parameters));
+        }
+
+        _runners.Add(new OwnRunner(_types, parameters, findsMSTest: !_runners.OfType<MSTestRunner>().Any()));
     }
 
     /// <summary>All tests that are not skipped, ordered by name.</summary>

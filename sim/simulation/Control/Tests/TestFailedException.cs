@@ -19,12 +19,12 @@ internal sealed partial class TestFailedException(
 
     private string TypeName => typeName.Split('[')[0].Split('.', '+')[^1];
 
-    /// <summary>Reads a message of NUnit, which begins with the type unless an assertion has failed.</summary>
+    /// <summary>Reads a message of NUnit or MSTest, which names the type unless an assertion has failed.</summary>
     public static TestFailedException Parse(string message, string? stackTrace) =>
         Thrown().Match(message) is { Success: true } thrown
             ? new TestFailedException(thrown.Groups[1].Value, message[thrown.Length..].TrimEnd(), stackTrace)
             : new TestFailedException("AssertionException", message.Trim(), stackTrace);
 
-    [GeneratedRegex(@"^([\w.+`]+\.[\w+`]+) : ")]
+    [GeneratedRegex(@"^(?:.* threw exception[:.]\s+)?([\w.+`]+\.[\w+`]+) ?: ")]
     private static partial Regex Thrown();
 }

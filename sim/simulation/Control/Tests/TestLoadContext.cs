@@ -35,11 +35,11 @@ internal sealed class TestLoadContext(
     /// <summary>Parts of the base library that are searched like packages: no other part uses their types.</summary>
     private static readonly string[] Libraries = ["System.Threading.Channels", "System.Threading.Tasks.Dataflow"];
 
-    /// <summary>Compiling these for each execution would take half a second.</summary>
+    /// <summary>Never unloaded: their proxies can't be, and compiling them again takes half a second.</summary>
     private static readonly string[] Runners =
     [
         "xunit.abstractions", "xunit.assert", "xunit.core", "xunit.execution.dotnet", "xunit.v3.assert",
-        "xunit.v3.common", "xunit.v3.core", "nunit.framework",
+        "xunit.v3.common", "xunit.v3.core", "nunit.framework", "Microsoft.VisualStudio.TestPlatform.ObjectModel",
     ];
 
     private static readonly string[] Infrastructure =
@@ -47,6 +47,9 @@ internal sealed class TestLoadContext(
 
     private readonly AssemblyDependencyResolver _resolver = new(path);
     private readonly HashSet<string> _projects = ProjectsOf(path);
+
+    /// <summary>The path of the test assembly as it was built.</summary>
+    public string TestsPath => path;
 
     /// <summary>Whether an assembly is the test's own, or one of the projects that it was built with.</summary>
     public static bool IsOwn(Assembly assembly) =>
@@ -85,9 +88,8 @@ internal sealed class TestLoadContext(
     public Assembly LoadTests() => LoadFile(path);
 
     /// <summary>Loads a dependency of the tests; null if they don't have it.</summary>
-    public Assembly? Find(string name) => _resolver.ResolveAssemblyToPath(new AssemblyName(name)) is null
-        ? null
-        : LoadFromAssemblyName(new AssemblyName(name));
+    public Assembly? Find(string name) =>
+        Beside(new AssemblyName(name)) is null ? null : LoadFromAssemblyName(new AssemblyName(name));
 
     /// <remarks>
     /// Of an assembly beside the tests and one in a framework, the later version wins. ASP.NET Core is loaded here too,
@@ -101,7 +103,7 @@ internal sealed class TestLoadContext(
             return lasting.LoadFromAssemblyName(assemblyName);
         }
 
-        var local = name == Shared ? null : _resolver.ResolveAssemblyToPath(assemblyName);
+        var local = name == Shared ? null : Beside(assemblyName);
         var shared = Frameworks.Select(folder => Path.Combine(folder, $"{name}.dll")).FirstOrDefault(File.Exists);
         return local is not null && (shared is null || VersionOf(local).CompareTo(VersionOf(shared)) > 0)
             ? LoadFile(local)
@@ -121,6 +123,12 @@ internal sealed class TestLoadContext(
             AssemblyName.GetAssemblyName(file).Version,
             new Version(info.FileMajorPart, info.FileMinorPart, info.FileBuildPart, info.FilePrivatePart));
     }
+
+    /// <summary>The host of tests also looks in their folder, where adapters are copied without being listed.</summary>
+    private string? Beside(AssemblyName name) => _resolver.ResolveAssemblyToPath(name)
+        ?? (Path.Combine(Path.GetDirectoryName(path) ?? "", $"{name.Name}.dll") is var file && File.Exists(file)
+            ? file
+            : null);
 
     private Assembly LoadFile(string file)
     {

@@ -6,12 +6,14 @@ using static Vigil.Sim.Control.Tests.Runners.KnownAttributes;
 namespace Vigil.Sim.Control.Tests.Runners;
 
 /// <summary>
-/// Finds the tests of MSTest and TUnit, whose own runners load the test assembly by themselves, and runs plain methods.
+/// Finds the tests of TUnit, whose engine is a whole program, and of MSTest without its adapter; runs plain methods.
 /// A test with an attribute that is not among the <see cref="KnownAttributes"/> is not searched.
 /// </summary>
 /// <param name="types">All types of the test assembly.</param>
 /// <param name="parameters">The parameters of the run settings.</param>
-internal sealed class OwnRunner(IReadOnlyList<Type> types, Dictionary<string, string> parameters) : ITestRunner
+/// <param name="findsMSTest">False if MSTest finds its tests itself.</param>
+internal sealed class OwnRunner(IReadOnlyList<Type> types, Dictionary<string, string> parameters, bool findsMSTest)
+    : ITestRunner
 {
     /// <inheritdoc/>
     public IReadOnlyList<TestCase> Discover(Type? type) =>
@@ -20,13 +22,22 @@ internal sealed class OwnRunner(IReadOnlyList<Type> types, Dictionary<string, st
            where !one.ContainsGenericParameters && (!one.IsAbstract || one.IsSealed) && Find(one, Role.Skip) is null
            from method in one.GetMethods(TestAssembly.Any)
            where method.IsPublic && Find(method, Role.Skip) is null && method.GetCustomAttributes().Any(
-               static its => its.IsA($"{MSTest}TestMethodAttribute", $"{TUnit}TestAttribute"))
+               its => its.IsA($"{TUnit}TestAttribute") || (findsMSTest && its.IsA($"{MSTest}TestMethodAttribute")))
            from test in CasesOf(one, method)
            select test,
     ];
 
     /// <inheritdoc/>
     public TestCase Adopt(Type type, MethodInfo method) => CaseOf(type, method, []);
+
+    /// <summary>The categories of a test.</summary>
+    public static IReadOnlyList<KeyValuePair<string, string>> TraitsOf(Type type, MethodInfo method) =>
+    [
+        .. from attribute in type.GetCustomAttributes().Concat(method.GetCustomAttributes())
+           from category in attribute.Get("TestCategories").Items().Append(attribute.Get("Category"))
+           where category is string
+           select KeyValuePair.Create("Category", $"{category}"),
+    ];
 
     private static bool IsSkipped(object row) =>
         row.Get("IgnoreMessage") is string { Length: > 0 } || row.Get("Skip") is string;
@@ -72,13 +83,7 @@ internal sealed class OwnRunner(IReadOnlyList<Type> types, Dictionary<string, st
         return new TestCase(type, method, () => run.Value.RunAsync(row))
         {
             Arguments = row,
-            Traits =
-            [
-                .. from attribute in type.GetCustomAttributes().Concat(method.GetCustomAttributes())
-                   from category in attribute.Get("TestCategories").Items().Append(attribute.Get("Category"))
-                   where category is string
-                   select KeyValuePair.Create("Category", $"{category}"),
-            ],
+            Traits = TraitsOf(type, method),
         };
     }
 }
