@@ -14,11 +14,12 @@ public sealed class OtherFrameworksTests
 
     private static readonly Lazy<Task<ControlledTests>> Opened = TestAssembly.Open(Tests);
 
-    [Fact]
-    public async Task A_test_with_an_unknown_attribute_is_not_searched() => Assert.Equal(
-        "The test needs [Retry], which only the runner of its framework provides.",
-        (await (await Opened.Value).SearchAsync($"{Tests}.RetriedTests.Second_try", new ScheduleOptions()))
-            .NotSearched);
+    [Theory]
+    [InlineData("Second_try", "[Retry]")]
+    [InlineData("Context", "TestContext.Current")]
+    public async Task A_test_that_needs_the_engine_of_TUnit_is_not_searched(string test, string what) => Assert.Equal(
+        $"The test needs {what}, which only the runner of its framework provides.",
+        (await (await Opened.Value).SearchAsync($"{Tests}.EngineTests.{test}", new ScheduleOptions())).NotSearched);
 
     [Theory]
     [InlineData("NUnitTests")]

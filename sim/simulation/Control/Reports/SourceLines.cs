@@ -47,6 +47,10 @@ internal static class SourceLines
     public static MethodInfo? MoveNextOf(Type machine) => machine.GetMethod(
         nameof(IAsyncStateMachine.MoveNext), BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic);
 
+    /// <summary>Whether a method calls another one, given as <c>Namespace.Class::Name</c>.</summary>
+    public static bool Calls(MethodBase? method, string called) => Find(method)?.Body.Instructions
+        .Any(one => one.Operand is IMethod other && $"{other.DeclaringType}::{other.Name}" == called) == true;
+
     private static MethodDef? Find(MethodBase? method)
     {
         if (method is null || CodeNames.IsOfFramework(method) || method.Module.Assembly.Location is not [_, ..] file)

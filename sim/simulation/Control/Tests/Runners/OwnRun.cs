@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using System.Runtime.Loader;
 using Vigil.Sim.Control.Races;
+using Vigil.Sim.Control.Reports;
 using Vigil.Sim.Engine.Scheduling;
 using static Vigil.Sim.Control.Tests.Runners.KnownAttributes;
 
@@ -100,6 +101,9 @@ internal sealed class OwnRun
             ExceptionDispatchInfo.Throw(
                 failure.IsA($"{MSTest}AssertInconclusiveException", $"{TUnit}Exceptions.SkipTestException")
                     ? TestFrameworks.Skips(failure.Message)
+                    : failure is NullReferenceException
+                        && SourceLines.Calls(failure.TargetSite, $"{TUnit}TestContext::get_Current")
+                    ? TestFrameworks.Needs("TestContext.Current")
                     : failure);
         }
     }
