@@ -32,6 +32,7 @@ public sealed class XunitFeatureTests
     [InlineData("AsyncTests.Async_void_passes")]
     [InlineData("ProcessTests.Files_next_to_the_test_assembly_are_found")]
     [InlineData("ProcessTests.Stdout_can_be_written_to")]
+    [Trait("Category", "Long")]
     public async Task A_passing_test_of_each_kind_passes_under_simulation(string test)
     {
         var result = await SearchAsync(test);
@@ -46,6 +47,7 @@ public sealed class XunitFeatureTests
     [InlineData("LifetimeTests.Assertion_is_not_hidden_by_the_cleanup", "Assert.Equal() Failure")]
     [InlineData("AsyncTests.Async_void_fails", "It is late.")]
     [InlineData("AsyncTests.FSharp_async_fails", "It is late.")]
+    [Trait("Category", "Long")]
     public async Task A_failing_test_of_each_kind_fails_under_simulation(string test, string message)
     {
         var failure = (await SearchAsync(test)).Failure;
