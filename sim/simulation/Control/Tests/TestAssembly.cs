@@ -54,6 +54,7 @@ internal sealed class TestAssembly
 
         const string Platform = "Microsoft.VisualStudio.TestPlatform";
         if ((context.Find("MSTest.TestAdapter") ?? context.Find($"{Platform}.MSTest.TestAdapter")) is { } adapter
+            && (context.Find("MSTest.TestFramework") ?? context.Find($"{Platform}.TestFramework")) is not null
             && context.Find($"{Platform}.ObjectModel") is { } model)
         {
             _runners.Add(new MSTestRunner(_assembly, context.TestsPath, adapter, model, parameters));
