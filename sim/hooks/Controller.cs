@@ -16,6 +16,9 @@ public abstract class Controller
     /// <summary>The result of a hook that leaves the call to .NET.</summary>
     public const int Passes = -1;
 
+    /// <summary>The same for a native function, for which -1 is a result.</summary>
+    public const long CallsSystem = long.MinValue;
+
     /// <summary>The active controller; null for none, and then everything works as in the original framework.</summary>
     [SuppressMessage("Usage", "CA2211", Justification = "It is read at every lock: a field costs least.")]
     public static Controller? Current;
@@ -120,7 +123,7 @@ public abstract class Controller
     public virtual int TaskFailed(object holder) => Passes;
 
     /// <summary>Called before a method is invoked by reflection, as frameworks invoke tests.</summary>
-    public virtual int Invoking(object method) => Passes;
+    public virtual int Invoking(object method, object?[]? arguments) => Passes;
 
     /// <summary>Called when that method has returned.</summary>
     public virtual int Invoked(object method, object? result) => Passes;
@@ -129,15 +132,37 @@ public abstract class Controller
     public virtual int StartingProcess() => Passes;
 
     /// <summary>
-    /// Called instead of a native function of sockets, with its name and its first arguments. Returns its result.
+    /// Called instead of a native function, with its name and its first arguments. Returns its result.
     /// </summary>
-    public virtual int SocketCall(object name, nint first, nint second, nint third, nint fourth, nint fifth) => Passes;
+    public virtual long NativeCall(object name, nint first, nint second, nint third, nint fourth, nint fifth) =>
+        CallsSystem;
 
     /// <summary>Called when a blocking call of a socket can't complete at once, with its queue of operations.</summary>
     public virtual int SocketBlocks(object context) => Passes;
 
-    /// <summary>Called before a host name is looked up.</summary>
-    public virtual int Resolving(object? name) => Passes;
+    /// <summary>Called before a host name is looked up. Returns the name to look up instead.</summary>
+    public virtual object? Resolving(object? name) => name;
+
+    /// <summary>Called before an async method resumes, with its task. Returns 1 if it must not.</summary>
+    public virtual int Resuming(object task) => Passes;
+
+    /// <summary>Returns the value of an environment variable.</summary>
+    public virtual object? Variable(object? name, object? real) => real;
+
+    /// <summary>Called with a new table of all environment variables, which it may change.</summary>
+    public virtual int Variables(object all) => Passes;
+
+    /// <summary>Called to set an environment variable.</summary>
+    public virtual int SetVariable(object? name, object? value) => Passes;
+
+    /// <summary>Returns the assembly whose <c>Main</c> is running.</summary>
+    public virtual object? EntryAssembly(object? real) => real;
+
+    /// <summary>Called when a handler of a signal has been registered.</summary>
+    public virtual int HandlesSignal(int signal, object handler, object registration) => Passes;
+
+    /// <summary>Called before the process is ended by <c>Environment.Exit</c>.</summary>
+    public virtual int Exiting(int code) => Passes;
 
     /// <summary>Called when an HTTP client is given its handler. Returns the handler to use instead.</summary>
     public virtual object? HttpHandler(object? handler) => handler;

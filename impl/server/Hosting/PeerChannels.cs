@@ -14,14 +14,14 @@ namespace Vigil.Server.Hosting;
 /// <param name="tls">TLS for <c>https</c> addresses; null for a member without a certificate.</param>
 internal sealed class PeerChannels(PeerTls? tls = null) : IPeerConnector, IDisposable
 {
-    /// <summary>The time limit for connecting to one address, including the TLS handshake.</summary>
-    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(1);
-
     /// <summary>Guards <see cref="_channels"/>; no other lock is taken while it is held.</summary>
     private readonly object _gate = new();
 
     /// <summary>By addresses.</summary>
     private readonly SortedDictionary<string, GrpcChannel> _channels = new(StringComparer.Ordinal);
+
+    /// <summary>The time limit for connecting to one address, including the TLS handshake.</summary>
+    public TimeSpan TimeLimit { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
     /// <remarks>Uses the first of the member's addresses that answers.</remarks>

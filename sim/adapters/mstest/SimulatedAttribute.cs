@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Vigil.Sim.Control;
+using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Simulation.MSTest;
@@ -52,7 +53,9 @@ public sealed class SimulatedAttribute(
         ArgumentNullException.ThrowIfNull(testMethod);
         if (TestSearch.IsRunning)
         {
-            return await base.ExecuteAsync(testMethod);
+            return TestCase.TakesWorld(testMethod.MethodInfo)
+                ? [await testMethod.InvokeAsync([null])]
+                : await base.ExecuteAsync(testMethod);
         }
 
         var type = testMethod.MethodInfo.ReflectedType ?? throw new InvalidOperationException("A test is in a class.");

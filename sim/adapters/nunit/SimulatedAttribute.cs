@@ -1,8 +1,10 @@
 using NUnit.Framework;
 using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;
+using NUnit.Framework.Internal.Builders;
 using NUnit.Framework.Internal.Commands;
 using Vigil.Sim.Control;
+using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Simulation.NUnit;
@@ -16,7 +18,8 @@ namespace Vigil.Simulation.NUnit;
 /// reason. On an assembly, each test runs as usual, and is searched as well.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Method | AttributeTargets.Assembly)]
-public sealed class SimulatedAttribute : TestAttribute, IWrapSetUpTearDown, ITestAction, IApplyToTest
+public sealed class SimulatedAttribute
+    : TestAttribute, IWrapSetUpTearDown, ITestAction, IApplyToTest, ISimpleTestBuilder
 {
     /// <inheritdoc cref="ScheduleOptions.Executions"/>
     public int Executions { get; set; } = 1000;
@@ -55,6 +58,11 @@ public sealed class SimulatedAttribute : TestAttribute, IWrapSetUpTearDown, ITes
             ApplyToTest(test);
         }
     }
+
+    TestMethod ISimpleTestBuilder.BuildFrom(IMethodInfo method, Test? suite) => TestCase.TakesWorld(method.MethodInfo)
+        ? new NUnitTestCaseBuilder().BuildTestMethod(
+            method, suite, new TestCaseParameters([null]) { TestName = method.Name })
+        : BuildFrom(method, suite);
 
     void ITestAction.BeforeTest(ITest test)
     {

@@ -1,4 +1,5 @@
 using Vigil.Sim.Control;
+using Vigil.Sim.Control.Tests;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -10,17 +11,15 @@ internal sealed class SimulatedDiscoverer(IMessageSink diagnostics) : IXunitTest
 {
     /// <inheritdoc/>
     public IEnumerable<IXunitTestCase> Discover(
-        ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo factAttribute) =>
-        !TestSearch.IsRunning
-            ?
-            [
-                new SimulatedTestCase(
-                    diagnostics,
-                    discoveryOptions.MethodDisplayOrDefault(),
-                    discoveryOptions.MethodDisplayOptionsOrDefault(),
-                    testMethod),
-            ]
+        ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo factAttribute)
+    {
+        var (display, options) =
+            (discoveryOptions.MethodDisplayOrDefault(), discoveryOptions.MethodDisplayOptionsOrDefault());
+        return !TestSearch.IsRunning ? [new SimulatedTestCase(diagnostics, display, options, testMethod)]
+            : TestCase.TakesWorld(testMethod.Method.ToRuntimeMethod())
+                ? [new XunitTestCase(diagnostics, display, options, testMethod, [null])]
             : testMethod.Method.GetParameters().Any()
-            ? new TheoryDiscoverer(diagnostics).Discover(discoveryOptions, testMethod, factAttribute)
+                ? new TheoryDiscoverer(diagnostics).Discover(discoveryOptions, testMethod, factAttribute)
             : new FactDiscoverer(diagnostics).Discover(discoveryOptions, testMethod, factAttribute);
+    }
 }

@@ -1,4 +1,5 @@
 using Vigil.Sim.Control;
+using Vigil.Sim.Control.Tests;
 using Xunit;
 using Xunit.Sdk;
 using Xunit.v3;
@@ -12,7 +13,7 @@ internal sealed class SimulatedDiscoverer : FactDiscoverer
     /// <remarks>All rows of a theory are one test.</remarks>
     public override ValueTask<IReadOnlyCollection<IXunitTestCase>> Discover(
         ITestFrameworkDiscoveryOptions discoveryOptions, IXunitTestMethod testMethod, IFactAttribute factAttribute) =>
-        !TestSearch.IsRunning
+        !TestSearch.IsRunning || TestCase.TakesWorld(testMethod.Method)
             ? new([new SimulatedTestCase((XunitTestCase)CreateTestCase(discoveryOptions, testMethod, factAttribute))])
             : testMethod.Parameters.Count > 0
             ? new TheoryDiscoverer().Discover(

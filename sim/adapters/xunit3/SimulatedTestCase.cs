@@ -9,7 +9,7 @@ namespace Vigil.Simulation.Xunit3;
 /// <summary>A test that is searched instead of being run once.</summary>
 /// <remarks>
 /// It only overrides <see cref="XunitTestCase.CreateTests"/>, to run another method. Everything else is xunit's,
-/// which is the same in xunit 3 and 4.
+/// which is the same in xunit 3 and 4. Within a search it stands only for a test that takes a world, and runs that.
 /// </remarks>
 internal sealed class SimulatedTestCase : XunitTestCase
 {
@@ -49,7 +49,7 @@ internal sealed class SimulatedTestCase : XunitTestCase
     [
         new XunitTest(
             this,
-            new XunitTestMethod(TestMethod.TestClass, Search, []),
+            TestSearch.IsRunning ? TestMethod : new XunitTestMethod(TestMethod.TestClass, Search, []),
             Explicit,
             SkipReason,
             SkipType,
@@ -59,7 +59,7 @@ internal sealed class SimulatedTestCase : XunitTestCase
             testIndex: 0,
             Traits.ToDictionary(static one => one.Key, static one => (IReadOnlyCollection<string>)one.Value),
             Timeout,
-            [TestMethod]),
+            [TestSearch.IsRunning ? null : TestMethod]),
     ]);
 
     private static async Task SearchAsync(IXunitTestMethod test)

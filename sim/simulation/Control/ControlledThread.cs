@@ -1,3 +1,5 @@
+using Vigil.Sim.Engine.Scheduling;
+
 namespace Vigil.Sim.Control;
 
 /// <summary>A controlled thread: it runs only while it has the turn.</summary>
@@ -14,6 +16,7 @@ internal sealed class ControlledThread(string name)
     private readonly object _gate = new();
     private bool _hasTurn;
     private bool _sleeps;
+    private Action? _whileParked;
 
     /// <summary>The controlled thread for the current thread; null when the thread is not controlled.</summary>
     public static ControlledThread? Current
@@ -33,6 +36,9 @@ internal sealed class ControlledThread(string name)
 
     /// <summary>True while the controller's own code runs on it, whose locks are not controlled.</summary>
     public bool IsInside { get; set; } = true;
+
+    /// <summary>The process in whose code it has stopped; null while it runs or has no work.</summary>
+    public SimProcess? StoppedIn { get; set; }
 
     /// <summary>True for a pool thread that has no work item.</summary>
     public bool IsIdle { get; set; }
@@ -108,8 +114,27 @@ internal sealed class ControlledThread(string name)
         }
     }
 
+    /// <summary>Runs something on this thread, which stays parked, such as the exit from a lock.</summary>
+    /// <param name="caller">The thread that has the turn.</param>
+    /// <param name="work">Must not wait.</param>
+    public void RunParked(ControlledThread caller, Action work)
+    {
+        _whileParked = work + caller.Wake;
+        Wake();
+        caller.Park();
+    }
+
     /// <summary>Blocks until it has the turn.</summary>
     public void Park()
+    {
+        for (WaitForWake(); _whileParked is { } work; WaitForWake())
+        {
+            _whileParked = null;
+            work();
+        }
+    }
+
+    private void WaitForWake()
     {
         for (var i = 0; i < Polls && !Volatile.Read(ref _hasTurn); i++)
         {

@@ -1,7 +1,9 @@
 using System.Reflection;
 using System.Runtime.ExceptionServices;
+using Vigil.Sim.Control.Machines;
 using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Reports;
+using Vigil.Sim.Control.Sockets;
 using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Testing;
@@ -63,6 +65,23 @@ internal sealed class ControlledThreads : IThreads
     /// <summary>The faults of the current execution; null before the first.</summary>
     public static FaultInjector? Faults { get; private set; }
 
+    /// <summary>The machines of the current execution; null if its plan has none.</summary>
+    public static MachineHost? Machines { get; private set; }
+
+    /// <summary>Called when a test asks for its world although the plan has no machines. Must not return.</summary>
+    public static Action? OnNeedsMachines { get; set; }
+
+    /// <summary>The world of the current execution, for a test that starts machines.</summary>
+    public static SimWorld TakeWorld()
+    {
+        if (Machines is null)
+        {
+            ControlledThread.RunInside(static () => OnNeedsMachines?.Invoke());
+        }
+
+        return Machines?.World ?? throw new InvalidOperationException("This process has no simulated machines.");
+    }
+
     /// <summary>Called before each execution; null for no callback.</summary>
     public static Action? OnExecution { get; set; }
 
@@ -93,6 +112,11 @@ internal sealed class ControlledThreads : IThreads
     /// <inheritdoc/>
     public bool Run(Scheduler scheduler, Task end, int maxSteps)
     {
+        if (_threads is { } running)
+        {
+            throw running.Refuse("runs a simulation of its own");
+        }
+
         OnExecution?.Invoke();
         (Test, TestBody) = (null, null);
         TaskExceptions.Forget();
@@ -105,17 +129,23 @@ internal sealed class ControlledThreads : IThreads
         Faults = faults;
         var stop = plan.BreaksAfter is { } choices ? new DebuggerStop(scheduler, choices) : null;
         var sharing = trace is null && plan.Sites is { } sites ? new SharingDetector(scheduler, sites) : null;
-        var observer = stop ?? sharing ?? (IStepObserver?)(trace is null ? null : new Narrator(trace));
+        var observer = stop ?? sharing ?? (IStepObserver?)(
+            trace is null ? null : plan.HasMachines ? new MachineNarrator(trace) : new Narrator(trace));
         var threads = new ThreadScheduler(scheduler, plan, faults, observer, end, maxSteps);
         var chance = new Chance(scheduler.Choices, plan.HasUniqueGuids);
         _threads = threads;
-        Controller.Current = new Hooks(threads, chance, faults, new SwitchPoints(threads, chance, plan, stop), plan);
+        var switches = new SwitchPoints(threads, chance, plan, stop);
+        var sockets = new Lazy<SocketCalls>(() => new SocketCalls(threads, faults), isThreadSafe: false);
+        Machines = threads.Machines =
+            plan.HasMachines ? new MachineHost(threads, sockets.Value, switches.TypeInitializers) : null;
+        Controller.Current = new Hooks(threads, chance, faults, switches, sockets, plan);
         try
         {
             return threads.Run();
         }
         finally
         {
+            Machines?.Dispose();
             Controller.Current = null;
             _threads = null;
             Waiting = threads.Waiting;

@@ -31,6 +31,9 @@ internal sealed record ExecutionPlan
     /// <summary>Whether another thread of the pool may run a work item than the one that is just free.</summary>
     public bool MovesWork { get; init; }
 
+    /// <summary>Whether the test starts simulated machines. Threads are then paused only in its own code.</summary>
+    public bool HasMachines { get; init; }
+
     /// <summary>The faults to inject.</summary>
     public Faults Faults { get; init; }
 

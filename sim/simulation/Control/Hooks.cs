@@ -1,9 +1,14 @@
+using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Machines;
 using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Sockets;
+using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Framework;
 
 namespace Vigil.Sim.Control;
 
@@ -16,9 +21,15 @@ namespace Vigil.Sim.Control;
 /// <param name="chance">Random data.</param>
 /// <param name="faults">Injects faults.</param>
 /// <param name="switches">Decides where threads switch although they could go on.</param>
+/// <param name="sockets">Answers the calls of sockets.</param>
 /// <param name="plan">What the execution explores.</param>
 internal sealed class Hooks(
-    ThreadScheduler scheduler, Chance chance, FaultInjector faults, SwitchPoints switches, ExecutionPlan plan)
+    ThreadScheduler scheduler,
+    Chance chance,
+    FaultInjector faults,
+    SwitchPoints switches,
+    Lazy<SocketCalls> sockets,
+    ExecutionPlan plan)
     : Controller
 {
     private readonly PoolWork _work = scheduler.Pool;
@@ -27,7 +38,9 @@ internal sealed class Hooks(
     private readonly Threads _threads = new(scheduler);
     private readonly Clocks _clocks = new(scheduler.Scheduler, plan);
     private readonly HashCodes _hashCodes = new();
-    private SocketCalls? _sockets;
+
+    /// <summary>The process of the machine whose code calls; null for the test itself and the controller.</summary>
+    private MachineState? Machine => IsControlled(out _) ? scheduler.Machines?.Current : null;
 
     public override int Enqueue(object item) =>
         ControlledThread.Current is null ? _work.EnqueueFromOutside(item) : Do(me => _work.Enqueue(me, item));
@@ -250,8 +263,13 @@ internal sealed class Hooks(
         return Passes;
     });
 
-    public override int Invoking(object method) => !IsTest(method) ? Passes : Do(_ =>
+    public override int Invoking(object method, object?[]? arguments) => !IsTest(method) ? Passes : Do(_ =>
     {
+        if (arguments is [_] && TestCase.TakesWorld((MethodInfo)method))
+        {
+            arguments[0] = ControlledThreads.TakeWorld();
+        }
+
         scheduler.Observer?.TestBegins();
         return Passes;
     });
@@ -264,15 +282,68 @@ internal sealed class Hooks(
 
     public override int StartingProcess() => Do(_ => throw scheduler.Refuse("starts another process"));
 
-    public override int SocketCall(object name, nint first, nint second, nint third, nint fourth, nint fifth) =>
-        Do(me => (_sockets ??= new SocketCalls(scheduler, faults, _work))
-            .Call(me, (string)name, first, second, third, fourth, fifth));
+    public override long NativeCall(object name, nint first, nint second, nint third, nint fourth, nint fifth)
+    {
+        long? result = null;
+        Do(me =>
+        {
+            result = HookedMethods.SocketCalls.Contains((string)name)
+                ? (long?)sockets.Value.Call(me, (string)name, first, second, third, fourth, fifth)
+                : scheduler.Machines?.Call(me, (string)name, first, second, third, fourth, fifth);
+            return Passes;
+        });
+        return result ?? CallsSystem;
+    }
 
     public override int SocketBlocks(object context) => Do(context, SocketInternals.AvoidBlocking);
 
-    public override int Resolving(object? name) => Do(_ => LoopbackNetwork.IsOwnName($"{name}")
-        ? Passes
-        : throw scheduler.Refuse($"looks up the host {name}"));
+    public override object? Resolving(object? name)
+    {
+        Do(_ =>
+        {
+            name = scheduler.Machines?.Resolve($"{name}")
+                ?? (TcpNetwork.IsOwnName($"{name}") ? name : throw scheduler.Refuse($"looks up the host {name}"));
+            return Passes;
+        });
+        return name;
+    }
+
+    public override int Resuming(object task) =>
+        IsControlled(out _) && scheduler.Machines?.OtherOwnerOf((Task)task) is { } owner ? Move(task, owner) : Passes;
+
+    public override object? Variable(object? name, object? real) =>
+        Machine?.Variables.TryGetValue($"{name}", out var value) == true ? value : real;
+
+    public override int Variables(object all)
+    {
+        Machine?.Override((IDictionary)all);
+        return Passes;
+    }
+
+    public override int SetVariable(object? name, object? value)
+    {
+        Machine?.Variables[$"{name}"] = (string?)value;
+        return Machine is null ? Passes : 1;
+    }
+
+    public override object? EntryAssembly(object? real) => Machine?.EntryAssembly ?? real;
+
+    public override int HandlesSignal(int signal, object handler, object registration)
+    {
+        Machine?.Signals.Add(((PosixSignal)signal, (Action<PosixSignalContext>)handler, (IDisposable)registration));
+        return Passes;
+    }
+
+    public override int Exiting(int code)
+    {
+        if (Machine is { Machine: var machine })
+        {
+            machine.Exit($"exits with {code}");
+            scheduler.Machines?.HaltIfKilled();
+        }
+
+        return Passes;
+    }
 
     public override object? HttpHandler(object? handler)
     {
@@ -307,6 +378,8 @@ internal sealed class Hooks(
 
     public override int LeftClass(nint methodTable) =>
         Do(me => switches.TypeInitializers.Leave(me, methodTable));
+
+    private int Move(object task, SimProcess owner) => Do(_ => _work.Enqueue(task, owner));
 
     /// <summary>Entering the lock itself is left to .NET.</summary>
     private int BeforeLock(object monitor) => Do(me =>

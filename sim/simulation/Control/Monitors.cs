@@ -132,7 +132,7 @@ internal sealed class Monitors(ThreadScheduler scheduler)
     }
 
     /// <summary>Called on the thread that has the turn, which may itself hold the lock.</summary>
-    private static bool IsFree(object monitor)
+    public static bool IsFree(object monitor)
     {
         if (Monitor.IsEntered(monitor) || !Monitor.TryEnter(monitor))
         {

@@ -34,11 +34,13 @@ internal sealed class PoolWork
     }
 
     /// <summary>Queues an item that no thread can take back.</summary>
-    public int Enqueue(object item)
+    /// <param name="item">The item.</param>
+    /// <param name="process">The process that runs it; null for that of the current step.</param>
+    public int Enqueue(object item, SimProcess? process = null)
     {
         if (!_scheduler.IsOver)
         {
-            var lane = LaneOf(item);
+            var lane = LaneOf(item, process ?? Process);
             _scheduler.Observer?.Queued(item);
             lane.Post(_run, item, _scheduler.Footprints.Before(lane));
         }
@@ -49,6 +51,12 @@ internal sealed class PoolWork
     /// <summary>Queues an item from an uncontrolled thread. What follows from it is not reproducible.</summary>
     public int EnqueueFromOutside(object item)
     {
+        // Machines leave their objects as they are. What finalizes them must not bring their code to life again.
+        if (_scheduler.Machines is not null && (_scheduler.IsOver || SystemThreads.IsFinalizer))
+        {
+            return 1;
+        }
+
         ControlledThreads.Note($"work that came from another thread: {WorkNames.Of(item)}");
         _scheduler.FromOutside(() => Enqueue(item));
         return 1;
@@ -127,12 +135,11 @@ internal sealed class PoolWork
         _scheduler.Scheduler.Current?.Process ?? throw new InvalidOperationException("Work was queued outside a step.");
 
     /// <summary>An async method is queued as the same object each time, and so has one lane.</summary>
-    private Lane LaneOf(object item)
+    private Lane LaneOf(object item, SimProcess process)
     {
-        if (!_lanes.TryGetValue(item, out var lane))
+        if (!_lanes.TryGetValue(item, out var lane) || lane.Process != process)
         {
-            var process = Process;
-            _lanes.Add(item, lane = _scheduler.Scheduler.NewLane(
+            _lanes.AddOrUpdate(item, lane = _scheduler.Scheduler.NewLane(
                 process, WorkNames.Of(item), _scheduler.Footprints.NewLane(process)));
         }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Machines;
 using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Search;
 using Vigil.Sim.Control.Tests;
@@ -63,6 +64,11 @@ internal static class Program
         {
             TestOutput.Begin(isKept: false);
             AssertListener.Install();
+            ControlledThreads.OnNeedsMachines = () =>
+            {
+                Tell(new WorkerMessage(null, new WorkerAnswer { NeedsMachines = true }));
+                Thread.Sleep(Timeout.Infinite);
+            };
             var answer = Answer(request, progress => Tell(new WorkerMessage(progress, null)));
             Tell(new WorkerMessage(null, answer with { Uncontrolled = ControlledThreads.Uncontrolled }));
         }
@@ -113,14 +119,22 @@ internal static class Program
             InstrumentedCode.Add(named);
         }
 
-        var copies = new InstrumentedCopies(Path.GetDirectoryName(request.Assembly) ?? "", tellsAll);
+        var folder = Path.GetDirectoryName(request.Assembly) ?? "";
+        if (request.HasMachines)
+        {
+            named.UnionWith([.. MachineNarrator.Assemblies, .. NativeSyncs.AssembliesIn(folder)]);
+            named.UnionWith(request.Escalates ? TestLoadContext.ProjectsOf(request.Assembly) : []);
+        }
+
+        var copies = new InstrumentedCopies(folder, tellsAll);
         var own = Path.GetFileNameWithoutExtension(request.Assembly);
         var lasting = request.ResetsStatics ? new TestLoadContext(request.Assembly, copies, IsInstrumented) : null;
         return () => new TestAssembly(
             new TestLoadContext(request.Assembly, copies, IsInstrumented, lasting), request.Parameters);
 
         bool IsInstrumented(string name) =>
-            named.Contains(name) || (request.Escalates && (name == own || !TestFrameworks.Contain(name)));
+            named.Contains(name)
+            || (request is { Escalates: true, HasMachines: false } && (name == own || !TestFrameworks.Contain(name)));
     }
 
     /// <summary>

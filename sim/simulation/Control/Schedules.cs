@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Control;
 
@@ -28,14 +29,44 @@ public static class Schedules
     public static async Task CheckAsync(
         Func<Task> test, ScheduleOptions? options = null, [CallerMemberName] string name = "")
     {
+        if (await SearchAsync(test, options, name) is not { } outcome)
+        {
+            await test();
+        }
+        else if (!outcome.IsSearched)
+        {
+            Console.WriteLine(outcome.Text);
+            await test();
+        }
+    }
+
+    /// <summary>
+    /// The same for a test that starts unmodified programs on simulated machines. Each has its own threads, timers,
+    /// sockets, files and environment.
+    /// </summary>
+    /// <inheritdoc cref="CheckAsync" path="/param|/exception"/>
+    public static async Task CheckMachinesAsync(
+        Func<SimWorld, Task> test, ScheduleOptions? options = null, [CallerMemberName] string name = "")
+    {
+        if (await SearchAsync(test, options, name) is not { } outcome)
+        {
+            await test(ControlledThreads.TakeWorld());
+        }
+        else if (!outcome.IsSearched)
+        {
+            throw new ControlledTestException(outcome.Text);
+        }
+    }
+
+    /// <returns>Null if the calling test is being searched itself.</returns>
+    private static async Task<TestOutcome?> SearchAsync(Delegate test, ScheduleOptions? options, string name)
+    {
         ArgumentNullException.ThrowIfNull(test);
         options ??= new ScheduleOptions();
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Executions, 1, nameof(options));
         if (ControlledThreads.IsPossible)
         {
-            // The calling test is being searched itself.
-            await test();
-            return;
+            return null;
         }
 
         var type = test.Method.DeclaringType;
@@ -47,13 +78,8 @@ public static class Schedules
                 nameof(test));
         }
 
-        var outcome = await new TestSearch(options).RunAsync(
+        return await new TestSearch(options).RunAsync(
             type.Assembly.Location, $"{type.FullName}.{test.Method.Name}", name);
-        if (!outcome.IsSearched)
-        {
-            Console.WriteLine(outcome.Text);
-            await test();
-        }
     }
 
     /// <summary>The compiler keeps captured variables in fields of a generated class.</summary>

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Diagnostics;
+using Vigil.Sim.Control.Machines;
 using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Reports;
 using Vigil.Sim.Engine.Choices;
@@ -104,7 +105,8 @@ internal sealed class SwitchPoints
     /// <summary>Called before instrumented code uses what threads may share.</summary>
     public void BeforeUse(ControlledThread me, object? owner, SharedUse use)
     {
-        if (_scheduler.IsOver || TypeInitializers.IsRunning(me))
+        if (_scheduler.IsOver || TypeInitializers.IsRunning(me)
+            || (_plan.HasMachines && !use.IsOwn && !use.IsCommand && !_plan.Fields))
         {
             return;
         }
@@ -129,7 +131,9 @@ internal sealed class SwitchPoints
 
             // All commands count as using one database.
             owner = null;
-            what = me.Command = _scheduler.Observer is Narrator ? DatabaseCalls.Shorten(command.CommandText) : "";
+            what = me.Command = _scheduler.Observer is Narrator or MachineNarrator
+                ? DatabaseCalls.Shorten(command.CommandText)
+                : "";
         }
         else if (use.Kind == UseKind.Atomic)
         {

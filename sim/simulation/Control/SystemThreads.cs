@@ -5,6 +5,9 @@ namespace Vigil.Sim.Control;
 /// <summary>The threads of this process as Linux knows them.</summary>
 internal static partial class SystemThreads
 {
+    /// <summary>Whether the calling thread is the one that runs finalizers.</summary>
+    public static bool IsFinalizer => File.ReadAllText("/proc/thread-self/comm") == ".NET Finalizer\n";
+
     /// <summary>Gets the id of the calling thread.</summary>
     [LibraryImport("libc", EntryPoint = "gettid")]
     public static partial int CurrentId();

@@ -12,6 +12,9 @@ internal static class TemporaryFiles
     /// <summary>A folder for the simulator's files, which may not exist yet.</summary>
     public static string Kept => Path.Combine(s_root, "kept");
 
+    /// <summary>A folder for the disks of simulated machines, which may not exist yet.</summary>
+    public static string Disks => Path.Combine(s_root, "disks");
+
     private static string OfTests => Path.Combine(s_root, "tmp");
 
     /// <summary>Makes <see cref="Path.GetTempPath"/> a folder in another one, which the caller deletes.</summary>

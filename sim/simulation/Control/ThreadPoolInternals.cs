@@ -67,14 +67,27 @@ internal static class ThreadPoolInternals
         WaitThreads.SetValue(Pool, null);
         for (var i = 0; i < TimerQueues.Length; i++)
         {
-            TimerQueues.SetValue(
-                Activator.CreateInstance(
-                    TimerQueue, BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public, null, [i], null),
-                i);
+            TimerQueues.SetValue(NewTimerQueue(i), i);
         }
 
         TaskIds(null) = 0;
     }
+
+    /// <summary>Replaces the queue that new timers join, and the threads that serve registered waits.</summary>
+    /// <param name="next">What an earlier call has returned; nulls for new ones.</param>
+    /// <returns>Those that were in use.</returns>
+    public static (object? Timers, object? Waits) Exchange((object? Timers, object? Waits) next)
+    {
+        // Controlled code always runs on processor 0.
+        var before = (TimerQueues.GetValue(0), WaitThreads.GetValue(Pool));
+        TimerQueues.SetValue(next.Timers ?? NewTimerQueue(0), 0);
+        WaitThreads.SetValue(Pool, next.Waits);
+        return before;
+    }
+
+    /// <summary>The state of a task; for an async method, the execution context in which it resumes.</summary>
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "m_stateObject")]
+    public static extern ref object? StateOf(Task task);
 
     /// <summary>
     /// Takes the signal of a handle if there is one; returns 258, .NET's code for a timeout, otherwise.
@@ -94,7 +107,8 @@ internal static class ThreadPoolInternals
     /// <summary>The argument of that delegate.</summary>
     public static object? ArgumentOf(Thread thread) => FieldOf(FieldOf(thread, "_startHelper"), "_startArg");
 
-    private static object? FieldOf(object? one, string name) =>
+    /// <summary>The value of a private field; null if there is none.</summary>
+    public static object? FieldOf(object? one, string name) =>
         one?.GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(one);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "ExecuteFromThreadPool")]
@@ -117,6 +131,9 @@ internal static class ThreadPoolInternals
 
     [UnsafeAccessor(UnsafeAccessorKind.StaticMethod, Name = "WaitMultipleIgnoringSyncContextCore")]
     private static extern int WaitMany(WaitHandle? type, ReadOnlySpan<nint> handles, bool forAll, int milliseconds);
+
+    private static object? NewTimerQueue(int number) => Activator.CreateInstance(
+        TimerQueue, BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public, null, [number], null);
 
     private static FieldInfo Member(FieldInfo? field, string name) =>
         field ?? throw new MissingMemberException(PoolName, name);

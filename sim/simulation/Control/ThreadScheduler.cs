@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Machines;
 using Vigil.Sim.Control.Reports;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
@@ -20,19 +21,8 @@ internal sealed class ThreadScheduler(
     /// <summary>The site of the choice whether another thread of the pool runs the next work item.</summary>
     public const string WorkerSite = "worker";
 
-    /// <summary>A thread that waits longer for a lock is deadlocked, even if timers keep other work going.</summary>
-    private static readonly TimeSpan MaxLockWait = TimeSpan.FromMinutes(30);
-
     /// <summary>How long a thread may take to unwind after the execution has ended.</summary>
     private static readonly TimeSpan UnwindTimeout = TimeSpan.FromSeconds(2);
-
-    /// <summary>How long an uncontrolled thread may hold a lock.</summary>
-    private static readonly TimeSpan UncontrolledLockTimeout = TimeSpan.FromMilliseconds(300);
-
-    /// <summary>
-    /// After this many fruitless waits for such locks, blocked threads are taken to be deadlocked at once.
-    /// </summary>
-    private const int MaxFruitlessWaits = 5;
 
     /// <summary>
     /// After this many yields without other progress, time advances, because that must be what the threads are
@@ -49,16 +39,13 @@ internal sealed class ThreadScheduler(
     /// <summary>The time that a thread takes to spin or compute between two calls of <see cref="Spin"/>.</summary>
     private static readonly TimeSpan SpinTime = TimeSpan.FromMilliseconds(1);
 
-    private static int s_fruitlessWaits;
-
     private readonly Stack<ControlledThread> _idle = new();
     private readonly List<ControlledThread> _threads = [];
-    private readonly List<(Wakeup Wakeup, Func<bool> IsFree)> _blocked = [];
+    private readonly LockWaits _blocked = new(scheduler);
     private readonly ConcurrentQueue<Action> _outside = new();
     private readonly SemaphoreSlim _over = new(0);
     private readonly ManualResetEventSlim _ended = new();
     private readonly List<string> _waiting = [];
-    private readonly List<TimeSpan> _lockWaits = [];
     private List<object> _awaitedLocks = [];
     private ExceptionDispatchInfo? _failure;
     private bool _isConcurrent;
@@ -76,6 +63,12 @@ internal sealed class ThreadScheduler(
     /// <summary>The work of the thread pool.</summary>
     public PoolWork Pool => field ??= new PoolWork(this);
 
+    /// <summary>The simulated machines; null in a test without any. Set before the run.</summary>
+    public MachineHost? Machines { get; set; }
+
+    /// <summary>The threads that have not ended.</summary>
+    public IReadOnlyList<ControlledThread> Threads => _threads;
+
     /// <summary>Follows the steps; null for none.</summary>
     public IStepObserver? Observer => observer;
 
@@ -88,7 +81,7 @@ internal sealed class ThreadScheduler(
     public IReadOnlyList<string> Waiting => _waiting;
 
     /// <summary>Whether another thread could run, if the one that has the turn let it.</summary>
-    public bool HasOthers => scheduler.HasEnabled || _blocked.Count > 0;
+    public bool HasOthers => scheduler.HasEnabled || _blocked.Exist;
 
     /// <summary>Runs the execution to its end, on other threads than the caller's.</summary>
     /// <exception cref="UncontrolledException">A thread did not end with the execution.</exception>
@@ -140,7 +133,7 @@ internal sealed class ThreadScheduler(
                 Timeout.InfiniteTimeSpan);
         if (isFree is not null)
         {
-            _blocked.Add((wakeup, isFree));
+            _blocked.Add(wakeup, isFree);
         }
 
         onWait?.Invoke(wakeup);
@@ -155,16 +148,13 @@ internal sealed class ThreadScheduler(
     /// <summary>Waits without a timeout until a lock may be free.</summary>
     public void WaitForLock(ControlledThread me, string what, object monitor, Func<bool> isFree)
     {
-        var begin = scheduler.Now;
         me.Entering = monitor;
-        _lockWaits.Add(begin);
         try
         {
-            Wait(me, what, Timeout.Infinite, isFree, next: monitor);
+            Wait(me, what, Timeout.Infinite, isFree, _blocked.AddUnlimited, next: monitor);
         }
         finally
         {
-            _lockWaits.Remove(begin);
             me.Entering = null;
         }
     }
@@ -261,7 +251,7 @@ internal sealed class ThreadScheduler(
     /// </summary>
     public bool EnterAfterUncontrolled(ControlledThread me, object monitor) =>
         !IsOver && _threads.TrueForAll(other => other == me || other.IsIdle)
-        && WaitInRealTime(() => Monitor.TryEnter(monitor));
+        && LockWaits.WaitInRealTime(() => Monitor.TryEnter(monitor));
 
     /// <summary>Queues an action from an uncontrolled thread. It runs at the end of the current step.</summary>
     public void FromOutside(Action what) => _outside.Enqueue(what);
@@ -310,6 +300,7 @@ internal sealed class ThreadScheduler(
         {
             RunOutside();
             faults.AfterStep(Pool);
+            Machines?.AfterStep(me);
             _progress++;
             Footprints.End(me);
             observer?.Ended();
@@ -322,15 +313,15 @@ internal sealed class ThreadScheduler(
         }
 
         faults.BeforeStep();
-        WakeUnblocked();
+        _blocked.WakeUnblocked();
         if ((_yields >= MaxYields && scheduler.LetTimePass(IsYield))
             || (scheduler.StepsAtOneTime >= StepsAtOneTimeMax && scheduler.LetTimePass(static _ => true)))
         {
             _yields = 0;
         }
 
-        if (_failure is null && !(_lockWaits is [var first, ..] && scheduler.Now - first > MaxLockWait)
-            && (scheduler.CanStep(end, maxSteps) || (WaitForUncontrolledThreads() && scheduler.CanStep(end, maxSteps))))
+        if (_failure is null && !_blocked.IsOverdue() && (scheduler.CanStep(end, maxSteps)
+            || (!end.IsCompleted && _blocked.WaitForUncontrolledThreads() && scheduler.CanStep(end, maxSteps))))
         {
             if (!_isConcurrent && plan.OnConcurrency is { } tell && scheduler.Candidates.Length > 1
                 && !scheduler.AllEnabled(static step => WorkCode.IsOfTestFramework(step.State)))
@@ -340,6 +331,7 @@ internal sealed class ThreadScheduler(
             }
 
             scheduler.Begin();
+            Machines?.Enter(scheduler.Chosen.Lane.Process);
             Footprints.Begin((scheduler.Chosen.State as Wakeup)?.ControlledThread);
             observer?.Began(scheduler.Chosen);
             return true;
@@ -371,51 +363,10 @@ internal sealed class ThreadScheduler(
         }
     }
 
-    /// <summary>Ends the waits of threads that can resume by now.</summary>
-    private void WakeUnblocked()
-    {
-        for (var i = 0; i < _blocked.Count; i++)
-        {
-            var (wakeup, isFree) = _blocked[i];
-            if (wakeup.IsDue || isFree())
-            {
-                wakeup.Fire();
-                _blocked.RemoveAt(i--);
-            }
-        }
-    }
-
-    /// <summary>
-    /// Called when no step is enabled: waits for a lock that an uncontrolled thread, such as the garbage collector's,
-    /// may hold and will release in a moment. False when none becomes free.
-    /// </summary>
-    private bool WaitForUncontrolledThreads()
-    {
-        if (end.IsCompleted || _blocked.Count == 0
-            || !WaitInRealTime(() => _blocked.Exists(static one => one.IsFree())))
-        {
-            return false;
-        }
-
-        WakeUnblocked();
-        return true;
-    }
-
-    private static bool WaitInRealTime(Func<bool> isDone)
-    {
-        if (s_fruitlessWaits >= MaxFruitlessWaits)
-        {
-            return false;
-        }
-
-        var done = SpinWait.SpinUntil(isDone, UncontrolledLockTimeout);
-        s_fruitlessWaits += done ? 0 : 1;
-        return done;
-    }
-
     /// <summary>Passes the turn to the next thread, and blocks until it comes back.</summary>
     private void PassOn(ControlledThread me, bool isLeaving = false)
     {
+        me.StoppedIn = scheduler.Current?.Process;
         if (!Next(me))
         {
             _over.Release();
@@ -426,6 +377,7 @@ internal sealed class ThreadScheduler(
         }
         else if (next == me)
         {
+            me.StoppedIn = null;
             return;
         }
         else
@@ -436,11 +388,14 @@ internal sealed class ThreadScheduler(
         if (!isLeaving)
         {
             me.Park();
-            if (IsOver && !end.IsCompleted && !UserStack.IsInTestFramework())
+            if (IsOver && !end.IsCompleted && me.StoppedIn is { IsAlive: true } process
+                && !UserStack.IsInTestFramework())
             {
-                _waiting.Add(UserStack.DescribeStuck(me, _awaitedLocks));
+                var where = Machines is null ? "" : $"{process.Name}: ";
+                _waiting.Add(where + UserStack.DescribeStuck(me, _awaitedLocks));
             }
 
+            me.StoppedIn = null;
             ThrowIfOver();
         }
     }
@@ -544,6 +499,7 @@ internal sealed class ThreadScheduler(
         foreach (var controlled in _threads.ToList())
         {
             var isIdle = controlled.IsIdle;
+            Machines?.Enter(controlled.StoppedIn);
             controlled.Wake();
             if (!isIdle && controlled.Thread?.Join(UnwindTimeout) == false)
             {

@@ -68,6 +68,10 @@ internal static class UserStack
             + (locks.Count > 0 ? $"; it {string.Join(" and ", locks)}" : "");
     }
 
+    /// <summary>Says what the current thread was about to do when the search paused it.</summary>
+    public static string DescribePause(Wakeup pause) =>
+        (pause.What.Length == 0 ? $"a lock is entered{Here(maxFrames: 1)}" : pause.What) + Callers(named: 1, more: 2);
+
     /// <summary>The innermost methods outside .NET and the simulation, with their lines.</summary>
     /// <param name="maxFrames">The maximum number of methods.</param>
     public static string Here(int maxFrames = MaxFrames) => Frames().Take(maxFrames).Select(Describe).ToList() is

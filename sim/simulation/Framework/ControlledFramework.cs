@@ -91,11 +91,11 @@ internal sealed class ControlledFramework
     /// <summary>Identifies the hooks, and the installation that the framework links to.</summary>
     private static string Release(InstalledRuntime runtime)
     {
-        var calls = string.Join(' ', HookedMethods.SocketCalls);
+        var calls = string.Join(' ', HookedMethods.NativeCalls.Values.SelectMany(static names => names));
         var hooks = HookedMethods.All.Concat(HookedMethods.Gates.Select(static gate => gate.Method));
         var text = $"{CoreLibWriter.Format} {runtime.Root} {calls} {string.Join(' ', hooks.Select(static one =>
             $"{one} {one.Hook} {string.Join(',', one.Arguments)} {one.IsAtEnd} {one.IgnoresAnswer} "
-            + $"{one.ReplacesArgument}"))}";
+            + $"{one.ReplacesArgument} {one.ReplacesResult}"))}";
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12];
     }
 
@@ -141,11 +141,13 @@ internal sealed class ControlledFramework
             CoreLibWriter.Write(runtime.CoreLib, coreLib);
             Copy(runtime, made);
             var assemblies = Path.Combine(made, Path.GetRelativePath(runtime.Root, runtime.Folder));
-            foreach (var gates in HookedMethods.Gates.GroupBy(
-                static gate => $"{gate.Assembly}.dll", static gate => gate.Method))
+            var gates = HookedMethods.Gates.ToLookup(static gate => gate.Assembly, static gate => gate.Method);
+            foreach (var name in gates.Select(static its => its.Key).Union(HookedMethods.NativeCalls.Keys)
+                .Except([HookedMethods.CoreLib]))
             {
+                var file = $"{name}.dll";
                 GateWriter.Write(
-                    coreLib, Path.Combine(runtime.Folder, gates.Key), Path.Combine(assemblies, gates.Key), gates);
+                    coreLib, Path.Combine(runtime.Folder, file), Path.Combine(assemblies, file), gates[name]);
             }
 
             onStep?.Invoke("its System.Private.CoreLib is compiled");

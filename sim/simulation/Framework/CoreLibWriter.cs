@@ -44,6 +44,7 @@ internal sealed class CoreLibWriter
         writer.HookClassConstructors();
         writer.MapClocks();
         writer.FixConstants();
+        NativeCallWriter.Hook(module, writer._controller.Current, writer._controller["NativeCall"]);
         if (writer._missing.Count > 0)
         {
             throw FrameworkException.OfOtherRelease(string.Join("; ", writer._missing));
@@ -104,7 +105,7 @@ internal sealed class CoreLibWriter
             foreach (var end in body.Instructions.Where(static one => one.OpCode == OpCodes.Ret).ToList())
             {
                 var call = Call(method, hooked, end);
-                call.Add(OpCodes.Pop.ToInstruction());
+                call.AddRange(hooked.ReplacesResult ? ReplaceResult(method) : [OpCodes.Pop.ToInstruction()]);
                 Insert(body, body.Instructions.IndexOf(end), end, call);
             }
         }
@@ -145,6 +146,17 @@ internal sealed class CoreLibWriter
         }
 
         yield return OpCodes.Ret.ToInstruction();
+    }
+
+    /// <summary>Puts the hook's result in the place of the method's, which lies below it on the stack.</summary>
+    private static Instruction[] ReplaceResult(MethodDef method)
+    {
+        var answer = method.Body.Variables.Add(new Local(method.ReturnType));
+        return
+        [
+            OpCodes.Castclass.ToInstruction(method.ReturnType.ToTypeDefOrRef()), OpCodes.Stloc.ToInstruction(answer),
+            OpCodes.Pop.ToInstruction(), OpCodes.Ldloc.ToInstruction(answer),
+        ];
     }
 
     /// <summary>Inserts a call before a return, and redirects jumps to the return to it.</summary>

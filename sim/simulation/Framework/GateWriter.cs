@@ -51,79 +51,8 @@ internal static class GateWriter
             body.KeepOldMaxStack = false;
         }
 
-        if (module.Assembly.Name == HookedMethods.Sockets)
-        {
-            HookSocketCalls(module, current, importer.Import(controller.FindMethod("SocketCall")));
-        }
-
+        NativeCallWriter.Hook(module, current, importer.Import(controller.FindMethod("NativeCall")));
         CoreLibWriter.Save(module, to);
-    }
-
-    /// <summary>
-    /// Redirects each call of a native function of sockets to a method that asks the controller first.
-    /// </summary>
-    private static void HookSocketCalls(ModuleDef module, IField current, IMethod hook)
-    {
-        var methods = module.GetTypes().SelectMany(static type => type.Methods).ToList();
-        var calls = methods.Where(static one => one.HasBody).SelectMany(static one => one.Body.Instructions)
-            .Where(static one => one.Operand is MethodDef { IsPinvokeImpl: true }).ToLookup(static one => one.Operand);
-        foreach (var name in HookedMethods.SocketCalls)
-        {
-            var natives = methods.FindAll(method => method.ImplMap?.Name == $"SystemNative_{name}");
-            if (natives.Count == 0)
-            {
-                throw FrameworkException.OfOtherRelease($"SystemNative_{name} is not called");
-            }
-
-            foreach (var native in natives)
-            {
-                var hooked = Wrap(native, name, current, hook);
-                native.DeclaringType.Methods.Add(hooked);
-                calls[native].ToList().ForEach(call => call.Operand = hooked);
-            }
-        }
-    }
-
-    /// <summary>
-    /// Creates <c>Current?.Hook(name, arguments) is not Passes and var r ? r : Native(arguments)</c>.
-    /// </summary>
-    private static MethodDefUser Wrap(MethodDef native, string name, IField current, IMethod hook)
-    {
-        var hooked = new MethodDefUser(
-            $"Hooked{native.Rid}", native.MethodSig, MethodAttributes.Assembly | MethodAttributes.Static)
-        {
-            Body = new CilBody(),
-        };
-        var (missing, passes) = (OpCodes.Pop.ToInstruction(), OpCodes.Pop.ToInstruction());
-        var plainly = OpCodes.Nop.ToInstruction();
-        Instruction[] code =
-        [
-            OpCodes.Ldsfld.ToInstruction(current),
-            OpCodes.Dup.ToInstruction(),
-            OpCodes.Brfalse.ToInstruction(missing),
-            OpCodes.Ldstr.ToInstruction(name),
-            .. Enumerable.Range(0, hook.MethodSig.Params.Count - 1).SelectMany(place => new[]
-            {
-                place < hooked.Parameters.Count
-                    ? OpCodes.Ldarg.ToInstruction(hooked.Parameters[place])
-                    : OpCodes.Ldc_I4_0.ToInstruction(),
-                OpCodes.Conv_I.ToInstruction(),
-            }),
-            OpCodes.Callvirt.ToInstruction(hook),
-            OpCodes.Dup.ToInstruction(),
-            OpCodes.Ldc_I4_M1.ToInstruction(),
-            OpCodes.Beq.ToInstruction(passes),
-            OpCodes.Ret.ToInstruction(),
-            missing,
-            OpCodes.Br.ToInstruction(plainly),
-            passes,
-            plainly,
-            .. hooked.Parameters.Select(static one => OpCodes.Ldarg.ToInstruction(one)),
-            OpCodes.Call.ToInstruction(native),
-            OpCodes.Ret.ToInstruction(),
-        ];
-        Array.ForEach(code, hooked.Body.Instructions.Add);
-        return hooked;
     }
 
     /// <summary>Replaces the argument of the method with the answer.</summary>

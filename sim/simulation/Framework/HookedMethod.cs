@@ -16,7 +16,7 @@ internal sealed record HookedMethod(string Type, string Name, string Hook, param
     /// <summary>The major versions of .NET that it is hooked in.</summary>
     public (int First, int Last) Versions { get; init; } = (0, int.MaxValue);
 
-    /// <summary>True to call the hook at the end of the method, where its result is ignored.</summary>
+    /// <summary>True to call the hook at the end of the method.</summary>
     public bool IsAtEnd { get; init; }
 
     /// <summary>True to ignore the result of a hook that is called at the beginning.</summary>
@@ -24,6 +24,9 @@ internal sealed record HookedMethod(string Type, string Name, string Hook, param
 
     /// <summary>True to replace the argument with the result of the hook.</summary>
     public bool ReplacesArgument { get; init; }
+
+    /// <summary>True to replace the method's result with that of a hook at its end.</summary>
+    public bool ReplacesResult { get; init; }
 
     public override string ToString() =>
         $"{Type}.{Name}" + (Parameters is null ? "" : $"({string.Join(", ", Parameters)})");

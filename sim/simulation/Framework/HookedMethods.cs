@@ -12,10 +12,16 @@ internal static class HookedMethods
     /// <summary>The assembly and the namespace of sockets.</summary>
     public const string Sockets = "System.Net.Sockets";
 
+    /// <summary>The assembly that has the controller.</summary>
+    public const string CoreLib = "System.Private.CoreLib";
+
     private const string Threading = "System.Threading.";
     private const string Thread = Threading + "Thread";
     private const string Monitor = Threading + "Monitor";
     private const string WaitHandle = Threading + "WaitHandle";
+    private const string Environment = "System.Environment";
+    private const string Runtime = "System.Runtime.";
+    private const string Names = "System.Net.NameResolution";
 
     private static readonly (int, int) Until10 = (0, 10);
     private static readonly (int, int) Since11 = (11, int.MaxValue);
@@ -68,19 +74,43 @@ internal static class HookedMethods
         new(Threading + "EventWaitHandle", "Set", "Signal", 0) { Parameters = ["SafeWaitHandle"], IsAtEnd = true },
         new(Threading + "Semaphore", "ReleaseCore", "Signal", 0) { IsAtEnd = true },
         new(Threading + "Mutex", "ReleaseMutex", "Signal", 0) { IsAtEnd = true },
-        new("System.Environment", "FailFast", "FailingFast", 0) { Parameters = ["String"], IgnoresAnswer = true },
-        new("System.Environment", "FailFast", "FailingFast", 0)
+        new(Environment, "FailFast", "FailingFast", 0) { Parameters = ["String"], IgnoresAnswer = true },
+        new(Environment, "FailFast", "FailingFast", 0)
         {
             Parameters = ["String", "Exception"],
             IgnoresAnswer = true,
         },
         new(Threading + "SpinWait", "SpinOnceCore", "SpinRound", 0),
         new(Threading + "Tasks.TaskExceptionHolder", ".ctor", "TaskFailed", 0) { IsAtEnd = true },
-        new("System.Reflection.RuntimeMethodInfo", "Invoke", "Invoking", 0) { IgnoresAnswer = true },
+        new("System.Reflection.RuntimeMethodInfo", "Invoke", "Invoking", 0, 4) { IgnoresAnswer = true },
         new("System.Reflection.RuntimeMethodInfo", "Invoke", "Invoked", 0, HookedMethod.Result) { IsAtEnd = true },
-        new("System.Runtime.CompilerServices.RuntimeHelpers", "GetHashCode", "HashCode", 0),
+        new(Runtime + "CompilerServices.RuntimeHelpers", "GetHashCode", "HashCode", 0),
         new("Interop", "GetRandomBytes", "FillRandom", 0, 1),
         new("Interop", "GetCryptographicallySecureRandomBytes", "FillRandom", 0, 1),
+
+        // What each simulated machine has for itself.
+        new(Runtime + "CompilerServices.AsyncTaskMethodBuilder`1+AsyncStateMachineBox`1", "MoveNext", "Resuming", 0)
+        {
+            Parameters = ["Thread"],
+        },
+        new(Environment, "GetEnvironmentVariable", "Variable", 0, HookedMethod.Result)
+        {
+            Parameters = ["String"], IsAtEnd = true, ReplacesResult = true,
+        },
+        new(Environment, "GetEnvironmentVariables", "Variables", HookedMethod.Result)
+        {
+            Parameters = [], IsAtEnd = true,
+        },
+        new(Environment, "SetEnvironmentVariableCore", "SetVariable", 0, 1),
+        new(Environment, "Exit", "Exiting", 0) { IgnoresAnswer = true },
+        new("System.Reflection.Assembly", "GetEntryAssembly", "EntryAssembly", HookedMethod.Result)
+        {
+            IsAtEnd = true, ReplacesResult = true,
+        },
+        new(Runtime + "InteropServices.PosixSignalRegistration", "Create", "HandlesSignal", 0, 1, HookedMethod.Result)
+        {
+            IsAtEnd = true,
+        },
     ];
 
     /// <summary>
@@ -97,9 +127,9 @@ internal static class HookedMethods
         {
             IgnoresAnswer = true,
         }),
-        ("System.Net.NameResolution", new("System.Net.NameResolutionPal", "TryGetAddrInfo", "Resolving", 0)
+        (Names, new("System.Net.NameResolutionPal", "TryGetAddrInfo", "Resolving", 0)
         {
-            IgnoresAnswer = true,
+            ReplacesArgument = true,
         }),
         ("System.Security.Cryptography", new(
             "System.Security.Cryptography.RandomNumberGeneratorImplementation", "GetBytes", "FillRandom", 0, 1)
@@ -125,6 +155,20 @@ internal static class HookedMethods
         "GetSocketErrorOption", "SetLingerOption", "SetSockOpt", "Poll", "Select", "TryChangeSocketEventRegistration",
     ];
 
+    /// <summary>Those that change files.</summary>
+    public static IReadOnlyList<string> FileCalls { get; } =
+        ["Open", "PWrite", "PWriteV", "CopyFile", "FTruncate", "FSync", "Rename", "Unlink"];
+
+    /// <summary>All native functions that the controller may answer, by the assembly that calls them.</summary>
+    public static IReadOnlyDictionary<string, IReadOnlyList<string>> NativeCalls { get; } =
+        new SortedDictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
+        {
+            [CoreLib] = [.. FileCalls, "GetHostName"],
+            [Sockets] = SocketCalls,
+            [Names] = ["GetHostName", "GetNameInfo"],
+            ["System.IO.FileSystem.DriveInfo"] = ["GetSpaceInfoForMountPoint"],
+        };
+
     /// <summary>The native clocks on which all others are based, and the hooks that map them.</summary>
     public static IReadOnlyList<(string Native, string Hook)> Clocks { get; } =
     [
@@ -142,7 +186,7 @@ internal static class HookedMethods
     [
         ("System.Marvin", "GenerateSeed", 0x5DEECE66D1234567),
         ("System.HashCode", "GenerateGlobalSeed", 0x12345),
-        ("System.Environment", "get_ProcessorCount", 4),
-        ("System.Environment", "get_IsSingleProcessor", 1),
+        (Environment, "get_ProcessorCount", 4),
+        (Environment, "get_IsSingleProcessor", 1),
     ];
 }

@@ -32,12 +32,21 @@ public enum Disturbances
 
     /// <summary>A machine loses its power and starts again. What it did not sync to its disk may be lost.</summary>
     PowerCut = 128,
+
+    /// <summary>A machine gets SIGTERM, is killed if it still runs after 30 seconds, and starts again later.</summary>
+    Stop = 256,
+
+    /// <summary>The disk of a machine has no room for a while.</summary>
+    FullDisk = 512,
+
+    /// <summary>The syncs of a machine take much longer for a while.</summary>
+    SlowDisk = 1024,
 }
 
 /// <summary>Which faults are injected, how often and for how long.</summary>
 public sealed record DisturbanceOptions
 {
-    /// <summary>The kinds of faults. By default, all except restarts, clock jumps and power cuts.</summary>
+    /// <summary>The kinds of faults. By default, those of the network, and pauses.</summary>
     public Disturbances Kinds { get; init; } = Disturbances.Reset | Disturbances.Partition | Disturbances.HalfOpen
         | Disturbances.SlowLink | Disturbances.Pause;
 

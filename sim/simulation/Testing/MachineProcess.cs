@@ -1,3 +1,4 @@
+using System.Reflection;
 using Grpc.Core;
 using Vigil.Seams;
 using Vigil.Sim.Engine.Disk;
@@ -8,9 +9,10 @@ namespace Vigil.Sim.Testing;
 
 /// <summary>One run of a machine's program: its clock, random numbers, tasks, and gRPC services and clients.</summary>
 /// <remarks>
-/// The program is ordinary asynchronous code. It must take the time from <see cref="Clock"/>, and every await must
-/// resume in its original context: no <c>ConfigureAwait(false)</c>, <c>Task.Run</c>, thread or real timer. Code that
-/// escapes the simulation fails the execution.
+/// In the fast mode, the program must take the time from <see cref="Clock"/>, and every await must resume in its
+/// original context: no <c>ConfigureAwait(false)</c>, <c>Task.Run</c>, thread or real timer. Code that escapes the
+/// simulation fails the execution. In a <c>[Simulated]</c> test it may be any code, which uses files and sockets in
+/// place of <see cref="Disk"/>, <see cref="Serve"/> and <see cref="Connect"/>.
 /// </remarks>
 public sealed class MachineProcess : ISpawner, IEntropy
 {
@@ -38,6 +40,30 @@ public sealed class MachineProcess : ISpawner, IEntropy
     public IDisk Disk { get; }
 
     internal SimProcess Process => _process;
+
+    /// <summary>What <see cref="RunMainAsync"/> has returned; null before.</summary>
+    internal int? ExitCode { get; private set; }
+
+    /// <summary>
+    /// Runs the <c>Main</c> or the top-level statements of a program. Afterwards the process ends, with all its
+    /// threads, as soon as the machine's function returns.
+    /// </summary>
+    /// <param name="program">The program's assembly.</param>
+    /// <param name="arguments">Its command line.</param>
+    /// <param name="hasOwnStatics">
+    /// True to load the program and its packages anew, so that this run shares no static fields with another, except
+    /// those of .NET and ASP.NET Core. Its code is then compiled again, which takes much longer.
+    /// </param>
+    /// <returns>Its exit code.</returns>
+    /// <exception cref="ArgumentException">The assembly has no entry point.</exception>
+    /// <exception cref="InvalidOperationException">The test runs in the fast mode.</exception>
+    public async Task<int> RunMainAsync(Assembly program, string[] arguments, bool hasOwnStatics = false)
+    {
+        ArgumentNullException.ThrowIfNull(program);
+        ArgumentNullException.ThrowIfNull(arguments);
+        ExitCode = await _world.HostFor(nameof(RunMainAsync)).RunMainAsync(program, arguments, hasOwnStatics);
+        return ExitCode.Value;
+    }
 
     /// <summary>Serves gRPC services: <c>process.Serve(server => Locks.BindService(server, service))</c>.</summary>
     /// <param name="bind">

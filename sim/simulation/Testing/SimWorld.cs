@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Testing;
 
@@ -48,6 +49,13 @@ public sealed class SimWorld
     internal SimProcess Test => _test;
 
     internal Scheduler Scheduler => _scheduler;
+
+    /// <summary>Runs unmodified programs; null in the fast mode. Set before the first machine starts.</summary>
+    internal IProgramHost? Host { get; set; }
+
+    /// <summary>The host, for something that the fast mode does not have.</summary>
+    internal IProgramHost HostFor(string what) =>
+        Host ?? throw new InvalidOperationException($"{what} is not available in the fast mode. {Exit.OtherMode}");
 
     /// <summary>
     /// Starts a machine that runs an asynchronous program, such as a client or a service with a loop.
@@ -210,6 +218,11 @@ public sealed class SimWorld
 
     internal void Threw(string machine, string task, Exception failure)
     {
+        if (Host is not null && machine != TestExecution.Name)
+        {
+            Log(machine, $"throws {failure.GetType().Name}");
+        }
+
         // A failure of the test itself needs no prefix.
         var what = $"{failure.GetType().Name}: {failure.Message}";
         Break(new Broken(

@@ -171,7 +171,9 @@ internal sealed class TestExecution
     /// <summary>Records the first failure and ends the execution: later failures may be mere consequences.</summary>
     private void Break(Broken broken)
     {
-        _broken ??= broken;
+        _broken ??= broken.Key == Broken.Escape && _replay is not null
+            ? broken with { Message = $"{broken.Message} {Exit.OtherMode}" }
+            : broken;
         _over.TrySetResult();
     }
 

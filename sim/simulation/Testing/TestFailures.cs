@@ -21,8 +21,8 @@ internal static class TestFailures
     /// </summary>
     private const int MaxStepsInAll = 20_000_000;
 
-    /// <summary>The same limit when a step may be a thread switch.</summary>
-    private const int MaxThreadStepsInAll = 1_000_000;
+    /// <summary>The same limit when a step may be a thread switch, in executions of the greatest length.</summary>
+    private const int MaxLongestExecutions = 10;
 
     /// <summary>Shrinks a failing execution and describes it.</summary>
     public static SimulationFailure Shrink(
@@ -46,7 +46,7 @@ internal static class TestFailures
         }
 
         var settles = found.Broken?.Key.StartsWith(Broken.Unobserved, StringComparison.Ordinal) == true;
-        var maxExecutions = Math.Min(options.ShrinkExecutionsMax, settles ? MaxSettled : MaxRepeats(found));
+        var maxExecutions = Math.Min(options.ShrinkExecutionsMax, settles ? MaxSettled : MaxRepeats(found, origin));
         var limits = new ShrinkLimits { MaxExecutions = maxExecutions, IsOver = isOver };
         var smallest = new Shrinker<TestReport>(found, Fails, limits).Shrink();
         return Describe(smallest, found, origin, test, execution);
@@ -75,7 +75,7 @@ internal static class TestFailures
                 chooser => isOver?.Invoke() != true && schedule.Run(test, chooser).Broken?.Key == found.Broken?.Key,
                 schedule.Seed);
             cause = found is { Broken.Key: not Broken.Uncontrolled, Divergence: null }
-                && ranking.MaxExecutions <= MaxRepeats(found) ? ranking.Rank() : null;
+                && ranking.MaxExecutions <= MaxRepeats(found, schedule) ? ranking.Rank() : null;
         });
         return isOver?.Invoke() == true ? null : cause;
     }
@@ -105,8 +105,8 @@ internal static class TestFailures
         IsDeterministic = true,
     };
 
-    private static int MaxRepeats(TestReport found) =>
-        1 + ((Scheduler.Threads is null ? MaxStepsInAll : MaxThreadStepsInAll) / (1 + found.Steps));
+    private static int MaxRepeats(TestReport found, SimulationSchedule schedule) =>
+        1 + ((Scheduler.Threads is null ? MaxStepsInAll : MaxLongestExecutions * schedule.StepsMax) / (1 + found.Steps));
 
     private static SimulationSchedule Origin(
         IReadOnlyList<Choice> choices, ulong hash, ulong seed, SimulationOptions options, string message)

@@ -46,7 +46,7 @@ internal sealed class TraceRecorder
     {
         var name = message.Method[(message.Method.LastIndexOf('/') + 1)..];
         var frame = message.Frame;
-        return frame.Kind switch
+        return message.Words ?? frame.Kind switch
         {
             FrameKind.Headers => $"{name} begins",
             FrameKind.HalfClose => $"{name} gets no more requests",

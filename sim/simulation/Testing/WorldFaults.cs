@@ -8,6 +8,9 @@ internal sealed class WorldFaults(SimWorld world, DisturbanceOptions options)
     /// <summary>The number of equal parts of the fault-free time, at the end of one of which a fault begins.</summary>
     private const int Moments = 100;
 
+    /// <summary>The time between SIGTERM and SIGKILL, as in Kubernetes.</summary>
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(30);
+
     private readonly Disturbances[] _kinds =
         [.. Enum.GetValues<Disturbances>().Where(kind => kind != Disturbances.None && options.Kinds.HasFlag(kind))];
 
@@ -16,27 +19,44 @@ internal sealed class WorldFaults(SimWorld world, DisturbanceOptions options)
         var count = _kinds.Length == 0 ? 0 : world.Fault("fault.count", options.FaultsMax + 1);
         for (var i = 0; i < count; i++)
         {
-            await world.Delay(options.QuietMax * (world.Fault("fault.when", Moments) + 1) / Moments);
-            await StrikeAsync();
+            await StrikeAsync(await WaitAsync());
         }
     }
 
-    private async Task StrikeAsync()
+    /// <summary>
+    /// Waits for the moment of a fault. Code takes no time, so no delay would end between two calls of a program: most
+    /// faults of unmodified programs come before one of their calls instead.
+    /// </summary>
+    /// <returns>The machine that is about to make a call; null for none.</returns>
+    private async Task<SimMachine?> WaitAsync()
     {
-        SimMachine[] machines =
-        [
-            .. world.Machines.Where(
-                machine => machine.IsAlive && (options.Machines.Count == 0 || options.Machines.Contains(machine.Name))),
-        ];
+        var quiet = options.QuietMax * (world.Fault("fault.when", Moments) + 1) / Moments;
+        if (world.Host is not { } host || world.Fault("fault.at", 4) is not (var at and > 0))
+        {
+            await world.Delay(quiet);
+            return null;
+        }
+
+        var latest = world.Delay(options.QuietMax);
+        await world.Delay(at == 1 ? quiet : TimeSpan.Zero);
+        var call = host.BeforeCallAsync(machine => !latest.IsCompleted && MayStrike(machine));
+        return await Task.WhenAny(call, latest) == call ? await call : null;
+    }
+
+    private bool MayStrike(SimMachine machine) =>
+        machine.IsAlive && (options.Machines.Count == 0 || options.Machines.Contains(machine.Name));
+
+    private async Task StrikeAsync(SimMachine? calling)
+    {
+        SimMachine[] machines = [.. world.Machines.Where(MayStrike)];
         var kind = _kinds[world.Fault("fault.kind", _kinds.Length)];
-        var isOfOne = kind is Disturbances.Pause or Disturbances.Restart or Disturbances.ClockJump
-            or Disturbances.PowerCut;
+        var isOfOne = kind >= Disturbances.Pause;
         if (machines.Length < (isOfOne ? 1 : 2))
         {
             return;
         }
 
-        var one = machines[world.Fault("fault.machine", machines.Length)];
+        var one = calling is { IsAlive: true } ? calling : machines[world.Fault("fault.machine", machines.Length)];
         var others = machines.Where(machine => machine != one).ToArray();
         var other = isOfOne ? one.Name : others[world.Fault("fault.other", others.Length)].Name;
         var lasts = kind is Disturbances.Reset or Disturbances.Restart or Disturbances.PowerCut
@@ -52,6 +72,21 @@ internal sealed class WorldFaults(SimWorld world, DisturbanceOptions options)
                 break;
             case Disturbances.PowerCut:
                 one.CutPower();
+                break;
+            case Disturbances.Stop:
+                await Task.WhenAny(one.StopAsync(), world.Delay(GracePeriod));
+                await world.Delay(one.IsAlive ? TimeSpan.Zero : lasts);
+                one.Restart();
+                break;
+            case Disturbances.FullDisk:
+                one.LimitDisk(freeBytes: 0);
+                await world.Delay(lasts);
+                one.LimitDisk(freeBytes: null);
+                break;
+            case Disturbances.SlowDisk:
+                one.SlowDisk(lasts / 8);
+                await world.Delay(lasts);
+                one.SlowDisk(TimeSpan.Zero);
                 break;
             case Disturbances.ClockJump:
                 one.JumpClock(world.Fault("fault.back", 2) == 1 ? -lasts : lasts);

@@ -46,7 +46,17 @@ internal sealed class BoundedReader(
 
     public override void CancelPendingRead() => inner.CancelPendingRead();
 
-    public override void Complete(Exception? exception = null) => inner.Complete(exception);
+    /// <remarks>
+    /// The input of a client that is sent away is completed with its connection. Before, its next byte would abort the
+    /// connection, and the reason would be lost.
+    /// </remarks>
+    public override void Complete(Exception? exception = null)
+    {
+        if (!_isCut)
+        {
+            inner.Complete(exception);
+        }
+    }
 
     private async ValueTask<ReadResult> LookAsync(ValueTask<ReadResult> read) => Look(await read);
 

@@ -63,7 +63,10 @@ internal sealed class ClientFactory(
 
     /// <summary>Returns a client's options. Every other client has fewer attempts and shorter pauses.</summary>
     /// <param name="number">The client's index, from 0.</param>
-    public VigilClientOptions OptionsOf(int number)
+    public VigilClientOptions OptionsOf(int number) => OptionsOf(world, number);
+
+    /// <summary>The same in any world.</summary>
+    public static VigilClientOptions OptionsOf(WorldOptions world, int number)
     {
         var options = new VigilClientOptions
         {

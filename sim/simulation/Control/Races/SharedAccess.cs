@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Machines;
 
 namespace Vigil.Sim.Control.Races;
 
@@ -33,6 +34,11 @@ public static class SharedAccess
     /// <summary>Called when ASP.NET Core begins to serve a request.</summary>
     /// <param name="context">Its context of the request.</param>
     public static void Serving(object context) => (Controller.Current as Hooks)?.Serving(context);
+
+    /// <summary>Called instead of the C library's <c>fsync</c> and <c>fdatasync</c>.</summary>
+    /// <param name="file">The descriptor, as a number or a handle.</param>
+    /// <returns>0, or -1 for an error.</returns>
+    public static int Sync(object file) => NativeSyncs.Sync(file);
 
     /// <summary>Called before an operation that does not report what it touches.</summary>
     /// <param name="what">What it may touch, as a number of <see cref="Outside"/>.</param>

@@ -3,6 +3,7 @@ using dnlib.DotNet.Emit;
 using dnlib.DotNet.Pdb;
 using dnlib.DotNet.Writer;
 using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Machines;
 using Vigil.Sim.Control.Reports;
 using Vigil.Sim.Framework;
 
@@ -21,6 +22,7 @@ internal sealed class SharedUseWriter
     private readonly IMethod _answered;
     private readonly IMethod _created;
     private readonly IMethod _serving;
+    private readonly IMethod _sync;
     private readonly CodeOwner _owner;
     private readonly OutsideWriter? _outside;
     private readonly int _first;
@@ -33,6 +35,7 @@ internal sealed class SharedUseWriter
         _answered = Import(nameof(SharedAccess.Answered));
         _created = Import(nameof(SharedAccess.Created));
         _serving = Import(nameof(SharedAccess.Serving));
+        _sync = Import(nameof(SharedAccess.Sync));
         _typeOf = importer.Import(typeof(Type).GetMethod(nameof(Type.GetTypeFromHandle)));
         _outside = tellsAll ? new OutsideWriter(importer) : null;
         (_first, _owner) = (first, owner);
@@ -144,6 +147,7 @@ internal sealed class SharedUseWriter
             Insert(all, 0, [OpCodes.Ldarg_1.ToInstruction(), OpCodes.Call.ToInstruction(_serving)]);
         }
 
+        NativeSyncs.Redirect(all, _sync);
         body.OptimizeMacros();
         body.OptimizeBranches();
     }

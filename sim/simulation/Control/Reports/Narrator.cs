@@ -130,8 +130,7 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
         subject.Package = wakeup.IsYield ? subject.Package : null;
         if (wakeup.IsPause)
         {
-            _step.Pause = (wakeup.What.Length == 0 ? $"a lock is entered{UserStack.Here(maxFrames: 1)}" : wakeup.What)
-                + UserStack.Callers(named: 1, more: 2);
+            _step.Pause = UserStack.DescribePause(wakeup);
         }
         else
         {

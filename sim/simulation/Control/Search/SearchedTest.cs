@@ -26,6 +26,9 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     /// <summary>A test that takes more steps than this when it passes may reach the limit without any bug.</summary>
     private const int StepsOfLongTest = 10_000;
 
+    /// <summary>The limit of steps with machines, whose heartbeats alone take hundreds each second.</summary>
+    private const int MaxStepsOfMachines = 2_000_000;
+
     /// <summary>The maximum number of executions that look for a failure whose schedule does not fit.</summary>
     private const int MaxNearby = 300;
 
@@ -39,6 +42,10 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     private bool _isOutOfTime;
     private long _told = TimeProvider.System.GetTimestamp();
 
+    private SimulationOptions Limits => request.HasMachines
+        ? new SimulationOptions { ShrinkExecutionsMax = MaxShrink, StepsMax = MaxStepsOfMachines }
+        : new SimulationOptions { ShrinkExecutionsMax = MaxShrink };
+
     /// <summary>Searches the test, until it fails or the budget is spent.</summary>
     public WorkerAnswer Search()
     {
@@ -49,17 +56,16 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
                 : request.Strategy == Strategy.Random ? FootprintDetail.None
                 : FootprintDetail.Hooks,
         };
-        var options = new SimulationOptions
+        var options = Limits with
         {
             Seed = request.Seed,
             Executions = request.Executions ?? Escalation.ExecutionsDefault,
             Time = request.Time,
             Strategy = request.Strategy,
-            ShrinkExecutionsMax = MaxShrink,
             OnProgress = Progress,
         };
         var ofFirstUse = new SharedSites();
-        var warmsUp = request.Escalates || request.Locks || request.FindsRaces;
+        var warmsUp = request.Escalates || request.Locks || request.FindsRaces || request.HasMachines;
         var first = warmsUp ? WarmUp(plan with { Sites = ofFirstUse }, ~request.Seed) : null;
         if (first is { Report: null or { Broken.Key: Broken.Uncontrolled } })
         {
@@ -103,7 +109,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
             Untried = _isOutOfTime ? escalation?.Untried : null,
             FirstUse =
             [
-                .. ofFirstUse.All.Where(site => escalation?.Sites.Contains(site.Use) == false)
+                .. ofFirstUse.All.Where(site => !request.HasMachines && escalation?.Sites.Contains(site.Use) == false)
                     .Select(static site => site.Use.Site),
             ],
             Assemblies = AssemblyLoadContext.All.OfType<TestLoadContext>().Max(static one => one.Assemblies.Count()),
@@ -132,7 +138,8 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
         var place = schedule.Place ?? Place();
         var plan = Basis() with { Start = place.Start, HasUniqueGuids = place.HasUniqueGuids };
         var recorded = plan.For(schedule.Choices);
-        if (!place.IsFirst && (request.Escalates || recorded.Locks || recorded.Fields || recorded.Calls))
+        if (!place.IsFirst
+            && (request.Escalates || request.HasMachines || recorded.Locks || recorded.Fields || recorded.Calls))
         {
             WarmUp(plan, ~request.Seed);
         }
@@ -190,7 +197,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
         }
 
         ControlledThreads.Plan = ControlledThreads.Plan with { HasUniqueGuids = true };
-        var options = new SimulationOptions { ShrinkExecutionsMax = MaxShrink };
+        var options = Limits;
         var isOver = FailureAnalysis.After(MaxNearbyTime);
         SimulationFailure? found = null;
         Watchdog.Run(options.StepTimeMax, () => found = Enumerable.Range(0, MaxNearby).TakeWhile(_ => !isOver())
@@ -218,6 +225,9 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
         {
             null => failure.Execution == 1 ? failure.Message : null,
             { Broken.Key: Broken.Uncontrolled } => failure.Message,
+            { Broken.Message: var message } when message.Contains("Method not found", StringComparison.Ordinal)
+                && message.Contains($"{typeof(MachineProcess)}.", StringComparison.Ordinal) =>
+                "A process has Disk, Serve and Connect only under Simulation.Check. Here it uses files and sockets.",
             { Broken.Key: Broken.StepLimit, Elapsed.TotalMinutes: < 1, Steps: var steps }
                 when failsAlways || result.Steps - steps > (long)StepsOfLongTest * (result.Executions - 1) =>
                 string.Create(
@@ -226,9 +236,13 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
             _ => null,
         };
 
-    private ExecutionPlan Basis() => request.Escalates
-        ? new ExecutionPlan { IsFailure = IsFailure, ReadingTakesTime = true, IsInstrumented = true }
-        : new ExecutionPlan { IsFailure = IsFailure };
+    private ExecutionPlan Basis() => new()
+    {
+        IsFailure = IsFailure,
+        ReadingTakesTime = request.Escalates,
+        IsInstrumented = request.Escalates,
+        HasMachines = request.HasMachines,
+    };
 
     private TestPlace Place(ExecutionPlan? plan = null) => new(request.Assembly, request.Test, request.RacesIn)
     {
@@ -244,6 +258,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     {
         try
         {
+            ControlledThreads.Machines?.Attach(world);
             var test = find();
             ControlledThreads.TestMethod = test.Method;
             using var scope = AssemblyLoadContext.EnterContextualReflection(test.Type.Assembly);
@@ -278,7 +293,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     /// </summary>
     private async Task FinishReadyWorkAsync(Scheduler scheduler)
     {
-        if (request.Escalates && scheduler.HasEnabled)
+        if (request is { Escalates: true, HasMachines: false } && scheduler.HasEnabled)
         {
             scheduler.Choices.Freeze();
             for (var round = 0; round < MaxRoundsAfterTest && scheduler.HasEnabled; round++)
@@ -296,7 +311,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     private SimulationFailure? WarmUp(ExecutionPlan plan, ulong seed)
     {
         ControlledThreads.Plan = plan with { FootprintDetail = FootprintDetail.None };
-        var options = new SimulationOptions { Seed = seed, Executions = 1 };
+        var options = Limits with { Seed = seed, Executions = 1 };
         var unshrunk = options with { Describe = (found, _, _) => TestFailures.Unshrunk(found, seed, options, 1) };
         var failure = Simulation.Search(unshrunk, RunAsync).Failure;
         TemporaryFiles.Keep();

@@ -9,6 +9,12 @@ internal enum Errno
     /// <summary>EADDRINUSE.</summary>
     AddressInUse = 0x10003,
 
+    /// <summary>EADDRNOTAVAIL.</summary>
+    AddressNotAvailable = 0x10004,
+
+    /// <summary>EAFNOSUPPORT.</summary>
+    FamilyNotSupported = 0x10005,
+
     /// <summary>EAGAIN.</summary>
     WouldBlock = 0x10006,
 
@@ -32,4 +38,7 @@ internal enum Errno
 
     /// <summary>EPIPE.</summary>
     BrokenPipe = 0x10043,
+
+    /// <summary>ETIMEDOUT.</summary>
+    TimedOut = 0x1004D,
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control.Sockets;
 
@@ -7,9 +8,10 @@ namespace Vigil.Sim.Control.Sockets;
 /// <param name="Late">The delay of the others; null when the connection is reset instead.</param>
 internal sealed record SocketFault(int First, TimeSpan? Late);
 
-/// <summary>A TCP socket on the loopback address, as Linux has it: what is sent is at the other end at once.</summary>
+/// <summary>A TCP socket as Linux has it. Within a machine, what is sent is at the other end at once.</summary>
 /// <remarks>No call blocks. Called only by the thread that has the turn.</remarks>
-internal sealed class SimSocket
+/// <param name="process">The process that has it; null outside any.</param>
+internal sealed class SimSocket(SimProcess? process)
 {
     /// <summary>The most that Linux lets buffers grow to.</summary>
     public const int MaxCapacity = 4 << 20;
@@ -17,6 +19,7 @@ internal sealed class SimSocket
     private readonly Queue<byte[]> _received = new();
     private int _offset;
     private int _buffered;
+    private int _inFlight;
 
     /// <summary>The number of buffered bytes that have arrived; all of them unless a fault holds some back.</summary>
     private int? _arrived;
@@ -26,6 +29,21 @@ internal sealed class SimSocket
     private bool _hasStoppedWriting;
     private bool _isReset;
     private bool _isClosed;
+
+    /// <summary>The process that has it; null outside any.</summary>
+    public SimProcess? Process => process;
+
+    /// <summary>The name of its machine.</summary>
+    public string Host => process?.Name ?? "";
+
+    /// <summary>Carries what it sends to another machine; null within one.</summary>
+    public Wire? Wire { get; set; }
+
+    /// <summary>Whether it waits for another machine to accept its connection.</summary>
+    public bool IsConnecting { get; set; }
+
+    /// <summary>Whether it answers what arrives with a reset.</summary>
+    public bool IsGone => _isClosed || _isReset || (_hasStoppedReading && _hasStoppedWriting);
 
     /// <summary>Its own address; null before it is bound or connected.</summary>
     public IPEndPoint? Local { get; set; }
@@ -55,13 +73,17 @@ internal sealed class SimSocket
     public int Available => _arrived ?? _buffered;
 
     /// <summary>Whether reading or accepting would not block.</summary>
-    public bool IsReadable => Backlog is { } waiting ? waiting.Count > 0 : Available > 0 || IsAtEnd || Peer is null;
+    public bool IsReadable =>
+        Backlog is { } waiting ? waiting.Count > 0 : !IsConnecting && (Available > 0 || IsAtEnd || Peer is null);
 
     /// <summary>Whether sending would not block.</summary>
-    public bool IsWritable => Backlog is null && (Peer is null || _isReset || Peer._buffered < Peer.Capacity);
+    public bool IsWritable => Backlog is null && !IsConnecting && (Peer is null || _isReset || Room > 0);
 
     /// <summary>The number of bytes that the other end can send before this one reads.</summary>
     private int Capacity => (Peer?.Buffers.Send + Buffers.Receive) ?? MaxCapacity;
+
+    /// <summary>The number of bytes that it can send now.</summary>
+    private int Room => Peer is { } peer ? peer.Capacity - peer._buffered - _inFlight : 0;
 
     private bool IsAtEnd => _isReset || _hasStoppedReading || (_hasPeerFinished && _buffered == 0);
 
@@ -94,17 +116,11 @@ internal sealed class SimSocket
             return Errno.WouldBlock;
         }
 
-        sent = Math.Min(bytes.Length, peer.Capacity - peer._buffered);
-        if (sent > 0 && peer is { _hasStoppedReading: true, _hasStoppedWriting: true } or { _isClosed: true })
+        sent = Math.Min(bytes.Length, Room);
+        if (bytes[..sent].ToArray() is [_, ..] part)
         {
-            // The other end answers with a reset, which only the next call notices.
-            Abort(Errno.BrokenPipe);
-        }
-        else if (sent > 0)
-        {
-            peer._received.Enqueue(bytes[..sent].ToArray());
-            peer._buffered += sent;
-            peer.OnChange?.Invoke();
+            _inFlight += sent;
+            ToPeer(() => peer.Take(this, part), part);
         }
 
         return Errno.Success;
@@ -162,9 +178,12 @@ internal sealed class SimSocket
 
         _hasStoppedReading |= reads;
         _hasStoppedWriting |= writes;
-        peer._hasPeerFinished |= writes;
         OnChange?.Invoke();
-        peer.OnChange?.Invoke();
+        ToPeer(() =>
+        {
+            peer._hasPeerFinished |= writes;
+            peer.OnChange?.Invoke();
+        });
         return Errno.Success;
     }
 
@@ -172,14 +191,14 @@ internal sealed class SimSocket
     public void Reset()
     {
         Abort(Errno.ConnectionReset);
-        Peer?.Abort(Errno.ConnectionReset);
+        ToPeer(() => Peer?.Abort(Errno.ConnectionReset));
     }
 
     /// <summary>Closes it. Unread bytes and connections that were not accepted cause resets.</summary>
     public void Close()
     {
         (_isClosed, OnChange) = (true, null);
-        if (ResetsOnClose || _buffered > 0)
+        if (!_isReset && (ResetsOnClose || _buffered > 0))
         {
             Reset();
         }
@@ -191,8 +210,21 @@ internal sealed class SimSocket
         }
     }
 
-    private void Abort(Errno error)
+    /// <summary>Forgets it, as a machine does that loses its power: the other end learns that when it sends.</summary>
+    public void Vanish()
     {
+        (_isClosed, _isReset, OnChange) = (true, true, null);
+        Remove(_buffered);
+        while (Backlog?.TryDequeue(out var waiting) == true)
+        {
+            waiting.Vanish();
+        }
+    }
+
+    /// <summary>Ends its connection at this end.</summary>
+    public void Abort(Errno error)
+    {
+        IsConnecting = false;
         if (!_isReset)
         {
             (_isReset, Error) = (true, _hasPeerFinished ? Errno.BrokenPipe : error);
@@ -200,9 +232,36 @@ internal sealed class SimSocket
         }
     }
 
+    private void ToPeer(Action arrive, ReadOnlySpan<byte> bytes = default)
+    {
+        if (Wire is null)
+        {
+            arrive();
+        }
+        else
+        {
+            Wire.Send(arrive, bytes);
+        }
+    }
+
+    private void Take(SimSocket sender, byte[] part)
+    {
+        sender._inFlight -= part.Length;
+        if (IsGone)
+        {
+            // Only the sender's next call notices the reset.
+            ToPeer(() => sender.Abort(Errno.ConnectionReset));
+            return;
+        }
+
+        _received.Enqueue(part);
+        _buffered += part.Length;
+        OnChange?.Invoke();
+    }
+
     private void Remove(int count)
     {
-        var wasFull = _buffered >= Capacity;
+        var wasFull = Peer is { Room: <= 0 };
         (_buffered, _arrived, _offset) = (_buffered - count, _arrived - count, _offset + count);
         while (_received.TryPeek(out var part) && _offset >= part.Length)
         {

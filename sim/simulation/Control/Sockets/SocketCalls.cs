@@ -1,26 +1,56 @@
 using System.Net;
 using System.Net.Sockets;
+using Vigil.Sim.Engine.Scheduling;
 using static Vigil.Sim.Control.Sockets.SocketInternals;
 
 namespace Vigil.Sim.Control.Sockets;
 
 /// <summary>
-/// Answers the native calls of .NET's sockets from a <see cref="LoopbackNetwork"/>. Everything above them, from
+/// Answers the native calls of .NET's sockets from a <see cref="TcpNetwork"/>. Everything above them, from
 /// <see cref="Socket"/> to Kestrel, runs as it is; each event of a socket is a work item of the pool.
 /// </summary>
 /// <remarks>Called only by the thread that has the turn.</remarks>
-internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjector faults, PoolWork pool)
+internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjector faults)
 {
     /// <summary>The least that Linux allows.</summary>
     private const int MinBuffer = 2304;
 
-    private readonly LoopbackNetwork _network = new();
     private readonly Dictionary<nint, SimSocket> _sockets = [];
 
     /// <summary>The sockets that are not for TCP, with their descriptions.</summary>
     private readonly Dictionary<nint, string> _others = [];
 
-    /// <summary>Answers a call, or leaves it to the system.</summary>
+    /// <summary>The queues of operations of the sockets that .NET keeps until they are closed.</summary>
+    private readonly List<object?> _registered = [];
+
+    /// <summary>The addresses and ports.</summary>
+    public TcpNetwork Network { get; } = new();
+
+    private SimProcess? Process => scheduler.Scheduler.Current?.Process;
+
+    /// <summary>Closes the sockets of a process that has been killed.</summary>
+    /// <param name="process">The process.</param>
+    /// <param name="isSilent">True if the other ends are not told.</param>
+    public void Killed(SimProcess process, bool isSilent)
+    {
+        // The order of the table depends on the system's numbers of sockets.
+        foreach (var (handle, socket) in _sockets.Where(one => one.Value.Process == process)
+            .OrderBy(static one => (one.Value.Local?.Port, one.Value.Peer?.Local?.Port)).ToList())
+        {
+            if (isSilent)
+            {
+                socket.Vanish();
+            }
+
+            Network.Close(socket);
+            _sockets.Remove(handle);
+        }
+    }
+
+    /// <summary>After the execution, closes what is still open: it would keep whole applications in memory.</summary>
+    public void CloseAll() => _registered.ForEach(SocketInternals.Close);
+
+    /// <summary>Answers a call; null leaves it to the system.</summary>
     /// <param name="me">The thread that has the turn.</param>
     /// <param name="name">One of <see cref="Framework.HookedMethods.SocketCalls"/>.</param>
     /// <param name="a">The first argument, which is the socket in most calls.</param>
@@ -28,16 +58,20 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
     /// <param name="c">The third.</param>
     /// <param name="d">The fourth.</param>
     /// <param name="e">The fifth.</param>
-    public int Call(ControlledThread me, string name, nint a, nint b, nint c, nint d, nint e)
+    public Errno? Call(ControlledThread me, string name, nint a, nint b, nint c, nint d, nint e)
     {
         scheduler.Footprints.TouchAnything();
-        var result = name switch
+        if (name is "Send" or "SendMessage" && _sockets.GetValueOrDefault(a)?.Wire is not null)
+        {
+            scheduler.Machines?.BeforeCall(me);
+        }
+
+        return name switch
         {
             "Socket" => Open((AddressFamily)a, (SocketType)b, (ProtocolType)c, (nint*)d),
             "Close" when _others.Remove(a) => null,
-            "Bind" or "Connect" or "SendMessage" when _others.TryGetValue(a, out var other) =>
-                throw scheduler.Refuse($"uses {other}"),
-            "Bind" => _network.Bind(Find(a), Read(c, d)),
+            "Bind" or "Connect" or "SendMessage" when _others.TryGetValue(a, out var other) => Refuse(other),
+            "Bind" => Network.Bind(Find(a), Read(c, d)),
             "Listen" => Listen(Find(a)),
             "Connect" => Connect(Find(a), Read(b, c)),
             "Poll" => Poll(me, (Polled*)a, (int)b, (int)c, (int*)d),
@@ -47,7 +81,6 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
             // Pipes come here too, and sockets of earlier executions, which the system knows as not connected.
             _ => _sockets.TryGetValue(a, out var socket) ? Call(name, socket, a, b, c, d, e) : null,
         };
-        return (int?)result ?? Controller.Passes;
     }
 
     private Errno? Call(string name, SimSocket socket, nint a, nint b, nint c, nint d, nint e)
@@ -70,7 +103,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
             case "GetSockName":
                 return socket.Local is { } local ? Write(local, b, c) : null;
             case "GetPeerName":
-                return LoopbackNetwork.RemoteOf(socket) is { } remote ? Write(remote, b, c) : null;
+                return TcpNetwork.RemoteOf(socket) is { } remote ? Write(remote, b, c) : null;
             case "GetBytesAvailable":
                 *(int*)b = socket.Available;
                 return Errno.Success;
@@ -96,7 +129,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
                 socket.Reset();
                 return Errno.Success;
             case "Close":
-                _network.Close(socket);
+                Network.Close(socket);
                 _sockets.Remove(a);
                 return null;
             default:
@@ -106,11 +139,23 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
 
     private static bool Peeks(nint flags) => ((SocketFlags)flags).HasFlag(SocketFlags.Peek);
 
+    /// <summary>Services often have a use for such a socket that they can do without, such as metrics.</summary>
+    private Errno Refuse(string socket)
+    {
+        if (scheduler.Machines is null)
+        {
+            throw scheduler.Refuse($"uses {socket}");
+        }
+
+        ControlledThreads.Note($"{socket}, which fails on a simulated machine");
+        return Errno.FamilyNotSupported;
+    }
+
     private SimSocket Find(nint handle)
     {
         if (!_sockets.TryGetValue(handle, out var socket))
         {
-            _sockets.Add(handle, socket = new SimSocket());
+            _sockets.Add(handle, socket = new SimSocket(Process));
         }
 
         socket.IsDualMode = IsDualMode(handle);
@@ -130,7 +175,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
         _others.Remove(*handle);
         if (type == SocketType.Stream && family is AddressFamily.InterNetwork or AddressFamily.InterNetworkV6)
         {
-            _sockets.Add(*handle, new SimSocket());
+            _sockets.Add(*handle, new SimSocket(Process));
         }
         else
         {
@@ -145,15 +190,15 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
     {
         if (socket.Local is null)
         {
-            _network.Bind(socket, new IPEndPoint(socket.IsDualMode ? IPAddress.IPv6Any : IPAddress.Any, 0));
+            Network.Bind(socket, new IPEndPoint(socket.IsDualMode ? IPAddress.IPv6Any : IPAddress.Any, 0));
         }
 
-        return _network.Listen(socket);
+        return Network.Listen(socket);
     }
 
     private Errno Connect(SimSocket socket, IPEndPoint to)
     {
-        if (!LoopbackNetwork.IsOwn(to.Address))
+        if (!TcpNetwork.IsOwn(to.Address) && Network.HostOf(to.Address) is null)
         {
             throw scheduler.Refuse($"connects to {to}, which is not the loopback address");
         }
@@ -163,7 +208,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
             return Errno.IsConnected;
         }
 
-        if (!_network.Connect(socket, to))
+        if (!Network.Connect(socket, to))
         {
             ControlledThreads.Note("connections to ports on which the test itself does not listen are refused");
             socket.Error = Errno.ConnectionRefused;
@@ -187,7 +232,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
         var result = Create(local.AddressFamily, SocketType.Stream, ProtocolType.Tcp, handle);
         return result != Errno.Success
             ? result
-            : Write(LoopbackNetwork.RemoteOf(_sockets[*handle] = backlog.Dequeue()) ?? local, address, length);
+            : Write(TcpNetwork.RemoteOf(_sockets[*handle] = backlog.Dequeue()) ?? local, address, length);
     }
 
     private Errno? Register(nint handle, nint number)
@@ -197,7 +242,8 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
             return null;
         }
 
-        var events = new SocketEvents(EventsOf(number), pool);
+        _registered.Add(ContextOf(number));
+        var events = new SocketEvents(EventsOf(_registered[^1]), scheduler.Pool, socket.Process);
         socket.OnChange = events.Raise;
         if (socket.IsReadable || socket.IsWritable)
         {
@@ -209,13 +255,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
 
     private Errno Send(SimSocket socket, Message* message, out long sent)
     {
-        List<byte> all = [];
-        for (var i = 0; i < message->PartCount; i++)
-        {
-            all.AddRange(message->Parts[i].Bytes);
-        }
-
-        var result = Send(socket, [.. all], out var count);
+        var result = Send(socket, Join(message->Parts, message->PartCount), out var count);
         sent = count;
         return result;
     }
@@ -289,7 +329,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
     }
 
     /// <summary>Tells .NET that a socket has changed; once for all changes until that has run.</summary>
-    private sealed class SocketEvents(Action handle, PoolWork pool) : IThreadPoolWorkItem
+    private sealed class SocketEvents(Action handle, PoolWork pool, SimProcess? process) : IThreadPoolWorkItem
     {
         private bool _isQueued;
 
@@ -298,7 +338,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
             if (!_isQueued)
             {
                 _isQueued = true;
-                pool.Enqueue(this);
+                pool.Enqueue(this, process);
             }
         }
 

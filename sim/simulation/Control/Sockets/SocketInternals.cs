@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Net;
 using System.Net.Sockets;
 using System.Reflection;
@@ -23,6 +24,8 @@ internal static unsafe partial class SocketInternals
     private static readonly FieldInfo Contexts = TypeOf("SocketAsyncEngine").GetField("s_registeredContexts", Any)
         ?? throw new MissingFieldException("SocketAsyncEngine", "s_registeredContexts");
 
+    private static readonly IDictionary? Lookups = typeof(Dns).GetField("s_tasks", Any)?.GetValue(null) as IDictionary;
+
     /// <summary>Makes a socket wait for events where the system would block its thread.</summary>
     /// <param name="context">The socket's queue of operations.</param>
     public static int AvoidBlocking(object context)
@@ -31,11 +34,19 @@ internal static unsafe partial class SocketInternals
         return 1;
     }
 
-    /// <summary>Returns an action that makes a socket try its pending operations again.</summary>
-    /// <param name="number">The number under which the socket has just been registered for events.</param>
-    public static Action EventsOf(nint number)
+    /// <summary>The queue of operations of a socket that has just been registered for events under a number.</summary>
+    public static object? ContextOf(nint number) => (Contexts.GetValue(null) as Array)?.GetValue(number);
+
+    /// <summary>Closes the socket of such a queue, unless it is closed.</summary>
+    public static void Close(object? context) =>
+        (ThreadPoolInternals.FieldOf(context, "_socket") as SafeHandle)?.Dispose();
+
+    /// <summary>Forgets the pending lookups of names, for which later ones of the same name would wait.</summary>
+    public static void ForgetLookups() => Lookups?.Clear();
+
+    /// <summary>Returns an action that makes such a queue try its pending operations again.</summary>
+    public static Action EventsOf(object? context)
     {
-        var context = (Contexts.GetValue(null) as Array)?.GetValue(number);
         object[] events = [Enum.ToObject(HandleEvents.GetParameters()[0].ParameterType, ReadAndWrite)];
         return () => HandleEvents.Invoke(context, BindingFlags.DoNotWrapExceptions, null, events, null);
     }
@@ -50,6 +61,18 @@ internal static unsafe partial class SocketInternals
         var (isOnly, size) = (1, sizeof(int));
         return GetOption(socket, SocketOptionLevel.IPv6, SocketOptionName.IPv6Only, &isOnly, &size) == Errno.Success
             && isOnly == 0;
+    }
+
+    /// <summary>The bytes of several buffers.</summary>
+    public static byte[] Join(Part* parts, int count)
+    {
+        List<byte> all = [];
+        for (var i = 0; i < count; i++)
+        {
+            all.AddRange(parts[i].Bytes);
+        }
+
+        return [.. all];
     }
 
     /// <summary>Reads a native address.</summary>

@@ -93,9 +93,10 @@ internal sealed class TestAssembly
             }
 
             if (Array.Find(type.GetMethods(Any), one => name == $"{NameOf(type)}.{one.Name}"
-                && one.GetParameters().Length == 0) is { } method)
+                && (one.GetParameters().Length == 0 || TestCase.TakesWorld(one))) is { } method)
             {
-                return _runners.Select(runner => runner.Adopt(type, method)).OfType<TestCase>().First();
+                return _runners.Where(runner => runner is OwnRunner || !TestCase.TakesWorld(method))
+                    .Select(runner => runner.Adopt(type, method)).OfType<TestCase>().First();
             }
         }
 
@@ -115,7 +116,9 @@ internal sealed class TestAssembly
     private static string NameOf(TestCase test) => $"{NameOf(test.Type)}.{test.Method.Name}";
 
     private static string RowOf(TestCase test) =>
-        test.Arguments.Count == 0 ? "" : $"({string.Join(", ", test.Arguments.Select(Describe))})";
+        test.Arguments.Count == 0 || TestCase.TakesWorld(test.Method)
+            ? ""
+            : $"({string.Join(", ", test.Arguments.Select(Describe))})";
 
     private static string Describe(object? argument) => argument switch
     {

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Control.Tests;
 
@@ -16,4 +17,10 @@ internal sealed record TestCase(Type Type, MethodInfo Method, Func<Task> RunAsyn
 
     /// <summary>Its categories and other traits, by the names that filters know.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Traits { get; init; } = [];
+
+    /// <summary>
+    /// Whether a test starts simulated machines. Its framework passes null, which becomes the world of each execution.
+    /// </summary>
+    public static bool TakesWorld(MethodInfo method) =>
+        method.GetParameters() is [var only] && only.ParameterType == typeof(SimWorld);
 }

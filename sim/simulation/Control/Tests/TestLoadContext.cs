@@ -47,6 +47,7 @@ internal sealed class TestLoadContext(
 
     private readonly AssemblyDependencyResolver _resolver = new(path);
     private readonly HashSet<string> _projects = ProjectsOf(path);
+    private bool _sharesFrameworks;
 
     /// <summary>The path of the test assembly as it was built.</summary>
     public string TestsPath => path;
@@ -84,6 +85,11 @@ internal sealed class TestLoadContext(
         return projects;
     }
 
+    /// <summary>Loads a program of the tests again, with all that it needs except the shared frameworks.</summary>
+    public Assembly LoadAgain(Assembly program) =>
+        new TestLoadContext(path, copies, isInstrumented, lasting: this) { _sharesFrameworks = true }
+            .LoadFromAssemblyName(program.GetName());
+
     /// <summary>Loads the test assembly itself.</summary>
     public Assembly LoadTests() => LoadFile(path);
 
@@ -98,13 +104,13 @@ internal sealed class TestLoadContext(
     protected override Assembly? Load(AssemblyName assemblyName)
     {
         var name = assemblyName.Name ?? "";
-        if (lasting is not null && Runners.Contains(name))
+        var shared = Frameworks.Select(folder => Path.Combine(folder, $"{name}.dll")).FirstOrDefault(File.Exists);
+        if (lasting is not null && (Runners.Contains(name) || (_sharesFrameworks && shared is not null)))
         {
             return lasting.LoadFromAssemblyName(assemblyName);
         }
 
         var local = name == Shared ? null : Beside(assemblyName);
-        var shared = Frameworks.Select(folder => Path.Combine(folder, $"{name}.dll")).FirstOrDefault(File.Exists);
         return local is not null && (shared is null || VersionOf(local).CompareTo(VersionOf(shared)) > 0)
             ? LoadFile(local)
             : shared is not null

@@ -44,6 +44,11 @@ internal sealed class TestOutput : TextWriter
     /// <inheritdoc/>
     public override void Write(string? value)
     {
+        if (s_isKept && value is [_, ..] && ControlledThreads.Machines?.Current is { } process && Kept is [] or [.., '\n'])
+        {
+            Kept.Append(process.Machine.Name).Append(": ");
+        }
+
         if (s_isKept && Kept.Append(value).Length > 2 * MaxLength)
         {
             Kept.Remove(0, Kept.Length - MaxLength);

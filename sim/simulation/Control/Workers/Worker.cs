@@ -36,7 +36,11 @@ internal sealed class Worker(string host)
         var folder = Directory.CreateTempSubdirectory("vigil-sim-").FullName;
         try
         {
-            return await AskAsync(request with { Mark = $"{Guid.NewGuid():n} ", Folder = folder }, onProgress, stop);
+            // With machines, other assemblies are instrumented, and they are loaded before the test can tell.
+            request = request with { Mark = $"{Guid.NewGuid():n} ", Folder = folder };
+            return await AskAsync(request, onProgress, stop) is { NeedsMachines: false } answer
+                ? answer
+                : await AskAsync(request with { HasMachines = true }, onProgress, stop);
         }
         finally
         {

@@ -6,6 +6,9 @@ internal sealed record WorkerAnswer
     /// <summary>All tests, if they were requested.</summary>
     public IReadOnlyList<ListedTest> Tests { get; init; } = [];
 
+    /// <summary>True if nothing was done, since the test starts machines and the request did not say so.</summary>
+    public bool NeedsMachines { get; init; }
+
     /// <summary>The number of executions.</summary>
     public int Executions { get; init; }
 

@@ -24,6 +24,9 @@ internal sealed record WorkerRequest(string Assembly)
     /// <summary>Whether the search decides by itself where threads switch, and whether the machine stalls.</summary>
     public bool Escalates { get; init; }
 
+    /// <summary>Whether the test is known to start simulated machines.</summary>
+    public bool HasMachines { get; init; }
+
     /// <summary>The path of a .runsettings file; null for none.</summary>
     public string? Settings { get; init; }
 

@@ -190,6 +190,14 @@ internal sealed class DiskImage
         _changes.Clear();
     }
 
+    /// <summary>Makes the changes of names durable up to the last one of a file, as a journal does.</summary>
+    internal void SyncNames(DiskNode node)
+    {
+        var count = _changes.FindLastIndex(change => change.Node == node) + 1;
+        _changes[..count].ForEach(change => change.ApplyTo(_durableNames));
+        _changes.RemoveRange(0, count);
+    }
+
     private void Change(NameChange change)
     {
         change.ApplyTo(_names);

@@ -57,8 +57,7 @@ internal sealed class SimDisk : IDisk
         await StepAsync(writes: create);
         if (create && !_image.Has(name))
         {
-            Refuse($"{name} can't be created", _image.Faults.FailWritePercent);
-            _image.Create(name);
+            Create(name);
         }
 
         var node = _image.Find(name);
@@ -71,8 +70,7 @@ internal sealed class SimDisk : IDisk
     {
         await StepAsync(writes: true);
         Invariant.Holds(!_open.ContainsKey(from) && !_open.ContainsKey(to), "A file that is open is not renamed.");
-        Refuse($"{from} can't be renamed", _image.Faults.FailWritePercent);
-        _image.Rename(from, to);
+        Rename(from, to);
     }
 
     /// <inheritdoc/>
@@ -80,17 +78,14 @@ internal sealed class SimDisk : IDisk
     {
         await StepAsync(writes: true);
         Invariant.Holds(!_open.ContainsKey(name), "A file that is open is not deleted.");
-        Refuse($"{name} can't be deleted", _image.Faults.FailWritePercent);
-        _image.Delete(name);
-        OnDeleted?.Invoke(name);
+        Delete(name);
     }
 
     /// <inheritdoc/>
     public async ValueTask SyncAsync()
     {
         await SyncStepAsync();
-        Refuse("the names can't be synced", _image.Faults.FailSyncPercent);
-        _image.SyncNames();
+        SyncNames();
     }
 
     /// <inheritdoc/>
@@ -164,6 +159,31 @@ internal sealed class SimDisk : IDisk
         {
             _open.Remove(name);
         }
+    }
+
+    internal void Create(string name)
+    {
+        Refuse($"{name} can't be created", _image.Faults.FailWritePercent);
+        _image.Create(name);
+    }
+
+    internal void Rename(string from, string to)
+    {
+        Refuse($"{from} can't be renamed", _image.Faults.FailWritePercent);
+        _image.Rename(from, to);
+    }
+
+    internal void Delete(string name)
+    {
+        Refuse($"{name} can't be deleted", _image.Faults.FailWritePercent);
+        _image.Delete(name);
+        OnDeleted?.Invoke(name);
+    }
+
+    internal void SyncNames()
+    {
+        Refuse("the names can't be synced", _image.Faults.FailSyncPercent);
+        _image.SyncNames();
     }
 
     internal void Write(DiskNode node, string name, long offset, ReadOnlySpan<byte> bytes)

@@ -20,6 +20,12 @@ internal sealed class Link(SimNetwork network, string from, string to)
     /// <summary>True while nothing gets through. Messages that are sent meanwhile wait, as with TCP.</summary>
     public bool IsBlocked { get; set; }
 
+    /// <summary>Called when it is unblocked; null for no callback.</summary>
+    public Action? OnUnblocked { get; set; }
+
+    /// <summary>Called when its connections are reset; null for no callback.</summary>
+    public Action? OnReset { get; set; }
+
     /// <summary>The latency that is added to each message.</summary>
     public TimeSpan Extra { get; set; }
 

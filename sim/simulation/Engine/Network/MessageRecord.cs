@@ -43,6 +43,9 @@ internal sealed class MessageRecord
     /// <summary>True for messages to the server of the call, false for those to the client.</summary>
     public bool IsRequest { get; }
 
+    /// <summary>What it says, if it is not a frame of gRPC; otherwise null.</summary>
+    public string? Words { get; set; }
+
     internal Frame Frame { get; }
 
     internal void End(LogPlace place, bool isLost)

@@ -77,6 +77,11 @@ internal sealed class SimNetwork
 
         Touch(link.Resource);
         link.IsBlocked = isBlocked;
+        if (!isBlocked)
+        {
+            link.OnUnblocked?.Invoke();
+        }
+
         foreach (var connection in _connections.ToArray())
         {
             if (connection.Up == link || connection.Down == link)
@@ -128,8 +133,11 @@ internal sealed class SimNetwork
     /// <summary>
     /// Breaks every connection between two processes, at both ends at once. Messages in flight are lost.
     /// </summary>
-    public void Reset(string client, string server) =>
+    public void Reset(string client, string server)
+    {
         BreakWhere(c => c.Client.Name == client && c.Server.Name == server, "Connection reset by peer.");
+        _links.GetValueOrDefault((client, server))?.OnReset?.Invoke();
+    }
 
     /// <summary>Notifies the network that a process was killed.</summary>
     /// <param name="process">The process.</param>

@@ -29,6 +29,11 @@ internal sealed class SimProcess : ISpawner, IEntropy
         Clock = new SimClock(scheduler, _timers) { Drift = drift };
     }
 
+    /// <summary>
+    /// The process to which the current execution context belongs. Set only where code has threads of its own.
+    /// </summary>
+    public static AsyncLocal<SimProcess?> OfContext { get; } = new();
+
     /// <summary>The name of the process. A restarted process keeps it.</summary>
     public string Name { get; }
 
@@ -211,6 +216,11 @@ internal sealed class SimProcess : ISpawner, IEntropy
 
         private async Task RunAsync()
         {
+            if (Scheduler.Threads is not null)
+            {
+                OfContext.Value = process;
+            }
+
             try
             {
                 lane.Work = body();

@@ -21,6 +21,10 @@ internal sealed record Exit(string Words, bool IsWakeUp)
         + "with a token or a time-out, ReadAllAsync of a channel, Task.WhenEach, WhenAll over sources that continue "
         + "asynchronously.";
 
+    /// <summary>What to do with code that can't be changed.</summary>
+    public const string OtherMode = "Machines run any code in a [Simulated] test that takes a SimWorld, and under "
+        + "Schedules.CheckMachinesAsync.";
+
     public static Exit Of(StackTrace stack, bool isTimer)
     {
         // From the innermost frame outwards: the listener, then .NET, then the code that called it.

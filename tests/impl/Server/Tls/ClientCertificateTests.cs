@@ -10,6 +10,7 @@ using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server.Tls;

@@ -63,7 +63,11 @@ public sealed class RenewedCertificateTests : IAsyncLifetime
         await using var app = builder.Build();
         await app.StartAsync(_server.Token);
         using var channels = new PeerChannels(
-            new PeerTls(options, TlsState.Open(options, "--peer-", []), static problem => Assert.Fail(problem)));
+            new PeerTls(options, TlsState.Open(options, "--peer-", []), static problem => Assert.Fail(problem)))
+        {
+            // On a busy machine, the first handshake of a process takes longer than a member waits.
+            TimeLimit = TimeSpan.FromMinutes(1),
+        };
         var member = new Api.Member { PeerURLs = { app.Urls.Single() } };
         var peer = new Api.Peers.Peer.PeerClient(channels.Connect(member));
         for (var i = 0; i < 3; i++)

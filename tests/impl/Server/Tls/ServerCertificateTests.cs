@@ -6,6 +6,7 @@ using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server.Tls;

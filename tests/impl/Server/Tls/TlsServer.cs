@@ -2,6 +2,7 @@ using Grpc.Core;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Tests.Support;
 
 namespace Vigil.Tests.Impl.Server.Tls;
 

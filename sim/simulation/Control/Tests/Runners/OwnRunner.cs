@@ -80,7 +80,7 @@ internal sealed class OwnRunner(IReadOnlyList<Type> types, Dictionary<string, st
     private TestCase CaseOf(Type type, MethodInfo method, object?[] row)
     {
         var run = new Lazy<OwnRun>(() => new OwnRun(type, method, types, parameters), isThreadSafe: false);
-        return new TestCase(type, method, () => run.Value.RunAsync(row))
+        return new TestCase(type, method, () => run.Value.RunAsync(TestCase.TakesWorld(method) ? [null] : row))
         {
             Arguments = row,
             Traits = TraitsOf(type, method),

@@ -3,7 +3,7 @@ using System.Numerics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Vigil.Tests.Impl.Server.Tls;
+namespace Vigil.Tests.Support;
 
 /// <summary>A certificate authority for tests; its certificates are PEM files.</summary>
 internal sealed class TestAuthority : IDisposable

@@ -1,0 +1,84 @@
+using Vigil.Sim.Testing;
+using Vigil.Simulation.Xunit;
+
+namespace Vigil.Samples.Packages.Clusters;
+
+/// <summary>DotNext's Raft: a read after a barrier has every write that was acknowledged before it.</summary>
+public sealed class DotNextTests
+{
+    private static readonly string[] Members = ["http://a", "http://b", "http://c"];
+
+    [Simulated]
+    public Task Writes_survive_partitions(SimWorld world) => RunAsync(world, new DisturbanceOptions());
+
+    [Simulated]
+    public Task Writes_survive_one_kill(SimWorld world) =>
+        RunAsync(world, new DisturbanceOptions { Kinds = Disturbances.Restart, FaultsMax = 1 });
+
+    [Simulated]
+    public Task Writes_survive_kills_of_one_member_beside_partitions(SimWorld world) => RunAsync(
+        world,
+        new DisturbanceOptions { Kinds = Disturbances.Partition },
+        new DisturbanceOptions { Kinds = Disturbances.Restart, Machines = ["a"] });
+
+    private static async Task RunAsync(SimWorld world, params DisturbanceOptions[] faults)
+    {
+        foreach (var url in Members)
+        {
+            world.Start(new Uri(url).Host, _ => DotNextMember.RunAsync(url, Members));
+        }
+
+        using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(3) };
+        List<string> acknowledged = [];
+        await Task.Delay(TimeSpan.FromSeconds(3));
+        var disturbance = Task.WhenAll(faults.Select(one => world.Disturb(
+            one with { QuietMax = TimeSpan.FromSeconds(5), Durations = [.. one.Durations.SkipLast(1)] })));
+        for (var (i, leader) = (1, 0); !disturbance.IsCompleted; i++)
+        {
+            if (await CallAsync(HttpMethod.Put, $"{Members[leader]}/words/w{i}") is null)
+            {
+                leader = (leader + 1) % Members.Length;
+            }
+            else
+            {
+                acknowledged.Add($"w{i}");
+            }
+
+            await ReadAsync(Members[world.Choose("reader", Members.Length)]);
+            await Task.Delay(200);
+        }
+
+        foreach (var member in Members)
+        {
+            for (var attempt = 1; !await ReadAsync(member); attempt++)
+            {
+                world.Check(attempt < 60, $"{member} answers no read, a minute after the last fault.");
+                await Task.Delay(1000);
+            }
+        }
+
+        async Task<bool> ReadAsync(string member)
+        {
+            var words = await CallAsync(HttpMethod.Get, $"{member}/words");
+            world.Check(
+                words?.Split(' ').Where(acknowledged.Contains).SequenceEqual(acknowledged) ?? true,
+                $"{member} has [{words}], but [{string.Join(' ', acknowledged)}] were acknowledged.");
+            return words is not null;
+        }
+
+        async Task<string?> CallAsync(HttpMethod method, string url)
+        {
+            try
+            {
+                // With a body, HttpClient does not repeat a request whose connection has ended.
+                using var request = new HttpRequestMessage(method, url) { Content = new StringContent("") };
+                using var response = await http.SendAsync(request);
+                return response.IsSuccessStatusCode ? await response.Content.ReadAsStringAsync() : null;
+            }
+            catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+            {
+                return null;
+            }
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using System.Globalization;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Control.Machines;
+
+/// <summary>
+/// The disk of a machine for unmodified code: a real folder, which is what processes see, and a
+/// <see cref="DiskImage"/> that follows it and knows what is durable.
+/// </summary>
+/// <remarks>
+/// Divergences from <see cref="SimDisk"/>: the sync of a file also makes its name durable, as on ext4, since .NET can't
+/// sync a directory. Directories are durable at once, and so is a file that was changed past .NET's calls.
+/// </remarks>
+/// <param name="machine">The machine.</param>
+/// <param name="folder">The folder, without symbolic links in its path.</param>
+internal sealed class MachineDisk(SimMachine machine, string folder)
+{
+    /// <summary>The machine.</summary>
+    public SimMachine Machine => machine;
+
+    /// <summary>The folder.</summary>
+    public string Folder => folder;
+
+    /// <summary>The image, whose names are paths within the folder.</summary>
+    public DiskImage Image => machine.Disk;
+
+    /// <summary>Changes the image, or fails as its faults say.</summary>
+    public SimDisk Device { get; } = new(machine.Process, machine.Disk);
+
+    /// <summary>The name of a path in the image; null for one outside the folder.</summary>
+    public string? NameOf(string path) =>
+        $"{path}/".StartsWith($"{folder}/", StringComparison.Ordinal) ? path[folder.Length..].Trim('/') : null;
+
+    /// <summary>The path of a name.</summary>
+    public string PathOf(string name) => Path.Combine(folder, name);
+
+    /// <summary>The file with a name; null for none. One that the image did not know is durable.</summary>
+    public DiskNode? Find(string name)
+    {
+        if (!Image.Has(name) && new FileInfo(PathOf(name)) is { Exists: true, LinkTarget: null } file)
+        {
+            Image.Create(name);
+            Adopt(name, SystemFiles.Read(file.FullName));
+        }
+
+        return Image.Has(name) ? Image.Find(name) : null;
+    }
+
+    /// <summary>Forgets a file, so that it counts as durable in whatever state it is found next.</summary>
+    public void Forget(string name)
+    {
+        if (Image.Has(name))
+        {
+            Image.SyncNames(Image.Find(name));
+            Image.Remove(name);
+        }
+    }
+
+    /// <summary>Follows the renaming of a directory.</summary>
+    public void MoveDirectory(string from, string to)
+    {
+        foreach (var name in Image.Names.Where(name => name.StartsWith($"{from}/", StringComparison.Ordinal)))
+        {
+            Image.Rename(name, to + name[from.Length..]);
+        }
+
+        Image.SyncNames();
+    }
+
+    /// <summary>Leaves in the folder what a power cut leaves of the image.</summary>
+    /// <param name="choices">Decides what that is.</param>
+    /// <param name="tell">Called with a description of each loss.</param>
+    public void Crash(ChoiceStream choices, Action<string> tell)
+    {
+        Image.Names.Where(name => !File.Exists(PathOf(name))).ToList().ForEach(Forget);
+        var before = Image.Names.ToDictionary(static name => name, name => SystemFiles.Read(PathOf(name)));
+        foreach (var (name, bytes) in before.Where(one => !Image.Find(one.Key).Bytes.SequenceEqual(one.Value)))
+        {
+            ControlledThreads.Note("files that are mapped or written by native code: a power cut spares them");
+            Adopt(name, bytes);
+        }
+
+        Image.Crash(choices);
+        foreach (var name in before.Keys.Union(Image.Names))
+        {
+            var (old, left) = (before.GetValueOrDefault(name), Image.Has(name) ? Image.Read(name) : null);
+            if (old is null || left is null || !old.SequenceEqual(left))
+            {
+                Replace(new FileInfo(PathOf(name)), left);
+                tell(left is null ? $"{name} is lost"
+                    : old is null ? $"{name} is back"
+                    : string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"{name} is damaged after {old.CommonPrefixLength(left):n0} of {old.Length:n0} bytes"));
+            }
+        }
+    }
+
+    /// <summary>The file is a new one, because threads of the killed process may have mapped the old one.</summary>
+    private static void Replace(FileInfo file, byte[]? bytes)
+    {
+        var mode = file.Exists ? file.UnixFileMode : UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        file.Directory?.Create();
+        file.Delete();
+        if (bytes is not null && !OperatingSystem.IsWindows())
+        {
+            File.WriteAllBytes(file.FullName, bytes);
+            File.SetUnixFileMode(file.FullName, mode);
+        }
+    }
+
+    private void Adopt(string name, byte[] bytes)
+    {
+        Image.SyncNames(Image.Find(name));
+        Image.Put(name, bytes);
+    }
+}
