@@ -41,6 +41,19 @@ internal sealed class ServeCluster
         }
     }
 
+    /// <summary>Stops a member of a healthy cluster. A leader must hand over, so that nobody waits.</summary>
+    public async Task StopAsync(ServeMember member)
+    {
+        var id = (await member.StatusAsync())?.Header.MemberId;
+        await member.StopAsync();
+        await Task.Delay(100);
+        var others = await Task.WhenAll(Members.Except([member]).Select(static one => one.StatusAsync()));
+        if (id is not null && Array.TrueForAll(others, status => status?.Leader == id))
+        {
+            _world.Fail(Law.Available.Name, $"{member.Name} was stopped, and has not handed its leadership over.");
+        }
+    }
+
     /// <summary>Starts the members that are down, and waits until each serves, without an alarm.</summary>
     public async Task HealAsync()
     {

@@ -105,7 +105,7 @@ internal sealed class ServeFaults(SimWorld world, ServeCluster cluster, IReadOnl
         switch (fault.Kind)
         {
             case FaultKind.Stop:
-                await StopAsync(member);
+                await cluster.StopAsync(member);
                 await Task.Delay(fault.LastsMs);
                 member.Machine.Restart();
                 break;
@@ -134,19 +134,6 @@ internal sealed class ServeFaults(SimWorld world, ServeCluster cluster, IReadOnl
                 var outcome = code is null ? "goes on running" : $"exits with {code}";
                 world.Fail(Law.Refused.Name, $"{member.Name} {what}, and {outcome}.");
             }
-        }
-    }
-
-    /// <summary>A leader hands over before it ends, so that the others don't wait for an election.</summary>
-    private async Task StopAsync(ServeMember member)
-    {
-        var id = (await member.StatusAsync())?.Header.MemberId;
-        await member.StopAsync();
-        await Task.Delay(100);
-        var others = await Task.WhenAll(cluster.Members.Except([member]).Select(static one => one.StatusAsync()));
-        if (id is not null && Array.TrueForAll(others, status => status?.Leader == id))
-        {
-            world.Fail(Law.Available.Name, $"{member.Name} was stopped, and has not handed its leadership over.");
         }
     }
 

@@ -89,10 +89,11 @@ internal sealed class Leadership(RaftNode raft, NodeOptions options, NoLeaderSig
         raft.TransferLeader(transfer.Target);
     }
 
-    /// <summary>The most up-to-date active voter other than this member; 0 if there is none.</summary>
+    /// <summary>The most up-to-date voter other than this member, active if possible; 0 if there is none.</summary>
+    /// <remarks>Just after the leader has checked its quorum, no follower counts as active.</remarks>
     public ulong FindSuccessor() => raft.Status.Followers
-        .Where(follower => follower is { IsLearner: false, RecentActive: true })
-        .OrderByDescending(follower => follower.Match)
+        .Where(follower => !follower.IsLearner)
+        .OrderByDescending(follower => (follower.RecentActive, follower.Match))
         .Select(follower => follower.Node)
         .FirstOrDefault();
 }
