@@ -34,7 +34,7 @@ internal sealed class OperatorChecks(SimWorld world, ServeCluster cluster, Serve
         if (cluster.Flags.Has("audit-log"))
         {
             var log = await File.ReadAllTextAsync(Path.Combine(member.Machine.Folder, member.Flags["audit-log"]));
-            Assert.Contains("Defragment", log, StringComparison.Ordinal);
+            Assert.Contains("last-write", log, StringComparison.Ordinal);
         }
 
         cluster.Members.ToList().ForEach(static one => one.Machine.CutPower());

@@ -140,9 +140,6 @@ public abstract class Controller
     /// <summary>Called when a blocking call of a socket can't complete at once, with its queue of operations.</summary>
     public virtual int SocketBlocks(object context) => Passes;
 
-    /// <summary>Called before a host name is looked up. Returns the name to look up instead.</summary>
-    public virtual object? Resolving(object? name) => name;
-
     /// <summary>Called before an async method resumes, with its task. Returns 1 if it must not.</summary>
     public virtual int Resuming(object task) => Passes;
 

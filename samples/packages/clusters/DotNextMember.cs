@@ -23,6 +23,7 @@ internal static class DotNextMember
             .UseStateMachine<Words>(new WriteAheadLog.Options { Location = "log" });
         builder.JoinCluster();
         var app = builder.Build();
+        await app.RestoreStateAsync<Words>();
         app.UseConsensusProtocolHandler();
         app.MapPut("/words/{word}", static async (string word, IRaftCluster cluster, CancellationToken token) =>
             await cluster.ReplicateAsync(Encoding.UTF8.GetBytes(word), token: token));
@@ -31,7 +32,6 @@ internal static class DotNextMember
             await cluster.ApplyReadBarrierAsync(ReadBarrierType.Strong, token);
             return string.Join(' ', words.All);
         });
-        await app.RestoreStateAsync<Words>();
         await app.RunAsync();
     }
 

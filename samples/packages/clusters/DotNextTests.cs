@@ -9,19 +9,21 @@ public sealed class DotNextTests
     private static readonly string[] Members = ["http://a", "http://b", "http://c"];
 
     [Simulated]
-    public Task Writes_survive_partitions(SimWorld world) => RunAsync(world, new DisturbanceOptions());
+    public Task Reads_are_fresh_during_partitions(SimWorld world) =>
+        RunAsync(world, readsMeanwhile: true, new DisturbanceOptions());
 
     [Simulated]
-    public Task Writes_survive_one_kill(SimWorld world) =>
-        RunAsync(world, new DisturbanceOptions { Kinds = Disturbances.Restart, FaultsMax = 1 });
+    public Task Reads_are_fresh_after_one_kill(SimWorld world) =>
+        RunAsync(world, readsMeanwhile: true, new DisturbanceOptions { Kinds = Disturbances.Restart, FaultsMax = 1 });
 
     [Simulated]
-    public Task Writes_survive_kills_of_one_member_beside_partitions(SimWorld world) => RunAsync(
+    public Task No_write_is_lost_while_a_majority_lives(SimWorld world) => RunAsync(
         world,
+        readsMeanwhile: false,
         new DisturbanceOptions { Kinds = Disturbances.Partition },
         new DisturbanceOptions { Kinds = Disturbances.Restart, Machines = ["a"] });
 
-    private static async Task RunAsync(SimWorld world, params DisturbanceOptions[] faults)
+    private static async Task RunAsync(SimWorld world, bool readsMeanwhile, params DisturbanceOptions[] faults)
     {
         foreach (var url in Members)
         {
@@ -44,10 +46,11 @@ public sealed class DotNextTests
                 acknowledged.Add($"w{i}");
             }
 
-            await ReadAsync(Members[world.Choose("reader", Members.Length)]);
+            await (readsMeanwhile ? ReadAsync(Members[world.Choose("reader", Members.Length)]) : Task.CompletedTask);
             await Task.Delay(200);
         }
 
+        await Task.Delay(TimeSpan.FromSeconds(readsMeanwhile ? 0 : 10));
         foreach (var member in Members)
         {
             for (var attempt = 1; !await ReadAsync(member); attempt++)

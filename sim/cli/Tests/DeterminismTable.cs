@@ -38,7 +38,7 @@ internal static class DeterminismTable
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"| {name} | {Share(traces.Same, traces)} | {Share(traces.SameAlone, traces)} | "
-                + $"{traces.ExecutionsASecond:n0} | {string.Join("; ", remarks)} |"));
+                + $"{traces.ExecutionsASecond:#,0.#} | {string.Join("; ", remarks)} |"));
         }
 
         Console.WriteLine();

@@ -130,7 +130,7 @@ internal sealed class ControlledThreads : IThreads
         var stop = plan.BreaksAfter is { } choices ? new DebuggerStop(scheduler, choices) : null;
         var sharing = trace is null && plan.Sites is { } sites ? new SharingDetector(scheduler, sites) : null;
         var observer = stop ?? sharing ?? (IStepObserver?)(
-            trace is null ? null : plan.HasMachines ? new MachineNarrator(trace) : new Narrator(trace));
+            trace is null ? null : plan.HasMachines ? new MachineNarrator(trace) : new Narrator(scheduler, trace));
         var threads = new ThreadScheduler(scheduler, plan, faults, observer, end, maxSteps);
         var chance = new Chance(scheduler.Choices, plan.HasUniqueGuids);
         _threads = threads;

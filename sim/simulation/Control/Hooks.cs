@@ -39,6 +39,9 @@ internal sealed class Hooks(
     private readonly Clocks _clocks = new(scheduler.Scheduler, plan);
     private readonly HashCodes _hashCodes = new();
 
+    /// <summary>Kept alive: the timers of one that is not disposed would stop whenever it is collected.</summary>
+    private readonly List<HttpMessageHandler> _handlers = [];
+
     /// <summary>The process of the machine whose code calls; null for the test itself and the controller.</summary>
     private MachineState? Machine => IsControlled(out _) ? scheduler.Machines?.Current : null;
 
@@ -287,26 +290,18 @@ internal sealed class Hooks(
         long? result = null;
         Do(me =>
         {
-            result = HookedMethods.SocketCalls.Contains((string)name)
-                ? (long?)sockets.Value.Call(me, (string)name, first, second, third, fourth, fifth)
-                : scheduler.Machines?.Call(me, (string)name, first, second, third, fourth, fifth);
+            var call = (string)name;
+            result = HookedMethods.SocketCalls.Contains(call)
+                ? (long?)sockets.Value.Call(me, call, first, second, third, fourth, fifth)
+                : HookedMethods.NameCalls.Contains(call)
+                ? new NameCalls(scheduler, sockets.Value.Network).Call(call, first, second, third, fourth, fifth)
+                : scheduler.Machines?.Files.Call(me, call, first, second, third, fourth);
             return Passes;
         });
         return result ?? CallsSystem;
     }
 
     public override int SocketBlocks(object context) => Do(context, SocketInternals.AvoidBlocking);
-
-    public override object? Resolving(object? name)
-    {
-        Do(_ =>
-        {
-            name = scheduler.Machines?.Resolve($"{name}")
-                ?? (TcpNetwork.IsOwnName($"{name}") ? name : throw scheduler.Refuse($"looks up the host {name}"));
-            return Passes;
-        });
-        return name;
-    }
 
     public override int Resuming(object task) =>
         IsControlled(out _) && scheduler.Machines?.OtherOwnerOf((Task)task) is { } owner ? Move(task, owner) : Passes;
@@ -353,6 +348,7 @@ internal sealed class Hooks(
             Do(_ =>
             {
                 handler = new FaultyHandler(answering);
+                _handlers.AddRange(answering is SocketsHttpHandler or HttpClientHandler ? [answering] : []);
                 return 1;
             });
         }

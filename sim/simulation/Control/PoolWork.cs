@@ -86,6 +86,9 @@ internal sealed class PoolWork
 
         _scheduler.Footprints.TouchTasks();
         var due = TimeSpan.FromMilliseconds(milliseconds);
+
+        // A queue that is processed early only sets its timer again. Machines have too many timers for that.
+        due = _scheduler.Machines is null ? due : Process.Clock.NotBefore(due);
         if (_timers.TryGetValue(queue, out var timer))
         {
             timer.Change(due, Timeout.InfiniteTimeSpan);
@@ -98,6 +101,13 @@ internal sealed class PoolWork
         }
 
         return 1;
+    }
+
+    /// <summary>After the execution: an item that a static pool keeps must not keep its lane.</summary>
+    public void Forget()
+    {
+        _lanes.Clear();
+        _queued.Clear();
     }
 
     private void Run(object? item)

@@ -123,7 +123,6 @@ internal static class Program
         if (request.HasMachines)
         {
             named.UnionWith([.. MachineNarrator.Assemblies, .. NativeSyncs.AssembliesIn(folder)]);
-            named.UnionWith(request.Escalates ? TestLoadContext.ProjectsOf(request.Assembly) : []);
         }
 
         var copies = new InstrumentedCopies(folder, tellsAll);
@@ -132,9 +131,11 @@ internal static class Program
         return () => new TestAssembly(
             new TestLoadContext(request.Assembly, copies, IsInstrumented, lasting), request.Parameters);
 
+        // Machines start ASP.NET Core too often to do without its precompiled code.
         bool IsInstrumented(string name) =>
             named.Contains(name)
-            || (request is { Escalates: true, HasMachines: false } && (name == own || !TestFrameworks.Contain(name)));
+            || (request.Escalates && (name == own || !TestFrameworks.Contain(name))
+                && (!request.HasMachines || File.Exists(Path.Combine(folder, $"{name}.dll"))));
     }
 
     /// <summary>

@@ -105,9 +105,14 @@ internal sealed class SwitchPoints
     /// <summary>Called before instrumented code uses what threads may share.</summary>
     public void BeforeUse(ControlledThread me, object? owner, SharedUse use)
     {
-        if (_scheduler.IsOver || TypeInitializers.IsRunning(me)
-            || (_plan.HasMachines && !use.IsOwn && !use.IsCommand && !_plan.Fields))
+        if (_scheduler.IsOver || TypeInitializers.IsRunning(me))
         {
+            return;
+        }
+
+        if (_plan.HasMachines && !use.IsOwn && !use.IsCommand && !_plan.Fields)
+        {
+            Count(me, use);
             return;
         }
 
@@ -146,9 +151,7 @@ internal sealed class SwitchPoints
         }
 
         _stop?.BreakIfDue();
-        var polls = use.Kind is UseKind.Call or UseKind.AtomicRead;
-        Count(me, polls && use == _lastPoll ? UsesPerPoll : 1);
-        _lastPoll = polls ? use : _lastPoll;
+        Count(me, use);
         _races.Check(owner, use);
         if (Pauses(use))
         {
@@ -202,6 +205,13 @@ internal sealed class SwitchPoints
             $"{what} is {use.Verb} in {use.Where}",
             lane => _scheduler.Footprints.Before(lane, touched, part, use.MayWrite));
         _races.Remove(stopped);
+    }
+
+    private void Count(ControlledThread me, SharedUse use)
+    {
+        var polls = use.Kind is UseKind.Call or UseKind.AtomicRead;
+        Count(me, polls && use == _lastPoll ? UsesPerPoll : 1);
+        _lastPoll = polls ? use : _lastPoll;
     }
 
     private void Count(ControlledThread me, int uses)

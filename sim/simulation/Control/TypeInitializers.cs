@@ -22,7 +22,7 @@ internal sealed class TypeInitializers(ThreadScheduler scheduler)
     /// Whether a thread is running a class constructor. It must not yield then, because others might need the class.
     /// </summary>
     public bool IsRunning(ControlledThread me) =>
-        _running.Count > 0 && _running.Values.Any(running => running.Owner == me);
+        _running.Count > 0 && _running.Values.Select(static running => running.Owner).Contains(me);
 
     /// <summary>Waits until no other thread runs the constructor of a class, and registers this one.</summary>
     public int Enter(ControlledThread me, nint methodTable)

@@ -21,7 +21,6 @@ internal static class HookedMethods
     private const string WaitHandle = Threading + "WaitHandle";
     private const string Environment = "System.Environment";
     private const string Runtime = "System.Runtime.";
-    private const string Names = "System.Net.NameResolution";
 
     private static readonly (int, int) Until10 = (0, 10);
     private static readonly (int, int) Since11 = (11, int.MaxValue);
@@ -127,10 +126,6 @@ internal static class HookedMethods
         {
             IgnoresAnswer = true,
         }),
-        (Names, new("System.Net.NameResolutionPal", "TryGetAddrInfo", "Resolving", 0)
-        {
-            ReplacesArgument = true,
-        }),
         ("System.Security.Cryptography", new(
             "System.Security.Cryptography.RandomNumberGeneratorImplementation", "GetBytes", "FillRandom", 0, 1)
         {
@@ -155,6 +150,9 @@ internal static class HookedMethods
         "GetSocketErrorOption", "SetLingerOption", "SetSockOpt", "Poll", "Select", "TryChangeSocketEventRegistration",
     ];
 
+    /// <summary>Those that look up hosts.</summary>
+    public static IReadOnlyList<string> NameCalls { get; } = ["GetHostName", "GetHostEntryForName", "GetNameInfo"];
+
     /// <summary>Those that change files.</summary>
     public static IReadOnlyList<string> FileCalls { get; } =
         ["Open", "PWrite", "PWriteV", "CopyFile", "FTruncate", "FSync", "Rename", "Unlink"];
@@ -165,7 +163,7 @@ internal static class HookedMethods
         {
             [CoreLib] = [.. FileCalls, "GetHostName"],
             [Sockets] = SocketCalls,
-            [Names] = ["GetHostName", "GetNameInfo"],
+            ["System.Net.NameResolution"] = NameCalls,
             ["System.IO.FileSystem.DriveInfo"] = ["GetSpaceInfoForMountPoint"],
         };
 

@@ -38,13 +38,13 @@ public sealed class EscapeTests
     [InlineData("192.0.2.1", false)]
     [InlineData("2001:db8::1", false)]
     public void Only_loopback_addresses_are_simulated(string address, bool isOwn) =>
-        Assert.Equal(isOwn, LoopbackNetwork.IsOwn(IPAddress.Parse(address)));
+        Assert.Equal(isOwn, TcpNetwork.IsOwn(IPAddress.Parse(address)));
 
     [Theory]
     [InlineData("LOCALHOST", true)]
     [InlineData("vigil.invalid", false)]
     public void Only_the_names_of_this_machine_are_looked_up(string name, bool isOwn) =>
-        Assert.Equal(isOwn, LoopbackNetwork.IsOwnName(name));
+        Assert.Equal(isOwn, TcpNetwork.IsOwnName(name));
 
     [Fact]
     public async Task A_test_that_is_not_searched_runs_once_as_it_is()

@@ -14,7 +14,16 @@ internal sealed partial class BranchWriter
 
     private readonly List<Branch> _branches = [];
 
-    /// <summary>Whether simulations run the code of a namespace.</summary>
+    /// <summary>The branches of all copies so far, by their numbers.</summary>
+    public IReadOnlyList<Branch> Written => _branches;
+
+    /// <summary>Whether to instrument only the folders <c>Hosting</c>, instead of all others.</summary>
+    public bool IsOfHosting { get; init; }
+
+    /// <summary>The class whose method <c>Reach</c> is called.</summary>
+    public Type Recorder { get; init; } = typeof(Branches);
+
+    /// <summary>Whether the sweeps run the code of a namespace.</summary>
     public static bool IsSimulated(string space) => !space.Split('.').Contains("Hosting");
 
     /// <summary>Instruments the next one of <see cref="Branches.Assemblies"/>.</summary>
@@ -23,11 +32,11 @@ internal sealed partial class BranchWriter
     public byte[] Write(string path)
     {
         using var module = ModuleDefMD.Load(path, new ModuleCreationOptions { TryToLoadPdbFromDisk = true });
-        var reach = new Importer(module).Import(typeof(Branches).GetMethod(nameof(Branches.Reach)));
+        var reach = new Importer(module).Import(Recorder.GetMethod(nameof(Branches.Reach)));
         var first = _branches.Count;
         foreach (var method in module.GetTypes().SelectMany(static type => type.Methods))
         {
-            if (FileOf(method) is { } file && IsSimulated(file.Replace('/', '.')))
+            if (FileOf(method) is { } file && IsSimulated(file.Replace('/', '.')) != IsOfHosting)
             {
                 Instrument(method, file, reach);
             }

@@ -42,7 +42,7 @@ internal sealed unsafe class FileCalls(ThreadScheduler scheduler, MachineHost ho
     /// <summary>Answers a call, whose arguments are those of .NET's function; null leaves it to the system.</summary>
     public long? Call(ControlledThread me, string call, nint a, nint b, nint c, nint d)
     {
-        if (call == "Open" && (b & (Writes | Creates)) == 0)
+        if (scheduler.IsOver || (call == "Open" && (b & (Writes | Creates)) == 0))
         {
             return null;
         }

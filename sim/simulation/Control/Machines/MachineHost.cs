@@ -2,7 +2,6 @@ using System.Net;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
-using System.Text;
 using Vigil.Sim.Control.Sockets;
 using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Engine.Scheduling;
@@ -20,14 +19,11 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     /// <summary>A fault comes before one of the next 2 to the power of this calls.</summary>
     private const int CallScales = 7;
 
-    /// <summary>EAI_NONAME, as .NET numbers it.</summary>
-    private const int NoSuchHost = 5;
-
     private readonly ThreadScheduler _scheduler;
     private readonly SocketCalls _sockets;
     private readonly TypeInitializers _initializers;
     private readonly KilledThreads _threads;
-    private readonly FileCalls _files;
+    private readonly Registrations _registrations = new();
     private readonly Dictionary<SimProcess, MachineState> _states = [];
     private readonly Dictionary<MachineState, Ambient> _suspended = [];
     private readonly Queue<SimProcess> _justKilled = [];
@@ -42,7 +38,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     {
         (_scheduler, _sockets, _initializers) = (scheduler, sockets, initializers);
         _threads = new KilledThreads(scheduler);
-        _files = new FileCalls(scheduler, this);
+        Files = new FileCalls(scheduler, this);
 
         // A proxy of the real machine can't be reached.
         HttpClient.DefaultProxy = new WebProxy();
@@ -54,6 +50,9 @@ internal sealed class MachineHost : IProgramHost, IDisposable
         get => field ?? throw new InvalidOperationException("The test has not begun.");
         private set;
     }
+
+    /// <summary>Answers the calls of files.</summary>
+    public FileCalls Files { get; }
 
     /// <summary>The process of the machine whose code runs; null for the test and the network.</summary>
     public MachineState? Current { get; private set; }
@@ -111,34 +110,6 @@ internal sealed class MachineHost : IProgramHost, IDisposable
             context, static host => (host as MachineHost)?._ofContext = SimProcess.OfContext.Value, this);
         var scheduler = _scheduler.Scheduler;
         return _ofContext?.Scheduler == scheduler && _ofContext != scheduler.Current?.Process ? _ofContext : null;
-    }
-
-    /// <summary>The address of a machine, as text; null if no machine can have that name.</summary>
-    public string? Resolve(string name)
-    {
-        name = name.Length == 0 ? HostName : name;
-        var host = World.Machines.FirstOrDefault(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase))?.Name
-            ?? (name.Contains('.', StringComparison.Ordinal) || TcpNetwork.IsOwnName(name) ? null : name);
-        return host is null ? null : $"{_sockets.Network.AddressOf(host)}";
-    }
-
-    /// <summary>Answers a native call that is not of a socket; null leaves it to the system.</summary>
-    public unsafe long? Call(ControlledThread me, string name, nint a, nint b, nint c, nint d, nint e)
-    {
-        switch (name)
-        {
-            case "GetHostName":
-                return Write(HostName, a, b);
-            case "GetNameInfo":
-                var address = new IPAddress(new ReadOnlySpan<byte>((void*)a, (int)b));
-                var host = IPAddress.IsLoopback(address) ? "localhost" : _sockets.Network.HostOf(address);
-                return host is null ? NoSuchHost : Write(host, d, e);
-            default:
-                return _scheduler.IsOver ? null : _files.Call(me, name, a, b, c, d);
-        }
-
-        static int Write(string text, nint buffer, nint length) =>
-            Encoding.UTF8.TryGetBytes($"{text}\0", new Span<byte>((void*)buffer, (int)length), out _) ? 0 : -1;
     }
 
     /// <summary>Called before a thread sends something to another machine, or changes a file.</summary>
@@ -199,7 +170,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     });
 
     /// <inheritdoc/>
-    public string FolderOf(SimMachine machine) => _files.DiskOf(machine).Folder;
+    public string FolderOf(SimMachine machine) => Files.DiskOf(machine).Folder;
 
     /// <inheritdoc/>
     public Task<bool> HandleSigtermAsync() => Task.Run(() => Current?.Raise(PosixSignal.SIGTERM) == true);
@@ -214,7 +185,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
 
     /// <inheritdoc/>
     public void CrashDisk(SimMachine machine) => ControlledThread.RunInside(
-        () => _files.DiskOf(machine).Crash(_scheduler.Scheduler.Choices, loss => World.Log(machine.Name, loss)));
+        () => Files.DiskOf(machine).Crash(_scheduler.Scheduler.Choices, loss => World.Log(machine.Name, loss)));
 
     /// <inheritdoc/>
     public void HaltIfKilled()
@@ -230,6 +201,8 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     {
         Enter(process: null);
         _sockets.CloseAll();
+        _registrations.Restore();
+        _scheduler.Pool.Forget();
         foreach (var signal in _states.Values.SelectMany(static state => state.Signals))
         {
             signal.Registration.Dispose();
@@ -237,8 +210,6 @@ internal sealed class MachineHost : IProgramHost, IDisposable
 
         TemporaryFiles.Delete(TemporaryFiles.Disks);
     }
-
-    private string HostName => Current?.Machine.Name ?? TestExecution.Name;
 
     /// <summary>The state of .NET and the system that is exchanged when another process runs.</summary>
     private readonly record struct Ambient((object? Timers, object? Waits) Pool, string? Directory);

@@ -18,6 +18,9 @@ internal static class FailureReport
     /// <summary>The number of lines that are told from the end of the output.</summary>
     private const int MaxOutputLines = 10;
 
+    /// <summary>A line that occurs more often, such as a heartbeat, is among the last to be told.</summary>
+    private const int MaxAlike = 5;
+
     private const int MaxMessageLength = 4000;
 
     /// <summary>Describes a failure whose story was the last one to be recorded.</summary>
@@ -108,9 +111,11 @@ internal static class FailureReport
         var count = lines.Count - 1;
         SortedSet<int> told = [];
         var subjects = deciding.Select(i => lines[i].Who).ToHashSet();
+        var alike = lines.ToLookup(static line => (line.Who, line.What));
         var byWeight = Enumerable.Range(0, count).OrderBy(i => (
             !deciding.Contains(i),
             !lines[i].What.Contains(StepUses.Separator, StringComparison.Ordinal),
+            alike[(lines[i].Who, lines[i].What)].Count() > MaxAlike,
             !subjects.Contains(lines[i].Who),
             deciding.Append(count).Min(line => Math.Abs(line - i))));
         foreach (var i in count < MaxLines ? Enumerable.Range(0, count) : byWeight)

@@ -13,8 +13,9 @@ namespace Vigil.Sim.Control.Reports;
 /// only .NET, logging or dependency injection runs are left out, and the tasks of a package are one subject until one
 /// of them waits or is paused.
 /// </remarks>
+/// <param name="scheduler">The scheduler of the execution.</param>
 /// <param name="tell">Called with the subject and the text of each line.</param>
-internal sealed class Narrator(Action<string, string> tell) : IStepObserver
+internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell) : IStepObserver
 {
     /// <summary>The beginning of the lines that tell what still waits at the end.</summary>
     public const string Still = "still ";
@@ -42,11 +43,13 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
     /// <inheritdoc/>
     public void Began(Step step)
     {
+        if (Tells && ControlledThreads.Test is { IsFaulted: true } && _told.All(one => one.Item1 == _all[0]))
+        {
+            TellUnstarted([step, .. scheduler.Candidates]);
+        }
+
         _steps = ControlledThreads.Test is { IsCompleted: true } ? -1 : _steps + 1;
-        var (subject, text) = !Tells ? default
-            : step.State is Wakeup wakeup ? Resume(wakeup)
-            : step.State is { } item and not SimTimer ? Begin(item)
-            : default;
+        var (subject, text) = Tells ? SubjectOf(step) : default;
         subject?.HasThread = false;
         _step = (subject, step.State, text, "", "", false);
     }
@@ -210,6 +213,21 @@ internal sealed class Narrator(Action<string, string> tell) : IStepObserver
 
         return _step.Subject ??= Add(_hasBegun ? "a thread of the pool" : "the set-up", package: null);
     }
+
+    /// <summary>A test that has failed before anything else has run has probably forgotten to wait.</summary>
+    private void TellUnstarted(Step[] ready)
+    {
+        foreach (var step in ready)
+        {
+            if (SubjectOf(step).Subject is { IsInfrastructure: false } subject && subject != _all[0])
+            {
+                tell(subject.Name, "is ready, but has not run when the test fails");
+            }
+        }
+    }
+
+    private (Subject? Subject, string Text) SubjectOf(Step step) =>
+        step.State is Wakeup wakeup ? Resume(wakeup) : step.State is { } item and not SimTimer ? Begin(item) : default;
 
     private void TellRepeats(int later)
     {

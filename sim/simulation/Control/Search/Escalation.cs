@@ -27,6 +27,9 @@ internal sealed class Escalation(ExecutionPlan basis)
     /// <summary>Packages are left alone for this many executions, if the test's own code shares anything.</summary>
     private const int OnlyOwnCode = 40;
 
+    /// <summary>With fewer executions, a place that was tried has hardly had a chance to show its race.</summary>
+    private const int MinComplete = 100;
+
     /// <summary>With more shared places than this, as in a web application, own ones get half of the turns.</summary>
     private const int ManySites = 200;
 
@@ -77,6 +80,7 @@ internal sealed class Escalation(ExecutionPlan basis)
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"{count:n0} of the {_sites.All.Count(IsOwn):n0} shared places in your code were not tried")
+        : _executions < MinComplete && !IsSequential ? $"fewer than {MinComplete} schedules were tried"
         : null;
 
     /// <summary>Plans the next execution.</summary>

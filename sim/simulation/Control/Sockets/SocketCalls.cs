@@ -17,6 +17,9 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
 
     private readonly Dictionary<nint, SimSocket> _sockets = [];
 
+    /// <summary>Also those whose numbers the system has given out again, after the garbage collector.</summary>
+    private readonly List<SimSocket> _open = [];
+
     /// <summary>The sockets that are not for TCP, with their descriptions.</summary>
     private readonly Dictionary<nint, string> _others = [];
 
@@ -33,17 +36,14 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
     /// <param name="isSilent">True if the other ends are not told.</param>
     public void Killed(SimProcess process, bool isSilent)
     {
-        // The order of the table depends on the system's numbers of sockets.
-        foreach (var (handle, socket) in _sockets.Where(one => one.Value.Process == process)
-            .OrderBy(static one => (one.Value.Local?.Port, one.Value.Peer?.Local?.Port)).ToList())
+        foreach (var socket in _open.FindAll(one => one.Process == process))
         {
             if (isSilent)
             {
                 socket.Vanish();
             }
 
-            Network.Close(socket);
-            _sockets.Remove(handle);
+            Close(socket);
         }
     }
 
@@ -129,7 +129,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
                 socket.Reset();
                 return Errno.Success;
             case "Close":
-                Network.Close(socket);
+                Close(socket);
                 _sockets.Remove(a);
                 return null;
             default:
@@ -151,11 +151,24 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
         return Errno.FamilyNotSupported;
     }
 
+    private SimSocket Add(nint handle, SimSocket socket)
+    {
+        _others.Remove(handle);
+        _open.Add(socket);
+        return _sockets[handle] = socket;
+    }
+
+    private void Close(SimSocket socket)
+    {
+        _open.Remove(socket);
+        Network.Close(socket);
+    }
+
     private SimSocket Find(nint handle)
     {
         if (!_sockets.TryGetValue(handle, out var socket))
         {
-            _sockets.Add(handle, socket = new SimSocket(Process));
+            socket = Add(handle, new SimSocket(Process));
         }
 
         socket.IsDualMode = IsDualMode(handle);
@@ -175,7 +188,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
         _others.Remove(*handle);
         if (type == SocketType.Stream && family is AddressFamily.InterNetwork or AddressFamily.InterNetworkV6)
         {
-            _sockets.Add(*handle, new SimSocket(Process));
+            Add(*handle, new SimSocket(Process));
         }
         else
         {
@@ -232,7 +245,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
         var result = Create(local.AddressFamily, SocketType.Stream, ProtocolType.Tcp, handle);
         return result != Errno.Success
             ? result
-            : Write(TcpNetwork.RemoteOf(_sockets[*handle] = backlog.Dequeue()) ?? local, address, length);
+            : Write(TcpNetwork.RemoteOf(Add(*handle, backlog.Dequeue())) ?? local, address, length);
     }
 
     private Errno? Register(nint handle, nint number)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.Loader;
 using System.Text.Json;
@@ -111,7 +110,7 @@ internal sealed class TestLoadContext(
         }
 
         var local = name == Shared ? null : Beside(assemblyName);
-        return local is not null && (shared is null || VersionOf(local).CompareTo(VersionOf(shared)) > 0)
+        return local is not null && (shared is null || LaterAssemblies.Replaces(local, InUse(shared)))
             ? LoadFile(local)
             : shared is not null
                 && (Path.GetDirectoryName(shared) != BaseFolder || (Libraries.Contains(name) && isInstrumented(name)))
@@ -122,13 +121,12 @@ internal sealed class TestLoadContext(
     protected override nint LoadUnmanagedDll(string unmanagedDllName) =>
         _resolver.ResolveUnmanagedDllToPath(unmanagedDllName) is { } file ? LoadUnmanagedDllFromPath(file) : 0;
 
-    private static (Version? OfAssembly, Version OfFile) VersionOf(string file)
-    {
-        var info = FileVersionInfo.GetVersionInfo(file);
-        return (
-            AssemblyName.GetAssemblyName(file).Version,
-            new Version(info.FileMajorPart, info.FileMinorPart, info.FileBuildPart, info.FilePrivatePart));
-    }
+    /// <summary>A part of the base library may be one of the <see cref="LaterAssemblies"/> already.</summary>
+    private static string InUse(string shared) =>
+        Path.GetDirectoryName(shared) == BaseFolder && Path.GetFileNameWithoutExtension(shared) is var name
+        && !Libraries.Contains(name)
+            ? Default.LoadFromAssemblyName(new AssemblyName(name)).Location
+            : shared;
 
     /// <summary>The host of tests also looks in their folder, where adapters are copied without being listed.</summary>
     private string? Beside(AssemblyName name) => _resolver.ResolveAssemblyToPath(name)

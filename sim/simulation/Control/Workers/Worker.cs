@@ -54,7 +54,7 @@ internal sealed class Worker(string host)
         var mark = request.Mark;
         var settings = RunSettings.Read(request.Settings);
         request = request with { Parameters = settings.Parameters };
-        using var process = Start(request.Assembly, settings.Variables);
+        using var process = Start(request.Assembly, request.Folder, settings.Variables);
         var patience = request.WaitsForDebugger || request.ShrinkTime.TotalDays > 1
             ? Timeout.InfiniteTimeSpan
             : MaxSilence + (request.ShrinkTime * 3);
@@ -116,7 +116,7 @@ internal sealed class Worker(string host)
         return new string(text, 0, length);
     }
 
-    private Process Start(string assembly, Dictionary<string, string> variables)
+    private Process Start(string assembly, string scratch, Dictionary<string, string> variables)
     {
         var program = typeof(Worker).Assembly.Location;
         var folder = Path.GetDirectoryName(program);
@@ -153,10 +153,22 @@ internal sealed class Worker(string host)
             start.ArgumentList.Add(mine);
         }
 
+        var runtimes = new DirectoryInfo($"{Path.GetDirectoryName(host)}/shared/Microsoft.NETCore.App");
+        if (runtimes.Exists && runtimes.GetDirectories() is [{ FullName: var runtime }])
+        {
+            var tests = Path.GetDirectoryName(assembly) ?? "";
+            Array.ForEach(LaterAssemblies.ArgumentsFor(tests, runtime, scratch), start.ArgumentList.Add);
+        }
+
         start.ArgumentList.Add(program);
         // With a single processor, code that spins yields at once, and so reaches the scheduler.
         start.Environment["DOTNET_PROCESSOR_COUNT"] = "1";
         start.Environment["DOTNET_TieredPGO"] = "0";
+
+        // The runtime would wait ten times as long before it optimizes code, and map each page of new code twice.
+        start.Environment.TryAdd("DOTNET_TC_DelaySingleProcMultiplier", "1");
+        start.Environment.TryAdd("DOTNET_EnableWriteXorExecute", "0");
+        start.Environment.TryAdd("DOTNET_gcConcurrent", "0");
 
         // No change of a file is reported anyway, and a host would take milliseconds to watch its settings.
         start.Environment.TryAdd("DOTNET_hostBuilder__reloadConfigOnChange", "false");

@@ -68,7 +68,7 @@ public sealed class DiskTests
     [InlineData(nameof(SystemLaws.A_database_that_etcd_uses_is_not_read))]
     public void On_a_real_disk(string law) => DiskProcess.RunPreloaded(Find(law));
 
-    private static MethodInfo Find(string law) =>
+    internal static MethodInfo Find(string law) =>
         new[] { typeof(DiskLaws), typeof(RoomLaws), typeof(CrashLaws), typeof(SystemLaws) }
             .Select(type => type.GetMethod(law)).OfType<MethodInfo>().Single();
 }
