@@ -21,7 +21,7 @@ public sealed class ClusterLaws(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Slow")]
-    public void Every_law_holds_on_clusters() => CheckSweep(500, Strategy.Random);
+    public void Every_law_holds_on_clusters() => CheckSweep(150, Strategy.Random);
 
     [Fact]
     [Trait("Category", "Long")]

@@ -3,6 +3,7 @@ using System.Net.WebSockets;
 using System.Text;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
+using Grpc.Core;
 using Vigil.Api;
 using Xunit;
 
@@ -23,6 +24,7 @@ internal sealed class HttpChecks(ServeCluster cluster, ServeMember member)
         await CheckPagesAsync(http);
         await CheckGatewayAsync(http);
         await CheckRefusalsAsync(http);
+        await CheckLimitsAsync(http);
     }
 
     private static HttpRequestMessage Post(string path, object body) =>
@@ -77,21 +79,42 @@ internal sealed class HttpChecks(ServeCluster cluster, ServeMember member)
         }
     }
 
+    /// <summary>Both ways refuse the same with the same words. What one member admits, all apply.</summary>
+    private async Task CheckLimitsAsync(HttpClient http)
+    {
+        var large = new PutRequest { Key = Key, Value = ByteString.CopyFrom(new byte[MemberFlags.MaxRequestBytes]) };
+        await RefuseAsync("kv/put", new PutRequest(), member.Client.PutAsync);
+        await RefuseAsync("kv/put", large, member.Client.PutAsync);
+
+        var read = new RequestOp { RequestRange = new RangeRequest { Key = Key } };
+        var txn = new TxnRequest { Success = { new RequestOp { RequestPut = new PutRequest { Key = Key } } } };
+        txn.Success.AddRange(Enumerable.Repeat(read, MemberFlags.MaxTxnOpsOf(member.Name) - 1));
+        var revision = (await member.Client.TxnAsync(txn, default)).Header.Revision;
+        foreach (var one in cluster.Members)
+        {
+            Assert.Equal(revision, (await one.Client.GetAsync(All, default)).Header.Revision);
+        }
+
+        txn.Success.Add(read);
+        await RefuseAsync("kv/txn", txn, member.Client.TxnAsync);
+
+        async Task RefuseAsync<T>(string path, T request, Func<T, CancellationToken, Task> call)
+            where T : IMessage
+        {
+            var refusal = await Assert.ThrowsAnyAsync<RpcException>(() => call(request, default));
+            var answer = await http.SendAsync(Post(path, request));
+            Assert.Equal(
+                (HttpStatusCode.BadRequest, refusal.Status.Detail),
+                (answer.StatusCode, $"{JsonNode.Parse(await answer.Content.ReadAsStringAsync())?["message"]}"));
+        }
+    }
+
     private async Task CheckRefusalsAsync(HttpClient http)
     {
         var flags = cluster.Flags;
-        var read = new RequestOp { RequestRange = new RangeRequest { Key = Key } };
-        var large = ByteString.CopyFrom(new byte[MemberFlags.MaxRequestBytes + 1]);
-        (string, object)[] invalid =
-        [
-            ("kv/put", "{\"key\": }"), ("kv/put", "{\"key\": [1]}"), ("kv/put", "{\"key\": \"?\"}"),
-            ("kv/put", "{\"lease\": 1.e, \"key\": tru"), ("kv/put", new PutRequest()),
-            ("kv/put", new PutRequest { Key = Key, Value = large }),
-            ("kv/txn", new TxnRequest { Success = { Enumerable.Repeat(read, MemberFlags.MaxTxnOps + 1) } }),
-        ];
-        foreach (var (path, body) in invalid)
+        foreach (var body in (string[])["{\"key\": }", "{\"key\": [1]}", "{\"key\": \"?\"}", "{\"lease\": 1.e, tru"])
         {
-            Assert.Equal(HttpStatusCode.BadRequest, (await http.SendAsync(Post(path, body))).StatusCode);
+            Assert.Equal(HttpStatusCode.BadRequest, (await http.SendAsync(Post("kv/put", body))).StatusCode);
         }
 
         Assert.Equal(HttpStatusCode.NotFound, (await http.SendAsync(Post("nothing", "{}"))).StatusCode);
@@ -112,7 +135,7 @@ internal sealed class HttpChecks(ServeCluster cluster, ServeMember member)
 
         Task<HttpResponseMessage> WithAsync(string header, string value)
         {
-            var request = Post("kv/range", read.RequestRange);
+            var request = Post("kv/range", All);
             request.Headers.Add(header, value);
             return http.SendAsync(request);
         }

@@ -10,7 +10,6 @@ namespace Vigil.Properties.Serve;
 internal sealed class MemberFlags
 {
     public const int MaxRequestBytes = 128 * 1024;
-    public const int MaxTxnOps = 100;
     public const string Origin = "https://shop.example";
 
     private readonly SortedDictionary<string, string> _common = new(StringComparer.Ordinal);
@@ -26,7 +25,6 @@ internal sealed class MemberFlags
         Set("snapshot-catchup-entries", Math.Max(1, world.KeepEntries));
         Set("watch-progress-notify-interval", "15s");
         Set("max-request-bytes", MaxRequestBytes);
-        Set("max-txn-ops", MaxTxnOps);
         Set("bcrypt-cost", 4);
         Set("log-format", draw.OneOf("serve.log", ["console", "json"]));
         Set("log-level", draw.OneOf("serve.level", ["warn", "info"]));
@@ -84,6 +82,9 @@ internal sealed class MemberFlags
     /// <summary>Whether the flags are given as environment variables.</summary>
     public bool AreVariables { get; }
 
+    /// <summary>Limits differ between members, as while an operator changes them.</summary>
+    public static int MaxTxnOpsOf(string member) => 100 + member[0] - 'a';
+
     public bool Has(string flag) => _common.ContainsKey(flag);
 
     public string UrlOf(string member) => $"{(Tls is null ? "http" : "https")}://{member}:2379";
@@ -93,6 +94,7 @@ internal sealed class MemberFlags
     public SortedDictionary<string, string> Of(string member) => new(_common, StringComparer.Ordinal)
     {
         ["name"] = member,
+        ["max-txn-ops"] = $"{MaxTxnOpsOf(member)}",
         ["listen-client-urls"] = UrlOf("0.0.0.0"),
         ["listen-peer-urls"] = PeerUrlOf("0.0.0.0"),
         ["advertise-client-urls"] = UrlOf(member),

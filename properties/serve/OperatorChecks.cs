@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Vigil.Cli;
-using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Sim.Testing;
 using Xunit;
@@ -31,15 +30,19 @@ internal sealed class OperatorChecks(SimWorld world, ServeCluster cluster, Serve
         await member.Client.PutAsync("last-write", "", default);
         var before = await member.Client.GetAsync(HttpChecks.All, default);
         await Task.WhenAll(cluster.Members.Select(static one => one.StopAsync()));
-        if (cluster.Flags.Has("audit-log"))
-        {
-            var log = await File.ReadAllTextAsync(Path.Combine(member.Machine.Folder, member.Flags["audit-log"]));
-            Assert.Contains("last-write", log, StringComparison.Ordinal);
-        }
+        var log = ReadAuditLog();
+        Assert.Equal(cluster.Flags.Has("audit-log"), log.Contains("last-write", StringComparison.Ordinal));
 
         cluster.Members.ToList().ForEach(static one => one.Machine.CutPower());
+        log = ReadAuditLog();
         await cluster.HealAsync();
         Assert.Equal(before.Kvs, (await member.Client.GetAsync(HttpChecks.All, default)).Kvs);
+        await member.Client.PutAsync("next-write", "", default);
+        Assert.True(ReadAuditLog().StartsWith(log, StringComparison.Ordinal), "The audit log has lost lines.");
+
+        string ReadAuditLog() => Path.Combine(member.Machine.Folder, "audit.log") is var path && File.Exists(path)
+            ? File.ReadAllText(path)
+            : "";
     }
 
     /// <summary>A backup has all keys. It and the restored directory are durable when their commands end.</summary>

@@ -30,11 +30,9 @@ internal sealed class ServeExecution
         _history = new HistoryRecorder(world.Clock);
     }
 
-    /// <param name="world">The world of the execution.</param>
-    /// <param name="kinds">The kinds of faults; all if there is none.</param>
-    public static Task RunAsync(SimWorld world, params FaultKind[] kinds)
+    public static Task RunAsync(SimWorld world)
     {
-        var faults = FaultOptions.Cluster with { Kinds = kinds.Length > 0 ? kinds : ServeFaults.Kinds, MaxDrift = 0 };
+        var faults = FaultOptions.Cluster with { Kinds = ServeFaults.Kinds, MaxDrift = 0 };
         var scope = WorkloadScope.OfCluster(3) with { Faults = faults };
         return new ServeExecution(world, WorkloadGenerator.Draw(world.Scheduler.Choices, scope)).RunAsync();
     }

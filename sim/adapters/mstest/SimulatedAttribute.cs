@@ -54,7 +54,7 @@ public sealed class SimulatedAttribute(
         if (TestSearch.IsRunning)
         {
             return TestCase.TakesWorld(testMethod.MethodInfo)
-                ? [await testMethod.InvokeAsync([null])]
+                ? [await testMethod.InvokeAsync([ControlledThreads.TakeWorld()])]
                 : await base.ExecuteAsync(testMethod);
         }
 

@@ -17,8 +17,8 @@ internal static class RunCommand
 
     public static readonly Option<int?> Executions = new("--executions", "-n")
     {
-        Description = "The number of executions; 5000 by default. For each test of an assembly, 1000 to 10000 within "
-            + "20 seconds, unless --seconds is given.",
+        Description = "The number of executions. By default, 1000 to 10000 for each test within 20 seconds, unless "
+            + "--seconds is given; 5000 for Vigil's own store.",
     };
 
     public static readonly Option<Strategy> By = new("--strategy")

@@ -63,7 +63,7 @@ internal static class RunTests
 
     public static readonly Option<bool> Races = new("--races")
     {
-        Description = "Like --locks, and where your own projects use fields; fail at any data race.",
+        Description = "Switch threads at locks, and where your own projects use fields; fail at any data race.",
     };
 
     public static readonly Option<string[]> RacesIn = new("--races-in")

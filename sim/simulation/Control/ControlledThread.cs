@@ -10,12 +10,16 @@ internal sealed class ControlledThread(string name)
     /// </summary>
     private const int Polls = 30;
 
+    /// <summary>A thread that has caught the end of its execution this often is taken to do so for ever.</summary>
+    private const int MaxEnds = 100;
+
     [ThreadStatic]
     private static ControlledThread? s_current;
 
     private readonly object _gate = new();
     private bool _hasTurn;
     private bool _sleeps;
+    private int _ends;
     private Action? _whileParked;
 
     /// <summary>The controlled thread for the current thread; null when the thread is not controlled.</summary>
@@ -100,6 +104,23 @@ internal sealed class ControlledThread(string name)
             me?.IsInside = wasInside;
         }
     }
+
+    /// <summary>
+    /// Called on it before the exception that should end it. A service's loop may catch everything, and rely on the end
+    /// of its process: such a thread is left behind.
+    /// </summary>
+    public void StopIfEndless()
+    {
+        if (Interlocked.Increment(ref _ends) >= MaxEnds)
+        {
+            ControlledThreads.Note($"the thread {name}, which never ends, and keeps the memory of each execution");
+            Park();
+        }
+    }
+
+    /// <summary>Waits until it has ended or is left behind; false on a timeout.</summary>
+    public bool WaitForEnd(TimeSpan timeout) =>
+        SpinWait.SpinUntil(() => Thread?.Join(1) != false || Volatile.Read(ref _ends) >= MaxEnds, timeout);
 
     /// <summary>Gives it the turn. The caller must stop running steps.</summary>
     public void Wake()

@@ -110,6 +110,9 @@ internal sealed class ControlledThreads : IThreads
     public Action<string, string>? OnTrace { get; set; }
 
     /// <inheritdoc/>
+    public void Spawning(SimProcess process) => Machines?.Owner.Value = process;
+
+    /// <inheritdoc/>
     public bool Run(Scheduler scheduler, Task end, int maxSteps)
     {
         if (_threads is { } running)

@@ -288,6 +288,11 @@ internal sealed class ThreadScheduler(
     {
         if (IsOver)
         {
+            if (Machines is not null)
+            {
+                ControlledThread.Current?.StopIfEndless();
+            }
+
             throw new ExecutionOverException();
         }
     }
@@ -501,7 +506,7 @@ internal sealed class ThreadScheduler(
             var isIdle = controlled.IsIdle;
             Machines?.Enter(controlled.StoppedIn);
             controlled.Wake();
-            if (!isIdle && controlled.Thread?.Join(UnwindTimeout) == false)
+            if (!isIdle && !controlled.WaitForEnd(UnwindTimeout))
             {
                 throw new UncontrolledException(
                     $"The thread {controlled.Name} did not end with the test, because it catches the exception "

@@ -106,7 +106,8 @@ internal static class TestFailures
     };
 
     private static int MaxRepeats(TestReport found, SimulationSchedule schedule) =>
-        1 + ((Scheduler.Threads is null ? MaxStepsInAll : MaxLongestExecutions * schedule.StepsMax) / (1 + found.Steps));
+        1 + ((Scheduler.Threads is null ? MaxStepsInAll : MaxLongestExecutions * schedule.StepsMax)
+            / (1 + found.Steps));
 
     private static SimulationSchedule Origin(
         IReadOnlyList<Choice> choices, ulong hash, ulong seed, SimulationOptions options, string message)

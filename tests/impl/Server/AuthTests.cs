@@ -9,7 +9,6 @@ using Vigil.Cli.Commands;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Tests.Impl.Server.Tls;
 using Vigil.Tests.Support;
 using Xunit;
 

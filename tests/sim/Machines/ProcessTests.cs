@@ -127,7 +127,14 @@ public sealed class ProcessTests
             await Task.Delay(1000);
             done.Add("cleanup");
         });
-        var plain = world.Start("plain", _ => Task.Delay(Timeout.Infinite));
+        var plain = world.Start("plain", void (_) =>
+        {
+            // Like the loop of a service, it goes on after any exception.
+            while (true)
+            {
+                done.Add($"{Record.Exception(static () => Thread.Sleep(Timeout.Infinite))}");
+            }
+        });
         world.Start("exits", _ =>
         {
             Environment.Exit(3);

@@ -29,7 +29,6 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     private readonly Queue<SimProcess> _justKilled = [];
     private readonly List<(Func<SimMachine, bool> IsNow, TaskCompletionSource<SimMachine> Call)> _awaited = [];
     private Ambient _ofTest;
-    private SimProcess? _ofContext;
 
     /// <param name="scheduler">Passes the turn between threads.</param>
     /// <param name="sockets">The sockets of the execution.</param>
@@ -50,6 +49,9 @@ internal sealed class MachineHost : IProgramHost, IDisposable
         get => field ?? throw new InvalidOperationException("The test has not begun.");
         private set;
     }
+
+    /// <summary>The process to which the current execution context belongs.</summary>
+    public AsyncLocal<SimProcess?> Owner { get; } = new();
 
     /// <summary>Answers the calls of files.</summary>
     public FileCalls Files { get; }
@@ -106,10 +108,9 @@ internal sealed class MachineHost : IProgramHost, IDisposable
             return null;
         }
 
-        ExecutionContext.Run(
-            context, static host => (host as MachineHost)?._ofContext = SimProcess.OfContext.Value, this);
-        var scheduler = _scheduler.Scheduler;
-        return _ofContext?.Scheduler == scheduler && _ofContext != scheduler.Current?.Process ? _ofContext : null;
+        SimProcess? owner = null;
+        ExecutionContext.Run(context, _ => owner = Owner.Value, null);
+        return owner == _scheduler.Scheduler.Current?.Process ? null : owner;
     }
 
     /// <summary>Called before a thread sends something to another machine, or changes a file.</summary>

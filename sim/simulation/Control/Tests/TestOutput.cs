@@ -44,7 +44,8 @@ internal sealed class TestOutput : TextWriter
     /// <inheritdoc/>
     public override void Write(string? value)
     {
-        if (s_isKept && value is [_, ..] && ControlledThreads.Machines?.Current is { } process && Kept is [] or [.., '\n'])
+        if (s_isKept && value is [_, ..] && Kept is [] or [.., '\n']
+            && ControlledThreads.Machines?.Current is { } process)
         {
             Kept.Append(process.Machine.Name).Append(": ");
         }

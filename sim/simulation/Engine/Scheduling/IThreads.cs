@@ -6,6 +6,9 @@ internal interface IThreads
     /// <summary>Like <see cref="Scheduler.Run"/>. Exceptions thrown by steps are rethrown here.</summary>
     bool Run(Scheduler scheduler, Task end, int maxSteps);
 
+    /// <summary>Called in the execution context of a task of a process, before its code.</summary>
+    void Spawning(SimProcess process);
+
     /// <summary>Describes the test and the threads that were still waiting when the last run ended.</summary>
     IReadOnlyList<string> Waiting { get; }
 

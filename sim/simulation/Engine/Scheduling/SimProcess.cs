@@ -29,11 +29,6 @@ internal sealed class SimProcess : ISpawner, IEntropy
         Clock = new SimClock(scheduler, _timers) { Drift = drift };
     }
 
-    /// <summary>
-    /// The process to which the current execution context belongs. Set only where code has threads of its own.
-    /// </summary>
-    public static AsyncLocal<SimProcess?> OfContext { get; } = new();
-
     /// <summary>The name of the process. A restarted process keeps it.</summary>
     public string Name { get; }
 
@@ -216,11 +211,7 @@ internal sealed class SimProcess : ISpawner, IEntropy
 
         private async Task RunAsync()
         {
-            if (Scheduler.Threads is not null)
-            {
-                OfContext.Value = process;
-            }
-
+            Scheduler.Threads?.Spawning(process);
             try
             {
                 lane.Work = body();
