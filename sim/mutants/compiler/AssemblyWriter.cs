@@ -1,3 +1,5 @@
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
 using System.Text;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -34,7 +36,9 @@ internal static class AssemblyWriter
         using (var stream = File.Create(output))
         {
             result = compilation.Emit(
-                stream, options: new EmitOptions(debugInformationFormat: DebugInformationFormat.Embedded));
+                stream,
+                manifestResources: ResourcesOf(original),
+                options: new EmitOptions(debugInformationFormat: DebugInformationFormat.Embedded));
         }
 
         if (!result.Success)
@@ -56,4 +60,20 @@ internal static class AssemblyWriter
                     + $"\"{one.ConstructorArguments[0].Value}\")]\n"))
                 + $"[assembly: System.Reflection.AssemblyVersion(\"{assembly.Identity.Version}\")]\n"
             : throw new InvalidOperationException($"{original.Display} is not an assembly.");
+
+    /// <summary>The files that are embedded in an assembly, such as the server's page.</summary>
+    private static List<ResourceDescription> ResourcesOf(MetadataReference original)
+    {
+        using var file = new PEReader(File.OpenRead($"{original.Display}"));
+        var (metadata, start) = (file.GetMetadataReader(), file.PEHeaders.CorHeader?.ResourcesDirectory ?? default);
+        return
+        [
+            .. metadata.ManifestResources.Select(metadata.GetManifestResource).Select(resource =>
+            {
+                var reader = file.GetSectionData(start.RelativeVirtualAddress + (int)resource.Offset).GetReader();
+                var bytes = reader.ReadBytes(reader.ReadInt32());
+                return new ResourceDescription(metadata.GetString(resource.Name), () => new MemoryStream(bytes), true);
+            }),
+        ];
+    }
 }

@@ -145,6 +145,20 @@ internal sealed class ControlledThread(string name)
         caller.Park();
     }
 
+    /// <summary>Whether it holds a lock, which only the thread itself can tell.</summary>
+    /// <param name="caller">The thread that has the turn.</param>
+    /// <param name="monitor">The lock.</param>
+    public bool Holds(ControlledThread caller, object monitor)
+    {
+        var holds = false;
+        if (StoppedIn is not null)
+        {
+            RunParked(caller, () => holds = Monitor.IsEntered(monitor));
+        }
+
+        return holds;
+    }
+
     /// <summary>Blocks until it has the turn.</summary>
     public void Park()
     {

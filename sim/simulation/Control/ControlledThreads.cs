@@ -120,6 +120,7 @@ internal sealed class ControlledThreads : IThreads
             throw running.Refuse("runs a simulation of its own");
         }
 
+        Controller.Current = null;
         OnExecution?.Invoke();
         (Test, TestBody) = (null, null);
         TaskExceptions.Forget();
@@ -149,7 +150,9 @@ internal sealed class ControlledThreads : IThreads
         finally
         {
             Machines?.Dispose();
-            Controller.Current = null;
+
+            // The hooks go on dropping what the remains of machines queue, which must never run on the real pool.
+            Controller.Current = Machines is null ? null : Controller.Current;
             _threads = null;
             Waiting = threads.Waiting;
         }

@@ -250,7 +250,8 @@ internal sealed class ThreadScheduler(
     /// be a step, because it depends on real time. False when a controlled thread may be the one that holds it.
     /// </summary>
     public bool EnterAfterUncontrolled(ControlledThread me, object monitor) =>
-        !IsOver && _threads.TrueForAll(other => other == me || other.IsIdle)
+        !IsOver
+        && _threads.TrueForAll(one => one == me || one.IsIdle || (Machines is not null && !one.Holds(me, monitor)))
         && LockWaits.WaitInRealTime(() => Monitor.TryEnter(monitor));
 
     /// <summary>Queues an action from an uncontrolled thread. It runs at the end of the current step.</summary>

@@ -147,7 +147,9 @@ internal static class TestFailures
             ChoicesFound = found.Choices.Count,
             Schedule =
                 origin with { Choices = report.Choices, Order = recorder.Order, Hash = report.Hash, Message = message },
-            Lines = again.Trace,
+
+            // An execution that does not repeat may end anywhere, even before its first line.
+            Lines = again.Broken is null ? [.. again.Trace, TraceLine.OfBreak(null, message)] : again.Trace,
             Report = report,
             IsDeterministic = again.Divergence is null && again.Hash == report.Hash,
         };
