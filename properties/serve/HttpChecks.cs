@@ -79,24 +79,12 @@ internal sealed class HttpChecks(ServeCluster cluster, ServeMember member)
         }
     }
 
-    /// <summary>Both ways refuse the same with the same words. What one member admits, all apply.</summary>
+    /// <summary>Both ways refuse the same with the same words.</summary>
     private async Task CheckLimitsAsync(HttpClient http)
     {
         var large = new PutRequest { Key = Key, Value = ByteString.CopyFrom(new byte[MemberFlags.MaxRequestBytes]) };
         await RefuseAsync("kv/put", new PutRequest(), member.Client.PutAsync);
         await RefuseAsync("kv/put", large, member.Client.PutAsync);
-
-        var read = new RequestOp { RequestRange = new RangeRequest { Key = Key } };
-        var txn = new TxnRequest { Success = { new RequestOp { RequestPut = new PutRequest { Key = Key } } } };
-        txn.Success.AddRange(Enumerable.Repeat(read, MemberFlags.MaxTxnOpsOf(member.Name) - 1));
-        var revision = (await member.Client.TxnAsync(txn, default)).Header.Revision;
-        foreach (var one in cluster.Members)
-        {
-            Assert.Equal(revision, (await one.Client.GetAsync(All, default)).Header.Revision);
-        }
-
-        txn.Success.Add(read);
-        await RefuseAsync("kv/txn", txn, member.Client.TxnAsync);
 
         async Task RefuseAsync<T>(string path, T request, Func<T, CancellationToken, Task> call)
             where T : IMessage

@@ -82,9 +82,6 @@ internal sealed class MemberFlags
     /// <summary>Whether the flags are given as environment variables.</summary>
     public bool AreVariables { get; }
 
-    /// <summary>Limits differ between members, as while an operator changes them.</summary>
-    public static int MaxTxnOpsOf(string member) => 100 + member[0] - 'a';
-
     public bool Has(string flag) => _common.ContainsKey(flag);
 
     public string UrlOf(string member) => $"{(Tls is null ? "http" : "https")}://{member}:2379";
@@ -94,7 +91,6 @@ internal sealed class MemberFlags
     public SortedDictionary<string, string> Of(string member) => new(_common, StringComparer.Ordinal)
     {
         ["name"] = member,
-        ["max-txn-ops"] = $"{MaxTxnOpsOf(member)}",
         ["listen-client-urls"] = UrlOf("0.0.0.0"),
         ["listen-peer-urls"] = PeerUrlOf("0.0.0.0"),
         ["advertise-client-urls"] = UrlOf(member),

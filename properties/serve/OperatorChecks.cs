@@ -1,5 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Google.Protobuf;
+using Grpc.Core;
+using Vigil.Api;
 using Vigil.Cli;
 using Vigil.Client.Hosting;
 using Vigil.Sim.Testing;
@@ -15,7 +18,10 @@ internal sealed class OperatorChecks(SimWorld world, ServeCluster cluster, Serve
     public async Task RunAsync()
     {
         Func<Task>[] procedures =
-            [RestartAllAsync, () => RestoreAsync([]), () => RestoreAsync(["--etcd-format"]), SecureAsync, ForceAsync];
+        [
+            RestartAllAsync, () => RestoreAsync([]), () => RestoreAsync(["--etcd-format"]), SecureAsync, ForceAsync,
+            RaiseLimitAsync,
+        ];
         await procedures[world.Choose("serve.procedure", procedures.Length)]();
     }
 
@@ -91,6 +97,24 @@ internal sealed class OperatorChecks(SimWorld world, ServeCluster cluster, Serve
 
         Task<HttpResponseMessage> PostAsync(string path, object body) =>
             http.PostAsync($"{cluster.Flags.UrlOf(member.Name)}/v3/{path}", new StringContent($"{body}"));
+    }
+
+    /// <summary>While a flag is changed member by member, all apply what any of them admits.</summary>
+    private async Task RaiseLimitAsync()
+    {
+        const int Limit = 200;
+        member.Flags["max-txn-ops"] = $"{Limit}";
+        await cluster.StopAsync(member);
+        await cluster.HealAsync();
+        var puts = Enumerable.Range(0, Limit + 1)
+            .Select(static i => new RequestOp { RequestPut = new() { Key = ByteString.CopyFromUtf8($"{i}") } });
+        await Assert.ThrowsAnyAsync<RpcException>(
+            () => member.Client.TxnAsync(new TxnRequest { Success = { puts } }, default));
+        var done = await member.Client.TxnAsync(new TxnRequest { Success = { puts.Take(Limit) } }, default);
+        foreach (var one in cluster.Members)
+        {
+            Assert.Equal(done.Header.Revision, (await one.Client.GetAsync(HttpChecks.All, default)).Header.Revision);
+        }
     }
 
     /// <summary>Without a majority a member is alive but not ready, and can be forced to go on alone.</summary>

@@ -25,7 +25,7 @@ public sealed class ServeMutantTests
 
     [Fact]
     public Task A_limit_on_committed_entries_is_found() =>
-        FindAsync(static world => RunAsync(world, "TxnLimitAppliesToLogEntries"), "CheckLimitsAsync");
+        FindAsync(static world => RunAsync(world, "TxnLimitAppliesToLogEntries"), "RaiseLimitAsync");
 
     [Fact]
     public Task An_overwritten_audit_log_is_found() =>

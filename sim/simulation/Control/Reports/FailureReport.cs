@@ -18,9 +18,6 @@ internal static class FailureReport
     /// <summary>The number of lines that are told from the end of the output.</summary>
     private const int MaxOutputLines = 10;
 
-    /// <summary>A line that occurs more often, such as a heartbeat, is among the last to be told.</summary>
-    private const int MaxAlike = 5;
-
     private const int MaxMessageLength = 4000;
 
     /// <summary>Describes a failure whose story was the last one to be recorded.</summary>
@@ -110,12 +107,12 @@ internal static class FailureReport
     {
         var count = lines.Count - 1;
         SortedSet<int> told = [];
-        var subjects = deciding.Select(i => lines[i].Who).ToHashSet();
-        var alike = lines.ToLookup(static line => (line.Who, line.What));
+
+        // What a machine does by itself, long before or after its fault, says little.
+        var subjects = deciding.Where(_ => ControlledThreads.Machines is null).Select(i => lines[i].Who).ToHashSet();
         var byWeight = Enumerable.Range(0, count).OrderBy(i => (
             !deciding.Contains(i),
             !lines[i].What.Contains(StepUses.Separator, StringComparison.Ordinal),
-            alike[(lines[i].Who, lines[i].What)].Count() > MaxAlike,
             !subjects.Contains(lines[i].Who),
             deciding.Append(count).Min(line => Math.Abs(line - i))));
         foreach (var i in count < MaxLines ? Enumerable.Range(0, count) : byWeight)

@@ -97,6 +97,11 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
                 },
             },
             escalation);
+        if (request.HasMachines && analysis.FailsAlways)
+        {
+            ControlledThreads.Note("static fields, as of a pool of connections, which machines share by default");
+        }
+
         var answer = new WorkerAnswer
         {
             Executions = result.Executions,
