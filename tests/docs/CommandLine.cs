@@ -23,7 +23,8 @@ internal static partial class CommandLine
     /// <summary>The options that <c>dotnet</c> itself accepts before <c>--</c>.</summary>
     private static readonly HashSet<string> DotnetFlags = new(StringComparer.Ordinal)
     {
-        "-c", "--project", "--no-build", "--filter", "-e", "-o", "-r", "--no-self-contained", "-t:PublishContainer",
+        "-c", "--project", "--no-build", "--filter", "--logger", "-e", "-o", "-r", "--no-self-contained",
+        "-t:PublishContainer",
     };
 
     /// <summary>All command lines in a file, both in fenced blocks and within backticks.</summary>
