@@ -9,8 +9,12 @@ namespace Vigil.Sim.Harness.Suites.Requests;
 
 /// <summary>A stream of the store whose reader may lag by any amount, beside the changes of the model.</summary>
 internal sealed class StoreStream(
-    SimWorld world, string name, WatchStream stream, List<Change> changes, Func<State> model) : IDisposable
+    SimWorld world, string name, WatchableStore store, List<Change> changes, Func<State> model) : IDisposable
 {
+    /// <summary>What an event takes besides its keys and values.</summary>
+    private const int EventBytes = 160;
+
+    private readonly WatchStream _stream = store.OpenStream();
     private readonly SortedDictionary<long, Watch> _watches = [];
 
     /// <summary>The wait of the reader for the next response.</summary>
@@ -19,7 +23,7 @@ internal sealed class StoreStream(
     /// <summary>Creates a watch.</summary>
     public void Create(Api.WatchCreateRequest request)
     {
-        if (stream.Create(request.ToStore()) is { } id)
+        if (_stream.Create(request.ToStore()) is { } id)
         {
             world.Log(name, () => $"creates watch {id}: {request}");
             var start = request.StartRevision == 0 ? model().Revision + 1 : request.StartRevision;
@@ -33,25 +37,25 @@ internal sealed class StoreStream(
         if (_watches.Count > 0 && _watches.ElementAt(below("watch", _watches.Count)) is var (id, watch))
         {
             world.Log(name, () => $"cancels watch {id}");
-            watch.IsCanceled |= stream.Cancel(id);
+            watch.IsCanceled |= _stream.Cancel(id);
         }
     }
 
     /// <summary>Asks for the progress of the stream, or for that of its idle watches.</summary>
     public void RequestProgress(Func<string, int, int> below) =>
-        (below("of each", 2) == 0 ? stream.RequestProgress : (Action)stream.NotifyProgress)();
+        (below("of each", 2) == 0 ? _stream.RequestProgress : (Action)_stream.NotifyProgress)();
 
     /// <summary>Reads some responses. A reader that is not woken must have everything.</summary>
     public void Read(int responses)
     {
         for (; responses > 0 && _waiting.IsCompleted; responses--)
         {
-            if (stream.TryRead(out var response))
+            if (_stream.TryRead(out var response))
             {
                 Take(response);
             }
 
-            _waiting = stream.WaitToReadAsync(CancellationToken.None).AsTask();
+            _waiting = _stream.WaitToReadAsync(CancellationToken.None).AsTask();
         }
 
         foreach (var (id, watch) in _watches.Where(_ => !_waiting.IsCompleted))
@@ -61,7 +65,9 @@ internal sealed class StoreStream(
     }
 
     /// <inheritdoc/>
-    public void Dispose() => stream.Dispose();
+    public void Dispose() => _stream.Dispose();
+
+    private static int BytesOf(Model.KeyValue? kv) => kv is null ? 0 : kv.Key.Length + kv.Value.Length;
 
     private void Take(WatchResponse response)
     {
@@ -86,6 +92,12 @@ internal sealed class StoreStream(
                 break;
             case WatchResponseKind.Events:
                 TakeEvents(id, events);
+                break;
+            case WatchResponseKind.Canceled when response.CancelReason is not null:
+                var bytes = Owed(_watches[id], long.MaxValue).GroupBy(static one => one.Revision).FirstOrDefault()
+                    ?.Sum(static one => EventBytes + BytesOf(one.Kv) + BytesOf(one.PrevKv));
+                Require(bytes > store.Options.RevisionBytesMax, Law.Reliable, id, $"is canceled for {bytes} bytes");
+                _watches.Remove(id);
                 break;
             case WatchResponseKind.Canceled:
                 var (watch, at) = (_watches[id], response.CompactRevision);

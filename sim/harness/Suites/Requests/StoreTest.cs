@@ -11,13 +11,14 @@ namespace Vigil.Sim.Harness.Suites.Requests;
 
 /// <summary>
 /// Calls the store as a library, with requests from the schema and watches that are read at any time. Wherever a call
-/// releases the store's lock, other calls may run to their end, as those of another thread could.
+/// or a timer releases the store's lock, other calls may run to their end, as those of another thread could.
 /// </summary>
 internal sealed class StoreTest
 {
     private static readonly int[] Lengths = [20, 40, 80, 160];
     private static readonly int[] Weights = [0, 1, 1, 3];
     private static readonly int[] SwitchPercents = [0, 10, 40];
+    private static readonly long[] AnswerSizes = [long.MaxValue, long.MaxValue, long.MaxValue, 2_000, 400];
 
     private readonly SimWorld _world;
     private readonly WorkloadRandom _draw;
@@ -31,6 +32,9 @@ internal sealed class StoreTest
     private readonly List<State> _states = [State.Initial];
     private WatchableStore _store;
 
+    /// <summary>Null if no time passes.</summary>
+    private StoreTimers? _timers;
+
     /// <summary>The call that others interrupt; null between calls.</summary>
     private Request? _interrupted;
 
@@ -41,7 +45,8 @@ internal sealed class StoreTest
         {
             Tuning = _draw.Chance("small buffers", 25) ? Tuning.SmallBuffers : Tuning.None,
         };
-        _store = new WatchableStore(options.ToStoreOptions());
+        _store = new WatchableStore(
+            options.ToStoreOptions() with { AnswerBytesMax = _draw.OneOf("answer bytes", AnswerSizes) });
         _schema = new SchemaRandom(_draw, () => Now.Revision);
         _switchPercent = _draw.OneOf("switches", SwitchPercents);
         (int Weight, Action Act)[] all =
@@ -57,17 +62,21 @@ internal sealed class StoreTest
     private State Now => _states[^1];
 
     /// <summary>Runs one execution.</summary>
-    public static Task RunAsync(SimWorld world)
-    {
-        new StoreTest(world).Run();
-        return Task.CompletedTask;
-    }
+    public static Task RunAsync(SimWorld world) => new StoreTest(world).RunAsync();
 
-    private void Run()
+    private async Task RunAsync()
     {
+        using var timers = _timers =
+            _draw.Chance("has timers", 25) ? new StoreTimers(_world, _draw, _store, () => Now, Change) : null;
         for (var left = _draw.OneOf("calls", Lengths); left > 0; left--)
         {
             _draw.OneOf("call", _acts)();
+            if (timers is not null && _draw.Chance("waits", 15))
+            {
+                _interrupted = new RangeRequest(Model.KeyRange.All);
+                await timers.WaitAsync(Interrupt);
+                _interrupted = null;
+            }
         }
 
         _streams.ForEach(static stream => stream.Read(int.MaxValue));
@@ -104,7 +113,12 @@ internal sealed class StoreTest
 
     private void ReadSnapshot() => Call(
         new RangeRequest(Model.KeyRange.All),
-        () => new WatchableStore(_store.ReadSnapshot().ValueOrThrow()).Range(new RangeOp(Core.KeyRange.All)),
+        () =>
+        {
+            var parts = SnapshotFormat.Write(_store.ReadSnapshot().ValueOrThrow());
+            var snapshot = SnapshotFormat.Read([.. parts.SelectMany(static part => part.ToArray())]);
+            return new WatchableStore(snapshot).Range(new RangeOp(Core.KeyRange.All));
+        },
         ToModel);
 
     private void Compact()
@@ -116,7 +130,11 @@ internal sealed class StoreTest
     private void Lease()
     {
         var id = 1 + Below("lease", 3);
-        if (_draw.Chance("grants", 70))
+        if (_timers is not null)
+        {
+            _timers.UseLease(id);
+        }
+        else if (_draw.Chance("grants", 70))
         {
             Change(new LeaseGrantRequest(id, 3600), _store.GrantLease(id, 3600).IsOk);
         }
@@ -126,10 +144,10 @@ internal sealed class StoreTest
         }
     }
 
-    /// <summary>Lets a copy get ahead, and installs its snapshot. A member never does so during a write.</summary>
+    /// <summary>Lets a copy get ahead, and installs its snapshot, as only a member does, and not in a write.</summary>
     private void Install()
     {
-        if (_interrupted is not (null or RangeRequest))
+        if (_interrupted is not (null or RangeRequest) || _timers is not null)
         {
             return;
         }
@@ -160,7 +178,7 @@ internal sealed class StoreTest
         if (_streams.Count == 0 || _draw.Chance("new stream", 3))
         {
             var name = $"stream {_streams.Count}";
-            _streams.Add(new StoreStream(_world, name, _store.OpenStream(), _changes, () => Now));
+            _streams.Add(new StoreStream(_world, name, _store, _changes, () => Now));
         }
 
         return _draw.OneOf("stream", _streams);
@@ -180,9 +198,20 @@ internal sealed class StoreTest
             (_interrupted, _store.Lock.OnReleased) = (request, Switch);
         }
 
-        var result = call();
+        var served = TryCall(call);
         (_interrupted, _store.Lock.OnReleased) = (isOuter ? null : _interrupted, null);
         written ??= _store.CurrentRevision > Now.Revision ? Step(request) : null;
+        if (served is not { } result)
+        {
+            _world.Log("store", () => $"has no room for the answer to {request}");
+            if (written is null && _states[first..].All(state => state.Step(request).Changes.Count > 0))
+            {
+                _world.Fail(Law.Compatible.Name, $"{request} was not applied, since its answer is too large");
+            }
+
+            return;
+        }
+
         var answer = result.IsOk
             ? translate(result.Value, new Api.ResponseHeader { Revision = result.Value.Revision })
             : new RefusedResponse(ModelMapping.OutcomeOf(result.Error.ToException()).Error ?? default);
@@ -202,12 +231,30 @@ internal sealed class StoreTest
         {
             _store.Lock.OnReleased = null;
             written ??= _store.CurrentRevision > Now.Revision ? Step(request) : null;
-            for (var left = _draw.Chance("switch", _switchPercent) ? 1 + Below("others", 6) : 0; left > 0; left--)
-            {
-                _draw.OneOf("call", _acts)();
-            }
-
+            Interrupt();
             _store.Lock.OnReleased = Switch;
+        }
+    }
+
+    /// <summary>Makes a call; returns null if its answer exceeds the limit of this execution.</summary>
+    private Result<T>? TryCall<T>(Func<Result<T>> call)
+        where T : OpResult
+    {
+        try
+        {
+            return call();
+        }
+        catch (InsufficientMemoryException) when (_store.Options.AnswerBytesMax < long.MaxValue)
+        {
+            return null;
+        }
+    }
+
+    private void Interrupt()
+    {
+        for (var left = _draw.Chance("switch", _switchPercent) ? 1 + Below("others", 6) : 0; left > 0; left--)
+        {
+            _draw.OneOf("call", _acts)();
         }
     }
 
