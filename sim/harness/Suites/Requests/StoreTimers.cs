@@ -7,8 +7,8 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.Harness.Suites.Requests;
 
 /// <summary>
-/// The timers of a program that embeds the store: leases expire, and history is compacted by a policy. The model follows
-/// them, and they must be neither early nor late.
+/// The timers of a program that embeds the store: leases expire, and history is compacted by a policy. The model
+/// follows them, and they must be neither early nor late.
 /// </summary>
 internal sealed class StoreTimers : IDisposable
 {
