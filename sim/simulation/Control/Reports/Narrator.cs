@@ -31,11 +31,14 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
     private readonly HashSet<(Subject, string)> _told = [];
     private readonly StepUses _uses = new();
-    private (Subject? Subject, object? Item, string Text, string Stop, string Pause, bool IsMoved) _step;
+    private (Subject? Subject, object? Item, string Text, string Stop, string Pause) _step;
     private AsyncLocal<Subject>? _request;
     private int _repeats;
     private int _steps;
     private bool _hasBegun;
+
+    /// <summary>Whether work has moved since the last line: the new thread also runs the steps that follow.</summary>
+    private bool _hasMoved;
 
     /// <summary>What runs after the test has ended has no part in its result.</summary>
     private bool Tells => _steps is >= 0 and <= StepsMax;
@@ -51,7 +54,7 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
         _steps = ControlledThreads.Test is { IsCompleted: true } ? -1 : _steps + 1;
         var (subject, text) = Tells ? SubjectOf(step) : default;
         subject?.HasThread = false;
-        _step = (subject, step.State, text, "", "", false);
+        _step = (subject, step.State, text, "", "");
     }
 
     /// <inheritdoc/>
@@ -98,7 +101,7 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
     }
 
     /// <inheritdoc/>
-    public void Moved() => _step.IsMoved = true;
+    public void Moved() => _hasMoved = true;
 
     /// <inheritdoc/>
     /// <remarks>All that runs in the execution context of the request belongs to it.</remarks>
@@ -152,8 +155,9 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
         {
             subject.IsInfrastructure = false;
             _step.Text += uses + _step.Stop;
-            if (_step.IsMoved)
+            if (_hasMoved)
             {
+                _hasMoved = false;
                 tell(subject.Package ?? subject.Name, TraceLine.Moved);
             }
 
