@@ -136,9 +136,10 @@ internal sealed class LeaderOperations(
     /// <exception cref="RpcException">This member does not lead.</exception>
     public async ValueTask<long> RenewHereAsync(long id, CancellationToken cancellationToken)
     {
+        var begin = parts.Time.GetTimestamp();
         await LeadAsync(cancellationToken);
         var seconds = machine.Lessor.KeepAlive(id);
-        return machine.LeaseCheckpoints.IsLong(seconds) ? await RenewLongAsync(id, cancellationToken) : seconds;
+        return machine.LeaseCheckpoints.IsLong(seconds) ? await RenewLongAsync(id, begin, cancellationToken) : seconds;
     }
 
     /// <summary>The TTL and remaining time of a lease if this member leads; null if there is no such lease.</summary>
@@ -174,15 +175,17 @@ internal sealed class LeaderOperations(
         }
     }
 
-    private async ValueTask<long> RenewLongAsync(long id, CancellationToken cancellationToken)
+    private async ValueTask<long> RenewLongAsync(long id, long begin, CancellationToken cancellationToken)
     {
-        var (seconds, proposal) = await PostAsync(new LeaseRenewal(id), options.RequestTimeout, cancellationToken);
+        var (seconds, proposal) = await PostAsync(new LeaseRenewal(id), TimeLeft(), cancellationToken);
         if (proposal is not null)
         {
-            (await proposals.ProposeAsync(proposal, change: null, cancellationToken)).ValueOrThrow();
+            (await proposals.ProposeAsync(proposal, change: null, TimeLeft(), cancellationToken)).ValueOrThrow();
         }
 
         return seconds;
+
+        TimeSpan TimeLeft() => options.RequestTimeout - parts.Time.GetElapsedTime(begin);
     }
 
     /// <remarks>

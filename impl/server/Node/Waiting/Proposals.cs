@@ -10,8 +10,7 @@ namespace Vigil.Server.Node.Waiting;
 
 /// <summary>This member's proposals, and the callers that wait until they are applied.</summary>
 /// <remarks>
-/// <see cref="ProposeAsync(PendingProposal, CancellationToken)"/> and the counters are thread-safe; everything else
-/// is used by the node's loop only.
+/// Proposing and the counters are thread-safe; everything else is used by the node's loop only.
 /// </remarks>
 internal sealed class Proposals
 {
@@ -84,8 +83,8 @@ internal sealed class Proposals
         {
             Who = _auth.State.IsEnabled ? who : null,
         };
-        return ProposeAsync(
-            new PendingProposal { Data = proposal.Write(), Sequence = proposal.Sequence }, cancellationToken);
+        var pending = new PendingProposal { Data = proposal.Write(), Sequence = proposal.Sequence };
+        return ProposeAsync(pending, _options.RequestTimeout, cancellationToken);
     }
 
     /// <summary>Proposes anything other than a store command.</summary>
@@ -93,7 +92,16 @@ internal sealed class Proposals
     /// <param name="change">The membership change whose context the proposal is; null for others.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public ValueTask<ApplyResult> ProposeAsync(
-        Proposal proposal, ConfChange? change, CancellationToken cancellationToken)
+        Proposal proposal, ConfChange? change, CancellationToken cancellationToken) =>
+        ProposeAsync(proposal, change, _options.RequestTimeout, cancellationToken);
+
+    /// <summary>Proposes for a request that has already used a part of its time.</summary>
+    /// <param name="proposal">The proposal; this method sets its origin and sequence.</param>
+    /// <param name="change">The membership change whose context the proposal is; null for others.</param>
+    /// <param name="timeout">What is left of the request time-out.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public ValueTask<ApplyResult> ProposeAsync(
+        Proposal proposal, ConfChange? change, TimeSpan timeout, CancellationToken cancellationToken)
     {
         (proposal.Origin, proposal.Sequence) = (_origin, NextSequence());
         var data = proposal.ToByteArray();
@@ -103,7 +111,7 @@ internal sealed class Proposals
             Sequence = proposal.Sequence,
             IsConfChange = change is not null,
         };
-        return ProposeAsync(pending, cancellationToken);
+        return ProposeAsync(pending, timeout, cancellationToken);
     }
 
     /// <summary>Takes new proposals and passes everything that can be proposed to Raft as one batch.</summary>
@@ -179,7 +187,8 @@ internal sealed class Proposals
         }
     }
 
-    private async ValueTask<ApplyResult> ProposeAsync(PendingProposal pending, CancellationToken cancellationToken)
+    private async ValueTask<ApplyResult> ProposeAsync(
+        PendingProposal pending, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (Interlocked.Increment(ref _count) > _options.MaxProposals)
         {
@@ -190,7 +199,7 @@ internal sealed class Proposals
         using var observed = _observer?.Proposing(_origin, pending.Sequence);
         try
         {
-            return await _waiters.WaitAsync(pending, _options.RequestTimeout, Post, cancellationToken);
+            return await _waiters.WaitAsync(pending, timeout, Post, cancellationToken);
         }
         catch
         {
