@@ -64,6 +64,15 @@ public sealed class MutantLaws(ITestOutputHelper output)
     }
 
     [Fact]
+    public void A_story_ends_where_a_check_inside_the_execution_failed()
+    {
+        var schedule = Schedule.Read(File.ReadAllText(Path.Combine(Folder, "ExpireInLoop.schedule.json")));
+        var report = ReplayResult.Of(schedule).Report;
+        Assert.DoesNotContain("Answered breaks", HistoryTrace.Write(report)[^1], StringComparison.Ordinal);
+        Assert.Matches(@"\n  > +\d+  check +Answered breaks\n\n", FailureText.Write(report, schedule, 1, null));
+    }
+
+    [Fact]
     public void Every_law_about_watches_or_revisions_has_a_mutant()
     {
         var covered = DeliberateBugs.Cases.Where(static one => one.IsOfSweep).Select(static one => one.Laws[0]);

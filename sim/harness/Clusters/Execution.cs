@@ -461,5 +461,13 @@ internal sealed class Execution
     private void Failed(string where, Exception failure) =>
         Fail(Law.InvariantHeld, $"{where}: {ExceptionText.Of(failure)}");
 
-    private void Fail(Law law, string message) => _failures.Add(new Violation(law, message));
+    private void Fail(Law law, string message)
+    {
+        if (_failures.Count == 0)
+        {
+            _history.NoteViolation(law.Name);
+        }
+
+        _failures.Add(new Violation(law, message));
+    }
 }

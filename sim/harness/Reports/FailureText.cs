@@ -33,7 +33,7 @@ internal static class FailureText
             + Section("mutant", schedule.Mutant)
             + Section("shrunk", $"from {from} steps to {report.Workload.Size}, {schedule.Choices.Count} choices")
             + Section("settings", string.Join(", ", CSharpLiteral.Changes(report.Workload.World, new WorldOptions())))
-            + Trace([.. HistoryTrace.Lines(report).Select(line => ($"{line.Who,-9} {line.What}", line.IsMarked))])
+            + Trace([.. Story(report).Select(line => ($"{line.Who,-9} {line.What}", line.IsMarked))])
             + (path is null
                 ? "the schedule file could not be written\n"
                 : Section("replay", CommandFor(Path.GetFullPath(path), program)))
@@ -52,4 +52,13 @@ internal static class FailureText
     /// <summary>The command that replays a schedule file.</summary>
     public static string CommandFor(string path, string program = Program) =>
         $"{program} replay {Shell.Quote(path)}";
+
+    /// <summary>An execution goes on after a check has failed, but what follows would hide the cause.</summary>
+    private static IEnumerable<HistoryLine> Story(ExecutionReport report)
+    {
+        var lines = HistoryTrace.Lines(report);
+        return report.History.Notes.Any(static note => note.IsViolation)
+            ? lines.Take(lines.Last(static line => line.IsMarked).Number)
+            : lines;
+    }
 }

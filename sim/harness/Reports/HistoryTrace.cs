@@ -56,7 +56,7 @@ internal static class HistoryTrace
         }
 
         seen.AddRange(history.Faults.Select(fault => (fault.Seq, false, "fault", fault.Text)));
-        seen.AddRange(history.Notes.Select(static note => (note.Seq, false, note.Who, What: note.What()))
+        seen.AddRange(history.Notes.Select(static note => (note.Seq, note.IsViolation, note.Who, What: note.What()))
             .Where(static note => note.What.Length > 0));
 
         // The sort is stable, so a note stays behind what was recorded before it.

@@ -4,4 +4,5 @@ namespace Vigil.Sim.Harness.Checks.History;
 /// <param name="Seq">The sequence number of what was recorded before it.</param>
 /// <param name="Who">The name of a client or a server.</param>
 /// <param name="What">Formats what it did; only failures need that.</param>
-internal sealed record HistoryNote(long Seq, string Who, Func<string> What);
+/// <param name="IsViolation">Whether it is the moment at which a check inside the execution failed.</param>
+internal sealed record HistoryNote(long Seq, string Who, Func<string> What, bool IsViolation);

@@ -149,13 +149,11 @@ public sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
         };
 
     /// <summary>Adds a <see cref="HistoryNote"/>, unless the history has ended.</summary>
-    internal void Note(string who, Func<string> what)
-    {
-        if (!_isOver)
-        {
-            _notes.Add(new HistoryNote(_seq, who, what));
-        }
-    }
+    internal void Note(string who, Func<string> what) => Note(new HistoryNote(_seq, who, what, IsViolation: false));
+
+    /// <summary>Notes that a check has just seen a law break, unless the history has ended.</summary>
+    internal void NoteViolation(string law) =>
+        Note(new HistoryNote(_seq, "check", () => $"{law} breaks", IsViolation: true));
 
     /// <summary>Whether a lease would end earlier than a response promised, if a member gave it so much time.</summary>
     internal bool IsTooShort(long id, long seconds, TimeSpan left) => _leases.IsTooShort(id, seconds, left, Now);
@@ -186,5 +184,13 @@ public sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
         var operation = new Operation(_operations.Count, client, request, seq, Now);
         _operations.Add(operation);
         return operation;
+    }
+
+    private void Note(HistoryNote note)
+    {
+        if (!_isOver)
+        {
+            _notes.Add(note);
+        }
     }
 }
