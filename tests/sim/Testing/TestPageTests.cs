@@ -79,6 +79,16 @@ public sealed class TestPageTests
         Assert.Equal([(5000, "note 5000"), (5001, "the end")], page.Story.TakeLast(2).Select(l => (l.Number, l.What)));
     }
 
+    [Fact]
+    public void A_line_of_nobody_stays_in_the_lane_before_it()
+    {
+        var failure = Fail(new LockTest(checksAgain: false).RunAsync) with
+        {
+            Lines = [new(null, "worker", "spins"), new(null, "", "… 9 more"), TraceLine.OfBreak(null, "deadlock")],
+        };
+        Assert.Equal(["worker", "worker", "worker"], TestPage.Of(failure).Moments.Select(static one => one.Lane));
+    }
+
     private static string TextsOf(string selector) =>
         $"[...document.querySelectorAll('{selector}')].map(one => one.textContent)";
 

@@ -237,7 +237,8 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
     {
         if (Math.Max(0, _repeats - MaxRepeats) + later is var count and > 0)
         {
-            tell("", string.Create(CultureInfo.InvariantCulture, $"… {count:n0} more steps like these"));
+            var steps = count == 1 ? "step" : "steps";
+            tell("", string.Create(CultureInfo.InvariantCulture, $"… {count:n0} more {steps} like these"));
         }
 
         _repeats = 0;

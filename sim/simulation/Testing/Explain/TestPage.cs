@@ -16,13 +16,22 @@ internal static class TestPage
         all.Add(new Moment
         {
             Kind = MomentKind.Note,
-            Lane = all.Count > 0 ? all[^1].Lane : TestExecution.Name,
+            Lane = "",
             Text = failure.Message,
             Seq = failure.Lines.Count - 1,
             Ms = failure.Lines[^1].At?.TotalMilliseconds ?? 0,
             Choices = schedule.Choices.Count,
             IsBroken = true,
         });
+
+        // The failure and a count of omitted steps belong to nobody, and stay in the lane of the line before them.
+        for (var i = 0; i < all.Count; i++)
+        {
+            if (all[i].Lane.Length == 0)
+            {
+                all[i] = all[i] with { Lane = i > 0 ? all[i - 1].Lane : TestExecution.Name };
+            }
+        }
 
         // Machines and threads of a test may share memory, so every moment can be a cause.
         Moment[] moments =

@@ -5,7 +5,7 @@ const storyView = { lines: [] };
 panels.push({ move: moveStoryCursor });
 
 function renderStory() {
-  const list = element("ol");
+  const list = element("ol", { class: data.story.some(line => line.who.length > 16) ? "long-names" : null });
   storyView.lines = [];
   for (const line of data.story) {
     const item = element("li", { class: line.isBroken ? "broken" : null, "data-moment": line.moment },
