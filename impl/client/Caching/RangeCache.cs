@@ -225,7 +225,7 @@ public sealed class RangeCache : IAsyncDisposable
             for (var times = 1; !waiter.Reached.Task.IsCompleted; times++)
             {
                 await _watch.RequestProgressAsync();
-                await Task.WhenAny(waiter.Reached.Task, _client.PauseAsync(times, asking.Token));
+                await Task.WhenAny(waiter.Reached.Task, PauseAsync(times, asking.Token));
                 cancellationToken.ThrowIfCancellationRequested();
             }
 
@@ -243,6 +243,13 @@ public sealed class RangeCache : IAsyncDisposable
         await Task.Yield();
         return await waiter.Reached.Task;
     }
+
+    /// <remarks>
+    /// A canceled delay would complete <c>WhenAny</c> on the thread pool, outside a simulation. An await returns to the
+    /// context first.
+    /// </remarks>
+    private async Task PauseAsync(int times, CancellationToken cancellationToken) =>
+        await _client.PauseAsync(times, cancellationToken);
 
     private static InvalidOperationException Ended(Exception failure) => new(
         $"The cache is no longer updated: {failure.Message} Open another one when that is fixed.", failure);
