@@ -26,8 +26,7 @@ internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRec
         }
 
         var range = KeySelector.Prefix(worker.Shared("c/"));
-        await using var cache = await worker.RepeatAsync(
-            () => RangeCache.OpenAsync(worker.Client, range, CancellationToken.None));
+        await using var cache = await worker.RepeatAsync(() => OpenAsync(worker, range));
         var last = 0L;
         for (var left = 2 + world.Choose("reads", 5); left > 0; left--)
         {
@@ -43,6 +42,11 @@ internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRec
                 world.Fail("Current", $"a cache is at {view.Revision}, after {last}, but should be at {wanted}");
             }
 
+            if (cache.Current.Revision < view.Revision)
+            {
+                world.Fail("Current", $"a cache went back from {view.Revision} to {cache.Current.Revision}");
+            }
+
             last = view.Revision;
             await CompareAsync(worker, range, view);
         }
@@ -51,6 +55,27 @@ internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRec
     public void Check(StoreReader store)
     {
         // All checks were made while it was running.
+    }
+
+    /// <summary>A caller that is cut off stays so until it gives up, so its token must end the call.</summary>
+    private async Task<RangeCache> OpenAsync(RecipeWorker worker, KeySelector range)
+    {
+        cluster.CutOff(worker.Name, isCutOff: world.Choose("cut off at first", 2) == 1);
+        using var timeout = worker.Timeout(3);
+        try
+        {
+            return await RangeCache.OpenAsync(worker.Client, range, timeout.Token);
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            // The second attempt has no time limit.
+        }
+        finally
+        {
+            cluster.CutOff(worker.Name, isCutOff: false);
+        }
+
+        return await RangeCache.OpenAsync(worker.Client, range, CancellationToken.None);
     }
 
     private async Task WriteAsync(RecipeWorker worker)
@@ -99,7 +124,8 @@ internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRec
                 new RangeRequest { Key = range.Key, RangeEnd = range.RangeEnd, Revision = view.Revision },
                 CancellationToken.None));
             world.Reach(RecipeTest.Used);
-            if (!stored.Kvs.SequenceEqual(view.Kvs))
+            if (!stored.Kvs.SequenceEqual(view.Kvs) || view.Count != stored.Count
+                || stored.Kvs.Any(kv => !kv.Equals(view.Find(kv.Key.ToStringUtf8()))))
             {
                 world.Fail(
                     "SameRange", $"at {view.Revision} the cache has {Text(view.Kvs)}, the store {Text(stored.Kvs)}");
