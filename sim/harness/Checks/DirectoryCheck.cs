@@ -53,6 +53,16 @@ internal static class DirectoryCheck
         }
     }
 
+    /// <summary>Checks that <c>wal dump</c> shows no damage in a directory that a start has accepted.</summary>
+    public static async Task CheckDumpAsync(MemberHost member, SimProcess reader, Action<Law, string> fail) =>
+        await LogDump.ReadAsync(new SimDisk(reader, member.Disk), frame =>
+        {
+            if (frame.Kind == LogFrameKind.Damage)
+            {
+                fail(Law.Reported, $"The dump of {member.Name} shows {frame.File} as damaged: {frame.Text}.");
+            }
+        });
+
     /// <returns>What the member keeps without need; null for nothing.</returns>
     private static string? FindWaste(MemberHost member)
     {

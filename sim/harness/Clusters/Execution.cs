@@ -406,6 +406,7 @@ internal sealed class Execution
         {
             await WithinAsync(member.StopAsync(), _times.Healing, $"the stop of {member.Name}");
             await DirectoryCheck.NoteSnapshotAsync(member, _driver, _history);
+            await DirectoryCheck.CheckDumpAsync(member, _driver, Fail);
         }
 
         // The connections are closed by now; this gives the other ends time to notice.

@@ -1,4 +1,5 @@
 using Vigil.Raft;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Testing;
@@ -57,6 +58,7 @@ internal sealed class StorageTest
         {
             _image.Faults = new DiskFaults
             {
+                FailReadPercent = Added("reads fail", 50) ? 8 : 0,
                 FailSyncPercent = 6,
                 FailWritePercent = 2,
                 SlowSyncPercent = 5,
@@ -152,6 +154,11 @@ internal sealed class StorageTest
             if (await LogOpener.IdentityAsync(disk) is { } identity)
             {
                 Check(identity == StorageModel.Identity || _damage.IsDamaged, "it has another identity");
+                if (Added("creates again", 5))
+                {
+                    await ConcurrentOpens.CreateAsync(disk, options);
+                }
+
                 var (store, recovered) = await LogOpener.OpenAsync(disk, StorageModel.Identity, options);
                 _world.Reach(Opened);
                 Check(_damage.Forbidden is null, $"{_damage.Forbidden} is accepted");
@@ -217,6 +224,8 @@ internal sealed class StorageTest
     }
 
     private int Below(string site, int bound) => _world.Choose(site, bound);
+
+    private bool Added(string site, int percent) => _world.Scheduler.Choices.Chance(ChoiceKind.Addition, site, percent);
 
     private static void Check(bool holds, string what) => Check(holds ? null : what);
 

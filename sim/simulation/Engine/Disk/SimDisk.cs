@@ -186,6 +186,11 @@ internal sealed class SimDisk : IDisk
         _image.SyncNames();
     }
 
+    internal int Read(DiskNode node, string name, long offset, Span<byte> buffer) =>
+        Choices.Chance(ChoiceKind.Addition, "disk.read", _image.Faults.FailReadPercent)
+            ? throw Failed($"{name} can't be read")
+            : node.Read(offset, buffer);
+
     internal void Write(DiskNode node, string name, long offset, ReadOnlySpan<byte> bytes)
     {
         var room = Math.Max(0, (_image.Faults.CapacityBytes ?? long.MaxValue) - _image.UsedBytes);
@@ -244,9 +249,11 @@ internal sealed class SimDisk : IDisk
     {
         var call = _image.CountCall();
         return call == _image.Faults.FailCall || Choices.Chance(ChoiceKind.Disk, "disk.fail", percent)
-            ? new IOException($"Input/output error: {Name}: {what}", DeviceFailed)
+            ? Failed(what)
             : null;
     }
+
+    private IOException Failed(string what) => new($"Input/output error: {Name}: {what}", DeviceFailed);
 
     private sealed class Held(DiskImage image) : IDisposable
     {

@@ -15,7 +15,7 @@ internal sealed class SimDiskFile(SimDisk disk, DiskNode node, string name) : ID
         Begin();
         await disk.StepAsync(writes: false);
         _isBusy = false;
-        return node.Read(offset, buffer.Span);
+        return disk.Read(node, name, offset, buffer.Span);
     }
 
     /// <remarks>Part of its caller's step: the file does not change, so the order of reads has no effect.</remarks>
