@@ -54,9 +54,11 @@ internal sealed class ClusterHost : IServers
     public IEnumerable<MemberHost> Founders => _members.Take(Names.Count);
 
     /// <summary>Whether some client knows no other member that remains in the cluster.</summary>
-    public bool IsOnlyKnownMember(MemberHost member) => _world.KnowsOneMember
+    /// <param name="member">The member to remove.</param>
+    /// <param name="lost">A member that serves nobody any more; null for none.</param>
+    public bool IsOnlyKnownMember(MemberHost member, MemberHost? lost = null) => _world.KnowsOneMember
         ? Founders.Contains(member)
-        : !Founders.Any(founder => founder != member && !founder.IsLeaving);
+        : !Founders.Any(founder => founder != member && founder != lost && !founder.IsLeaving);
 
     /// <summary>
     /// Whether removing the member would leave another one that knows none of the rest. That can happen when a member

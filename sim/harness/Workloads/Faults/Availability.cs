@@ -98,7 +98,7 @@ internal sealed class Availability(
     private async Task MistakeAsync(MemberHost victim, MemberHost? learner)
     {
         var target = cluster.Founders.FirstOrDefault(member =>
-            member != victim && !cluster.IsOnlyKnownMember(member) && !cluster.WouldStrandAnother(member));
+            member != victim && !cluster.IsOnlyKnownMember(member, lost: victim) && !cluster.WouldStrandAnother(member));
         (string What, Func<Task<bool>> Request)? mistake = world.Mistake switch
         {
             OperatorMistake.AddsFirst => ("a member that has not started is added", AddAsync),
