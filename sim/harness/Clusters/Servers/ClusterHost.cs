@@ -1,7 +1,6 @@
 using Vigil.Core;
 using Vigil.Server;
 using Vigil.Server.Node.Members;
-using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Checks.Oracle;
@@ -136,13 +135,7 @@ internal sealed class ClusterHost : IServers
     {
         foreach (var member in _members)
         {
-            member.Disk.Faults = DiskFaults.None;
-            if (member.Disk.Hanging > 0)
-            {
-                member.Kill(isSilent: false);
-            }
-
-            member.Start();
+            member.Heal();
         }
     }
 

@@ -48,6 +48,9 @@ internal sealed class MemberHost
     private CancellationTokenSource _stop = new();
     private Task _life = Task.CompletedTask;
 
+    /// <summary>The number of calls that the disk had refused at the last <see cref="Heal"/>.</summary>
+    private int _refusedWhenHealed;
+
     /// <summary>Creates a machine that is powered off.</summary>
     /// <param name="scheduler">The scheduler to run on.</param>
     /// <param name="network">The network to connect to.</param>
@@ -160,6 +163,19 @@ internal sealed class MemberHost
         Process.OnFailure = _plan.OnFailure;
         _stop = new CancellationTokenSource();
         _life = Process.Spawn(LifeName, RunAsync);
+    }
+
+    /// <summary>Ends the disk's faults, and starts the member if it is down, or once they have ended it.</summary>
+    public void Heal()
+    {
+        Disk.Faults = DiskFaults.None;
+        _refusedWhenHealed = Disk.Refused;
+        if (Disk.Hanging > 0)
+        {
+            Kill(isSilent: false);
+        }
+
+        Start();
     }
 
     public void Kill(bool isSilent)
@@ -280,6 +296,12 @@ internal sealed class MemberHost
             DiskDeaths++;
             End();
             _network.Killed(process, isSilent: false);
+            if (failure is IOException && Disk.Refused == _refusedWhenHealed)
+            {
+                // The member was still ending when all faults were healed.
+                Start();
+            }
+
             return;
         }
 
