@@ -97,8 +97,8 @@ internal sealed class Availability(
     /// <summary>Requests the wrong membership change. Whether it is refused does not matter here.</summary>
     private async Task MistakeAsync(MemberHost victim, MemberHost? learner)
     {
-        var target = cluster.Founders.FirstOrDefault(member =>
-            member != victim && !cluster.IsOnlyKnownMember(member, lost: victim) && !cluster.WouldStrandAnother(member));
+        var target = cluster.Founders.FirstOrDefault(member => member != victim
+            && !cluster.IsOnlyKnownMember(member, lost: victim) && !cluster.WouldStrandAnother(member));
         (string What, Func<Task<bool>> Request)? mistake = world.Mistake switch
         {
             OperatorMistake.AddsFirst => ("a member that has not started is added", AddAsync),
