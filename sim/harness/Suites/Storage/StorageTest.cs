@@ -30,6 +30,7 @@ internal sealed class StorageTest
     /// row.
     /// </summary>
     private readonly bool _isDamageFree;
+    private bool _readsFail;
 
     private StorageTest(SimWorld world)
     {
@@ -51,8 +52,18 @@ internal sealed class StorageTest
         await test.LiveAsync(int.MaxValue);
     }
 
-    /// <summary>Runs a process until it ends or has taken so many steps, and then harms its disk.</summary>
+    /// <summary>A process whose reads fail seldom gets past its start, so another one follows it.</summary>
     private async Task LiveAsync(int steps)
+    {
+        do
+        {
+            await LiveOnceAsync(steps);
+        }
+        while (_readsFail);
+    }
+
+    /// <summary>Runs a process until it ends or has taken so many steps, and then harms its disk.</summary>
+    private async Task LiveOnceAsync(int steps)
     {
         if (Below("faulty", 4) == 3)
         {
@@ -66,6 +77,7 @@ internal sealed class StorageTest
             };
         }
 
+        _readsFail = _image.Faults.FailReadPercent > 0;
         _damage.Observe();
         _world.Note($"the store starts with the files [{string.Join(", ", _image.Names)}]");
         await RunProcessAsync(steps);
