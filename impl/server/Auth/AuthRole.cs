@@ -13,7 +13,7 @@ internal sealed record AuthRole(string Name, ImmutableList<RolePermission> Permi
 
 /// <summary>A permission on a range of keys.</summary>
 /// <param name="Range">The keys.</param>
-/// <param name="Type">Read, write, or both.</param>
+/// <param name="Type">Read, write, or both. As in etcd, any other number allows nothing.</param>
 internal readonly record struct RolePermission(KeyRange Range, Permission.Types.Type Type)
 {
     /// <summary>What the role root may do, as etcd describes it: all keys, from the empty one on.</summary>
@@ -23,9 +23,9 @@ internal readonly record struct RolePermission(KeyRange Range, Permission.Types.
         RangeEnd = ByteString.CopyFrom(0),
     };
 
-    public bool MayRead => Type != Permission.Types.Type.Write;
+    public bool MayRead => Type is Permission.Types.Type.Read or Permission.Types.Type.Readwrite;
 
-    public bool MayWrite => Type != Permission.Types.Type.Read;
+    public bool MayWrite => Type is Permission.Types.Type.Write or Permission.Types.Type.Readwrite;
 
     public Permission ToWire() => new()
     {

@@ -58,7 +58,7 @@ internal sealed class ClusterNode : ICluster
         _parts = parts;
         _options = options;
         _machine = new ReplicatedState(
-            parts.Store, parts.Lessor, parts.Alarms, parts.Auth, new Membership(), options.Version)
+            parts.Store, parts.Lessor, parts.Alarms, parts.Auth, new Membership(), Id, options.Version)
         {
             LeaseCheckpoints = new LeaseCheckpoints(parts.Store, options.LeaseGrace, parts.Time),
         };

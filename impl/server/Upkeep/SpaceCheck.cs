@@ -28,8 +28,14 @@ internal sealed class SpaceCheck(LocalMember member)
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The size of the write that was last refused; -1 if there was room since.</summary>
+    /// <summary>Orders a request for the alarm and the look that notices its end.</summary>
+    private readonly object _gate = new();
+
+    /// <summary>The size of the write that was last refused; -1 if there was room since, or the alarm ended.</summary>
     private long _refused = -1;
+
+    /// <summary>Whether this member has asked for its alarm, and has not seen it since.</summary>
+    private bool _isRequested;
 
     /// <summary>Whether the disk has less than its reserve free, and whether it has less than twice that.</summary>
     private volatile bool _isDiskFull;
@@ -53,8 +59,7 @@ internal sealed class SpaceCheck(LocalMember member)
             return true;
         }
 
-        Interlocked.Exchange(ref _refused, bytes);
-        member.Cluster.RaiseNoSpace();
+        Raise(bytes);
         return false;
     }
 
@@ -73,9 +78,10 @@ internal sealed class SpaceCheck(LocalMember member)
             if (_isDiskFull)
             {
                 // A follower's disk fills without any write of its own clients.
-                member.Cluster.RaiseNoSpace();
+                Raise(bytes: 0);
             }
 
+            ForgetIfDisarmed();
             if (IsRaised && (!HasRoom(0) || member.Alarms.IsRecovered(member.Identity.MemberId, AlarmType.Nospace)))
             {
                 Interlocked.CompareExchange(ref _refused, 0, -1);
@@ -109,6 +115,33 @@ internal sealed class SpaceCheck(LocalMember member)
         {
             // Not committed: the next look tries again.
             Interlocked.CompareExchange(ref _refused, refused, -1);
+        }
+    }
+
+    private void Raise(long bytes)
+    {
+        lock (_gate)
+        {
+            _isRequested = true;
+            Interlocked.Exchange(ref _refused, bytes);
+        }
+
+        member.Cluster.RaiseNoSpace();
+    }
+
+    /// <summary>Once somebody else has disarmed the alarm, the next one may be an operator's.</summary>
+    private void ForgetIfDisarmed()
+    {
+        lock (_gate)
+        {
+            if (IsRaised)
+            {
+                _isRequested = false;
+            }
+            else if (!_isRequested)
+            {
+                Interlocked.Exchange(ref _refused, -1);
+            }
         }
     }
 

@@ -19,6 +19,7 @@ namespace Vigil.Server.Node.Machine;
 /// <param name="alarms">The raised alarms.</param>
 /// <param name="auth">Users, roles and permissions.</param>
 /// <param name="membership">The cluster's members.</param>
+/// <param name="self">The id of this member.</param>
 /// <param name="known">The newest log format version that this build supports.</param>
 internal sealed class ReplicatedState(
     WatchableStore store,
@@ -26,6 +27,7 @@ internal sealed class ReplicatedState(
     Alarms alarms,
     AuthStore auth,
     Membership membership,
+    ulong self,
     int known)
 {
     private readonly CommandGate _gate = new(store, lessor, auth);
@@ -259,7 +261,14 @@ internal sealed class ReplicatedState(
         }
     }
 
-    private void CheckVersion() => CheckVersion(membership.Version, known);
+    /// <remarks>The removal of the last member with an older build raises the version. It is about to end.</remarks>
+    private void CheckVersion()
+    {
+        if (!membership.IsRemoved(self))
+        {
+            CheckVersion(membership.Version, known);
+        }
+    }
 
     /// <summary>
     /// Refuses to continue when the cluster uses a newer log format: this build would skip entries that the others
