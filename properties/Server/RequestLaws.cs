@@ -17,6 +17,10 @@ public sealed class RequestLaws
         Simulation.Check(StoreTest.RunAsync, Budget.For(500));
 
     [Fact]
+    public void Each_limit_is_exact_and_a_refusal_takes_nothing_from_it() =>
+        Simulation.Check(LimitTest.RunAsync, Budget.For(30));
+
+    [Fact]
     [Trait("Category", "Long")]
     public void They_do_in_a_long_search() => Simulation.Check(RequestTest.RunAsync, Budget.For(3000));
 }

@@ -26,11 +26,11 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
     private static int ExploredOf(Setup setup) => setup switch
     {
         Setup.Server => 1_500,
-        Setup.Clusters or Setup.Raft or Setup.Auth => 300,
+        Setup.Clusters or Setup.Raft or Setup.Auth or Setup.Procedures => 300,
         Setup.Storage or Setup.Store => 1_000,
         Setup.Client => 2_000,
-        Setup.Locks or Setup.Recipes or Setup.Requests => 500,
-        Setup.RangeStreams or Setup.Operators => 50,
+        Setup.Locks or Setup.Recipes or Setup.Requests or Setup.Users => 500,
+        Setup.RangeStreams or Setup.Operators or Setup.Limits => 50,
         _ => throw Invariant.Unreachable("The setup has no number of seeds."),
     };
 

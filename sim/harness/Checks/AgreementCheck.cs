@@ -22,6 +22,11 @@ internal static class AgreementCheck
         {
             if (member is { IsRunning: true, Node: { } node, Store: { } store })
             {
+                if (member.HasIgnoredDisk)
+                {
+                    fail(Law.Reported, $"{member.Name} still serves, though a call of its disk has failed.");
+                }
+
                 CheckCounted(member.Name, node, fail);
                 CheckPublished(member, node, fail);
                 CheckStats(member.Name, node.Stats, fail);

@@ -38,4 +38,13 @@ internal enum Setup
 
     /// <summary>The store alone and the model, with other calls wherever one releases the lock.</summary>
     Store,
+
+    /// <summary>A cluster and the model, with the procedures of the guides for operators.</summary>
+    Procedures,
+
+    /// <summary>One member and the model, with requests from the schema by any user with any token.</summary>
+    Users,
+
+    /// <summary>One member, at each of its limits and beyond.</summary>
+    Limits,
 }

@@ -5,6 +5,7 @@ using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites.Auth;
 using Vigil.Sim.Harness.Suites.Client;
+using Vigil.Sim.Harness.Suites.Procedures;
 using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Harness.Suites.Recipes;
 using Vigil.Sim.Harness.Suites.Requests;
@@ -99,12 +100,15 @@ internal sealed record SuiteRun(IReadOnlyList<string> Laws, string? Message, IEx
         Setup.Storage => (StorageTest.RunAsync, Recovered),
         Setup.Client => (ClientTest.RunAsync, Documented),
         Setup.Auth => (AuthTest.RunAsync, Authorized),
+        Setup.Users => (UserTest.RunAsync, Authorized),
         Setup.Locks => (LockTest.RunAsync, Held),
         Setup.Recipes => (RecipeTest.RunAsync, Held),
         Setup.RangeStreams => (RangeStreamTest.RunAsync, Documented),
         Setup.Operators => (OperatorTest.RunAsync, Documented),
         Setup.Requests => (RequestTest.RunAsync, Documented),
+        Setup.Limits => (LimitTest.RunAsync, Documented),
         Setup.Store => (StoreTest.RunAsync, Documented),
+        Setup.Procedures => (ProcedureTest.RunAsync, Documented),
         _ => throw new ArgumentOutOfRangeException(nameof(setup), setup, "This suite is not a test."),
     };
 

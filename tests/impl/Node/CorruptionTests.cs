@@ -1,11 +1,10 @@
 using Vigil.Core;
-using Vigil.Raft;
-using Vigil.Server.Node.Machine;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Storage;
 using Xunit;
 
@@ -170,21 +169,9 @@ public sealed class CorruptionTests
 
         private Recovered Change(string name, Recovered recovered)
         {
-            var entries = recovered.Entries.ToArray();
-            for (var i = 0; i < entries.Length && name == _rotten && !_hasChanged; i++)
-            {
-                if (entries[i] is { Kind: EntryKind.Normal, Data.IsEmpty: false } entry
-                    && StoreProposal.Is(entry.Data)
-                    && StoreProposal.Read(entry.Data) is { Command: WriteCommand { Op: PutOp put } } proposal
-                    && put.Key == Kept)
-                {
-                    var changed = proposal with { Command = new WriteCommand(put with { Value = "as read" }) };
-                    entries[i] = entry with { Data = changed.Write() };
-                    _hasChanged = true;
-                }
-            }
-
-            return recovered with { Entries = entries };
+            var changed = name == _rotten && !_hasChanged ? LogDamage.ChangeValue(recovered, Kept) : null;
+            _hasChanged |= changed is not null;
+            return changed ?? recovered;
         }
     }
 }

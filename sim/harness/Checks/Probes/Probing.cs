@@ -40,9 +40,6 @@ internal sealed class Probing(
             return;
         }
 
-        await new LimitProbe(server, calls, world.ToServerLimits()).RunAsync();
-        await new LeaseProbe(server, calls, process.Clock).RunAsync();
-        await new OperatorProbe(server, calls).RunAsync();
         await new AlarmProbe(server, calls).RunAsync();
 
         // The probe counts streams, and a client that takes turns opens some at members that are gone.
@@ -53,18 +50,10 @@ internal sealed class Probing(
 
         if (servers is ClusterHost cluster)
         {
-            await new MembershipProbe(server, calls).RunAsync();
             var member = cluster.Members.First(host => host.Name == name && host.IsRunning);
             await new HostilePeer(cluster, network, history, process).SendAllAsync(member, CancellationToken.None);
             await CutOffAsync(cluster, member, server, process);
             await new StopProbe(server, calls).RunAsync(member);
-
-            // A client may give up after three attempts, and all but one of the members it knows are gone after this.
-            if (world is { KnowsOneMember: false, Members: <= 3 } && cluster.Founders.Contains(member)
-                && draw.Chance("scales down", 50))
-            {
-                await new ScaleProbe(cluster, network, process, calls).RunAsync(member);
-            }
         }
     }
 

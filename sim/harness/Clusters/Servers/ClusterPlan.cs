@@ -60,6 +60,9 @@ internal sealed record ClusterPlan(
     /// </summary>
     public Func<string, Recovered, Recovered>? Rot { get; init; }
 
+    /// <summary>The free and the total bytes of a member's disk, by its name; null if members don't look.</summary>
+    public Func<string, (long Free, long Total)>? ReadDisk { get; init; }
+
     /// <summary>Adds a line about a member to the story, given its name; null for no story.</summary>
     public Action<string, Func<string>>? OnNote { get; init; }
 

@@ -51,6 +51,9 @@ internal sealed class MemberHost
     /// <summary>The number of calls that the disk had refused at the last <see cref="Heal"/>.</summary>
     private int _refusedWhenHealed;
 
+    /// <summary>The same at the last start.</summary>
+    private int _refusedAtStart;
+
     /// <summary>Creates a machine that is powered off.</summary>
     /// <param name="scheduler">The scheduler to run on.</param>
     /// <param name="network">The network to connect to.</param>
@@ -81,7 +84,8 @@ internal sealed class MemberHost
         Process.Kill();
     }
 
-    public ServerIdentity Identity { get; }
+    /// <summary>Its client URLs may be changed while it is down.</summary>
+    public ServerIdentity Identity { get; set; }
 
     public string Name => Identity.Name;
 
@@ -150,6 +154,9 @@ internal sealed class MemberHost
     /// <summary>How often one of its processes ended because of a disk error.</summary>
     public int DiskDeaths { get; private set; }
 
+    /// <summary>Whether its disk has refused a call of the running process, which must end for that.</summary>
+    public bool HasIgnoredDisk => IsRunning && Disk.Refused > _refusedAtStart;
+
     /// <summary>Starts the member. Does nothing if it is running, held or removed.</summary>
     public void Start()
     {
@@ -161,7 +168,7 @@ internal sealed class MemberHost
         Process = _scheduler.NewProcess(Name, _nature.Drift);
         Process.EntropyOffset = ServerNames.PlaceOf(Name);
         Process.OnFailure = _plan.OnFailure;
-        _stop = new CancellationTokenSource();
+        (_stop, _refusedAtStart) = (new CancellationTokenSource(), Disk.Refused);
         _life = Process.Spawn(LifeName, RunAsync);
     }
 
@@ -258,7 +265,8 @@ internal sealed class MemberHost
     public bool IsInjected(Exception failure, int refused) => failure switch
     {
         IOException => Disk.Refused > refused,
-        StorageException => _damaged is { Name: var name } && failure.Message.Contains(name, StringComparison.Ordinal),
+        StorageException => Disk.Refused > refused
+            || (_damaged is { Name: var name } && failure.Message.Contains(name, StringComparison.Ordinal)),
 
         // A running member may only end for what it needs to apply an entry.
         OutOfMemoryException => _plan.MayLackMemory && (Assembly is null || failure.Message == Operands.Unreadable),
@@ -296,7 +304,7 @@ internal sealed class MemberHost
             DiskDeaths++;
             End();
             _network.Killed(process, isSilent: false);
-            if (failure is IOException && Disk.Refused == _refusedWhenHealed)
+            if (Disk.Refused > refused && Disk.Refused == _refusedWhenHealed)
             {
                 // The member was still ending when all faults were healed.
                 Start();
@@ -348,9 +356,11 @@ internal sealed class MemberHost
             new MemberLog(storage, recovered, new MemberConnector(_network, process, _plan), _plan.NodeOf(Name))
             {
                 KnownPeers = _hosts,
+                ReadDisk = _plan.ReadDisk is { } read ? () => read(Name) : null,
                 Secret = _plan.Secret,
                 OnForged = _plan.OnForged,
-                Observer = new MemberNotes(Identity.MemberId, Note),
+                Observer = new MemberNotes(
+                    Identity.MemberId, Note, new(Name, process.Clock, _plan.Node.ElectionTimeout, _plan.OnBroken)),
             },
             _plan.Auth,
             stop);

@@ -2,24 +2,28 @@ using Vigil.Api.Peers;
 using Vigil.Raft;
 using Vigil.Server.Node;
 using Vigil.Server.Node.Machine;
+using Vigil.Sim.Harness.Checks;
 
 namespace Vigil.Sim.Harness.Clusters.Servers;
 
 /// <summary>Tells the story of an execution what a member does besides serving requests.</summary>
 /// <param name="id">The ID of the member.</param>
 /// <param name="note">Adds a line.</param>
-internal sealed class MemberNotes(ulong id, Action<Func<string>> note) : INodeObserver
+/// <param name="expiries">Is told of the member's elections and entries.</param>
+internal sealed class MemberNotes(ulong id, Action<Func<string>> note, ExpiryCheck expiries) : INodeObserver
 {
     public void LeaderChanged(long term, ulong leader)
     {
         if (leader == id)
         {
             note(() => $"leads in term {term}");
+            expiries.OnElected(term);
         }
     }
 
     public void Applied(Entry entry, EntryContent content, ApplyResult result, TimeSpan duration)
     {
+        expiries.OnApplied(entry, content, result);
         if (content.Proposal?.Leases is { } times)
         {
             note(() => $"applies a checkpoint of leases at entry {entry.Index}: {times}");

@@ -16,14 +16,14 @@ internal sealed class GuidedSearch(IReadOnlyList<Input> corpus) : ISearch
     private const int Round = 64;
     private const int SeedsMax = 9_999;
 
-    /// <summary>How often each suite is run. Clusters then take about a third of the time.</summary>
+    /// <summary>How often each suite is run. The sweeps of clusters then take about a fifth of the time.</summary>
     private static readonly Setup[] Suites =
     [
         .. new (Setup Suite, int Share)[]
         {
-            (Setup.Server, 200), (Setup.Clusters, 20), (Setup.Raft, 140), (Setup.Storage, 220), (Setup.Client, 30),
-            (Setup.Auth, 3), (Setup.Locks, 4), (Setup.Recipes, 7), (Setup.RangeStreams, 1), (Setup.Operators, 3),
-            (Setup.Requests, 15), (Setup.Store, 130),
+            (Setup.Server, 150), (Setup.Clusters, 20), (Setup.Raft, 160), (Setup.Storage, 220), (Setup.Client, 50),
+            (Setup.Auth, 3), (Setup.Locks, 4), (Setup.Recipes, 14), (Setup.RangeStreams, 1), (Setup.Operators, 3),
+            (Setup.Requests, 30), (Setup.Store, 130), (Setup.Procedures, 16), (Setup.Users, 12), (Setup.Limits, 2),
         }.SelectMany(static one => Enumerable.Repeat(one.Suite, one.Share)),
     ];
 

@@ -76,11 +76,6 @@ internal sealed class AuthOperator(
         };
     }
 
-    /// <summary>Requests changes that must be refused. No earlier change may be in doubt.</summary>
-    public Task ProbeAsync() => DoAsync(
-        (auth, to) => new AuthProbe(auth, to, fail).RunAsync(truth.Newest.Roles.Keys.First(), truth.Newest.IsEnabled),
-        done: null);
-
     /// <summary>Grants a role to a user or revokes it.</summary>
     private Task ChangeUserRoleAsync(string user, string role)
     {

@@ -17,10 +17,12 @@ internal sealed record AuthRequest(string Text, AuthNeeds Needs, Func<CallInvoke
     public bool EndsLease { get; init; }
 
     /// <summary>Creates a put, deletion, read or transaction.</summary>
-    public static AuthRequest Of(RequestOp op)
+    /// <param name="op">The request.</param>
+    /// <param name="keysOf">Gets the keys of a lease; null if each has only <see cref="AuthRequests.Leased"/>.</param>
+    public static AuthRequest Of(RequestOp op, Func<long, IEnumerable<KeyRange>>? keysOf = null)
     {
         var (reads, writes) = (new List<KeyRange>(), new List<KeyRange>());
-        Add(op, reads, writes);
+        Add(op, reads, writes, keysOf ?? (static _ => [Leased]));
         var needs = new AuthNeeds(reads, writes) { IsOfLease = writes.Contains(Leased) };
         return new AuthRequest(op.ToString(), needs, async (server, options) =>
         {
@@ -83,7 +85,8 @@ internal sealed record AuthRequest(string Text, AuthNeeds Needs, Func<CallInvoke
             }
         });
 
-    private static void Add(RequestOp op, List<KeyRange> reads, List<KeyRange> writes)
+    private static void Add(
+        RequestOp op, List<KeyRange> reads, List<KeyRange> writes, Func<long, IEnumerable<KeyRange>> keysOf)
     {
         switch (op.RequestCase)
         {
@@ -99,7 +102,7 @@ internal sealed record AuthRequest(string Text, AuthNeeds Needs, Func<CallInvoke
                 {
                     // A user that can attach a key to a lease can also end the lease, and thereby delete the other
                     // keys attached to it.
-                    writes.Add(Leased);
+                    writes.AddRange(keysOf(put.Lease));
                 }
 
                 break;
@@ -115,11 +118,13 @@ internal sealed record AuthRequest(string Text, AuthNeeds Needs, Func<CallInvoke
                 }
 
                 break;
+            case RequestOp.RequestOneofCase.None:
+                break;
             default:
                 reads.AddRange(op.RequestTxn.Compare.Select(compare => Range(compare.Key, compare.RangeEnd)));
                 foreach (var part in op.RequestTxn.Success.Concat(op.RequestTxn.Failure))
                 {
-                    Add(part, reads, writes);
+                    Add(part, reads, writes, keysOf);
                 }
 
                 break;

@@ -1,8 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Microsoft.IdentityModel.Tokens;
 using Vigil.Api;
-using Vigil.Server.Auth.Jwt;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Testing;
@@ -42,7 +40,9 @@ internal sealed class AuthTest
     /// <summary>Runs one execution. Each <see cref="AuthVerdict"/> is a mark.</summary>
     public static async Task RunAsync(SimWorld world)
     {
-        var jwt = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "jwt", 25) ? NewJwtKeys() : null;
+        var jwt = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "jwt", 25)
+            ? TokenKeys.Hmac(AuthTokenClock.Ttl)
+            : null;
         var hasLibrary = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "library", 40);
         var cluster = await VigilCluster.StartAsync(world, adapt: plan => plan with
         {
@@ -50,15 +50,6 @@ internal sealed class AuthTest
             Auth = plan.Auth with { TokenTtl = AuthTokenClock.Ttl, JwtKeys = jwt },
         });
         await new AuthTest(world, cluster, hasJwt: jwt is not null).RunAsync(hasLibrary);
-    }
-
-    private static JwtKeys NewJwtKeys()
-    {
-        // The cache of signers has a thread of its own.
-        var key = new SymmetricSecurityKey(new byte[32]);
-        key.CryptoProviderFactory = new CryptoProviderFactory { CacheSignatureProviders = false };
-        var signing = new SigningCredentials(key, SecurityAlgorithms.HmacSha256);
-        return new JwtKeys(signing.Algorithm, signing, key, AuthTokenClock.Ttl);
     }
 
     private async Task RunAsync(bool hasLibrary)
@@ -93,11 +84,6 @@ internal sealed class AuthTest
         await _cluster.CheckAtRestAsync(leases: 1);
         await Task.WhenAll(callers.Zip(
             actions, static (caller, action) => caller.Process.Spawn("healed", () => RepeatAsync(action, 4))));
-        if (_cluster.IsCalm)
-        {
-            await callers[0].Process.Spawn("probe", root.ProbeAsync);
-        }
-
         await _cluster.CheckAtRestAsync(leases: 1);
     }
 

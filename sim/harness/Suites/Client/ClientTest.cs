@@ -92,6 +92,7 @@ internal sealed class ClientTest
         await left.GiveUpAsync();
         await left.CheckAsync();
         await new AnyMethodCheck(_process, options, Fail).RunAsync();
+        await new AnyStreamCheck(_process, options, Fail).RunAsync();
         _servers.KillAll();
         await new NoServerCheck(client, options, pacing, _process, Fail).TryAsync();
         _servers.Heal();

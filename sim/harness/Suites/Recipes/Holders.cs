@@ -77,11 +77,11 @@ internal sealed class Holders(SimWorld world, VigilCluster cluster, int places)
     private void CheckProgress()
     {
         var waited = cluster.Now - _changed;
-        if (cluster.IsCalm && waited > RecipeTest.Soon && _waiting.Count > 0 && _waiting.TrueForAll(HasRoom))
+        if (cluster.IsCalm && waited > RecipeTest.Soon / 2 && _waiting.Count > 0 && _waiting.TrueForAll(HasRoom))
         {
             world.Fail(
                 VigilCluster.Progress,
-                $"{_waiting.Count} workers waited {waited.TotalSeconds:0} s though a place was free");
+                $"{_waiting.Count} workers waited {waited.TotalSeconds:0.0} s though a place was free");
         }
 
         _changed = cluster.Now;

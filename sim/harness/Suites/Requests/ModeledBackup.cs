@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Grpc.Core;
+using Vigil.Api.Peers;
 using Vigil.Core;
 using Vigil.Server;
 using Vigil.Server.Hosting.Migration;
@@ -15,21 +16,31 @@ internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledS
 {
     private readonly Model.State _state = store.State;
     private readonly long[] _leases = [.. store.Leases.Keys];
-    private readonly AsyncServerStreamingCall<Api.SnapshotResponse> _call =
-        new Api.Maintenance.MaintenanceClient(server).Snapshot(
+    private readonly AsyncServerStreamingCall<Api.SnapshotResponse> _call = Begin(world, server, []);
+
+    /// <summary>Begins a backup, in Vigil's format or in etcd's.</summary>
+    public static AsyncServerStreamingCall<Api.SnapshotResponse> Begin(
+        SimWorld world, CallInvoker server, Metadata headers) => new Api.Maintenance.MaintenanceClient(server).Snapshot(
             new Api.SnapshotRequest(),
-            world.Choose("for etcd", 2) == 1 ? new() { { "vigil-snapshot-format", "etcd" } } : []);
+            world.Choose("for etcd", 2) == 1 ? [.. headers, new("vigil-snapshot-format", "etcd")] : headers);
+
+    /// <summary>Reads a backup to its end, as a restore does.</summary>
+    public static async Task<(StoreSnapshot Store, AuthSnapshot? Auth)> ReadAsync(
+        AsyncServerStreamingCall<Api.SnapshotResponse> call)
+    {
+        var content = new List<byte>();
+        while (await call.ResponseStream.MoveNext(CancellationToken.None))
+        {
+            content.AddRange(call.ResponseStream.Current.Blob.Span);
+        }
+
+        return Read(content.ToArray().AsMemory(..^SHA256.HashSizeInBytes));
+    }
 
     /// <summary>Reads it to its end, restores it, and compares every revision.</summary>
     public async Task CheckAsync()
     {
-        var content = new List<byte>();
-        while (await _call.ResponseStream.MoveNext(CancellationToken.None))
-        {
-            content.AddRange(_call.ResponseStream.Current.Blob.Span);
-        }
-
-        var snapshot = Read(content.ToArray().AsMemory(..^SHA256.HashSizeInBytes));
+        var (snapshot, _) = await ReadAsync(_call);
         Require(
             (snapshot.Revision, snapshot.CompactRevision) == (_state.Revision, _state.CompactRevision)
                 && snapshot.Leases.Select(static lease => lease.Id).Order().SequenceEqual(_leases),
@@ -38,6 +49,9 @@ internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledS
         for (var revision = Math.Max(1, _state.CompactRevision); revision <= _state.Revision; revision++)
         {
             Compare(restored, revision, revision);
+            Require(
+                !restored.Hash(revision).IsOk || restored.Hash(revision).Value.Hash == StoreHash.Of(snapshot, revision),
+                $"another hash at revision {revision} than the store that it restores");
         }
 
         Compare(new WatchableStore(snapshot.Bump(10)), _state.Revision + 10, _state.Revision);
@@ -46,11 +60,11 @@ internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledS
     /// <inheritdoc/>
     public void Dispose() => _call.Dispose();
 
-    private static StoreSnapshot Read(ReadOnlyMemory<byte> file)
+    private static (StoreSnapshot, AuthSnapshot?) Read(ReadOnlyMemory<byte> file)
     {
-        return BoltFile.Open(ReadAt, file.Length) is { } bolt
-            ? EtcdDatabase.Read(bolt, CancellationToken.None).Store
-            : BackupFormat.Read((at, length) => [file.Slice((int)at, (int)length)], file.Length).Store;
+        return BoltFile.Open(ReadAt, file.Length) is { } bolt && EtcdDatabase.Read(bolt, default) is var etcd
+            ? (etcd.Store, etcd.Auth)
+            : BackupFormat.Read((at, length) => [file.Slice((int)at, (int)length)], file.Length);
 
         int ReadAt(Span<byte> buffer, long at)
         {

@@ -35,6 +35,15 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
     /// <summary>Reads a range in parts, which is refused with an order or a filter.</summary>
     public async Task StreamAsync(Api.RangeRequest range)
     {
+        var isByKey = range.SortOrder == default
+            || range is { SortOrder: Api.RangeRequest.Types.SortOrder.Ascend, SortTarget: 0 };
+        if (!isByKey || (range.MinModRevision | range.MaxModRevision | range.MinCreateRevision
+            | range.MaxCreateRevision) != 0)
+        {
+            var end = (await Task.WhenAny(JoinAsync())).Exception?.InnerException as RpcException;
+            Compare($"{range} in parts", [end?.StatusCode], [StatusCode.Unimplemented]);
+        }
+
         (range.SortOrder, range.SortTarget) = (default, default);
         range.MinModRevision = range.MaxModRevision = range.MinCreateRevision = range.MaxCreateRevision = 0;
         Compare(ModelMapping.FromApi(range), await AnswerAsync(JoinAsync(), ModelMapping.FromApi));
@@ -71,10 +80,18 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
         static answer => new CompactResponse(answer.Header.Revision));
 
     /// <summary>Grants a lease.</summary>
-    public async Task SendAsync(Api.LeaseGrantRequest grant)
+    public Task SendAsync(Api.LeaseGrantRequest grant) =>
+        CompareAsync(grant, _lease.LeaseGrantAsync(grant).ResponseAsync);
+
+    /// <summary>Compares the answer to a request that has just been sent.</summary>
+    public async Task CompareAsync<T>(Request request, Task<T> call, Func<T, Response> translate) =>
+        Compare(request, await AnswerAsync(call, translate));
+
+    /// <summary>The same for a grant.</summary>
+    public async Task CompareAsync(Api.LeaseGrantRequest grant, Task<Api.LeaseGrantResponse> call)
     {
-        var (call, at) = (_lease.LeaseGrantAsync(grant), world.Scheduler.Now);
-        var answer = await AnswerAsync(call.ResponseAsync, ModelMapping.FromApi);
+        var at = world.Scheduler.Now;
+        var answer = await AnswerAsync(call, ModelMapping.FromApi);
         var granted = answer as LeaseGrantResponse;
         Compare(new LeaseGrantRequest(grant.ID == 0 ? granted?.Id ?? 0 : grant.ID, grant.TTL), answer);
         if (granted is not null)
@@ -156,8 +173,8 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
         }
     }
 
-    private async Task CompareAsync<T>(Request request, AsyncUnaryCall<T> call, Func<T, Response> translate) =>
-        Compare(request, await AnswerAsync(call.ResponseAsync, translate));
+    private Task CompareAsync<T>(Request request, AsyncUnaryCall<T> call, Func<T, Response> translate) =>
+        CompareAsync(request, call.ResponseAsync, translate);
 
     private void Compare(Request request, Response answer)
     {

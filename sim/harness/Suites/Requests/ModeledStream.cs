@@ -46,6 +46,14 @@ internal sealed class ModeledStream : IDisposable
                 : Api.WatchCreateRequest.Types.FilterType.Nodelete));
     }
 
+    /// <summary>An event as it is compared.</summary>
+    public static string Describe(WatchEvent change) => $"{change.Type} {change.Kv} after {change.PrevKv}";
+
+    /// <summary>The range of a watch, in which the empty key stands for the lowest one.</summary>
+    public static KeyRange RangeOf(Api.WatchCreateRequest create) => new(
+        create.Key.IsEmpty ? KeyRange.All.Key : ModelMapping.FromApi(create.Key),
+        ModelMapping.FromApi(create.RangeEnd));
+
     /// <summary>Sends a request.</summary>
     /// <param name="request">The request; null to end the requests.</param>
     /// <param name="state">The store.</param>
@@ -108,12 +116,6 @@ internal sealed class ModeledStream : IDisposable
     }
 
     private static string Notice(string what, long revision) => $"{what} at {revision}";
-
-    private static string Describe(WatchEvent change) => $"{change.Type} {change.Kv} after {change.PrevKv}";
-
-    private static KeyRange RangeOf(Api.WatchCreateRequest create) => new(
-        create.Key.IsEmpty ? KeyRange.All.Key : ModelMapping.FromApi(create.Key),
-        ModelMapping.FromApi(create.RangeEnd));
 
     /// <remarks>Source: etcd <c>v3rpc/watch.go</c> and <c>mvcc/watcher.go</c>.</remarks>
     private void Create(Api.WatchCreateRequest create, State state, IEnumerable<Change> changes)

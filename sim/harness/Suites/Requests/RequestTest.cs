@@ -4,6 +4,8 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client.Namespaces;
 using Vigil.Core;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
@@ -23,6 +25,8 @@ internal sealed class RequestTest
     /// <summary>The members, the term's first entry, the member's attributes, and checkpoints of leases.</summary>
     private const int EntriesPerStart = 5;
 
+    private const int BackupsMax = 3;
+
     /// <summary>Time passes only when nothing else can happen, so after this every effect has arrived.</summary>
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(2);
 
@@ -31,6 +35,7 @@ internal sealed class RequestTest
 
     private static readonly int[] Lengths = [30, 30, 60, 60, 60, 60, 100, 600];
     private static readonly int[] Weights = [0, 1, 1, 3];
+    private static readonly int[] Percents = [0, 0, 20, 40];
     private static readonly int[] FragmentSizes = [0, 1, 200];
 
     private static readonly MethodDescriptor[] Unmodeled =
@@ -48,7 +53,11 @@ internal sealed class RequestTest
     private readonly ModeledStore _store;
     private readonly SchemaRandom _schema;
     private readonly List<ModeledStream> _streams = [];
-    private ModeledBackup? _backup;
+    private readonly List<ModeledBackup> _backups = [];
+
+    /// <summary>Draws what stored schedules may lack.</summary>
+    private readonly WorkloadRandom _more;
+    private readonly LibraryRequests _library;
     private int _starts;
 
     private RequestTest(SimWorld world)
@@ -76,14 +85,20 @@ internal sealed class RequestTest
                 usesGateway: options.UsesGateway)
             : new ClusterHost(world.Scheduler, world.Network, options, ClusterPlan.Of(options, default, Threw, Fail));
         _server = world.Network.Connect(world.Test, _servers.Names[0]);
-        if (_draw.Chance("namespace", 20))
+        _more = new WorkloadRandom(world.Scheduler.Choices, ChoiceKind.Addition);
+        var prefix = _draw.Chance("namespace", 20) ? "n/" : "";
+        var client = LibraryRequests.Connect(world, _more, _server, prefix);
+        if (prefix.Length > 0)
         {
-            _server = new NamespaceInvoker(_server, new NamespaceKeys(ByteString.CopyFromUtf8("n/")));
+            _server = new NamespaceInvoker(_server, new NamespaceKeys(ByteString.CopyFromUtf8(prefix)));
         }
 
         _store = new ModeledStore(world, _server);
-        _schema = new SchemaRandom(_draw, () => _store.State.Revision);
+        _schema = new SchemaRandom(_draw, () => _store.State.Revision) { Variations = _more };
+        _library = new LibraryRequests(world, _more, _schema, _store, client);
     }
+
+    private static RangeRequest All => new() { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) };
 
     /// <summary>Runs one execution.</summary>
     public static Task RunAsync(SimWorld world) => new RequestTest(world).RunAsync();
@@ -113,13 +128,21 @@ internal sealed class RequestTest
             .. all.SelectMany(one => Enumerable.Repeat(one.Act, one.Weight * _draw.OneOf("weight", Weights))),
         ];
         await StartAsync();
+        var (library, ticks) = (_more.OneOf("library", Percents), _more.OneOf("ticks", Percents) / 4);
         for (var left = _draw.OneOf("requests", Lengths); left > 0; left--)
         {
+            if (_servers is ClusterHost && _more.Chance("waits", ticks))
+            {
+                // Members save snapshots and delete files at their ticks.
+                await RevokeAsync(within: 5 * ClusterPlan.Tick);
+                await _world.Delay(3 * ClusterPlan.Tick);
+            }
+
             await RevokeAsync(within: TimeSpan.FromSeconds(1));
-            await SettleAsync(_draw.OneOf("request", acts));
+            await SettleAsync(_more.Chance("uses library", library) ? _library.ActAsync : _draw.OneOf("request", acts));
         }
 
-        await _store.SendAsync(new RangeRequest { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) });
+        await _store.SendAsync(All);
         await CloseAsync();
         if (_servers is ClusterHost cluster)
         {
@@ -156,8 +179,10 @@ internal sealed class RequestTest
         var before = _store.Changes.Count;
         await act();
         _streams.ForEach(stream => stream.Notify(_store.Changes[before..]));
+        _library.Watches.ForEach(watch => watch.Expect(_store.Changes[before..]));
         await _world.Delay(Moment);
         _streams.ForEach(static stream => stream.Check());
+        _library.Watches.ForEach(static watch => watch.Check());
     }
 
     /// <summary>Revokes the leases that could expire soon, since the model has no time.</summary>
@@ -190,12 +215,25 @@ internal sealed class RequestTest
         return stream.SendAsync(request, _store.State, _store.Changes);
     }
 
-    /// <summary>Begins a backup, or finishes the one that was begun. It has the keys of all namespaces.</summary>
-    private async Task BackUpAsync()
+    /// <summary>Begins a backup, or finishes one that was begun. It has the keys of all namespaces.</summary>
+    private Task BackUpAsync()
     {
-        using var begun = _backup;
-        _backup = begun is null && _server is not NamespaceInvoker ? new ModeledBackup(_world, _server, _store) : null;
-        await (begun?.CheckAsync() ?? Task.CompletedTask);
+        if (_backups.Count > 0 && (_backups.Count == BackupsMax || !_more.Chance("another backup", 60)))
+        {
+            return FinishAsync(_more.OneOf("backup", _backups));
+        }
+
+        _backups.AddRange(_server is NamespaceInvoker ? [] : [new ModeledBackup(_world, _server, _store)]);
+        return Task.CompletedTask;
+    }
+
+    private async Task FinishAsync(ModeledBackup backup)
+    {
+        using (backup)
+        {
+            _backups.Remove(backup);
+            await backup.CheckAsync();
+        }
     }
 
     /// <summary>Does what must change nothing that clients see.</summary>
@@ -209,9 +247,33 @@ internal sealed class RequestTest
             return;
         }
 
+        if (_servers is ClusterHost { Members: [var member] } && _more.Chance("reads fail", 30))
+        {
+            await FailReadsAsync(member);
+        }
+
         _servers.Kill(0, isSilent: false);
         _servers.Start(0);
         await StartAsync();
+    }
+
+    /// <summary>Reads all keys from a disk that fails. The member must end if it has met that.</summary>
+    private async Task FailReadsAsync(MemberHost member)
+    {
+        var refused = member.Disk.Refused;
+        member.Disk.Faults = new DiskFaults { FailReadPercent = 50 };
+        try
+        {
+            await _store.SendAsync(All);
+        }
+        catch (RpcException) when (member.Disk.Refused > refused)
+        {
+            // The caller must go to another member.
+        }
+
+        member.HealDisk();
+        await _world.Delay(ClusterPlan.Tick);
+        _world.Check(!member.HasIgnoredDisk, "A member goes on, though it can't read its values.");
     }
 
     private Task StartAsync()
@@ -226,7 +288,13 @@ internal sealed class RequestTest
     {
         _streams.ForEach(static stream => stream.Dispose());
         _streams.Clear();
-        await (_backup is null ? Task.CompletedTask : BackUpAsync());
+        _library.Watches.ForEach(static watch => watch.Dispose());
+        _library.Watches.Clear();
+        while (_backups is [.., var last])
+        {
+            await FinishAsync(last);
+        }
+
         await _world.Delay(Moment);
         LeakCheck.CheckStores(_servers.Stores, Fail);
     }
@@ -257,20 +325,14 @@ internal sealed class RequestTest
     private async Task CallAsync(MethodDescriptor method)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(1), _world.Clock);
-        var unary = new Method<IMessage, IMessage>(
-            MethodType.Unary, method.Service.FullName, method.Name, Of(method.InputType), Of(method.OutputType));
         try
         {
-            await _server.AsyncUnaryCall(
-                unary, host: null, new CallOptions(cancellationToken: timeout.Token), _schema.Draw(method.InputType));
+            await _server.CallAsync(method, _schema.Draw(method.InputType), new(cancellationToken: timeout.Token));
         }
         catch (RpcException)
         {
             // Most are refused. The server reports it if a handler has thrown.
         }
-
-        static Marshaller<IMessage> Of(MessageDescriptor type) =>
-            Marshallers.Create(static message => message.ToByteArray(), bytes => type.Parser.ParseFrom(bytes));
     }
 
     private void Threw(string task, Exception failure) => _world.Threw("the server", task, failure);

@@ -13,12 +13,14 @@ internal sealed class SchemaRandom(WorkloadRandom draw, Func<long> revision)
 {
     private const int DepthMax = 5;
 
+    /// <summary>The number of the last messages of a type of which near copies are made.</summary>
+    private const int Varied = 4;
+
     private static readonly int[] KeyCounts = [2, 4, 8, 24];
     private static readonly int[] Shares = [0, 10, 30, 70];
     private static readonly long[] SmallNumbers = [1, 2, 3, 3600];
     private static readonly long[] OddNumbers =
         [-1, -2, long.MinValue, int.MaxValue, (1L << 32) + 1, (1L << 53) + 1, 9_000_000_001, long.MaxValue];
-    private static readonly string[] Texts = ["root", "a", "b", "http://a:2380", "http://b:2380", "3.5.0", "\u00e4\n"];
 
     private readonly int _keys = draw.OneOf("keys", KeyCounts);
 
@@ -27,10 +29,35 @@ internal sealed class SchemaRandom(WorkloadRandom draw, Func<long> revision)
 
     /// <summary>How often each field is set in this execution. Leaving some out makes room for the others.</summary>
     private readonly Dictionary<FieldDescriptor, int> _shares = [];
+    private readonly List<IMessage> _drawn = [];
 
-    /// <summary>Draws a message of a type.</summary>
+    /// <summary>The values of strings.</summary>
+    public IReadOnlyList<string> Texts { get; init; } =
+        ["root", "a", "b", "http://a:2380", "http://b:2380", "3.5.0", "\u00e4\n"];
+
+    /// <summary>Draws whether and how a message is a near copy of an earlier one; null if none is.</summary>
+    public WorkloadRandom? Variations { get; init; }
+
+    /// <summary>Draws a message of a type, or varies one of the last.</summary>
     public T Draw<T>()
-        where T : IMessage, new() => (T)Draw(new T().Descriptor);
+        where T : IMessage<T>, new()
+    {
+        var earlier = _drawn.OfType<T>().TakeLast(Varied).ToList();
+        var message = earlier.Count > 0 && Variations is { } vary && vary.Chance("near copy", 25)
+            ? Vary(vary.OneOf("original", earlier).Clone(), vary)
+            : (T)Draw(new T().Descriptor);
+        if (Variations?.Chance("without contradictions", 80) == true)
+        {
+            foreach (var put in PartsOf(message).OfType<Api.PutRequest>())
+            {
+                put.Value = put.IgnoreValue ? ByteString.Empty : put.Value;
+                put.Lease = put.IgnoreLease ? 0 : put.Lease;
+            }
+        }
+
+        _drawn.Add(message.Clone());
+        return message;
+    }
 
     /// <summary>Draws a message.</summary>
     public IMessage Draw(MessageDescriptor type, int depth = 0)
@@ -63,6 +90,39 @@ internal sealed class SchemaRandom(WorkloadRandom draw, Func<long> revision)
         return message;
     }
 
+    private static IEnumerable<IMessage> PartsOf(object? value) => value switch
+    {
+        IMessage message => message.Descriptor.Fields.InFieldNumberOrder()
+            .SelectMany(field => PartsOf(field.Accessor.GetValue(message))).Prepend(message),
+        IList items => items.Cast<object>().SelectMany(PartsOf),
+        _ => [],
+    };
+
+    /// <summary>Sets or clears one field wherever it occurs, so that the copy is about the same keys.</summary>
+    private T Vary<T>(T copy, WorkloadRandom vary)
+        where T : IMessage
+    {
+        var parts = PartsOf(copy).ToList();
+        List<FieldDescriptor> fields =
+        [
+            .. parts.Select(static part => part.Descriptor).Distinct()
+                .SelectMany(static type => type.Fields.InFieldNumberOrder())
+                .Where(static field => !field.IsRepeated && field.FieldType != FieldType.Message),
+        ];
+        var varied = fields.Count > 0 ? vary.OneOf("varied field", fields) : null;
+        var value = varied is not null && vary.Chance("sets it", 75) ? DrawValue(varied, DepthMax) : null;
+        foreach (var part in parts.Where(part => part.Descriptor == varied?.ContainingType))
+        {
+            varied?.Accessor.Clear(part);
+            if (value is not null)
+            {
+                varied?.Accessor.SetValue(part, value);
+            }
+        }
+
+        return copy;
+    }
+
     /// <summary>Most ranges begin before they end, or half of them would be empty.</summary>
     private void OrderRange(IMessage message)
     {
@@ -78,9 +138,10 @@ internal sealed class SchemaRandom(WorkloadRandom draw, Func<long> revision)
 
     private bool IsOdd() => draw.Chance("odd", _odd);
 
-    /// <summary>A key, and the fields of small messages, are what a request is about.</summary>
+    /// <summary>A key, a name, and the fields of small messages are what a request is about.</summary>
     private int ShareOf(FieldDescriptor field) =>
-        field.Name == "key" || field.ContainingType.Fields.InFieldNumberOrder().Count <= 2 ? 100 - _odd
+        field.Name is "key" or "name" or "role" || field.ContainingType.Fields.InFieldNumberOrder().Count <= 2
+            ? 100 - _odd
         : _shares.TryGetValue(field, out var share) ? share
         : _shares[field] = draw.OneOf($"{field.FullName} share", Shares)
             + (field.FieldType == FieldType.Bytes ? 30 : 0);

@@ -17,8 +17,14 @@ internal sealed class StoreStream(
     private readonly WatchStream _stream = store.OpenStream();
     private readonly SortedDictionary<long, Watch> _watches = [];
 
+    /// <summary>The revisions at which progress was requested and must be answered.</summary>
+    private readonly Queue<long> _asked = [];
+
     /// <summary>The wait of the reader for the next response.</summary>
     private Task _waiting = Task.CompletedTask;
+
+    /// <summary>The store's side of the stream.</summary>
+    public WatchStream Stream => _stream;
 
     /// <summary>Creates a watch.</summary>
     public void Create(Api.WatchCreateRequest request)
@@ -42,8 +48,21 @@ internal sealed class StoreStream(
     }
 
     /// <summary>Asks for the progress of the stream, or for that of its idle watches.</summary>
-    public void RequestProgress(Func<string, int, int> below) =>
-        (below("of each", 2) == 0 ? _stream.RequestProgress : (Action)_stream.NotifyProgress)();
+    public void RequestProgress(Func<string, int, int> below)
+    {
+        if (below("of each", 2) == 1)
+        {
+            _stream.NotifyProgress();
+            return;
+        }
+
+        world.Log(name, "requests progress");
+        _stream.RequestProgress();
+        if (_watches.Values.All(watch => watch.IsCanceled || watch.Next <= model().Revision + 1))
+        {
+            _asked.Enqueue(model().Revision);
+        }
+    }
 
     /// <summary>Reads some responses. A reader that is not woken must have everything.</summary>
     public void Read(int responses)
@@ -58,6 +77,7 @@ internal sealed class StoreStream(
             _waiting = _stream.WaitToReadAsync(CancellationToken.None).AsTask();
         }
 
+        Require(_waiting.IsCompleted || _asked.Count == 0, Law.ProgressNotified, -1, "waits for progress in vain");
         foreach (var (id, watch) in _watches.Where(_ => !_waiting.IsCompleted))
         {
             Require(!watch.IsCanceled && !Owed(watch, long.MaxValue).Any(), Law.Convergence, id, "waits in vain");
@@ -75,6 +95,8 @@ internal sealed class StoreStream(
         world.Log(name, () => $"reads {response.Kind} of {id} at {response.Revision}: {string.Join("; ", events)}");
         if (response.Kind == WatchResponseKind.Progress)
         {
+            var isDue = id != WatchResponse.NoWatchId || (_asked.TryDequeue(out var at) && at <= response.Revision);
+            Require(isDue, Law.ProgressNotified, id, $"gets progress at {response.Revision}, which answers no request");
             foreach (var (other, one) in _watches.Where(one => id == WatchResponse.NoWatchId || one.Key == id))
             {
                 var isTrue = one is not { IsCreated: true, IsCanceled: false } || !Owed(one, response.Revision).Any();

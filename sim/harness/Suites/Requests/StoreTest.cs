@@ -1,6 +1,7 @@
 using Vigil.Core;
 using Vigil.Model;
 using Vigil.Server.Mapping;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
@@ -47,7 +48,10 @@ internal sealed class StoreTest
         };
         _store = new WatchableStore(
             options.ToStoreOptions() with { AnswerBytesMax = _draw.OneOf("answer bytes", AnswerSizes) });
-        _schema = new SchemaRandom(_draw, () => Now.Revision);
+        _schema = new SchemaRandom(_draw, () => Now.Revision)
+        {
+            Variations = new WorkloadRandom(world.Scheduler.Choices, ChoiceKind.Addition),
+        };
         _switchPercent = _draw.OneOf("switches", SwitchPercents);
         (int Weight, Action Act)[] all =
         [
@@ -71,6 +75,7 @@ internal sealed class StoreTest
         for (var left = _draw.OneOf("calls", Lengths); left > 0; left--)
         {
             _draw.OneOf("call", _acts)();
+            BufferCheck.Check(_store, [.. _streams.Select(static stream => stream.Stream)], Fail);
             if (timers is not null && _draw.Chance("waits", 15))
             {
                 _interrupted = new RangeRequest(Model.KeyRange.All);
@@ -81,7 +86,8 @@ internal sealed class StoreTest
 
         _streams.ForEach(static stream => stream.Read(int.MaxValue));
         _streams.ForEach(static stream => stream.Dispose());
-        LeakCheck.CheckStores([_store], (law, what) => _world.Fail(law.Name, what));
+        LeakCheck.CheckStores([_store], Fail);
+        MemoryCheck.Check(_store, hasRested: false, Fail);
     }
 
     private void Put()
@@ -275,6 +281,8 @@ internal sealed class StoreTest
         _changes.AddRange(changes);
         return response;
     }
+
+    private void Fail(Law law, string what) => _world.Fail(law.Name, what);
 
     private int Below(string site, int bound) => _draw.Below(site, bound);
 }

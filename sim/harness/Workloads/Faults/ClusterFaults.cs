@@ -1,4 +1,5 @@
 using Vigil.Seams;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
@@ -43,6 +44,8 @@ internal sealed class ClusterFaults(
                 "syncs slowly",
                 stop),
             FaultKind.FailingDisk when victim.DamageValues() is { } file => RotAsync(fault, member, file, stop),
+            FaultKind.FailingDisk when process.Scheduler.Choices.Chance(ChoiceKind.Addition, "fails to read", 40) =>
+                ApplyDiskFaultsAsync(fault, victim, new DiskFaults { FailReadPercent = 50 }, "fails to read", stop),
             FaultKind.FailingDisk =>
                 ApplyDiskFaultsAsync(fault, victim, new DiskFaults { FailSyncPercent = 100 }, "fails to sync", stop),
             FaultKind.FullDisk => ApplyDiskFaultsAsync(

@@ -59,8 +59,8 @@ public enum FaultKind
     SlowDisk,
 
     /// <summary>
-    /// Syncs of a member's disk fail, or a bit of a file of values is wrong: the process ends, and is restarted when
-    /// the disk works again.
+    /// Syncs or reads of a member's disk fail, or a bit of a file of values is wrong: the process ends, and is
+    /// restarted when the disk works again.
     /// </summary>
     FailingDisk,
 

@@ -11,7 +11,7 @@ internal sealed record DiskFaults
     /// </summary>
     public int FailWritePercent { get; init; }
 
-    /// <summary>The percentage of asynchronous reads that fail.</summary>
+    /// <summary>The percentage of reads that fail.</summary>
     public int FailReadPercent { get; init; }
 
     /// <summary>The percentage of syncs, of a file or of the names, that fail.</summary>

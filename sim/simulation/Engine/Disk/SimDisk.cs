@@ -186,10 +186,16 @@ internal sealed class SimDisk : IDisk
         _image.SyncNames();
     }
 
-    internal int Read(DiskNode node, string name, long offset, Span<byte> buffer) =>
-        Choices.Chance(ChoiceKind.Addition, "disk.read", _image.Faults.FailReadPercent)
-            ? throw Failed($"{name} can't be read")
-            : node.Read(offset, buffer);
+    internal int Read(DiskNode node, string name, long offset, Span<byte> buffer)
+    {
+        if (Choices.Chance(ChoiceKind.Addition, "disk.read", _image.Faults.FailReadPercent))
+        {
+            _image.Refused++;
+            throw Failed($"{name} can't be read");
+        }
+
+        return node.Read(offset, buffer);
+    }
 
     internal void Write(DiskNode node, string name, long offset, ReadOnlySpan<byte> bytes)
     {

@@ -25,7 +25,7 @@ internal sealed class SimDiskFile(SimDisk disk, DiskNode node, string name) : ID
         _isBusy = false;
         disk.Allocate();
         disk.OnBlockingRead?.Invoke(name);
-        return node.Read(offset, buffer);
+        return disk.Read(node, name, offset, buffer);
     }
 
     public async ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> bytes)

@@ -1,0 +1,21 @@
+using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Suites.Procedures;
+using Vigil.Sim.Testing;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Properties.Server;
+
+/// <summary>What the guides tell operators about members, leases, alarms and a lost majority is true.</summary>
+public sealed class ProcedureLaws
+{
+    [Fact]
+    public void Each_procedure_has_the_effects_and_the_refusals_of_the_model() => Check(executions: 40);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void It_has_them_in_a_long_search() => Check(executions: 600);
+
+    private static void Check(int executions) => Simulation
+        .Check(ProcedureTest.RunAsync, Budget.For(executions)).MustReach(ProcedureTest.Elected, perExecution: 1);
+}

@@ -1,0 +1,164 @@
+using Google.Protobuf;
+using Vigil.Api;
+using Vigil.Seams;
+using Vigil.Server.Hosting;
+using Vigil.Server.Node.Machine;
+using Vigil.Server.Starting;
+using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Storage;
+
+namespace Vigil.Sim.Harness.Suites.Procedures;
+
+/// <summary>What ends a cluster as it was: the loss of its majority, and data that differ between members.</summary>
+/// <remarks>Source: docs/recovering.md.</remarks>
+internal sealed class Disasters(ModeledCluster cluster)
+{
+    private const string Key = "disaster";
+
+    /// <summary>The member whose disk changes a value at its next start; null for none.</summary>
+    private string? _damaged;
+
+    /// <summary>The members that have ended since their data differ.</summary>
+    private int _ended;
+
+    /// <summary>Lets the logs diverge and loses one member after another, until one may go on alone and does.</summary>
+    public async Task ForceAsync()
+    {
+        var living = cluster.Present;
+        for (var rounds = 1 + cluster.Draw.Below("deposed leaders", 2); rounds > 0; rounds--)
+        {
+            await DeposeAsync();
+        }
+
+        cluster.Present.ForEach(one => one.AbsentSince = cluster.Now);
+        cluster.Rewire();
+        await cluster.World.Delay(3 * cluster.Options.ElectionTimeout);
+        cluster.Members.Except(living).ToList().ForEach(static one => one.Host?.Retire());
+        while (living.Count > 0)
+        {
+            var ends = string.Join(", ", living.Select(static one => $"{one.Name} {EndOf(one)}"));
+            var allowed = living.FindAll(one =>
+                EndOf(one) == living.Max(EndOf) && !ModeledCluster.IsMajority(cluster.Voters, living.Contains));
+            foreach (var member in living)
+            {
+                var isAllowed = await IsAllowedAsync(member);
+                cluster.Require(
+                    isAllowed == allowed.Contains(member),
+                    Law.Reported,
+                    $"--force-new-cluster is {(isAllowed ? "allowed" : "refused")} at {member.Name}; logs: {ends}");
+            }
+
+            if (allowed is [var survivor, ..] && cluster.Draw.Chance("forces", 60))
+            {
+                await ForceAsync(survivor);
+                return;
+            }
+
+            var lost = cluster.Draw.OneOf("lost", living);
+            cluster.Log($"{lost.Name} is lost");
+            lost.Host?.Retire();
+            living.Remove(lost);
+        }
+    }
+
+    /// <summary>Changes a value on the disk of a member, with its checksum. A majority must go on without it.</summary>
+    public async Task DamageAsync()
+    {
+        if (cluster.Options.CorruptCheckInterval == TimeSpan.Zero || cluster.Present.Count < cluster.Members.Count
+            || cluster.Draw.OneOf("damaged", cluster.Members).Host is not { } host)
+        {
+            return;
+        }
+
+        await PutAsync(cluster.DrawAsked());
+        await cluster.SettleAsync();
+        host.Kill(isSilent: false);
+        _damaged = host.Name;
+        host.Start();
+        await cluster.World.Delay(cluster.Options.CorruptCheckInterval + (3 * cluster.Options.RequestTimeout));
+        var members = _damaged is null ? cluster.Members.Count : 0;
+        var isAlarmed = cluster.Host.Members.SelectMany(static one => one.Alarms)
+            .Any(static alarm => alarm.Alarm == AlarmType.Corrupt);
+        cluster.Require(
+            (_ended, host.Node?.Stopped.IsCancellationRequested, isAlarmed)
+                == (members > 2 ? 1 : 0, members > 2, members == 2),
+            Law.MembersAgree,
+            $"{(members > 0 ? host.Name : "no member")} has other data, {_ended} of {cluster.Members.Count} have ended,"
+            + $" and there is {(isAlarmed ? "an" : "no")} alarm");
+    }
+
+    /// <summary>See <see cref="ClusterPlan.Rot"/>.</summary>
+    public Recovered Read(string member, Recovered recovered)
+    {
+        if (member != _damaged || LogDamage.ChangeValue(recovered, Key) is not { } changed)
+        {
+            return recovered;
+        }
+
+        _damaged = null;
+        return changed;
+    }
+
+    /// <summary>Counts the failure of a member if it has found that its data differ.</summary>
+    public bool TryCount(Exception failure)
+    {
+        var differs = failure is StorageException
+            && failure.Message.Contains("differ at revision", StringComparison.Ordinal);
+        _ended += differs ? 1 : 0;
+        return differs;
+    }
+
+    /// <summary>Cuts the leader off, and gives it writes that it can't commit. The others may elect another.</summary>
+    private async Task DeposeAsync()
+    {
+        if (cluster.Leader is not { IsPresent: true } leader)
+        {
+            return;
+        }
+
+        leader.AbsentSince = cluster.Now;
+        cluster.Rewire();
+        await Task.WhenAll(Enumerable.Range(0, cluster.Draw.Below("uncommitted", 5)).Select(_ => PutAsync(leader)));
+        await cluster.World.Delay(3 * cluster.Options.ElectionTimeout);
+    }
+
+    private Task<object> PutAsync(ModeledMember member) => cluster.CallsTo(member).EndOfAsync(to =>
+        new KV.KVClient(cluster.To(member)).PutAsync(new() { Key = ByteString.CopyFromUtf8(Key) }, to));
+
+    private static (long Term, long Index)? EndOf(ModeledMember member) => member.Host?.Node?.Status.LogEnd;
+
+    private async Task ForceAsync(ModeledMember survivor)
+    {
+        cluster.Log($"starts {survivor.Name} with --force-new-cluster");
+        cluster.Members.FindAll(one => one != survivor).ForEach(static one => one.Host?.Retire());
+        cluster.Members.RemoveAll(one => one != survivor);
+        (survivor.AbsentSince, survivor.IsLearner) = (null, false);
+        survivor.Host?.Kill(isSilent: false);
+        survivor.Host?.ForcesNewCluster = true;
+        survivor.Host?.Start();
+        await cluster.SettleAsync();
+        cluster.Require(survivor.Host?.Node?.Members.Count == 1, Law.Reported, $"{survivor.Name} is not alone");
+    }
+
+    /// <summary>Makes the checks of the flag with the directory of a member that is idle, and writes nothing.</summary>
+    private async Task<bool> IsAllowedAsync(ModeledMember member)
+    {
+        var (process, host) = (cluster.World.Test, member.Host ?? throw Invariant.Unreachable("It has no machine."));
+        var options = new StorageOptions { StateReader = MemberSnapshotReader.Create };
+        var log = await new LogRecovery(new SimDisk(process, host.Disk), host.StorageIdentity, options).ReadAsync();
+        try
+        {
+            var peers = new PeerQuery(host.ConnectorOf(process), process.Clock, ForcedCluster.TimeLimit);
+            await new ForcedCluster(host.StorageIdentity, log).CheckAsync(peers, CancellationToken.None);
+            return true;
+        }
+        catch (StartException refusal)
+        {
+            cluster.Log($"asks {member.Name}: {refusal.Message}");
+            return false;
+        }
+    }
+}
