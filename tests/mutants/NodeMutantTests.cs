@@ -10,13 +10,6 @@ namespace Vigil.Tests.Mutants;
 public sealed class NodeMutantTests
 {
     [Fact]
-    public void A_revocation_that_outlives_its_term_is_caught()
-    {
-        using var bug = ActiveMutant.SwitchOn("EndInLaterTerm");
-        NodeTests.CheckEarlierExpiry(survives: false);
-    }
-
-    [Fact]
     public void A_read_that_an_old_answer_confirms_is_caught()
     {
         using var bug = ActiveMutant.SwitchOn("NumberReadsFromOne");

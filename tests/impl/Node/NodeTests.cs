@@ -207,9 +207,7 @@ public sealed class NodeTests
     /// and may have promised it to a client, so the earlier finding must not revoke it.
     /// </summary>
     [Fact]
-    public void An_expiry_found_by_an_earlier_leader_does_not_revoke_the_lease() => CheckEarlierExpiry(survives: true);
-
-    internal static void CheckEarlierExpiry(bool survives)
+    public void An_expiry_found_by_an_earlier_leader_does_not_revoke_the_lease()
     {
         var stage = new NodeStage(voters: 3);
         var peer = stage.Peers[0];
@@ -232,7 +230,7 @@ public sealed class NodeTests
 
             stage.Say(peer.Append(term + 1, last + 1, term + 1, last + 2, forwarded.Entries[0].Data.Memory));
             await stage.UntilAsync(() => stage.Node.Status.Applied == last + 2);
-            Assert.Equal(survives, stage.Store.FindLease(7) is not null);
+            Assert.NotNull(stage.Store.FindLease(7));
             await move;
         });
     }

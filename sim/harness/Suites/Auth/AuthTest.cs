@@ -41,7 +41,7 @@ internal sealed class AuthTest
     public static async Task RunAsync(SimWorld world)
     {
         var jwt = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "jwt", 25)
-            ? TokenKeys.Hmac(AuthTokenClock.Ttl)
+            ? TestCredentials.Hmac(AuthTokenClock.Ttl)
             : null;
         var hasLibrary = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "library", 40);
         var cluster = await VigilCluster.StartAsync(world, adapt: plan => plan with

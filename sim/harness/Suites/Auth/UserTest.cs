@@ -1,7 +1,9 @@
+using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Server;
 using Vigil.Server.Auth;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks.Oracle;
@@ -21,7 +23,7 @@ internal sealed class UserTest
 {
     private const string Root = ModeledUsers.Root;
 
-    /// <summary>The header that stands for the common name of a verified certificate.</summary>
+    /// <summary>The header that names the verified certificate of a caller.</summary>
     private const string Certificate = "certificate";
 
     private const int Leases = 2;
@@ -33,6 +35,9 @@ internal sealed class UserTest
     private static readonly int[] Weights = [0, 1, 1, 3];
     private static readonly string[] Names = [Root, "a", "\u00e4"];
 
+    private static readonly Dictionary<string, X509Certificate2> Certificates =
+        Names.ToDictionary(Uri.EscapeDataString, TestCredentials.Issue);
+
     private static readonly MethodDescriptor[] OfOperators =
         [.. Cluster.Descriptor.Methods.Concat(Maintenance.Descriptor.Methods).Where(one => !one.IsServerStreaming)];
 
@@ -42,6 +47,8 @@ internal sealed class UserTest
     private readonly ClusterHost _cluster;
     private readonly ModeledUsers _model = new();
     private readonly List<Caller> _callers = [new("", null, null), new("", "token", "made.up")];
+    private readonly Dictionary<string, AsyncDuplexStreamingCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse>>
+        _renewals = [];
     private readonly bool _signsTokens;
     private readonly CallInvoker _server;
 
@@ -54,14 +61,20 @@ internal sealed class UserTest
         };
         var scope = WorkloadScope.OfCluster(1) with { Faults = FaultOptions.None };
         var options = WorkloadGenerator.DrawWorld(_draw, scope) with { MemberSyncsMs = [] };
-        var keys = _draw.Below("tokens", 4) switch { 2 => TokenKeys.Hmac(Ttl), 3 => TokenKeys.Ed25519(Ttl), _ => null };
+        var keys = _draw.Below("tokens", 4) switch
+        {
+            2 => TestCredentials.Hmac(Ttl),
+            3 => TestCredentials.Ed25519(Ttl),
+            _ => null,
+        };
         var plan = ClusterPlan.Of(options, default, (task, failure) => world.Threw("the server", task, failure), Fail);
         var auth = plan.Auth with
         {
             TokenTtl = Ttl,
             JwtKeys = keys,
-            CommonNameOf = static call => Uri.UnescapeDataString(call.RequestHeaders.GetValue(Certificate) ?? "")
-                is [_, ..] name ? name : null,
+            CommonNameOf = static call => call.RequestHeaders.GetValue(Certificate) is { } name
+                ? ClientCertificate.CommonNameOf(Certificates[name])
+                : null,
         };
         _signsTokens = keys is not null;
         _callers.AddRange(Names.Select(static name => new Caller(name, Certificate, Uri.EscapeDataString(name))));
@@ -187,17 +200,22 @@ internal sealed class UserTest
             2 => Of("the list", new(all, []), to => leases.LeaseLeasesAsync(new(), to)),
             3 => Of("the time", new([], []), to => leases.LeaseTimeToLiveAsync(new() { ID = id }, to)),
             4 => Of("the keys", new(keys, []), to => leases.LeaseTimeToLiveAsync(new() { ID = id, Keys = true }, to)),
-            5 => new AuthRequest($"a renewal of lease {id}", new([], keys), async (_, to) =>
-            {
-                using var call = leases.LeaseKeepAlive(to);
-                await call.RequestStream.WriteAsync(new() { ID = id });
-                await call.ResponseStream.MoveNext(CancellationToken.None);
-            }),
+            5 or 6 => new AuthRequest($"a renewal of lease {id}", new([], keys), (_, to) => RenewAsync(id, to)),
             _ => OfKeys(new RequestOp { RequestPut = new() { Key = key, Lease = id } }),
         });
 
         AuthRequest Of<T>(string what, AuthNeeds needs, Func<CallOptions, AsyncUnaryCall<T>> call) =>
             new($"{what} of lease {id}", needs, (_, to) => call(to).ResponseAsync);
+    }
+
+    /// <summary>Renews a lease on the stream of its caller, which stays open until it is refused.</summary>
+    private async Task RenewAsync(long lease, CallOptions to)
+    {
+        var caller = string.Join(',', to.Headers?.Select(static header => header.Value) ?? []);
+        var stream = _renewals.Remove(caller, out var open) ? open : new Lease.LeaseClient(_server).LeaseKeepAlive(to);
+        await stream.RequestStream.WriteAsync(new() { ID = lease });
+        await stream.ResponseStream.MoveNext(CancellationToken.None);
+        _renewals[caller] = stream;
     }
 
     private async Task UseAsync(AuthRequest request)
@@ -230,7 +248,7 @@ internal sealed class UserTest
         }
 
         using var call = ModeledBackup.Begin(_world, _server, Operator.Headers);
-        var restored = (await ModeledBackup.ReadAsync(call)).Auth is { } auth ? AuthSnapshots.Read(auth) : null;
+        var restored = (await ModeledBackup.ReadAsync(_world, call)).Auth is { } auth ? AuthSnapshots.Read(auth) : null;
         var (kept, live) = (AuthSnapshots.Write(restored ?? AuthState.Initial), _cluster.Members[0].Auth?.State);
 
         // etcd's format does not say since when credentials are valid.
@@ -246,6 +264,7 @@ internal sealed class UserTest
     {
         _cluster.Kill(0, isSilent: false);
         _cluster.Start(0);
+        _renewals.Clear();
         _callers.ForEach(one => one.Credentials = _signsTokens ? one.Credentials : null);
         return StartAsync();
     }

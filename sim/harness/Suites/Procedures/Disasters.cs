@@ -24,6 +24,9 @@ internal sealed class Disasters(ModeledCluster cluster)
     /// <summary>The members that have ended since their data differ.</summary>
     private int _ended;
 
+    /// <summary>A member that has nobody to compare with can only notice an entry that it can't apply.</summary>
+    private bool IsAlone => cluster.Members.Count == 1;
+
     /// <summary>Lets the logs diverge and loses one member after another, until one may go on alone and does.</summary>
     public async Task ForceAsync()
     {
@@ -76,10 +79,12 @@ internal sealed class Disasters(ModeledCluster cluster)
         await PutAsync(cluster.DrawAsked());
         await cluster.SettleAsync();
         host.Kill(isSilent: false);
-        _damaged = host.Name;
+        (_damaged, cluster.Host.IsUnderAttack) = (host.Name, IsAlone);
         host.Start();
         await cluster.World.Delay(cluster.Options.CorruptCheckInterval + (3 * cluster.Options.RequestTimeout));
         var members = _damaged is null ? cluster.Members.Count : 0;
+        cluster.Require(
+            host.Node?.Stats.EntriesSkipped == (members == 1 ? 1 : 0), Law.Reported, $"it counts {host.Node?.Stats}");
         var isAlarmed = cluster.Host.Members.SelectMany(static one => one.Alarms)
             .Any(static alarm => alarm.Alarm == AlarmType.Corrupt);
         cluster.Require(
@@ -93,7 +98,7 @@ internal sealed class Disasters(ModeledCluster cluster)
     /// <summary>See <see cref="ClusterPlan.Rot"/>.</summary>
     public Recovered Read(string member, Recovered recovered)
     {
-        if (member != _damaged || LogDamage.ChangeValue(recovered, Key) is not { } changed)
+        if (member != _damaged || LogDamage.ChangeValue(recovered, Key, isCut: IsAlone) is not { } changed)
         {
             return recovered;
         }

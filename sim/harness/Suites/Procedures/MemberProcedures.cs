@@ -134,6 +134,39 @@ internal sealed class MemberProcedures(ModeledCluster cluster)
             new Maintenance.MaintenanceClient(server).MoveLeaderAsync(new() { TargetID = target.Id }, to);
     }
 
+    /// <summary>
+    /// Sends two changes at once. Either may be refused or lost, but a majority must be left, whatever comes of them.
+    /// </summary>
+    public async Task RaceAsync()
+    {
+        var kind = cluster.Draw.Below("race", 3);
+        await Task.WhenAll(SendAsync(kind), SendAsync(cluster.Draw.Chance("alike", 70) ? kind : (kind + 1) % 3));
+        await cluster.World.Delay(2 * cluster.Options.RequestTimeout);
+        var known = cluster.Present.Select(static one => one.Host?.Node).MaxBy(static node => node?.Status.Applied);
+        foreach (var member in cluster.Members.ToList())
+        {
+            member.IsLearner &= known?.Membership.Find(member.Id)?.IsLearner == true;
+            if (known?.Membership.IsRemoved(member.Id) == true)
+            {
+                cluster.Members.Remove(member);
+                member.Host?.Retire();
+            }
+        }
+
+        Task SendAsync(int change)
+        {
+            var (asked, id) = (change == 0 ? cluster.Leader ?? Unknown : cluster.DrawAsked(), DrawMember().Id);
+            var (calls, members) = (cluster.CallsTo(asked), new Cluster.ClusterClient(cluster.To(asked)));
+            return change switch
+            {
+                0 => calls.EndOfAsync(to =>
+                    new Maintenance.MaintenanceClient(cluster.To(asked)).MoveLeaderAsync(new() { TargetID = id }, to)),
+                1 => calls.EndOfAsync(to => members.MemberRemoveAsync(new() { ID = id }, to)),
+                _ => calls.EndOfAsync(to => members.MemberPromoteAsync(new() { ID = id }, to)),
+            };
+        }
+    }
+
     /// <summary>Compares what the present members know with the model.</summary>
     public void Check()
     {

@@ -105,6 +105,11 @@ internal sealed class RaftClients(RaftCluster cluster)
 
         var number = member.ReadNumbers.Next();
         cluster.Oracle.ReadRequested(node.Id, number);
+        if (node.Role == RaftRole.Leader && cluster.Scope.ReadMode == ReadMode.Safe)
+        {
+            cluster.Oracle.RoundBegun(node, number);
+        }
+
         if (node.ReadIndex(number))
         {
             member.Reading.Add(number);

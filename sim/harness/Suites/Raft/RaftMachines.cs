@@ -125,6 +125,7 @@ internal sealed class RaftMachines(RaftCluster cluster)
             }
 
             cluster.MessageBudget.Arrives(message, node.Log);
+            cluster.Oracle.Heard(message);
             node.Step(message);
         });
         if (message.Kind == MessageKind.InstallSnapshot)
@@ -330,6 +331,7 @@ internal sealed class RaftMachines(RaftCluster cluster)
             {
                 cluster.Log($"  n{member.Id} may serve read {read.Context} at {read.Index}");
                 cluster.Oracle.ReadAnswered(member.Id, read);
+                cluster.Oracle.RoundEnded(node, read.Context);
                 cluster.Oracle.Reach(
                     node.Role == RaftRole.Leader ? RaftCoveragePoint.ReadConfirmed : RaftCoveragePoint.FollowerRead);
             }

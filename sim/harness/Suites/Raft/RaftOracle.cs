@@ -17,6 +17,10 @@ internal sealed class RaftOracle(Func<int> step, Action<RaftLaw> onBroken)
     private readonly Dictionary<(ulong Voter, long Term), ulong> _votes = [];
     private readonly Dictionary<ulong, Seen> _seen = [];
     private readonly Dictionary<(ulong Node, long Context), long> _readFloors = [];
+
+    /// <summary>By read at a leader: its term and members then, and who has heard from it since.</summary>
+    private readonly Dictionary<(ulong Node, long Context), (long Term, ConfState Conf, HashSet<ulong> Heard)>
+        _rounds = [];
     private readonly List<RaftViolation> _violations = [];
 
     /// <summary>The violations, at most one per law.</summary>
@@ -207,6 +211,35 @@ internal sealed class RaftOracle(Func<int> step, Action<RaftLaw> onBroken)
             Broken(
                 RaftLaw.LinearizableReads,
                 $"n{node} got index {read.Index} for a read, but {floor} was committed when it was requested");
+        }
+    }
+
+    /// <summary>Records a read at a leader that must confirm its leadership for it.</summary>
+    public void RoundBegun(RaftNode leader, long context) =>
+        _rounds[(leader.Id, context)] = (leader.Term, leader.Conf, [leader.Id]);
+
+    /// <summary>Records that a message has arrived.</summary>
+    public void Heard(Message message)
+    {
+        foreach (var round in _rounds.Where(round => round.Key.Node == message.From))
+        {
+            round.Value.Heard.Add(message.To);
+        }
+    }
+
+    /// <summary>
+    /// Checks that a majority has heard from a leader between a read and its answer. So no other leader has to be
+    /// elected meanwhile.
+    /// </summary>
+    public void RoundEnded(RaftNode node, long context)
+    {
+        if (_rounds.Remove((node.Id, context), out var round) && round.Term == node.Term
+            && ReferenceEquals(round.Conf, node.Conf)
+            && round.Conf.Voters.Count(round.Heard.Contains) < Majority.Of(round.Conf.Voters.Count))
+        {
+            Broken(
+                RaftLaw.LinearizableReads,
+                $"n{node.Id} confirmed a read, since which only n{string.Join(" and n", round.Heard)} heard from it");
         }
     }
 

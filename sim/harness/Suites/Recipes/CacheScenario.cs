@@ -2,6 +2,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Caching;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Testing;
 
@@ -83,11 +84,14 @@ internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRec
         for (var left = 3 + world.Choose("writes", 8); left > 0; left--)
         {
             var key = worker.Shared($"c/{world.Choose("key", MaxKeys)}");
+            var deleted = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "deletes all", 50)
+                ? KeySelector.Prefix(worker.Shared("c/"))
+                : key;
             try
             {
                 var revision = world.Choose("kind of write", 4) switch
                 {
-                    0 => (await worker.Client.DeleteAsync(key, CancellationToken.None)).Header.Revision,
+                    0 => (await worker.Client.DeleteAsync(deleted, CancellationToken.None)).Header.Revision,
                     1 => await CompactAsync(worker),
                     _ => (await worker.Client.PutAsync(key, $"{left}", CancellationToken.None)).Header.Revision,
                 };

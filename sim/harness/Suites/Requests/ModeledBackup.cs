@@ -5,8 +5,10 @@ using Vigil.Core;
 using Vigil.Server;
 using Vigil.Server.Hosting.Migration;
 using Vigil.Server.Mapping;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Harness.Suites.Requests;
@@ -14,6 +16,8 @@ namespace Vigil.Sim.Harness.Suites.Requests;
 /// <summary>A backup that is read while the server goes on. Restored, it must be the model of its beginning.</summary>
 internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledStore store) : IDisposable
 {
+    private const int BoltPageBytes = 4096;
+
     private readonly Model.State _state = store.State;
     private readonly long[] _leases = [.. store.Leases.Keys];
     private readonly AsyncServerStreamingCall<Api.SnapshotResponse> _call = Begin(world, server, []);
@@ -24,9 +28,9 @@ internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledS
             new Api.SnapshotRequest(),
             world.Choose("for etcd", 2) == 1 ? [.. headers, new("vigil-snapshot-format", "etcd")] : headers);
 
-    /// <summary>Reads a backup to its end, as a restore does.</summary>
+    /// <summary>Reads a backup to its end, as a restore does, and also a few damaged copies.</summary>
     public static async Task<(StoreSnapshot Store, AuthSnapshot? Auth)> ReadAsync(
-        AsyncServerStreamingCall<Api.SnapshotResponse> call)
+        SimWorld world, AsyncServerStreamingCall<Api.SnapshotResponse> call)
     {
         var content = new List<byte>();
         while (await call.ResponseStream.MoveNext(CancellationToken.None))
@@ -34,13 +38,20 @@ internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledS
             content.AddRange(call.ResponseStream.Current.Blob.Span);
         }
 
-        return Read(content.ToArray().AsMemory(..^SHA256.HashSizeInBytes));
+        byte[] file = [.. content.SkipLast(SHA256.HashSizeInBytes)];
+        var draw = new WorkloadRandom(world.Scheduler.Choices, ChoiceKind.Addition);
+        for (var left = draw.Below("damaged copies", 6); left > 0; left--)
+        {
+            ReadDamaged(world, draw, [.. file]);
+        }
+
+        return Read(file);
     }
 
     /// <summary>Reads it to its end, restores it, and compares every revision.</summary>
     public async Task CheckAsync()
     {
-        var (snapshot, _) = await ReadAsync(_call);
+        var (snapshot, _) = await ReadAsync(world, _call);
         Require(
             (snapshot.Revision, snapshot.CompactRevision) == (_state.Revision, _state.CompactRevision)
                 && snapshot.Leases.Select(static lease => lease.Id).Order().SequenceEqual(_leases),
@@ -60,11 +71,36 @@ internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledS
     /// <inheritdoc/>
     public void Dispose() => _call.Dispose();
 
-    private static (StoreSnapshot, AuthSnapshot?) Read(ReadOnlyMemory<byte> file)
+    /// <summary>
+    /// Flips a bit near the edge of a block, where the structure is. Vigil's format must be refused as damaged. That of
+    /// etcd has no checksum of its own, but must not cause another exception.
+    /// </summary>
+    private static void ReadDamaged(SimWorld world, WorkloadRandom draw, byte[] file)
     {
-        return BoltFile.Open(ReadAt, file.Length) is { } bolt && EtcdDatabase.Read(bolt, default) is var etcd
+        var isEtcd = OpenBolt(file) is not null;
+        var block = isEtcd ? BoltPageBytes : 512;
+        var edge = block * draw.Below("damaged block", 1 + (file.Length / block));
+        var at = Math.Clamp(edge + draw.Below("damaged byte", 48) - 16, 0, file.Length - 1);
+        file[at] ^= (byte)(1 << draw.Below("damaged bit", 8));
+        try
+        {
+            _ = new WatchableStore(Read(file).Store);
+            world.Check(isEtcd, $"A backup of {file.Length} bytes is restored, though a bit of byte {at} is wrong.");
+        }
+        catch (InvalidDataException)
+        {
+            // It is refused.
+        }
+    }
+
+    private static (StoreSnapshot Store, AuthSnapshot? Auth) Read(ReadOnlyMemory<byte> file) =>
+        OpenBolt(file) is { } bolt && EtcdDatabase.Read(bolt, default) is var etcd
             ? (etcd.Store, etcd.Auth)
             : BackupFormat.Read((at, length) => [file.Slice((int)at, (int)length)], file.Length);
+
+    private static BoltFile? OpenBolt(ReadOnlyMemory<byte> file)
+    {
+        return BoltFile.Open(ReadAt, file.Length);
 
         int ReadAt(Span<byte> buffer, long at)
         {

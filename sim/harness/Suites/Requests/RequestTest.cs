@@ -153,6 +153,11 @@ internal sealed class RequestTest
         {
             await CallAsync(_draw.OneOf("method", Unmodeled));
         }
+
+        if (_more.Chance("malformed request", 10))
+        {
+            await SendMalformedAsync(_more.OneOf("malformed method", [.. Unmodeled, .. KV.Descriptor.Methods.Take(1)]));
+        }
     }
 
     /// <summary>A namespace gives a deletion an end, and only then does it conflict with puts, as in etcd.</summary>
@@ -332,6 +337,19 @@ internal sealed class RequestTest
         catch (RpcException)
         {
             // Most are refused. The server reports it if a handler has thrown.
+        }
+    }
+
+    /// <summary>Sends the beginning of a field, which must be refused before any handler sees it.</summary>
+    private async Task SendMalformedAsync(MethodDescriptor method)
+    {
+        var bytes = Marshallers.Create(static (byte[] one) => one, static one => one);
+        var raw = new Method<byte[], byte[]>(MethodType.Unary, method.Service.FullName, method.Name, bytes, bytes);
+        var call = _world.Network.Connect(_world.Test, _servers.Names[0]).AsyncUnaryCall(raw, null, default, [0x0a, 9]);
+        var end = (await Task.WhenAny(call.ResponseAsync)).Exception?.InnerException as RpcException;
+        if (end?.StatusCode != StatusCode.InvalidArgument)
+        {
+            Fail(Law.Compatible, $"a malformed request for {method.Name} ended with {end?.Status}");
         }
     }
 

@@ -25,6 +25,10 @@ internal sealed class StoreTest
     private readonly WorkloadRandom _draw;
     private readonly SchemaRandom _schema;
     private readonly int _switchPercent;
+    private readonly bool _isLogged;
+
+    /// <summary>Draws what stored schedules may lack.</summary>
+    private readonly WorkloadRandom _more;
     private readonly Action[] _acts;
     private readonly List<Change> _changes = [];
     private readonly List<StoreStream> _streams = [];
@@ -48,10 +52,9 @@ internal sealed class StoreTest
         };
         _store = new WatchableStore(
             options.ToStoreOptions() with { AnswerBytesMax = _draw.OneOf("answer bytes", AnswerSizes) });
-        _schema = new SchemaRandom(_draw, () => Now.Revision)
-        {
-            Variations = new WorkloadRandom(world.Scheduler.Choices, ChoiceKind.Addition),
-        };
+        _more = new WorkloadRandom(world.Scheduler.Choices, ChoiceKind.Addition);
+        _schema = new SchemaRandom(_draw, () => Now.Revision) { Variations = _more };
+        _isLogged = _more.Chance("through the log", 50);
         _switchPercent = _draw.OneOf("switches", SwitchPercents);
         (int Weight, Action Act)[] all =
         [
@@ -90,24 +93,30 @@ internal sealed class StoreTest
         MemoryCheck.Check(_store, hasRested: false, Fail);
     }
 
+    /// <summary>A write as the members of a cluster get it: from the log, where only valid ones are.</summary>
+    private T Logged<T>(T op)
+        where T : Op => _isLogged && (op is not TxnOp txn || TxnCheck.Shape(txn, int.MaxValue) == StoreError.None)
+            ? (T)((WriteCommand)CommandFormat.Read(CommandFormat.Write(new WriteCommand(op)))).Op
+            : op;
+
     private void Put()
     {
         var put = _schema.Draw<Api.PutRequest>();
-        Call(ModelMapping.FromApi(put), () => _store.Put(put.ToOp()), static (one, head) =>
+        Call(ModelMapping.FromApi(put), () => _store.Put(Logged(put.ToOp())), static (one, head) =>
             ModelMapping.FromApi(one.ToWire(head)));
     }
 
     private void Delete()
     {
         var delete = _schema.Draw<Api.DeleteRangeRequest>();
-        Call(ModelMapping.FromApi(delete), () => _store.DeleteRange(delete.ToOp()), static (one, head) =>
+        Call(ModelMapping.FromApi(delete), () => _store.DeleteRange(Logged(delete.ToOp())), static (one, head) =>
             ModelMapping.FromApi(one.ToWire(head)));
     }
 
     private void Txn()
     {
         var txn = _schema.Draw<Api.TxnRequest>();
-        Call(ModelMapping.FromApi(txn), () => _store.Txn(txn.ToOp()), static (one, head) =>
+        Call(ModelMapping.FromApi(txn), () => _store.Txn(Logged(txn.ToOp())), static (one, head) =>
             ModelMapping.FromApi(one.ToWire(head)));
     }
 
@@ -136,6 +145,7 @@ internal sealed class StoreTest
     private void Lease()
     {
         var id = 1 + Below("lease", 3);
+        CheckKeysOf(id);
         if (_timers is not null)
         {
             _timers.UseLease(id);
@@ -147,6 +157,29 @@ internal sealed class StoreTest
         else
         {
             Change(new LeaseRevokeRequest(id), _store.RevokeLease(id).IsOk);
+        }
+    }
+
+    /// <summary>Checks which keys a lease has, and whether some ranges, such as permissions, cover them.</summary>
+    private void CheckKeysOf(long lease)
+    {
+        var keys = Now.Live(Model.KeyRange.All).Where(kv => kv.Lease == lease).Select(static kv => kv.Key).ToList();
+        var found = _store.FindLease(lease)?.Keys.Select(static key => Blob.Wrap(key.Span.ToArray())) ?? [];
+        List<Model.KeyRange> ranges = [.. Enumerable.Range(0, _more.Below("ranges", 4)).Select(_ => DrawRange())];
+        var isWithin = _store.IsLeaseWithin(lease, [.. ranges.Select(static range =>
+            WireBytes.ToRange(ModelMapping.ToApi(range.Key), ModelMapping.ToApi(range.RangeEnd)))]);
+        if (!found.SequenceEqual(keys) || isWithin != keys.TrueForAll(key => ranges.Exists(one => one.Contains(key))))
+        {
+            Fail(
+                Law.Reported,
+                $"lease {lease} has the keys [{string.Join(", ", keys)}]; the store finds [{string.Join(", ", found)}],"
+                + $" {(isWithin ? "" : "not ")}within [{string.Join(", ", ranges)}]");
+        }
+
+        Model.KeyRange DrawRange()
+        {
+            Blob[] bounds = [.. keys, Blob.Wrap([0])];
+            return new(_more.OneOf("from", bounds), _more.OneOf("to", [Blob.Empty, .. bounds]));
         }
     }
 
