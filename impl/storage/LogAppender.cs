@@ -161,8 +161,9 @@ internal sealed class LogAppender : IDisposable
     /// Removes the segments that only have entries before <paramref name="limit"/>, and returns their names for
     /// deletion.
     /// </summary>
+    /// <remarks>A segment may begin at a lower index than the one before it, if entries were replaced there.</remarks>
     public string[] TakeSegmentsBefore(long limit) =>
-        TakeSegments(_segments.Skip(1).TakeWhile(segment => segment.FirstIndex <= limit).Count());
+        TakeSegments(Math.Max(0, _segments.FindLastIndex(segment => segment.FirstIndex <= limit)));
 
     private async ValueTask WriteBatchAsync() => Interlocked.Add(ref _appended, await _writer.WriteAsync(_batch));
 

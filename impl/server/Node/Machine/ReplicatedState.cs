@@ -243,6 +243,11 @@ internal sealed class ReplicatedState(
         // The lessor still has the times of the previous leases.
         lessor.Promote(TimeSpan.Zero);
         alarms.Replace(head.Alarms);
+        if (Applied < _old)
+        {
+            // It takes the place of entries that were in the log when this process started.
+            alarms.MarkRecovered();
+        }
 
         membership.Replace(head);
         CheckVersion();

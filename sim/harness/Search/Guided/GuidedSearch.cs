@@ -13,7 +13,7 @@ namespace Vigil.Sim.Harness.Search.Guided;
 /// <param name="corpus">The inputs that are run first.</param>
 internal sealed class GuidedSearch(IReadOnlyList<Input> corpus) : ISearch
 {
-    private const int Round = 64;
+    private const int Round = 256;
     private const int SeedsMax = 9_999;
 
     /// <summary>How often each suite is run. The sweeps of clusters then take about a fifth of the time.</summary>

@@ -84,9 +84,8 @@ internal sealed class ModeledLeases(ModeledCluster cluster)
 
         if (cluster.Elections.Count > _elections)
         {
-            // Followers learn of a commit with the next heartbeat, and without a majority there is none.
-            var hadMajority = !cluster.Members.Exists(one => one.PresentSince >= begin);
-            var late = (2 * cluster.Options.TickInterval) + (hadMajority ? TimeSpan.Zero : Now - begin);
+            // Followers learn of a commit with the next heartbeat, or only from the next leader.
+            var late = (2 * cluster.Options.TickInterval) + (Now - begin);
             _leases.ForEach(lease => Elect(lease, late));
             (_checkpoint, _elections) = (cluster.Elections[^1], cluster.Elections.Count);
         }

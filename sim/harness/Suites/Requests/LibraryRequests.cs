@@ -73,6 +73,12 @@ internal sealed class LibraryRequests(
     {
         var wanted = schema.Draw<Api.WatchCreateRequest>();
         wanted.Key = draw.Chance("lowest key", 15) ? ByteString.Empty : wanted.Key;
+        if (client.IsMerging && wanted.StartRevision > 0)
+        {
+            // A shared watch may know that nothing happened in a history that is compacted.
+            wanted.StartRevision = Math.Max(wanted.StartRevision, store.State.CompactRevision);
+        }
+
         if (Watches.Count == WatchesMax)
         {
             Watches[0].Dispose();

@@ -66,6 +66,8 @@ internal sealed class ModeledStream : IDisposable
                 IsWritable = false;
                 return _call.RequestStream.CompleteAsync();
             case { CreateRequest: { } create }:
+                // The notifications of a watch with this ID could not be told from answers to the stream.
+                create.ProgressNotify &= create.WatchId != NoWatch;
                 Create(create, state, changes);
                 break;
             case { CancelRequest.WatchId: var id } when _watches.Remove(id):
@@ -193,6 +195,8 @@ internal sealed class ModeledStream : IDisposable
             { Created: true } => [Notice("created", revision)],
             { Canceled: true, CompactRevision: > 0 } => [Notice("compacted", response.CompactRevision)],
             { Canceled: true } => [Notice($"canceled{response.CancelReason}", revision)],
+            { Events.Count: 0 } when _watches.GetValueOrDefault(response.WatchId).Request is { ProgressNotify: true } =>
+                [],
             { Events.Count: 0 } => [Notice("progress", revision)],
             _ => response.Events.Select(ModelMapping.FromApi).Select(Describe),
         };
