@@ -95,15 +95,4 @@ internal sealed class Mailbox<T>
             return _reader.Task;
         }
     }
-
-    private bool IsClosed
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _isClosed;
-            }
-        }
-    }
 }

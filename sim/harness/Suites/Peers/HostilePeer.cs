@@ -31,7 +31,7 @@ internal sealed class HostilePeer(
     private const long Far = 1_000_000_000;
 
     /// <summary>The cumulative number of forgeries up to each kind.</summary>
-    private const int Messages = (int)Forgery.ReadOfTomorrow + 1;
+    private const int Messages = (int)Forgery.FarTerm + 1;
     private const int Numbers = Messages + HostileNumbers.Count;
     private const int Snapshots = Numbers + HostileSnapshots.Count;
     private const int Count = Snapshots + HostileCalls.Count;
@@ -102,7 +102,7 @@ internal sealed class HostilePeer(
     /// Whether a member in a different state could have sent the message. Recipients reject all others.
     /// </summary>
     private static bool IsPossible(Forgery forgery) => forgery is Forgery.UnknownSender or Forgery.AnswerTooFar
-        or Forgery.SecondLeader or Forgery.ReadOfTomorrow;
+        or Forgery.SecondLeader or Forgery.ReadOfTomorrow or Forgery.FarTerm;
 
     private static RaftMessage Forge(Forgery forgery, ObservedTraffic known) => forgery switch
     {
@@ -156,6 +156,7 @@ internal sealed class HostilePeer(
             MessageKind.Append, known.Leader, known.Term, message => message.Index = long.MinValue),
         Forgery.ReadOfTomorrow => known.Of(
             MessageKind.HeartbeatReply, known.Other, known.Term, message => message.Context = long.MaxValue),
+        Forgery.FarTerm => known.Of(MessageKind.Heartbeat, known.Other, known.Term + Far),
         _ => throw Invariant.Unreachable("Unknown case."),
     };
 
@@ -248,5 +249,6 @@ internal sealed class HostilePeer(
         EntryOfLaterTerm,
         NegativeIndex,
         ReadOfTomorrow,
+        FarTerm,
     }
 }

@@ -9,6 +9,8 @@ namespace Vigil.Sim.Harness.Suites.Procedures;
 /// <summary>Keys and roles. Whatever one member has confirmed, every other one must show at once.</summary>
 internal sealed class ModeledContent(ModeledCluster cluster)
 {
+    private const int Fillers = 12;
+
     private readonly SortedDictionary<string, string> _values = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _roles = new(StringComparer.Ordinal);
 
@@ -18,6 +20,17 @@ internal sealed class ModeledContent(ModeledCluster cluster)
         for (var left = 1 + cluster.Draw.Below("writes", 5); left > 0; left--)
         {
             await (cluster.Draw.Chance("changes a role", 30) ? ChangeRoleAsync() : PutAsync(left));
+        }
+    }
+
+    /// <summary>Lets the log grow without a change, so that a member that is away may need a snapshot.</summary>
+    public async Task FillLogAsync()
+    {
+        var asked = cluster.DrawAsked();
+        for (var left = Fillers; left > 0; left--)
+        {
+            await cluster.CallsTo(asked).EndOfAsync(to => new KV.KVClient(cluster.To(asked))
+                .DeleteRangeAsync(new() { Key = ByteString.CopyFromUtf8("absent") }, to));
         }
     }
 

@@ -22,6 +22,9 @@ internal sealed class ModeledLeases(ModeledCluster cluster)
     private readonly List<Lease> _leases = [];
     private readonly List<(TimeSpan At, TimeSpan Ttl)> _renewals = [];
 
+    /// <summary>The procedures during which there may have been no majority to commit a checkpoint.</summary>
+    private readonly List<(TimeSpan End, TimeSpan Length)> _outages = [];
+
     /// <summary>When each member last caught up, and the checkpoint that it had then.</summary>
     private readonly Dictionary<ulong, (TimeSpan At, TimeSpan Checkpoint)> _caughtUp = [];
 
@@ -80,12 +83,16 @@ internal sealed class ModeledLeases(ModeledCluster cluster)
         foreach (var member in cluster.Members.Where(one => one.PresentSince >= begin))
         {
             _caughtUp[member.Id] = (Now, _checkpoint);
+            _outages.Add((Now, Now - begin));
         }
 
         if (cluster.Elections.Count > _elections)
         {
-            // Followers learn of a commit with the next heartbeat, or only from the next leader.
-            var late = (2 * cluster.Options.TickInterval) + (Now - begin);
+            // Followers learn of a commit with the next heartbeat, and of one that was under way from the next leader.
+            var reign = Now - cluster.Elections[Math.Max(0, _elections - 1)];
+            var late = _outages.Where(one => one.End >= _checkpoint).Select(static one => one.Length)
+                .Append(reign > cluster.Options.LeaseCheckpointInterval / 2 ? Now - begin : TimeSpan.Zero)
+                .Max() + (2 * cluster.Options.TickInterval);
             _leases.ForEach(lease => Elect(lease, late));
             (_checkpoint, _elections) = (cluster.Elections[^1], cluster.Elections.Count);
         }
