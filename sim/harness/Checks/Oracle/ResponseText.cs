@@ -12,6 +12,8 @@ internal static class ResponseText
         DeleteRangeResponse delete => $"{delete.Deleted} deleted{List(delete.PrevKvs)}",
         RangeResponse range => $"count {range.Count}{(range.More ? " and more" : "")}{List(range.Kvs)}",
         TxnResponse txn => $"{(txn.Succeeded ? "succeeded" : "failed")} [{Inner(txn.Responses)}]",
+        LeaseGrantResponse grant => $"lease {grant.Id} for {grant.Seconds} s",
+        LeaseKeepAliveResponse renewal => $"renewed for {renewal.Seconds} s",
         RefusedResponse refused => $"refused: {refused.Error}",
         _ => "done",
     };

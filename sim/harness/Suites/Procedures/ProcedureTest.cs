@@ -94,7 +94,8 @@ internal sealed class ProcedureTest
             (1, [new(_members.UpdateAsync)]), (1, [new(_members.StartAsync)]), (1, [add]), (1, [promote]),
             (2, [remove]), (2, [move]), (1, [add, promote, move]), (1, [add, promote, remove]),
             (1, [new(_members.RaceAsync, MayElect: true)]),
-            (3, [leave]), (1, [leave, new(_content.FillLogAsync), back]), (2, [new(_outages.RestartAsync, MayElect: true)]),
+            (3, [leave]), (1, [leave, new(_content.FillLogAsync), back]),
+            (2, [new(_outages.RestartAsync, MayElect: true)]),
             .. _alarms is null ? [] : new[] { (3, new Procedure[] { new(_alarms.ToggleAsync) }) },
         ];
         Procedure[][] drawn =
