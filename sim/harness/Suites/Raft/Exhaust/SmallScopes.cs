@@ -86,7 +86,7 @@ internal static class SmallScopes
                 new SmallScript([[TimeOut(1)], [TimeOut(2)], [Read(1, 1), Read(1, 2)]]),
             ])
         {
-            Mutants = ["ReadUnconfirmed", "ReadBeforeTerm", "ConfirmLaterReads"],
+            Mutants = ["ReadUnconfirmed", "ReadBeforeTerm", "ConfirmLaterReads", "JoinEarlierRound"],
         },
         new(
             "raft-heartbeat",
