@@ -38,7 +38,7 @@ public sealed class WorldLaws
     public void Every_method_of_the_API_is_called_in_a_simulation()
     {
         Func<SimWorld, Task>[] tests =
-            [static world => Execution.RunAsync(world, Clusters), AuthTest.RunAsync, LockTest.RunAsync];
+            [static world => Execution.RunAsync(world, Clusters), UserTest.RunAsync, LockTest.RunAsync];
         var uncalled = new SortedSet<string>(Routes.All.Values, StringComparer.Ordinal);
         for (var seed = 0; seed < 300 && uncalled.Count > 0; seed++)
         {
