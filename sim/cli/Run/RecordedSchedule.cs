@@ -14,6 +14,8 @@ internal static class RecordedSchedule
         Description = "Only replay the recorded choices; don't search if the build has changed.",
     };
 
+    private static readonly ProgressLabels Attempts = new("executions", "", "none has the recorded failure so far");
+
     /// <summary>Reads a schedule file, replays the execution, and calls a function with the result.</summary>
     /// <param name="path">The file.</param>
     /// <param name="isExact">True to stop where the recorded choices no longer apply.</param>
@@ -29,7 +31,10 @@ internal static class RecordedSchedule
         try
         {
             var mayLook = !isExact && schedule.Build != Schedule.ThisBuild && schedule.Law.Length > 0;
-            var replay = ReplayResult.Of(schedule, mayLook ? 2000 : 0);
+            var replay = mayLook
+                ? Progress.Show(ReplayResult.MaxExecutions, Attempts, onProgress =>
+                    ReplayResult.Of(schedule, onProgress: done => onProgress(done, 0)))
+                : ReplayResult.Of(schedule, maxExecutions: 0);
             if (replay.Kind == ReplayResultKind.Exact || mayLook)
             {
                 return then(replay);

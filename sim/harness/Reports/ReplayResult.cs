@@ -23,7 +23,10 @@ public enum ReplayResultKind
 /// <param name="Executions">The number of executions run.</param>
 internal sealed record ReplayResult(ReplayResultKind Kind, ExecutionReport Report, Schedule Schedule, int Executions)
 {
-    /// <summary>Half of the attempts stay close to the recorded order, in case only a small change is needed.</summary>
+    /// <summary>The number of executions after which a failure counts as gone.</summary>
+    public const int MaxExecutions = 2000;
+
+    /// <summary>The first attempts stay close to the recorded order, in case only a small change is needed.</summary>
     private const int MaxDeviations = 400;
 
     /// <summary>The law that was broken in the recording; empty for none.</summary>
@@ -39,8 +42,9 @@ internal sealed record ReplayResult(ReplayResultKind Kind, ExecutionReport Repor
     /// <param name="maxExecutions">
     /// The number of executions to search for the failure if the exact replay fails; 0 for none.
     /// </param>
+    /// <param name="onProgress">Receives the number of executions of that search, after each one.</param>
     /// <exception cref="InvalidOperationException">This build does not have the recorded mutant.</exception>
-    public static ReplayResult Of(Schedule schedule, int maxExecutions = 2000)
+    public static ReplayResult Of(Schedule schedule, int maxExecutions = MaxExecutions, Action<long>? onProgress = null)
     {
         ExecutionReport? nearest = null;
         string? divergence = null;
@@ -63,6 +67,7 @@ internal sealed record ReplayResult(ReplayResultKind Kind, ExecutionReport Repor
             done++;
             var report = schedule.Run(chooser);
             nearest ??= report;
+            onProgress?.Invoke(done - 1);
             if (schedule.Law.Length > 0 && !report.Holds && report.Violations[0].Law.Name == schedule.Law)
             {
                 return new ReplayResult(ReplayResultKind.Refound, report, schedule.As(report), done)
