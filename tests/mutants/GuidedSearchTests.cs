@@ -22,8 +22,9 @@ public sealed class GuidedSearchTests : IDisposable
 
         (string Lines, string Corpus) Search(string workers)
         {
+            // Two rounds: only the second varies inputs.
             var (code, output, _) = Run(
-                "run", "--guided", "-n", "256", "--corpus", Write(""), "--keep", "kept", "--workers", workers);
+                "run", "--guided", "-n", "512", "--corpus", Write(""), "--keep", "kept", "--workers", workers);
             Assert.Equal(ExitCodes.Held, code);
             var kept = File.ReadAllText(Path.Combine(_folder.FullName, "kept"));
             return (output[..output.IndexOf("All laws held", StringComparison.Ordinal)], kept);
