@@ -1,4 +1,7 @@
+using Vigil.Api;
 using Vigil.Properties.Support;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Suites.Recipes;
 using Vigil.Sim.Testing;
 using Vigil.Tests.Support;
@@ -32,4 +35,27 @@ public sealed class RecipeLaws
     public void Each_recipe_keeps_its_guarantees(string kind) => Simulation
         .Check(world => RecipeTest.RunAsync(world, Enum.Parse<RecipeKind>(kind)), Budget.For(600))
         .MustReach(RecipeTest.Used, perExecution: 1);
+
+    /// <summary>Otherwise a shrunk failure may show a session that revokes the lease of another.</summary>
+    [Fact]
+    public void The_simplest_choices_give_no_lease_the_ID_of_an_earlier_one()
+    {
+        var ids = new HashSet<long>();
+        var report = TestExecution.Run(
+            GrantAndRevokeAsync, new ReplayChooser([], isStrict: false), TestBounds.Of(VigilCluster.Options), null);
+        Assert.Null(report.Broken);
+        Assert.Equal(3, ids.Count);
+
+        async Task GrantAndRevokeAsync(SimWorld world)
+        {
+            var cluster = await VigilCluster.StartAsync(world);
+            var leases = new Lease.LeaseClient(world.Network.Connect(world.Test, cluster.Names[0]));
+            for (var i = 0; i < 3; i++)
+            {
+                var lease = await leases.LeaseGrantAsync(new LeaseGrantRequest { TTL = 60 });
+                ids.Add(lease.ID);
+                await leases.LeaseRevokeAsync(new LeaseRevokeRequest { ID = lease.ID });
+            }
+        }
+    }
 }

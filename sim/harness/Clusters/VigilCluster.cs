@@ -53,7 +53,8 @@ internal sealed class VigilCluster
         _faults = IsCalm ? FaultOptions.None : HasDrift ? AllFaults : AllFaults with { MaxDrift = 0 };
         var scope = WorkloadScope.OfCluster(1, 3, 3, 3) with { Faults = _faults, KnowsOnePercent = 0 };
         var options = WorkloadGenerator.DrawWorld(_draw, scope) with { UsesGateway = _draw.Chance("gateway", 15) };
-        var plan = DrawPlan(options);
+        SlowestSync = TimeSpan.FromMilliseconds(options.MemberSyncsMs.DefaultIfEmpty().Max());
+        var plan = DrawPlan(options) with { LeaseIds = new DistinctLeaseIds() };
         world.Network.Options = world.Network.Options with { WindowBytes = options.WindowBytes };
         world.OmitFromTrace(PeerMethods);
         _host = new ClusterHost(world.Scheduler, world.Network, options, adapt?.Invoke(plan) ?? plan);
@@ -64,6 +65,9 @@ internal sealed class VigilCluster
 
     /// <summary>Whether clocks may run at different speeds.</summary>
     public bool HasDrift { get; }
+
+    /// <summary>The time that the slowest disk takes for a sync, without a fault.</summary>
+    public TimeSpan SlowestSync { get; }
 
     /// <summary>The initial members, which clients know.</summary>
     public IReadOnlyList<string> Names => _host.Names;

@@ -37,6 +37,9 @@ internal sealed record ClusterPlan(
     /// <summary>The authentication options, with the cheapest password hashing.</summary>
     public AuthOptions Auth { get; init; } = new() { BcryptCost = 4 };
 
+    /// <summary>Null if equal choices may give a lease the ID of an earlier one.</summary>
+    public DistinctLeaseIds? LeaseIds { get; init; }
+
     /// <summary>See <see cref="WorldOptions.UsesGateway"/>.</summary>
     public bool UsesGateway { get; init; }
 

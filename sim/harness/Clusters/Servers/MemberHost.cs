@@ -348,7 +348,7 @@ internal sealed class MemberHost
         var (storage, recovered) = await OpenAsync(disk, process);
         recovered = _plan.Rot?.Invoke(Name, recovered) ?? recovered;
         var assembly = new MemberAssembly(
-            new MemberSeams(process.Clock, process, process, _plan.OnFailure),
+            new MemberSeams(process.Clock, _plan.LeaseIds?.Of(process) ?? process, process, _plan.OnFailure),
             Identity,
             new WatchableStore(_plan.Store),
             _plan.Limits,

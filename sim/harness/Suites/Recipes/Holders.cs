@@ -14,6 +14,9 @@ internal sealed class Holders(SimWorld world, VigilCluster cluster, int places)
 
     /// <summary>For each worker that waits, whether it wants to be the only holder.</summary>
     private readonly List<bool> _waiting = [];
+
+    /// <summary>A handover takes a few entries, and a member may apply each several syncs late.</summary>
+    private readonly TimeSpan _handoverMax = (RecipeTest.Soon / 2) + (15 * cluster.SlowestSync);
     private TimeSpan _changed;
     private long _highest;
     private long _highestAlone;
@@ -77,7 +80,7 @@ internal sealed class Holders(SimWorld world, VigilCluster cluster, int places)
     private void CheckProgress()
     {
         var waited = cluster.Now - _changed;
-        if (cluster.IsCalm && waited > RecipeTest.Soon / 2 && _waiting.Count > 0 && _waiting.TrueForAll(HasRoom))
+        if (cluster.IsCalm && waited > _handoverMax && _waiting.Count > 0 && _waiting.TrueForAll(HasRoom))
         {
             world.Fail(
                 VigilCluster.Progress,
