@@ -101,6 +101,32 @@ public sealed class ForgedTests
         });
     }
 
+    /// <summary>Without a leader, only a rejected pre-vote tells the term of a member that is far ahead.</summary>
+    [Fact]
+    public void A_term_far_ahead_is_followed_from_a_rejected_pre_vote_but_not_from_a_granted_one()
+    {
+        var stage = new NodeStage(voters: 2);
+        var other = stage.Peers[0];
+        stage.Run(async () =>
+        {
+            await FollowAsync(stage, other);
+            var reply = new Message
+            {
+                Kind = MessageKind.PreVoteReply,
+                From = other.Id,
+                To = stage.Node.Id,
+                Term = 5 + (3 * PeerAdmission.TermsAtOnce),
+            };
+            stage.Say(reply);
+            await stage.SleepAsync(10);
+            Assert.Equal(5, stage.Node.Term);
+
+            stage.Say(reply with { Reject = true });
+            await stage.SleepAsync(10);
+            Assert.Equal(5 + PeerAdmission.TermsAtOnce, stage.Node.Term);
+        });
+    }
+
     /// <summary>
     /// A snapshot is verified completely before it replaces anything, and memory is allocated only for bytes
     /// received.

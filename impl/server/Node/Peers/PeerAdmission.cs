@@ -101,7 +101,9 @@ internal sealed class PeerAdmission(RaftNode raft, ReplicatedState machine)
     /// </remarks>
     private void Follow(Message message)
     {
-        if (message.Kind is not (MessageKind.Vote or MessageKind.PreVote or MessageKind.PreVoteReply))
+        // Without a leader, a rejected pre-vote is the only message with the term that its sender is in.
+        if (message is not ({ Kind: MessageKind.Vote or MessageKind.PreVote }
+            or { Kind: MessageKind.PreVoteReply, Reject: false }))
         {
             raft.Step(new Message
             {
