@@ -37,9 +37,9 @@ internal sealed record ExecutionReport(
     /// <summary>True when no law was broken.</summary>
     public bool Holds => Violations.Count == 0;
 
-    /// <summary>The choices without those that drew the workload.</summary>
+    /// <summary>The choices after those that drew the workload.</summary>
     public IReadOnlyList<Choice> ScheduleChoices =>
-        [.. Choices.Where(static choice => choice.Kind is not (ChoiceKind.Workload or ChoiceKind.Addition))];
+        [.. Choices.SkipWhile(static choice => choice.Kind is ChoiceKind.Workload or ChoiceKind.Addition)];
 
     /// <summary>The choices other than 0, then the steps.</summary>
     public (int, int) Size => (Choices.Count(static choice => choice.Value > 0), Steps);

@@ -35,6 +35,22 @@ public sealed class FaultOptionsTests
         Assert.True(drawn > 10);
     }
 
+    /// <summary>A fault that makes choices of its own must not cost a failure its schedule.</summary>
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public void An_execution_with_any_kind_of_fault_replays_from_its_schedule(FaultKind kind)
+    {
+        var scope = WorkloadScope.OfCluster(3) with { Faults = FaultOptions.Cluster with { Kinds = [kind] } };
+        for (var seed = 0UL; seed < 2; seed++)
+        {
+            var choices = new ChoiceStream(new RandomWalk(seed));
+            var report = Execution.Run(WorkloadGenerator.Draw(choices, scope), choices, mutants: default);
+            var replayed = Execution.Run(
+                report.Workload, new ChoiceStream(new ReplayChooser(report.ScheduleChoices, isStrict: true)), default);
+            Assert.Equal(report.Steps, replayed.Steps);
+        }
+    }
+
     [Fact]
     public void Different_executions_enable_different_kinds_of_faults()
     {
