@@ -98,6 +98,7 @@ internal sealed class StartFaults(ClusterHost cluster, HistoryRecorder history, 
         cluster.IsUnderAttack |= isWrong;
         var secret = isWrong ? new PeerSecret("a secret with a typing error"u8) : null;
         var answers = new CountedAnswers(victim.ConnectorOf(process, secret));
+        var refused = victim.Disk.Refused;
         try
         {
             if (await ReadAsync(victim) is { } recovered)
@@ -110,7 +111,7 @@ internal sealed class StartFaults(ClusterHost cluster, HistoryRecorder history, 
                 }
             }
         }
-        catch (StartException)
+        catch (Exception e) when (e is StartException || victim.IsInjected(e, refused))
         {
             // The operator starts it without the flag.
         }
@@ -136,18 +137,7 @@ internal sealed class StartFaults(ClusterHost cluster, HistoryRecorder history, 
             cluster.Kill(member);
         }
 
-        var logs = new List<(MemberHost Member, (long Term, long Index) End)>();
-        foreach (var member in members)
-        {
-            if (await ReadAsync(member) is { Snapshot: { } snapshot } log)
-            {
-                logs.Add((member, log.Entries is [.., var last] && last.Index > snapshot.Index
-                    ? (last.Term, last.Index)
-                    : (snapshot.Term, snapshot.Index)));
-            }
-        }
-
-        if (logs.Count > 0 && logs.MaxBy(static log => log.End).Member is var survivor)
+        if (await FindNewestAsync(members) is { } survivor)
         {
             history.Fault($"only {survivor.Name} returns, with --force-new-cluster", FaultEffect.Replaces, names);
             survivor.ForcesNewCluster = true;
@@ -159,6 +149,31 @@ internal sealed class StartFaults(ClusterHost cluster, HistoryRecorder history, 
         }
 
         members.ToList().ForEach(Release);
+    }
+
+    /// <returns>Null if no member has a log, or if a disk fails, so that the newest is unknown.</returns>
+    private async Task<MemberHost?> FindNewestAsync(IEnumerable<MemberHost> stopped)
+    {
+        var logs = new List<(MemberHost Member, (long Term, long Index) End)>();
+        foreach (var member in stopped)
+        {
+            var refused = member.Disk.Refused;
+            try
+            {
+                if (await ReadAsync(member) is { Snapshot: { } snapshot } log)
+                {
+                    logs.Add((member, log.Entries is [.., var last] && last.Index > snapshot.Index
+                        ? (last.Term, last.Index)
+                        : (snapshot.Term, snapshot.Index)));
+                }
+            }
+            catch (Exception e) when (member.IsInjected(e, refused))
+            {
+                return null;
+            }
+        }
+
+        return logs.Count > 0 ? logs.MaxBy(static log => log.End).Member : null;
     }
 
     private void Release(MemberHost member)
