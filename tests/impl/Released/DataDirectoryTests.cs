@@ -37,10 +37,12 @@ public sealed class DataDirectoryTests
         Assert.Contains((true, 2), killedWith);
     }
 
-    [Fact]
-    public void A_released_directory_with_files_of_values_opens_wherever_the_first_start_is_killed()
+    [Theory]
+    [InlineData("6cfd5b81")]
+    [InlineData("dfc5e06c")]
+    public void A_released_directory_with_files_of_values_opens_wherever_the_first_start_is_killed(string release)
     {
-        var folder = Path.Combine(Repository.Root, "tests", "impl", "Released", "6cfd5b81");
+        var folder = Path.Combine(Repository.Root, "tests", "impl", "Released", release);
         Assert.All(Enumerable.Range(0, Kills), steps => Assert.Equal((true, 2), TakeOver(folder, steps)));
     }
 

@@ -4,6 +4,7 @@ using Microsoft.CodeAnalysis.CSharp;
 using Vigil.Cli;
 using Vigil.Samples.Locks;
 using Vigil.Sim.Cli;
+using Vigil.Sim.Harness.Search.Guided;
 using Vigil.Sim.Testing;
 using Vigil.Tests.Impl.Cli;
 using Vigil.Tests.Support;
@@ -57,6 +58,24 @@ public sealed class ReleasedTests
         Assert.Contains(failure, output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_released_corpus_is_read_whole()
+    {
+        var path = Path.Combine(Folder, "dfc5e06c", "inputs.txt");
+        var inputs = Input.ParseAll(File.ReadAllText(path));
+        Assert.Equal(File.ReadAllLines(path), inputs.Select(static input => input.ToString()));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public void A_released_schedule_of_a_suite_still_finds_its_bug()
+    {
+        var (exitCode, output, _) =
+            SimProcessRun.Run("replay", Path.Combine(Folder, "dfc5e06c", "storage.schedule.json"));
+        Assert.Equal(1, exitCode);
+        Assert.Contains("BROKEN", output, StringComparison.Ordinal);
+    }
+
     /// <summary>The samples of each release, as they were written for it.</summary>
     [Theory]
     [InlineData("51b6af34", "client")]
@@ -65,6 +84,8 @@ public sealed class ReleasedTests
     [InlineData("6c0211c8", "embedded")]
     [InlineData("6cfd5b81", "client")]
     [InlineData("6cfd5b81", "embedded")]
+    [InlineData("dfc5e06c", "client")]
+    [InlineData("dfc5e06c", "embedded")]
     public void A_released_program_still_compiles(string release, string sample)
     {
         const string Usings = "global using System; global using System.Collections.Generic; global using System.Linq; "
