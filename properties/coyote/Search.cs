@@ -55,7 +55,7 @@ internal static class Search
     public static void With(string mutant, Action run)
     {
         MutantSwitch.Active = 1 + Array.IndexOf(MutantSwitch.Names, mutant);
-        Assert.NotEqual(0, MutantSwitch.Active);
+        Assert.True(MutantSwitch.Active > 0, $"sim/mutants/patches/{mutant}.patch is missing or stale.");
         try
         {
             run();

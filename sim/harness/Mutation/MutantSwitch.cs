@@ -49,7 +49,9 @@ internal sealed class MutantSwitch
         var id = 1 + Names.ToList().IndexOf(name);
         if (id == 0)
         {
-            throw new InvalidOperationException($"There is no patch sim/mutants/patches/{name}.patch in this build.");
+            throw new InvalidOperationException(
+                $"This build does not have the seeded bug {name}: sim/mutants/patches/{name}.patch is missing or stale."
+                + " Run `dotnet run --project sim/mutants/compiler -- refresh` for details.");
         }
 
         _mine.Value = id;

@@ -5,13 +5,34 @@ using Microsoft.CodeAnalysis.CSharp;
 using Vigil.Sim.Mutation;
 using Vigil.Sim.Mutation.Bugs;
 
+SourceProject[] patchable = [SourceProject.Seams, .. SourceProject.All];
+if (args is ["refresh"])
+{
+    if (!File.Exists("Sim.sln"))
+    {
+        Console.Error.WriteLine("Run this command in the root folder of the repository.");
+        return 2;
+    }
+
+    // The patches are compiled first, so that a patch is only rewritten if the result is usable.
+    var patches = new PatchSet(".", patchable);
+    new BugBuild(patches, Path.Combine(AppContext.BaseDirectory, "bugs"))
+        .Make(patchable, Assemblies.For(AppContext.BaseDirectory));
+    var refreshed = patches.Refresh();
+    foreach (var line in refreshed.Select(static name => $"{name}.patch: Refreshed.").Concat(patches.Stale))
+    {
+        Console.WriteLine(line);
+    }
+
+    Console.WriteLine($"{refreshed.Count} refreshed, {patches.Stale.Count()} still stale");
+    return patches.Stale.Any() ? 1 : 0;
+}
+
 if (args is ["bugs", var sources, var assemblies, var folder])
 {
     try
     {
-        Directory.CreateDirectory(folder);
-        var bugs = BugPatch.ReadAll(Path.Combine(sources, "sim", "mutants", "patches"));
-        BugBuild.Make(sources, bugs, Assemblies.For(assemblies), folder);
+        new BugBuild(new PatchSet(sources, patchable), folder).Make(patchable, Assemblies.For(assemblies));
         return 0;
     }
     catch (FormatException e)
@@ -29,6 +50,7 @@ if (args is not [var root, var compiled, var to])
 
           mutation <repository> <compiled> <to>
           mutation bugs <repository> <compiled> <to>    compiles the deliberate bugs of sim/mutants/patches
+          mutation refresh                              rewrites the patches whose lines have moved
 
         <repository>  the root of the sources
         <compiled>    a folder with the assemblies that they refer to: the simulator's own build
