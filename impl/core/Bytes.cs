@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Text;
 
 namespace Vigil.Core;
@@ -30,7 +32,11 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     /// <summary>
     /// Takes ownership of <paramref name="array"/> without copying it. The caller must not modify it afterwards.
     /// </summary>
-    public static Bytes Wrap(byte[] array) => new(array, 0, array.Length);
+    public static Bytes Wrap(byte[] array)
+    {
+        ArgumentNullException.ThrowIfNull(array);
+        return new(array, 0, array.Length);
+    }
 
     /// <summary>Copies <paramref name="content"/>.</summary>
     public static Bytes Copy(ReadOnlySpan<byte> content) => content.IsEmpty ? default : Wrap(content.ToArray());
@@ -46,7 +52,11 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     internal static Bytes Slice(byte[] array, int offset, int length) => new(array, offset, length);
 
     /// <summary>The UTF-8 encoding of <paramref name="text"/>.</summary>
-    public static Bytes Utf8(string text) => Wrap(Encoding.UTF8.GetBytes(text));
+    public static Bytes Utf8(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return Wrap(Encoding.UTF8.GetBytes(text));
+    }
 
     /// <summary>The UTF-8 encoding of <paramref name="text"/>.</summary>
     public static implicit operator Bytes(string text) => Utf8(text);
@@ -106,22 +116,42 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
         }
     }
 
-    /// <summary>Formats printable ASCII as text, and all other bytes as <c>\x</c> escapes.</summary>
-    public override string ToString()
+    /// <summary>Decodes the content as UTF-8. A string that was stored is returned unchanged.</summary>
+    /// <remarks>Bytes that are not valid UTF-8 become U+FFFD. Use <see cref="Span"/> for binary data.</remarks>
+    public string ToStringUtf8() => Encoding.UTF8.GetString(Span);
+
+    /// <summary>
+    /// Returns the text unchanged if the content is valid UTF-8; otherwise <see cref="ToEscapedString"/>.
+    /// </summary>
+    public override string ToString() => System.Text.Unicode.Utf8.IsValid(Span) ? ToStringUtf8() : ToEscapedString();
+
+    /// <summary>
+    /// Formats the content for a log, on one line. Control characters, invisible formatting characters and bytes that
+    /// are not valid UTF-8 become <c>\x</c> escapes.
+    /// </summary>
+    public string ToEscapedString()
     {
         var text = new StringBuilder(Length);
-        foreach (var b in Span)
+        for (var rest = Span; !rest.IsEmpty;)
         {
-            if (b is >= 0x20 and < 0x7f)
+            if (Rune.DecodeFromUtf8(rest, out var rune, out var length) == OperationStatus.Done && IsPrintable(rune))
             {
-                text.Append((char)b);
+                text.Append(rune.ToString());
             }
             else
             {
-                text.Append("\\x").Append(b.ToString("x2", System.Globalization.CultureInfo.InvariantCulture));
+                foreach (var b in rest[..length])
+                {
+                    text.Append(CultureInfo.InvariantCulture, $"\\x{b:x2}");
+                }
             }
+
+            rest = rest[length..];
         }
 
         return text.ToString();
     }
+
+    private static bool IsPrintable(Rune rune) => Rune.GetUnicodeCategory(rune) is not (UnicodeCategory.Control
+        or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator);
 }

@@ -46,11 +46,15 @@ public sealed class Event
     /// <summary>The memory that the event takes while it is referenced, in bytes, including object overhead.</summary>
     internal int SizeBytes { get; }
 
-    /// <summary>Whether the previous pair must be read from history when the event is delivered.</summary>
-    internal bool LacksPrevious { get; private init; }
+    /// <summary>The previous pair if it must be read when the event is delivered; otherwise null.</summary>
+    internal DeferredPair? DeferredPrevious { get; private init; }
 
-    /// <summary>The same change, with a previous pair of so many bytes that is not read yet.</summary>
-    internal Event WithUnreadPrevious(int bytes) => new(Kv, prevKv: null, Revision.Sub, bytes) { LacksPrevious = true };
+    /// <summary>The same change, with a previous pair that is not read yet.</summary>
+    internal Event WithDeferredPrevious(IndexEntry previous) =>
+        new(Kv, prevKv: null, Revision.Sub, unreadBytes: previous.Key.Length + previous.Version.Length)
+        {
+            DeferredPrevious = new DeferredPair(previous),
+        };
 
     /// <summary>
     /// The event as it remains in history after a compaction. The pair before a change at or below the compacted

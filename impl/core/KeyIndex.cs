@@ -37,6 +37,9 @@ internal sealed class KeyIndex(Bytes key)
     /// <summary>Whether the key exists, and not only in history.</summary>
     public bool IsLive => _count > 0 && !Room[_count - 1].IsTombstone;
 
+    /// <summary>The revision of the last change; 0 if no version is retained.</summary>
+    public long LastRevision => _count == 0 ? 0 : Room[_count - 1].ModRevision;
+
     /// <summary>The current version; null if the key does not exist.</summary>
     public IndexEntry? Live => LiveBefore(_count);
 

@@ -23,6 +23,9 @@ public readonly record struct KeyRange(Bytes Key, Bytes End)
     /// <summary>True if the range contains no keys, because its end is not above its first key.</summary>
     public bool IsEmpty => !IsSingle && !IsOpenEnded && End <= Key;
 
+    /// <summary>Selects a single key, like <see cref="Exact"/>.</summary>
+    public static implicit operator KeyRange(string key) => Exact(key);
+
     /// <summary>Selects a single key.</summary>
     public static KeyRange Exact(Bytes key) => new(key, default);
 
@@ -37,8 +40,9 @@ public readonly record struct KeyRange(Bytes Key, Bytes End)
         IsSingle ? key == Key : key >= Key && (IsOpenEnded || key < End);
 
     /// <summary>Formats the range as an interval in mathematical notation.</summary>
-    public override string ToString() =>
-        IsSingle ? Key.ToString() : IsOpenEnded ? $"[{Key}, ∞)" : $"[{Key}, {End})";
+    public override string ToString() => IsSingle
+        ? Key.ToEscapedString()
+        : $"[{Key.ToEscapedString()}, {(IsOpenEnded ? "∞" : End.ToEscapedString())})";
 
     private static Bytes PrefixEnd(ReadOnlySpan<byte> prefix)
     {

@@ -4,14 +4,18 @@ namespace Vigil.Core;
 
 /// <summary>A B+ tree of all keys of the store, in order, with their indexes.</summary>
 /// <remarks>
-/// Each node knows how many of its keys exist, so that a range is counted without visiting its keys. Underfull nodes
-/// are not merged: later keys reuse the space, and empty nodes are unlinked. Guarded by the store's lock.
+/// Each node knows how many of its keys exist, so that a range is counted without visiting its keys. It also knows
+/// the revision of its last change, so that a cursor skips deleted or unchanged keys. Underfull nodes are not merged:
+/// later keys reuse the space, and empty nodes are removed. Guarded by the store's lock.
 /// </remarks>
 internal sealed class KeyTree
 {
     private readonly int _order;
 
     private Node _root;
+
+    /// <summary>The key that was found last, and its leaf. A put then needs no second search.</summary>
+    private (KeyIndex Index, Node Leaf)? _found;
 
     /// <summary>Creates an empty tree.</summary>
     /// <param name="order">The maximum number of children of an inner node, and of keys in a leaf. At least 4.</param>
@@ -23,7 +27,13 @@ internal sealed class KeyTree
 
     public int Count { get; private set; }
 
-    public KeyIndex? Find(Bytes key) => Seek(key).TryNext(out var index) && index.Key == key ? index : null;
+    public KeyIndex? Find(Bytes key)
+    {
+        var leaf = LeafFor(key);
+        var place = leaf.FirstAtOrAbove(key);
+        _found = place < leaf.Count && leaf.Keys[place] == key ? (leaf.Values[place], leaf) : null;
+        return _found?.Index;
+    }
 
     /// <summary>Records a change of a key. Its index is added with the first one.</summary>
     public void Append(KeyIndex index, in KeyVersion version)
@@ -33,10 +43,15 @@ internal sealed class KeyTree
         if (isNew)
         {
             Add(index);
+            return;
         }
-        else if (wasLive == version.IsTombstone)
+
+        var addedLive = (index.IsLive ? 1 : 0) - (wasLive ? 1 : 0);
+        var leaf = _found is { } found && found.Index == index ? found.Leaf : LeafFor(index.Key);
+        for (var node = leaf; node is not null; node = node.Parent)
         {
-            AddLive(index.Key, wasLive ? -1 : 1);
+            node.Live += addedLive;
+            node.LastRevision = version.ModRevision;
         }
     }
 
@@ -47,6 +62,7 @@ internal sealed class KeyTree
     /// <summary>Adds a key, which must not be in the tree.</summary>
     public void Add(KeyIndex index)
     {
+        _found = null;
         var sibling = Insert(_root, index);
         if (sibling is not null)
         {
@@ -63,10 +79,12 @@ internal sealed class KeyTree
     /// <summary>Removes a key, which must be in the tree and exist only in history.</summary>
     public void Remove(Bytes key)
     {
+        _found = null;
         Remove(_root, key);
         while (_root.Children is { } children && _root.Count == 1)
         {
             _root = children[0];
+            _root.Parent = null;
         }
 
         if (_root.Count == 0)
@@ -75,16 +93,6 @@ internal sealed class KeyTree
         }
 
         Count--;
-    }
-
-    /// <summary>Records that a key of the tree was created (1) or deleted (-1).</summary>
-    private void AddLive(Bytes key, int change)
-    {
-        var node = _root;
-        for (node.Live += change; node.Children is { } children; node.Live += change)
-        {
-            node = children[node.ChildFor(key)];
-        }
     }
 
     /// <summary>Counts the existing keys below <paramref name="key"/>.</summary>
@@ -103,7 +111,13 @@ internal sealed class KeyTree
     }
 
     /// <summary>Returns a cursor before the first key that is not below <paramref name="key"/>.</summary>
-    public Cursor Seek(Bytes key)
+    public Cursor Seek(Bytes key, KeyFilter filter = default)
+    {
+        var leaf = LeafFor(key);
+        return new Cursor(leaf, leaf.FirstAtOrAbove(key), filter);
+    }
+
+    private Node LeafFor(Bytes key)
     {
         var node = _root;
         while (node.Children is { } children)
@@ -111,11 +125,12 @@ internal sealed class KeyTree
             node = children[node.ChildFor(key)];
         }
 
-        return new Cursor(node, node.FirstAtOrAbove(key));
+        return node;
     }
 
     private Node? Insert(Node node, KeyIndex index)
     {
+        node.LastRevision = Math.Max(node.LastRevision, index.LastRevision);
         if (node.Children is { } children)
         {
             node.Live += index.IsLive ? 1 : 0;
@@ -186,14 +201,11 @@ internal sealed class KeyTree
         var at = node.FirstAtOrAbove(key);
         Invariant.Holds(at < node.Count && node.Keys[at] == key, "The key to remove is not in the index.");
         node.RemoveAt(at);
-        if (node.Count == 0)
-        {
-            node.Unlink();
-        }
     }
 
     /// <summary>Iterates over the keys in ascending order. Valid until the tree changes.</summary>
-    internal struct Cursor(Node leaf, int place)
+    /// <remarks>It skips whole leaves that the filter excludes. The caller must check the remaining keys.</remarks>
+    internal struct Cursor(Node leaf, int place, KeyFilter filter)
     {
         private Node? _leaf = leaf;
         private int _place = place;
@@ -209,12 +221,43 @@ internal sealed class KeyTree
                     return true;
                 }
 
-                _leaf = leaf.Next;
+                _leaf = LeafAfter(leaf);
                 _place = 0;
             }
 
             index = Nothing;
             return false;
+        }
+
+        private readonly Node? LeafAfter(Node node)
+        {
+            for (; node.Parent is { Children: { } siblings } parent; node = parent)
+            {
+                if (FirstLeaf(parent, from: Array.IndexOf(siblings, node) + 1) is { } next)
+                {
+                    return next;
+                }
+            }
+
+            return null;
+        }
+
+        private readonly Node? FirstLeaf(Node node, int from)
+        {
+            if (node.Children is not { } children)
+            {
+                return node;
+            }
+
+            foreach (var child in children.AsSpan(from..node.Count))
+            {
+                if (filter.Includes(child.Live > 0, child.LastRevision) && FirstLeaf(child, from: 0) is { } first)
+                {
+                    return first;
+                }
+            }
+
+            return null;
         }
 
         private static readonly KeyIndex Nothing = new(default);
@@ -245,9 +288,11 @@ internal sealed class KeyTree
         /// <summary>Empty in an inner node.</summary>
         public KeyIndex[] Values { get; }
 
-        public Node? Next { get; private set; }
+        /// <summary>No key in or below the node was changed after this revision.</summary>
+        public long LastRevision { get; set; }
 
-        private Node? Previous { get; set; }
+        /// <summary>Null in the root.</summary>
+        public Node? Parent { get; set; }
 
         public static Node Leaf(int order) => new(order, null, new KeyIndex[order]);
 
@@ -315,8 +360,15 @@ internal sealed class KeyTree
             return live;
         }
 
-        /// <summary>Counts the existing keys again after values or children were moved.</summary>
-        public void CountAll() => Live = LiveBefore(Count);
+        /// <summary>Recomputes the summary of the node after values or children were moved.</summary>
+        public void CountAll()
+        {
+            (Live, LastRevision) = (LiveBefore(Count), 0);
+            for (var i = 0; i < Count; i++)
+            {
+                LastRevision = Math.Max(LastRevision, Children?[i].LastRevision ?? Values[i].LastRevision);
+            }
+        }
 
         public Node? InsertChild(int place, Node child)
         {
@@ -324,6 +376,7 @@ internal sealed class KeyTree
             MakeRoom(place, child.Keys[0]);
             Array.Copy(Children, place, Children, place + 1, Count - 1 - place);
             Children[place] = child;
+            child.Parent = this;
             return null;
         }
 
@@ -341,14 +394,6 @@ internal sealed class KeyTree
         {
             var right = Leaf(Keys.Length);
             MoveUpperHalf(right, Values, right.Values);
-            right.Next = Next;
-            right.Previous = this;
-            if (Next is not null)
-            {
-                Next.Previous = right;
-            }
-
-            Next = right;
             return right;
         }
 
@@ -357,20 +402,12 @@ internal sealed class KeyTree
             var right = Inner(Keys.Length);
             Invariant.Holds(Children is not null && right.Children is not null, "A leaf was used as an inner node.");
             MoveUpperHalf(right, Children, right.Children);
+            foreach (var child in right.Children.AsSpan(0, right.Count))
+            {
+                child.Parent = right;
+            }
+
             return right;
-        }
-
-        public void Unlink()
-        {
-            if (Previous is not null)
-            {
-                Previous.Next = Next;
-            }
-
-            if (Next is not null)
-            {
-                Next.Previous = Previous;
-            }
         }
 
         private void MakeRoom(int place, Bytes key)

@@ -48,6 +48,6 @@ public sealed class KeyValue
     /// <summary>Formats the key, the value and the revisions for people.</summary>
     public override string ToString() =>
         IsTombstone
-            ? $"{Key} deleted @{ModRevision}"
-            : $"{Key}={Value} @{ModRevision} v{Version} since {CreateRevision}";
+            ? $"{Key.ToEscapedString()} deleted @{ModRevision}"
+            : $"{Key.ToEscapedString()}={Value.ToEscapedString()} @{ModRevision} v{Version} since {CreateRevision}";
 }

@@ -94,7 +94,7 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
 
         if (!before.Version.Segment.IsInMemory || _copiedBytes + before.Version.Length > maxBytes)
         {
-            return change.WithUnreadPrevious(before.Key.Length + before.Version.Length);
+            return change.WithDeferredPrevious(before);
         }
 
         CopiedBytesPeak = Math.Max(CopiedBytesPeak, _copiedBytes += before.Version.Length);

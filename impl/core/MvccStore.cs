@@ -71,7 +71,7 @@ internal sealed class MvccStore
         Keyspace = keyspace;
         Ranges = new RangeReader(keyspace, Counts);
         Writes = new TxnExecutor(keyspace, Ranges, Counts, _options.TxnOpsMax);
-        History = new HistoryReader(keyspace, _options.RevisionBytesMax);
+        History = new HistoryReader(keyspace, Counts, _options.Scale, _options.RevisionBytesMax);
         Compactor = new HistoryCompactor(keyspace, _options.Scale);
     }
 

@@ -74,16 +74,33 @@ public readonly struct Result<T>
     public static implicit operator Result<T>(StoreError error) => new(null, error);
 }
 
-/// <summary>Thrown when the result of a rejected request is accessed.</summary>
+/// <summary>The store rejected a request, which changed nothing.</summary>
 public sealed class StoreException : InvalidOperationException
 {
     /// <summary>Creates the exception for a request that was rejected with <paramref name="error"/>.</summary>
     public StoreException(StoreError error)
-        : base($"The store refused the request: {error}.")
+        : base($"The store rejected the request: {error}. {Explain(error)}")
     {
         Error = error;
     }
 
     /// <summary>The reason why the request was rejected.</summary>
     public StoreError Error { get; }
+
+    private static string Explain(StoreError error) => error switch
+    {
+        StoreError.EmptyKey => "A key must not be empty. Use KeyRange.All to select all keys.",
+        StoreError.KeyNotFound => "IgnoreValue and IgnoreLease require an existing key.",
+        StoreError.ValueProvided => "Leave Value empty when IgnoreValue is set.",
+        StoreError.LeaseProvided => "Leave Lease at 0 when IgnoreLease is set.",
+        StoreError.LeaseNotFound => "The lease has expired, was revoked or never existed. Grant a new lease.",
+        StoreError.LeaseExists => "Use another lease ID.",
+        StoreError.LeaseTtlTooLarge => $"The maximum is {MvccStore.MaxLeaseSeconds} seconds.",
+        StoreError.DuplicateKey => "A transaction may change each key only once.",
+        StoreError.TooManyOps => "Split the transaction, or raise StoreOptions.TxnOpsMax.",
+        StoreError.InvalidSortOption => "Use a defined SortOrder and SortTarget.",
+        StoreError.Compacted => "The revision was compacted. Use a later revision.",
+        StoreError.FutureRevision => "The revision is above the current revision of the store.",
+        _ => "The result has no value.",
+    };
 }

@@ -16,6 +16,7 @@ internal sealed record StoreScale
         IndexOrder = 4,
         WatcherTable = 1,
         CollectedAtOnce = 1,
+        SampledChanges = 1,
         ScrubbedAtOnce = 8,
         RenewalsKept = 0,
         LeasesAtOnce = 1,
@@ -41,6 +42,9 @@ internal sealed record StoreScale
 
     /// <summary>The keys that a range or a snapshot visits before it releases the lock. At least 1.</summary>
     public int CollectedAtOnce { get; init; } = 1024;
+
+    /// <summary>The changes that decide whether a lagging watcher reads the log or the key index. At least 1.</summary>
+    public int SampledChanges { get; init; } = 32;
 
     /// <summary>The compacted changes that are freed before the lock is released. At least 1.</summary>
     public int ScrubbedAtOnce { get; init; } = 256;

@@ -74,7 +74,7 @@ public sealed record StoreStats(
     /// <summary>The number of revoked and expired leases.</summary>
     public long RevokesTotal { get; init; }
 
-    /// <summary>The number of keys and changes that reads of ranges looked at, while writes waited.</summary>
+    /// <summary>The number of keys and changes that ranges and lagging watchers visited while writes waited.</summary>
     internal long VisitedTotal { get; init; }
 
     /// <summary>The values that were read from files under the lock.</summary>

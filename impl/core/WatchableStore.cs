@@ -10,6 +10,10 @@ namespace Vigil.Core;
 /// matching watchers, so watchers see revisions in the same order as readers do. The lock is never held during an
 /// await, a callback or a wake-up; readers are woken after it was released.
 /// </para>
+/// <para>
+/// The store of a member with a data directory is read-only: its write methods throw
+/// <see cref="InvalidOperationException"/>, because they would bypass the WAL.
+/// </para>
 /// <para>Nothing runs in the background. Source: etcd <c>server/storage/mvcc/watchable_store.go</c>.</para>
 /// </remarks>
 public sealed class WatchableStore
@@ -21,6 +25,7 @@ public sealed class WatchableStore
     private readonly WatchDelivery _delivery;
     private readonly SnapshotCollector _snapshots;
     private long _streamsOpened;
+    private bool _areStreamsClosed;
 
     /// <summary>Creates an empty store, at revision 1.</summary>
     /// <param name="options">The store's limits; null for the defaults.</param>
@@ -37,7 +42,7 @@ public sealed class WatchableStore
         _registry = new WatchRegistry(_lock, _mvcc, options);
         _delivery = new WatchDelivery(_lock, _mvcc, _registry, options);
         _snapshots = new SnapshotCollector(_lock, _mvcc, Scale);
-        Segments = new SegmentMaintenance(_lock, _mvcc, Pins, Scale);
+        Segments = new SegmentMaintenance(_lock, _mvcc, _registry, Pins, Scale);
     }
 
     /// <summary>The store's limits.</summary>
@@ -45,6 +50,9 @@ public sealed class WatchableStore
 
     /// <summary>The thresholds at which the store changes its algorithms.</summary>
     internal StoreScale Scale => _options.Scale;
+
+    /// <summary>Whether all writes must come from a WAL, through <see cref="Execute(StoreCommand)"/>.</summary>
+    internal bool IsLogged { get; set; }
 
     /// <summary>The store's only lock.</summary>
     internal StoreLock Lock => _lock;
@@ -158,19 +166,24 @@ public sealed class WatchableStore
     }
 
     /// <summary>Puts a key.</summary>
-    public Result<PutResult> Put(PutOp op) => Execute(op).Read().As<PutResult>();
+    public Result<PutResult> Put(PutOp op) => ExecuteUnlogged(op).As<PutResult>();
 
     /// <summary>Deletes the keys of a range.</summary>
-    public Result<DeleteRangeResult> DeleteRange(DeleteRangeOp op) => Execute(op).Read().As<DeleteRangeResult>();
+    public Result<DeleteRangeResult> DeleteRange(DeleteRangeOp op) => ExecuteUnlogged(op).As<DeleteRangeResult>();
 
     /// <summary>Evaluates comparisons, then atomically runs one of two lists of operations.</summary>
     /// <remarks>The store serves other requests while it reads the pairs that the transaction returns.</remarks>
-    public Result<TxnResult> Txn(TxnOp op) => Execute(op).Read().As<TxnResult>();
+    public Result<TxnResult> Txn(TxnOp op)
+    {
+        CommandArguments.Check(op);
+        return ExecuteUnlogged(op).As<TxnResult>();
+    }
 
     /// <summary>Reads the keys of a range, at the current or an earlier revision.</summary>
     /// <remarks>The store serves other requests while it reads a large range.</remarks>
     public Result<RangeResult> Range(RangeOp op)
     {
+        ArgumentNullException.ThrowIfNull(op);
         using var pin = Pins.Take();
         var size = new AnswerSize(_options);
         FoundRange? found = null;
@@ -207,7 +220,9 @@ public sealed class WatchableStore
     /// Must be above the compacted revision, and not above the current one; otherwise the request is rejected.
     /// </param>
     /// <remarks>The memory is freed by subsequent writes, or by <see cref="Scrub"/>.</remarks>
-    public Result<CompactResult> Compact(long revision)
+    public Result<CompactResult> Compact(long revision) => Apply(new CompactCommand(revision)).As<CompactResult>();
+
+    private Result<CompactResult> ExecuteCompaction(long revision)
     {
         using (_lock.Enter())
         {
@@ -280,6 +295,28 @@ public sealed class WatchableStore
         }
     }
 
+    /// <exception cref="InvalidOperationException">The store has a WAL.</exception>
+    internal void ThrowIfLogged()
+    {
+        if (IsLogged)
+        {
+            throw new InvalidOperationException(
+                "This store belongs to a member with a data directory. A direct write would bypass the WAL and be lost"
+                + " at the next start. Write through ICluster.ProposeAsync instead.");
+        }
+    }
+
+    private CommandResult ExecuteUnlogged(Op op)
+    {
+        ArgumentNullException.ThrowIfNull(op);
+        if (!CommandArguments.IsReadOnly(op))
+        {
+            ThrowIfLogged();
+        }
+
+        return Execute(op).Read();
+    }
+
     private CommandResult Execute(Op op) => Write(
         (op, operands: Operands.Read(op, _lock, _mvcc, Pins)),
         static (mvcc, write) => mvcc.Writes.Execute(write.op, write.operands));
@@ -321,7 +358,17 @@ public sealed class WatchableStore
     /// <summary>Applies a command. Deterministic: the same commands in the same order create the same store.</summary>
     /// <exception cref="ArgumentException">The command's operation is not a write.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public CommandResult Apply(StoreCommand command) => Execute(command).Read();
+    public CommandResult Apply(StoreCommand command)
+    {
+        CommandArguments.Check(command);
+        if (command is WriteCommand write)
+        {
+            return ExecuteUnlogged(write.Op);
+        }
+
+        ThrowIfLogged();
+        return Execute(command).Read();
+    }
 
     /// <summary>
     /// Like <see cref="Apply"/>, but reads no pairs for the answer. The caller must call either
@@ -330,10 +377,9 @@ public sealed class WatchableStore
     internal CommandResult Execute(StoreCommand command) => command switch
     {
         WriteCommand { Op: PutOp or DeleteRangeOp or TxnOp } write => Execute(write.Op),
-        WriteCommand { Op: var other } => throw new ArgumentException($"{other} is not a write.", nameof(command)),
-        CompactCommand compact => CommandResult.Of(Compact(compact.Revision)),
-        GrantLeaseCommand grant => CommandResult.Of(GrantLease(grant.Id, grant.Seconds)),
-        RevokeLeaseCommand revoke => CommandResult.Of(RevokeLease(revoke.Id, revoke.Grant)),
+        CompactCommand compact => CommandResult.Of(ExecuteCompaction(compact.Revision)),
+        GrantLeaseCommand grant => Write(grant, static (mvcc, lease) => mvcc.GrantLease(lease.Id, lease.Seconds)),
+        RevokeLeaseCommand revoke => Write(revoke, static (mvcc, lease) => mvcc.RevokeLease(lease.Id, lease.Grant)),
         _ => throw Invariant.Unreachable("Unknown kind of command."),
     };
 
@@ -348,10 +394,7 @@ public sealed class WatchableStore
     public Result<LeaseGrantResult> GrantLease(long id, long seconds)
     {
         ArgumentOutOfRangeException.ThrowIfZero(id);
-        using (_lock.Enter())
-        {
-            return _mvcc.GrantLease(id, seconds);
-        }
+        return Apply(new GrantLeaseCommand(id, seconds)).As<LeaseGrantResult>();
     }
 
     /// <summary>Revokes a lease and deletes its keys, in key order, at a single revision.</summary>
@@ -361,8 +404,7 @@ public sealed class WatchableStore
     /// found. 0 for the current grant.
     /// </param>
     public Result<LeaseRevokeResult> RevokeLease(long id, long grant = 0) =>
-        Write((id, grant), static (mvcc, lease) => mvcc.RevokeLease(lease.id, lease.grant))
-            .As<LeaseRevokeResult>();
+        Apply(new RevokeLeaseCommand(id, grant)).As<LeaseRevokeResult>();
 
     /// <summary>Gets a lease with its keys; null if it does not exist.</summary>
     public LeaseInfo? FindLease(long id)
@@ -411,7 +453,11 @@ public sealed class WatchableStore
     /// <param name="options">The store's limits; null for the defaults.</param>
     /// <exception cref="InvalidDataException">A revision is missing in the snapshot.</exception>
     public WatchableStore(StoreSnapshot snapshot, StoreOptions? options = null)
-        : this(options) => _mvcc.Replace(Build(SnapshotImport.Of(snapshot, Scale)));
+        : this(options)
+    {
+        ArgumentNullException.ThrowIfNull(snapshot);
+        _mvcc.Replace(Build(SnapshotImport.Of(snapshot, Scale)));
+    }
 
     /// <summary>
     /// Replaces the store's content with a snapshot. Existing watchers stay: they receive what they missed from the
@@ -492,6 +538,7 @@ public sealed class WatchableStore
     {
         using (_lock.Enter())
         {
+            ObjectDisposedException.ThrowIf(_areStreamsClosed, this);
             var stream = new WatchStream(_lock, _registry, _delivery, Pins, ++_streamsOpened, maxWatchers)
             {
                 HasAllPrevious = hasAllPrevious,
@@ -500,5 +547,18 @@ public sealed class WatchableStore
             _registry.Add(stream);
             return stream;
         }
+    }
+
+    /// <summary>Closes all streams and rejects new streams, because no more writes will come.</summary>
+    internal void CloseStreams()
+    {
+        WatchStream[] streams;
+        using (_lock.Enter())
+        {
+            _areStreamsClosed = true;
+            streams = [.. _registry.Streams];
+        }
+
+        Array.ForEach(streams, static stream => stream.Dispose());
     }
 }

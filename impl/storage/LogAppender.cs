@@ -115,6 +115,12 @@ internal sealed class LogAppender : IDisposable
         }
     }
 
+    /// <summary>Makes a higher commit index durable, so that the next start applies the entries up to it.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public ValueTask SaveCommitAsync(long commit) => commit > _hardState.Commit
+        ? AppendAsync(_hardState with { Commit = commit }, [], sync: true)
+        : ValueTask.CompletedTask;
+
     /// <summary>Continues in a new segment, so that all entries so far can be deleted after a snapshot.</summary>
     /// <exception cref="IOException">The disk failed, now or earlier.</exception>
     public async ValueTask CutAsync()

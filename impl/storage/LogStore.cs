@@ -53,6 +53,9 @@ internal sealed class LogStore : IDisposable
     public ValueTask AppendAsync(HardState? hardState, IReadOnlyList<Entry> entries, bool sync) =>
         _log.AppendAsync(hardState, entries, sync);
 
+    /// <inheritdoc cref="LogAppender.SaveCommitAsync"/>
+    public ValueTask SaveCommitAsync(long commit) => _log.SaveCommitAsync(commit);
+
     /// <inheritdoc cref="LogAppender.CutAsync"/>
     public ValueTask CutAsync() => _log.CutAsync();
 

@@ -50,7 +50,7 @@ internal sealed class ValueFile(IDisk disk, IDiskFile file, long number, Action<
     public Exception Damaged(long offset, string trouble, Bytes? key = null)
     {
         var damage = key is { } known
-            ? Refusals.DamagedValue(disk, Name, offset, trouble, known.ToString())
+            ? Refusals.DamagedValue(disk, Name, offset, trouble, known.ToEscapedString())
             : Refusals.Damaged(disk, Name, offset, trouble);
         onFailure(damage);
         return damage;

@@ -46,6 +46,16 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
         }
     }
 
+    /// <summary>The numbers of the files that the manifest does not name, and that are not retired yet.</summary>
+    public HashSet<long> FindUnnamed(Manifest latest)
+    {
+        lock (_gate)
+        {
+            var files = _files.Values.Where(static file => !file.IsRetired).Select(static file => file.Number);
+            return [.. files.Except(latest.Segments.Select(static state => state.Segment.Number))];
+        }
+    }
+
     /// <summary>Opens the files that a start has found, in ascending order.</summary>
     public async ValueTask OpenAsync(IEnumerable<long> numbers)
     {

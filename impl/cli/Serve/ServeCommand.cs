@@ -49,6 +49,10 @@ internal static class ServeCommand
                 // It was still starting.
                 return ExitCodes.Success;
             }
+            catch (MemberStoppedException e)
+            {
+                throw new CliException(e.Message, ExitCodeOf(e.Stop));
+            }
 
             void Stop(PosixSignalContext signal)
             {
@@ -87,16 +91,8 @@ internal static class ServeCommand
         // here would prevent systemd from starting that one.
         var systemd = new SystemdNotifier();
         systemd.Notify(ServiceState.Ready);
-        try
-        {
-            await host.WaitAsync(cancellationToken);
-            systemd.Notify(ServiceState.Stopping);
-        }
-        catch (MemberStoppedException e)
-        {
-            throw new CliException(e.Message, ExitCodeOf(e.Stop));
-        }
-
+        await host.WaitAsync(cancellationToken);
+        systemd.Notify(ServiceState.Stopping);
         return ExitCodes.Success;
     }
 

@@ -36,7 +36,11 @@ public static class CommandFormat
     internal const byte Range = 7;
 
     /// <summary>Serializes a command.</summary>
-    public static byte[] Write(StoreCommand command) => Write(command, reserved: 0);
+    public static byte[] Write(StoreCommand command)
+    {
+        ArgumentNullException.ThrowIfNull(command);
+        return Write(command, reserved: 0);
+    }
 
     /// <summary>Serializes a command after <paramref name="reserved"/> zero bytes, which the caller can fill.</summary>
     internal static byte[] Write(StoreCommand command, int reserved)

@@ -9,7 +9,7 @@ namespace Vigil.Core;
 internal ref struct CommandReader(ReadOnlySpan<byte> bytes, byte[]? array, int offset)
 {
     /// <summary>More than any request can nest, and little enough for the stack.</summary>
-    private const int MaxDepth = 200;
+    public const int MaxDepth = 200;
 
     private readonly int _length = bytes.Length;
     private ReadOnlySpan<byte> _rest = bytes;

@@ -23,6 +23,10 @@ public sealed class AutoCompactor : IDisposable
     /// </exception>
     public AutoCompactor(WatchableStore store, ICompactionPolicy policy, TimeProvider time)
     {
+        ArgumentNullException.ThrowIfNull(store);
+        ArgumentNullException.ThrowIfNull(policy);
+        ArgumentNullException.ThrowIfNull(time);
+        store.ThrowIfLogged();
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(policy.Interval, TimeSpan.Zero, nameof(policy));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(policy.Interval, LongTimers.MaxPart, nameof(policy));
         _store = store;

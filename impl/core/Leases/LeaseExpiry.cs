@@ -20,6 +20,8 @@ public sealed class LeaseExpiry : IDisposable
     /// <summary>Starts to revoke the expired leases of <paramref name="lessor"/>.</summary>
     public LeaseExpiry(Lessor lessor, TimeProvider time)
     {
+        ArgumentNullException.ThrowIfNull(lessor);
+        ArgumentNullException.ThrowIfNull(time);
         _lessor = lessor;
         _timer = time.CreateTimer(
             static expiry => ((LeaseExpiry?)expiry)?.Expire(),

@@ -38,6 +38,10 @@ public sealed class Lessor
     /// <param name="entropy">Draws the IDs of leases.</param>
     public Lessor(WatchableStore store, TimeProvider time, IEntropy entropy)
     {
+        ArgumentNullException.ThrowIfNull(store);
+        ArgumentNullException.ThrowIfNull(time);
+        ArgumentNullException.ThrowIfNull(entropy);
+        store.ThrowIfLogged();
         _store = store;
         _time = time;
         _entropy = entropy;

@@ -18,6 +18,11 @@ public sealed record Compare(KeyRange Range, CompareTarget Target, CompareResult
     /// <summary>The operand for <see cref="CompareTarget.Value"/>.</summary>
     public Bytes Value { get; init; }
 
+    /// <summary>Formats the comparison for a log, with control characters escaped.</summary>
+    public override string ToString() =>
+        $"Compare {{ Range = {Range}, Target = {Target}, Result = {Result}, Number = {Number}, "
+        + $"Value = {Value.ToEscapedString()} }}";
+
     /// <summary>Whether the comparison holds for <paramref name="kv"/>; null for a missing key.</summary>
     internal bool HoldsFor(KeyValue? kv)
     {

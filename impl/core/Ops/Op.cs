@@ -19,6 +19,11 @@ public sealed record PutOp(Bytes Key, Bytes Value) : Op
 
     /// <summary>Keeps the current lease. The key must exist and <see cref="Lease"/> must be 0.</summary>
     public bool IgnoreLease { get; init; }
+
+    /// <summary>Formats the operation for a log, with control characters escaped.</summary>
+    public override string ToString() =>
+        $"PutOp {{ Key = {Key.ToEscapedString()}, Value = {Value.ToEscapedString()}, Lease = {Lease}, "
+        + $"PrevKv = {PrevKv}, IgnoreValue = {IgnoreValue}, IgnoreLease = {IgnoreLease} }}";
 }
 
 /// <summary>Deletes all keys in a range. If there are none, this does not create a revision.</summary>

@@ -42,7 +42,8 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
     {
         var (range, keep) = (found.Op.Range, found.Keep);
         var cursor = keyspace.Keys.Seek(
-            found.Next ?? throw Invariant.Unreachable("The range is complete already."));
+            found.Next ?? throw Invariant.Unreachable("The range is complete already."),
+            new KeyFilter(IncludesLive: true, ChangedFrom: found.Before.Main));
         found.Next = null;
         if (found.Entries.Capacity == 0 && keep > 0)
         {

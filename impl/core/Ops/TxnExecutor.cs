@@ -47,7 +47,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
     /// <summary>The current versions of the keys in a range, in order.</summary>
     public IEnumerable<IndexEntry> FindLive(KeyRange range)
     {
-        var cursor = keyspace.Keys.Seek(range.Key);
+        var cursor = keyspace.Keys.Seek(range.Key, KeyFilter.Live);
         while (cursor.TryNext(out var index) && range.Contains(index.Key))
         {
             if (index.Live is { } live)
@@ -152,7 +152,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
         }
         else
         {
-            var cursor = keyspace.Keys.Seek(op.Range.Key);
+            var cursor = keyspace.Keys.Seek(op.Range.Key, KeyFilter.Live);
             while (cursor.TryNext(out var index) && op.Range.Contains(index.Key))
             {
                 if (index.IsLive)

@@ -113,6 +113,7 @@ public static class SnapshotFormat
     /// <summary>The number of events, and the size of the serialized snapshot in bytes.</summary>
     internal static (long Count, long Bytes) Measure(StoreSnapshot snapshot)
     {
+        ArgumentNullException.ThrowIfNull(snapshot);
         var (count, bytes) = snapshot.Measured ?? snapshot.Stream.Aggregate(
             (Count: 0L, Bytes: 0L), static (sum, change) => (sum.Count + 1, sum.Bytes + change.Kv.SizeBytes));
         bytes += HeaderBytes + ((long)LeaseBytes * snapshot.Leases.Count) + (count * (9 + PairBytes));

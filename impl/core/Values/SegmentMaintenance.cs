@@ -2,7 +2,8 @@ namespace Vigil.Core;
 
 /// <summary>What a durable member needs to decide when to flush segments to files, and to compact them.</summary>
 /// <remarks>Thread-safe: it takes the store's lock.</remarks>
-internal sealed class SegmentMaintenance(StoreLock storeLock, MvccStore mvcc, ReadPins pins, StoreScale scale)
+internal sealed class SegmentMaintenance(
+    StoreLock storeLock, MvccStore mvcc, WatchRegistry watches, ReadPins pins, StoreScale scale)
 {
     /// <summary>
     /// The bytes that were appended to segments since the last checkpoint, and whether compacting
@@ -56,6 +57,15 @@ internal sealed class SegmentMaintenance(StoreLock storeLock, MvccStore mvcc, Re
         using (storeLock.Enter())
         {
             return mvcc.Keyspace.Segments.FindCompactable();
+        }
+    }
+
+    /// <summary>Finds the previous pairs of buffered events that need one of some files.</summary>
+    public List<DeferredPair> FindDeferredPairs(IReadOnlySet<long> files)
+    {
+        using (storeLock.Enter())
+        {
+            return [.. watches.DeferredPairs.Where(pair => files.Contains(pair.NeededFile))];
         }
     }
 

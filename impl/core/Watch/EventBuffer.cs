@@ -24,6 +24,9 @@ internal sealed class EventBuffer(int maxEvents, int maxBytes, WatchMemoryLimit?
 
     public bool IsEmpty => Count == 0;
 
+    /// <summary>The buffered events, oldest first.</summary>
+    public IEnumerable<Event> Events => Enumerable.Range(0, Count).Select(At);
+
     /// <summary>The watcher that owns the buffer.</summary>
     public Watcher? Owner { get; set; }
 

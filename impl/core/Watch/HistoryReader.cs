@@ -1,10 +1,15 @@
+using VersionQueue = System.Collections.Generic.PriorityQueue<
+    (Vigil.Core.KeyIndex Index, int Place), Vigil.Core.Revision>;
+
 namespace Vigil.Core;
 
 /// <summary>Finds the events of watchers that are behind. <see cref="UnreadValues"/> reads their values.</summary>
 /// <remarks>Guarded by the store's lock.</remarks>
 /// <param name="keyspace">The history.</param>
+/// <param name="counts">Counts the visited keys and changes.</param>
+/// <param name="scale">The thresholds between the algorithms.</param>
 /// <param name="maxBytes">See <see cref="StoreOptions.RevisionBytesMax"/>; nothing is added beyond it.</param>
-internal sealed class HistoryReader(Keyspace keyspace, long maxBytes)
+internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreScale scale, long maxBytes)
 {
     /// <summary>
     /// Copies matching events from history to the watcher's buffer, from its next revision on, until the buffer is
@@ -13,18 +18,28 @@ internal sealed class HistoryReader(Keyspace keyspace, long maxBytes)
     /// <returns>
     /// The first revision that was not examined or did not fit; the current revision + 1 if there was none.
     /// </returns>
-    public long Read(Watcher watcher, int maxSteps) =>
-        watcher.Options.Range.IsSingle ? ReadKeyHistory(watcher, maxSteps) : ReadLog(watcher, maxSteps);
+    public long Read(Watcher watcher, int maxSteps)
+    {
+        if (watcher.Options.Range.IsSingle)
+        {
+            return ReadKeyHistory(watcher, maxSteps);
+        }
+
+        // If every watcher of a narrow range read the whole log, many such watchers would take quadratic time.
+        var prefersIndex = watcher.NextRevision >= watcher.ReadsLogUntil && IsLogSparse(watcher);
+        return prefersIndex && FindChangedKeys(watcher, maxSteps) is { } keys
+            ? MergeKeyHistories(watcher, keys, maxSteps)
+            : ReadLog(watcher, maxSteps);
+    }
 
     /// <summary>Replaces the events that lack their previous pairs, which other watchers may share.</summary>
-    public void AddPrevious(Span<Event> events, UnreadValues unread)
+    public static void AddPrevious(Span<Event> events, UnreadValues unread)
     {
         foreach (ref var change in events)
         {
-            if (change.LacksPrevious)
+            if (change.DeferredPrevious is { } previous)
             {
-                var previous = FindPrevious(keyspace.Keys.Find(change.Kv.Key), change.Revision);
-                change = new Event(change.Kv, previous is { } before ? unread.Add(before) : null, change.Revision.Sub);
+                change = new Event(change.Kv, previous.Resolve(unread), change.Revision.Sub);
             }
         }
     }
@@ -52,6 +67,78 @@ internal sealed class HistoryReader(Keyspace keyspace, long maxBytes)
         return keyspace.CurrentRevision + 1;
     }
 
+    /// <summary>Whether most of a sample of the watcher's next changes are outside its range.</summary>
+    private bool IsLogSparse(Watcher watcher)
+    {
+        var (sampled, matched) = (0, 0);
+        var revision = Math.Max(watcher.NextRevision, MvccStore.FirstWriteRevision);
+        for (; revision <= keyspace.CurrentRevision; revision++)
+        {
+            foreach (var change in keyspace.Log[revision])
+            {
+                matched += watcher.Options.Range.Contains(change.Index.Key) ? 1 : 0;
+                if (++sampled == scale.SampledChanges)
+                {
+                    return 4 * matched < sampled;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Finds the first unread version of each key in the watcher's range.</summary>
+    /// <returns>Null if the range has so many changed keys that reading the log is cheaper.</returns>
+    private VersionQueue? FindChangedKeys(Watcher watcher, int maxSteps)
+    {
+        var (range, from) = (watcher.Options.Range, watcher.NextRevision);
+
+        // With K changed keys, an event costs K / maxSteps visits here, and at most changes / K visits in the log.
+        var changes = keyspace.Log.CountAfter(from - 1);
+        var maxKeys = Math.Min(changes, (long)Math.Sqrt((double)changes * maxSteps));
+        var versions = new VersionQueue();
+        var cursor = keyspace.Keys.Seek(range.Key, new KeyFilter(IncludesLive: false, ChangedFrom: from));
+        while (cursor.TryNext(out var index) && range.Contains(index.Key))
+        {
+            counts.Visited++;
+            if (maxKeys-- == 0)
+            {
+                watcher.ReadsLogUntil = from + ((keyspace.CurrentRevision - from) / 2);
+                return null;
+            }
+
+            Enqueue(versions, index, index.FirstAfter(from - 1));
+        }
+
+        return versions;
+    }
+
+    private long MergeKeyHistories(Watcher watcher, VersionQueue versions, int maxSteps)
+    {
+        var lastOffered = 0L;
+        while (versions.TryDequeue(out var version, out var revision))
+        {
+            var isStepOver = revision.Main != lastOffered && maxSteps-- <= 0;
+            if (isStepOver || !Offer(watcher, version.Index, version.Place))
+            {
+                return revision.Main;
+            }
+
+            lastOffered = revision.Main;
+            Enqueue(versions, version.Index, version.Place + 1);
+        }
+
+        return keyspace.CurrentRevision + 1;
+    }
+
+    private static void Enqueue(VersionQueue versions, KeyIndex index, int place)
+    {
+        if (place < index.Versions.Length)
+        {
+            versions.Enqueue((index, place), index.Versions[place].Revision);
+        }
+    }
+
     private long ReadLog(Watcher watcher, int maxSteps)
     {
         // Revision 1 may be requested, but has no changes.
@@ -61,6 +148,7 @@ internal sealed class HistoryReader(Keyspace keyspace, long maxBytes)
         {
             foreach (var (index, sub) in keyspace.Log[revision])
             {
+                counts.Visited++;
                 if (watcher.Options.Range.Contains(index.Key)
                     && !Offer(watcher, index, index.Find(new Revision(revision, sub))))
                 {

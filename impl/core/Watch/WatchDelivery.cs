@@ -57,7 +57,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
         UnsyncEvicted();
     }
 
-    /// <inheritdoc cref="WatchStream.TryRead"/>
+    /// <inheritdoc cref="WatchStream.TryBorrow(out WatchResponse)"/>
     public bool Read(WatchStream stream, out WatchResponse response)
     {
         mvcc.ThrowIfFailed();
@@ -202,7 +202,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
             var events = watcher.Stream.Drain(watcher, options.BatchEventsMax);
             if (watcher.WantsPrevious)
             {
-                mvcc.History.AddPrevious(events.Span, watcher.Stream.Unread);
+                HistoryReader.AddPrevious(events.Span, watcher.Stream.Unread);
             }
 
             response = new WatchResponse(WatchResponseKind.Events, watcher.Id, mvcc.CurrentRevision)

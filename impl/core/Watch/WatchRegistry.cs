@@ -19,6 +19,15 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
     /// <summary>The limit that the buffers of all watchers share.</summary>
     public WatchMemoryLimit MemoryLimit { get; } = new(limits.BuffersBytesMax);
 
+    /// <summary>The previous pairs that watchers have yet to read.</summary>
+    /// <remarks>A watcher whose buffer is too large is canceled instead of reading it.</remarks>
+    public IEnumerable<DeferredPair> DeferredPairs => _streams
+        .SelectMany(static stream => stream.Watchers.Values)
+        .Where(watcher => watcher.WantsPrevious && watcher.Buffer.SizeBytes <= limits.RevisionBytesMax)
+        .SelectMany(static watcher => watcher.Buffer.Events)
+        .Select(static change => change.DeferredPrevious)
+        .OfType<DeferredPair>();
+
     public void Add(WatchStream stream) => _streams.Add(stream);
 
     public long? CreateWatcher(WatchStream stream, WatchOptions options)

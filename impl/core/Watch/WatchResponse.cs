@@ -48,7 +48,7 @@ public readonly struct WatchResponse
     /// </summary>
     public long Revision { get; }
 
-    /// <summary>The events, or empty. Overwritten by the next read from the stream: copy what you keep.</summary>
+    /// <summary>The events, or empty.</summary>
     public ReadOnlyMemory<Event> Events { get; init; }
 
     /// <summary>Whether the watcher requested <see cref="Event.PrevKv"/>.</summary>

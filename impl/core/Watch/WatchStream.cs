@@ -6,7 +6,7 @@ namespace Vigil.Core;
 /// <summary>A stream of responses from many watchers to a single reader; those of each watcher are in order.</summary>
 /// <remarks>
 /// <para>
-/// Any thread may create and cancel watchers at any time; only one reader may read at a time. Nothing runs in the
+/// Any thread may create and cancel watchers at any time; only one reader may wait at a time. Nothing runs in the
 /// background: watchers that are behind read history as part of the reader's calls, so an unread stream costs
 /// nothing.
 /// </para>
@@ -21,6 +21,9 @@ public sealed class WatchStream : IDisposable
     private readonly StoreLock _lock;
     private readonly WatchRegistry _registry;
     private readonly WatchDelivery _delivery;
+
+    /// <summary>Serializes the public reads, which use buffers of the stream outside the store's lock.</summary>
+    private readonly object _reading = new();
 
     /// <summary>The watchers with work, in the order in which they get their turns.</summary>
     private readonly LinkedList<Watcher> _ready = new();
@@ -56,6 +59,7 @@ public sealed class WatchStream : IDisposable
     /// <exception cref="ObjectDisposedException">The stream was closed.</exception>
     public long? Create(WatchOptions options)
     {
+        ArgumentNullException.ThrowIfNull(options);
         using (_lock.Enter())
         {
             return _registry.CreateWatcher(this, options);
@@ -69,6 +73,7 @@ public sealed class WatchStream : IDisposable
     /// <exception cref="ObjectDisposedException">The stream was closed.</exception>
     public void Refuse(string reason)
     {
+        ArgumentNullException.ThrowIfNull(reason);
         using (_lock.Enter())
         {
             _registry.RefuseWatcher(this, reason);
@@ -129,13 +134,39 @@ public sealed class WatchStream : IDisposable
     [Obsolete("Count the responses that were read instead.")]
     public int NoticesCount => UnreadCount;
 
-    /// <summary>Reads the next response, if there is one.</summary>
-    /// <returns>
-    /// False if there is no response now. The call may still have made progress in reading history; use
-    /// <see cref="WaitToReadAsync"/> to find out whether there is more to read.
-    /// </returns>
+    /// <summary>Reads the next response, if there is one. The response stays valid after further reads.</summary>
+    /// <returns>False if all responses up to the store's current revision were read, or the stream is closed.</returns>
     /// <remarks>If it throws, such as for lack of memory, the stream is closed; other streams go on.</remarks>
-    public bool TryRead(out WatchResponse response)
+    public bool TryRead(out WatchResponse response) => TryRead(CancellationToken.None, out response);
+
+    /// <summary>Like the public overload, but checks a token before each step through history.</summary>
+    internal bool TryRead(CancellationToken cancellationToken, out WatchResponse response)
+    {
+        lock (_reading)
+        {
+            bool hasWork;
+            do
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                if (TryBorrow(out response, out hasWork))
+                {
+                    response = response with { Events = response.Events.ToArray() };
+                    return true;
+                }
+            }
+            while (hasWork);
+
+            return false;
+        }
+    }
+
+    /// <summary>Takes one bounded step without copying events. The next read overwrites the events.</summary>
+    /// <returns>
+    /// False if the step produced no response. <see cref="WaitToReadAsync"/> says whether there is more work.
+    /// </returns>
+    internal bool TryBorrow(out WatchResponse response) => TryBorrow(out response, out _);
+
+    private bool TryBorrow(out WatchResponse response, out bool hasWork)
     {
         try
         {
@@ -143,6 +174,7 @@ public sealed class WatchStream : IDisposable
             using (_lock.Enter())
             {
                 isRead = _delivery.Read(this, out response);
+                hasWork = HasWork;
             }
 
             AnswerMemory?.Reserve(response.EventBytes);
@@ -166,6 +198,7 @@ public sealed class WatchStream : IDisposable
     /// <exception cref="OperationCanceledException">
     /// The token was canceled first. Nothing is lost; the call can be repeated.
     /// </exception>
+    /// <exception cref="InvalidOperationException">Another reader is waiting.</exception>
     public ValueTask<bool> WaitToReadAsync(CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)
@@ -184,13 +217,13 @@ public sealed class WatchStream : IDisposable
     }
 
     /// <summary>Reads all responses until the stream is closed or the token is canceled.</summary>
-    /// <remarks>A response's events are overwritten by the next one: copy what you keep.</remarks>
+    /// <exception cref="OperationCanceledException">The token was canceled. No response is lost.</exception>
     public async IAsyncEnumerable<WatchResponse> ReadAllAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         while (await WaitToReadAsync(cancellationToken))
         {
-            while (TryRead(out var response))
+            while (TryRead(cancellationToken, out var response))
             {
                 yield return response;
             }
@@ -219,8 +252,10 @@ public sealed class WatchStream : IDisposable
                 return null;
             }
 
-            Invariant.Holds(Reader is null or { Task.IsCompleted: true }, "Another reader is waiting.");
-            return Reader = new WaitingReader();
+            return Reader = Reader is null or { Task.IsCompleted: true }
+                ? new WaitingReader()
+                : throw new InvalidOperationException(
+                    "Another reader is waiting for this stream. Open a separate stream for each reader.");
         }
     }
 
@@ -247,7 +282,7 @@ public sealed class WatchStream : IDisposable
     /// <inheritdoc cref="StoreOptions.AnswerMemory"/>
     internal IAnswerMemory? AnswerMemory { get; init; }
 
-    /// <summary>The values that the current <see cref="TryRead"/> has yet to read.</summary>
+    /// <summary>The values that the current read has yet to read.</summary>
     internal UnreadValues Unread { get; }
 
     /// <summary>Set while the reader waits.</summary>

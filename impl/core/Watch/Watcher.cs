@@ -65,6 +65,9 @@ internal sealed class Watcher
     /// </summary>
     public long NextRevision { get; private set; }
 
+    /// <summary>The revision before which the key index is not tried again, because it was too expensive.</summary>
+    public long ReadsLogUntil { get; set; }
+
     /// <summary>Whether no events were read since the last <see cref="WatchStream.NotifyProgress"/>.</summary>
     public bool IsQuiet { get; set; }
 

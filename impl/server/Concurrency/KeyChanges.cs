@@ -29,7 +29,7 @@ internal sealed class KeyChanges : IDisposable
     {
         while (await _stream.WaitToReadAsync(cancellationToken))
         {
-            while (_stream.TryRead(out var response))
+            while (_stream.TryBorrow(out var response))
             {
                 if (response.Kind != WatchResponseKind.Created)
                 {

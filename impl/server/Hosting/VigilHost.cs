@@ -45,12 +45,13 @@ public sealed class VigilHost : IAsyncDisposable
     internal DurableMember? Member => _member.Durable;
 
     /// <summary>
-    /// Starts a server, which accepts requests when this method returns. Writes may have to wait for the cluster's
-    /// first leader.
+    /// Starts a server, which accepts requests when this method returns. By then it has applied all writes that it
+    /// knows to be committed. Writes may have to wait for the cluster's first leader.
     /// </summary>
     /// <exception cref="ListenException">A URL can't be listened on.</exception>
     /// <exception cref="StartException">The member can't start with these options.</exception>
     /// <exception cref="Storage.StorageException">The data in its directory can't be used.</exception>
+    /// <exception cref="MemberStoppedException">The member stopped while it replayed its WAL.</exception>
     public static Task<VigilHost> StartAsync(VigilServerOptions options, CancellationToken cancellationToken)
     {
         using (CallerContext.Leave())

@@ -80,6 +80,9 @@ internal sealed partial class VigilMember(
                 HasDiskFailed = !DiskErrors.IsDenied(e),
             };
         }
+
+        // This phase ends before the host starts Kestrel or any other hosted service.
+        await BeginAsync(cancellationToken);
     }
 
     private async Task AssembleAsync(VigilServerOptions set, CancellationToken cancellationToken)
@@ -128,19 +131,22 @@ internal sealed partial class VigilMember(
         ProcessMetrics.AddTo(Instruments.Of(meters));
     }
 
-    public Task StartAsync(CancellationToken cancellationToken)
+    /// <summary>Runs the member, and waits until it has its data.</summary>
+    /// <exception cref="MemberStoppedException">The member stopped while it replayed its WAL.</exception>
+    private async Task BeginAsync(CancellationToken cancellationToken)
     {
         if (Durable is null)
         {
             Assembly.Begin();
-        }
-        else
-        {
-            _running = RunAsync();
+            return;
         }
 
-        return Task.CompletedTask;
+        var replayed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _running = RunAsync(replayed);
+        await replayed.Task.WaitAsync(cancellationToken);
     }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -186,16 +192,18 @@ internal sealed partial class VigilMember(
     public void Dispose()
     {
         _assembly?.Dispose();
+        _assembly?.Member.Store.CloseStreams();
         Durable?.Dispose();
         _stopping.Dispose();
         _passwordWork.Dispose();
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(TaskCompletionSource replayed)
     {
+        var stopping = _stopping.Token;
         try
         {
-            if (await Task.Run(() => Assembly.RunAsync(_stopping.Token)) == NodeEnd.Removed)
+            if (await Task.Run(() => Assembly.RunAsync(replayed.SetResult, stopping)) == NodeEnd.Removed)
             {
                 Failure = new MemberStoppedException(
                     MemberStop.Removed,
@@ -212,7 +220,11 @@ internal sealed partial class VigilMember(
         }
         finally
         {
-            lifetime.StopApplication();
+            // A failure during the replay fails the start. Stopping the application would turn it into a cancellation.
+            if (!replayed.TrySetException((Exception?)Failure ?? new OperationCanceledException(stopping)))
+            {
+                lifetime.StopApplication();
+            }
         }
     }
 

@@ -30,7 +30,7 @@ public static class VigilServices
     /// host itself configures where Kestrel listens: <see cref="VigilServerOptions.ListenClientUrls"/> only
     /// determines what the member advertises. The host's code may read and watch the
     /// <see cref="Core.WatchableStore"/>, but must write through <see cref="ICluster"/>: direct writes to the store
-    /// of a durable member are not logged.
+    /// of a durable member throw <see cref="InvalidOperationException"/>.
     /// </remarks>
     /// <param name="services">The host's services.</param>
     /// <param name="configure">Configures the options; null for a member in memory with all defaults.</param>

@@ -112,18 +112,19 @@ internal sealed class MemberAssembly : IDisposable
     public void Begin() => _upkeep.Begin();
 
     /// <summary>Runs a durable member until it is stopped or removed, or its disk fails. Called once.</summary>
+    /// <param name="onReplayed">Called once, when the member has applied its WAL and may admit clients.</param>
     /// <param name="stopping">Stops the member.</param>
     /// <exception cref="InvalidOperationException">The member is in memory.</exception>
     /// <exception cref="IOException">The disk failed; nothing that was acknowledged is lost.</exception>
     /// <exception cref="StorageException">The member's content differs from the other members'.</exception>
-    public async Task<NodeEnd> RunAsync(CancellationToken stopping)
+    public async Task<NodeEnd> RunAsync(Action onReplayed, CancellationToken stopping)
     {
         var node = Node ?? throw new InvalidOperationException("An in-memory member has no node loop.");
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, _whenCorrupt);
         Begin();
         try
         {
-            var end = await node.RunAsync(ending.Token);
+            var end = await node.RunAsync(onReplayed, ending.Token);
             if (_corruption is not null)
             {
                 ExceptionDispatchInfo.Throw(_corruption);

@@ -56,8 +56,11 @@ internal sealed class MemoryCluster(
     }
 
     /// <inheritdoc/>
-    public ValueTask<CommandResult> ProposeAsync(StoreCommand command, CancellationToken cancellationToken) =>
-        ProposeAsync(command, AuthInfo.Root, cancellationToken);
+    public ValueTask<CommandResult> ProposeAsync(StoreCommand command, CancellationToken cancellationToken)
+    {
+        CommandArguments.Check(command);
+        return ProposeAsync(command, AuthInfo.Root, cancellationToken);
+    }
 
     /// <inheritdoc/>
     public ValueTask<CommandResult> ProposeAsync(

@@ -57,6 +57,7 @@ internal sealed class ClusterNode : ICluster
     {
         _parts = parts;
         _options = options;
+        parts.Store.IsLogged = true;
         _machine = new ReplicatedState(
             parts.Store, parts.Lessor, parts.Alarms, parts.Auth, new Membership(), Id, options.Version)
         {
@@ -188,10 +189,11 @@ internal sealed class ClusterNode : ICluster
     /// <summary>
     /// Runs the member until it is stopped or removed from its cluster, or its disk fails. Called once.
     /// </summary>
+    /// <param name="onReplayed">Called once, when the member has applied its WAL and may admit clients.</param>
     /// <param name="stopping">Stops the member: waiting requests fail with the error that the server stopped.</param>
     /// <returns>Why the member ended.</returns>
     /// <exception cref="IOException">The disk failed; nothing that was acknowledged is lost.</exception>
-    public async Task<NodeEnd> RunAsync(CancellationToken stopping)
+    public async Task<NodeEnd> RunAsync(Action onReplayed, CancellationToken stopping)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _watch.Turned();
@@ -207,7 +209,7 @@ internal sealed class ClusterNode : ICluster
             ending.Token.UnsafeRegister(static node => ((ClusterNode?)node)?._mailbox.Close(), this);
         try
         {
-            return await _loop.RunAsync(ending.Token);
+            return await _loop.RunAsync(onReplayed, ending.Token);
         }
         finally
         {
@@ -223,8 +225,11 @@ internal sealed class ClusterNode : ICluster
     }
 
     /// <inheritdoc/>
-    public ValueTask<CommandResult> ProposeAsync(StoreCommand command, CancellationToken cancellationToken) =>
-        ProposeAsync(command, AuthInfo.Root, cancellationToken);
+    public ValueTask<CommandResult> ProposeAsync(StoreCommand command, CancellationToken cancellationToken)
+    {
+        CommandArguments.Check(command);
+        return ProposeAsync(command, AuthInfo.Root, cancellationToken);
+    }
 
     /// <inheritdoc/>
     public async ValueTask<CommandResult> ProposeAsync(

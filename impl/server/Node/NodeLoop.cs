@@ -78,6 +78,8 @@ internal sealed class NodeLoop
     /// <inheritdoc cref="NodeParts.Observer"/>
     public INodeObserver? Observer { get; init; }
 
+    private bool IsOnlyVoter => Raft.Conf.Voters is [var only] && only == Raft.Id;
+
     /// <summary>Counts a timer tick. Thread-safe.</summary>
     public void Tick()
     {
@@ -86,13 +88,26 @@ internal sealed class NodeLoop
     }
 
     /// <summary>Runs until it is cancelled or this member was removed.</summary>
+    /// <param name="onReplayed">Called once, when the committed entries of the WAL have been applied.</param>
+    /// <param name="ending">Stops the loop.</param>
     /// <exception cref="IOException">The disk failed.</exception>
-    public async Task<NodeEnd> RunAsync(CancellationToken ending)
+    public async Task<NodeEnd> RunAsync(Action onReplayed, CancellationToken ending)
     {
+        var (lastRecovered, isReplaying) = (Raft.Log.Last, true);
         Applier.MembersChanged(_ticks);
-        CampaignIfAlone();
         while (true)
         {
+            if (isReplaying)
+            {
+                // Any replayed entry may leave this member as the only voter.
+                CampaignIfAlone();
+                if (HasReplayed(lastRecovered))
+                {
+                    isReplaying = false;
+                    onReplayed();
+                }
+            }
+
             if (!Raft.HasReady)
             {
                 await Mailbox.WaitAsync();
@@ -101,6 +116,7 @@ internal sealed class NodeLoop
             Watch.Turned();
             if (ending.IsCancellationRequested)
             {
+                await Storage.SaveCommitAsync(Raft.Log.Applied);
                 return NodeEnd.Stopped;
             }
 
@@ -130,6 +146,13 @@ internal sealed class NodeLoop
             }
         }
     }
+
+    /// <remarks>
+    /// The commit index on disk lags behind the acknowledged writes. The only voter commits its whole WAL by itself,
+    /// so it waits for that. Any other member would have to wait for a leader, which may need this member to start.
+    /// </remarks>
+    private bool HasReplayed(long lastRecovered) =>
+        Raft.Log.Applied >= (IsOnlyVoter ? lastRecovered : Math.Min(lastRecovered, Raft.Log.Committed));
 
     private void Feed()
     {
@@ -328,7 +351,7 @@ internal sealed class NodeLoop
     /// <summary>Makes the only voter of a cluster the leader at once, without an election time-out.</summary>
     private void CampaignIfAlone()
     {
-        for (var i = 0; i < 2 * _options.ElectionTicks && Raft.Conf.Voters is [var only] && only == Raft.Id; i++)
+        for (var i = 0; i < 2 * _options.ElectionTicks && IsOnlyVoter; i++)
         {
             if (Raft.Role != RaftRole.Follower)
             {

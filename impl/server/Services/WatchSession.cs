@@ -219,7 +219,7 @@ internal sealed class WatchSession(
     /// <summary>Takes the next response, if there is one, and adds its events and its approximate size.</summary>
     private (Api.WatchResponse Response, bool IsCut)? Read(ref int events, ref long bytes)
     {
-        if (!stream.TryRead(out var response))
+        if (!stream.TryBorrow(out var response))
         {
             return null;
         }

@@ -110,7 +110,9 @@ internal sealed class EtcdDatabase
             or FormatException or KeyNotFoundException)
         {
             throw new InvalidDataException(
-                $"its bucket {bucket} has {Bytes.Copy(item.Key.Span)} with a value that can't be read", e);
+                $"its bucket {bucket} has {Bytes.Copy(item.Key.Span).ToEscapedString()} with a value that can't be"
+                + " read",
+                e);
         }
     }
 

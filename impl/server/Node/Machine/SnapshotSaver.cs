@@ -30,6 +30,9 @@ internal sealed class SnapshotSaver(
     private bool _isPrepared;
     private long _saved;
 
+    /// <summary>Whether values are being loaded from files that are about to be deleted.</summary>
+    private volatile bool _isLoading;
+
     /// <summary>The latest durable snapshot, with its state; null while this member waits for its first one.</summary>
     public Snapshot? Latest { get; private set; }
 
@@ -135,11 +138,47 @@ internal sealed class SnapshotSaver(
     public void Compacted() => IsSaving = false;
 
     /// <summary>Starts to delete the files of values that nobody needs.</summary>
+    /// <remarks>Values that watchers need are loaded first, so that a stalled watcher never keeps a file.</remarks>
     public void DeleteUnused()
     {
+        if (_isLoading)
+        {
+            return;
+        }
+
+        if (storage.Values.FindUnnamed(Manifest) is { Count: > 0 } files
+            && machine.Store.Segments.FindDeferredPairs(files) is [_, ..] pairs)
+        {
+            _isLoading = true;
+            supervisor.Run("node.previous", () => LoadAsync(pairs));
+            return;
+        }
+
         if (storage.Values.TakeUnused(Manifest, machine.Store.Pins) is [_, ..] unused)
         {
             supervisor.Run("node.delete", () => storage.Values.DeleteAsync(unused));
+        }
+    }
+
+    private async Task LoadAsync(List<DeferredPair> pairs)
+    {
+        using var pin = machine.Store.Pins.Take();
+        var (reader, pacer) = (new ValueReader(), new Pacer(time));
+        try
+        {
+            foreach (var batch in pairs.Chunk(machine.Store.Scale.CollectedAtOnce))
+            {
+                Array.ForEach(batch, pair => pair.Load(reader));
+                await pacer.NextAsync();
+            }
+        }
+        catch (Exception e) when (e is OutOfMemoryException or StorageException)
+        {
+            // The next tick tries again. A file that can't be read has reported its failure to the loop.
+        }
+        finally
+        {
+            _isLoading = false;
         }
     }
 

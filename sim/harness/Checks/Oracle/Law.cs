@@ -98,6 +98,10 @@ public sealed class Law
     public static Law MemoryBounded { get; } = new(
         nameof(MemoryBounded), "Events that wait for readers never use more memory than configured.");
 
+    /// <summary>A member applies its WAL before it admits clients.</summary>
+    public static Law StartsWithData { get; } = new(
+        nameof(StartsWithData), "A member admits clients only after it has applied what it knows to be committed.");
+
     /// <summary>Nobody waits for the disk reads of another caller.</summary>
     public static Law ReadsUnlocked { get; } = new(
         nameof(ReadsUnlocked),
@@ -217,7 +221,7 @@ public sealed class Law
         PrevKvRight, IsCreateRight, NothingBelowStart, CompactionError, StateRebuilt, CursorKept, LeaseKept, LeaseEnds,
         MemoryBounded, ReadsUnlocked, MemoryFreed, HistoryKept, QuotaKept, HashRight, Reported, Compatible, NotStarved,
         AnsweredInOrder, ProgressNotified, Answered, InTime, BacksOff, Shares, Available, Convergence, MembersAgree,
-        Proven, Refused, NoLeak, InvariantHeld,
+        Proven, Refused, NoLeak, InvariantHeld, StartsWithData,
     ];
 
     /// <summary>A single word, for tables and file names.</summary>

@@ -36,6 +36,7 @@ internal sealed class MemberHost
     private readonly Founding? _founding;
     private readonly IReadOnlyList<Api.Member> _hosts;
     private readonly MachineProfile _nature;
+    private readonly StartCheck _starts;
     private StoreStats? _before;
     private (long LeaderChanges, long SnapshotsInstalled) _countsBefore;
     private SimServer? _server;
@@ -77,6 +78,7 @@ internal sealed class MemberHost
         _plan = plan;
         _founding = founding;
         _nature = nature;
+        _starts = new StartCheck(identity.Name, plan.OnBroken);
         Identity = identity;
         Disk = new DiskImage(identity.Name);
         HealDisk();
@@ -388,9 +390,21 @@ internal sealed class MemberHost
                 quota.OnCalled(method, request) + answers.OnCalled(method, request) + files.OnCalled(request);
         }
 
-        _network.Listen(server);
-        _server = server;
-        return await assembly.RunAsync(stop);
+        var running = assembly.Node ?? throw Seams.Invariant.Unreachable("A member with a disk has no node.");
+        var end = await assembly.RunAsync(Listen, stop);
+        if (end == NodeEnd.Stopped)
+        {
+            _starts.Stopped(running);
+        }
+
+        return end;
+
+        void Listen()
+        {
+            _starts.Admits(running, recovered);
+            _network.Listen(server);
+            _server = server;
+        }
     }
 
     /// <summary>Reports calls that have been open for longer than the time limit.</summary>

@@ -23,6 +23,12 @@ internal sealed class StoreStream(
     /// <summary>The wait of the reader for the next response.</summary>
     private Task _waiting = Task.CompletedTask;
 
+    /// <summary>The last response with events, which the reader keeps, and the events that it had when read.</summary>
+    private (WatchResponse Response, Event[] Events) _kept = (default, []);
+
+    /// <summary>The number of history reads when the reader last had everything.</summary>
+    private long _historyTurnsWhenIdle;
+
     /// <summary>The store's side of the stream.</summary>
     public WatchStream Stream => _stream;
 
@@ -69,12 +75,21 @@ internal sealed class StoreStream(
     {
         for (; responses > 0 && _waiting.IsCompleted; responses--)
         {
-            if (_stream.TryRead(out var response))
+            // Streams alternate between the public read and the server's read, which takes one step.
+            var isPublic = _stream.Number % 2 == 0;
+            var isRead = isPublic ? _stream.TryRead(out var response) : _stream.TryBorrow(out response);
+            if (isRead)
             {
                 Take(response);
             }
 
             _waiting = _stream.WaitToReadAsync(CancellationToken.None).AsTask();
+            _historyTurnsWhenIdle = _waiting.IsCompleted ? _historyTurnsWhenIdle : _stream.HistoryTurns;
+            if (isPublic)
+            {
+                Require(isRead || !_waiting.IsCompleted, Law.Reliable, -1, "has work left after TryRead is false");
+                Keep(response);
+            }
         }
 
         Require(_waiting.IsCompleted || _asked.Count == 0, Law.ProgressNotified, -1, "waits for progress in vain");
@@ -88,6 +103,13 @@ internal sealed class StoreStream(
     public void Dispose() => _stream.Dispose();
 
     private static int BytesOf(Model.KeyValue? kv) => kv is null ? 0 : kv.Key.Length + kv.Value.Length;
+
+    private void Keep(WatchResponse response)
+    {
+        var isUnchanged = _kept.Response.Events.Span.SequenceEqual(_kept.Events);
+        Require(isUnchanged, Law.Faithful, _kept.Response.WatchId, "kept a response whose events have changed");
+        _kept = response.Events.IsEmpty ? _kept : (response, response.Events.ToArray());
+    }
 
     private void Take(WatchResponse response)
     {
@@ -141,9 +163,13 @@ internal sealed class StoreStream(
             Law.Reliable,
             id,
             $"gets other events up to {last} than the model has");
+        var isUpToDate = _stream.HistoryTurns == _historyTurnsWhenIdle;
+        var lacksPrevious = watch.Request.PrevKv
+            && owed.Zip(events).Any(static pair => pair.First.PrevKv is not null && pair.Second.PrevKv is null);
+        Require(!(isUpToDate && lacksPrevious), Law.PrevKvRight, id, "is up to date, but lacks a previous pair");
         watch.Next = last + 1;
 
-        // The previous pair is gone once the revision of its change is compacted.
+        // History has no previous pair once the revision of its change is compacted.
         bool IsEqual(Change change, Event got) => change.Kv == ModelMapping.FromApi(got.Kv.ToWire())
             && (!watch.Request.PrevKv || change.PrevKv == ModelMapping.FromApi(got.PrevKv?.ToWire())
                 || (got.PrevKv is null && change.Revision <= model().CompactRevision));
