@@ -13,6 +13,8 @@ internal static class Benchmarks
         ["fanout"] = FanOut,
         ["sync"] = Sync,
         ["memory"] = Memory,
+        ["growth"] = Growth.Run,
+        ["layer"] = LayerCost.Run,
     };
 
     private static void Deliver()

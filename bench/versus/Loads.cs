@@ -3,7 +3,6 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vigil.Api;
-using Server = Vigil.Bench.Durable.Server;
 
 namespace Vigil.Bench.Versus;
 
@@ -11,7 +10,7 @@ namespace Vigil.Bench.Versus;
 internal readonly record struct Figure(double Value, double Cost);
 
 /// <summary>The loads for one server, with values of 256 bytes, through the stubs of gRPC and 10 connections.</summary>
-internal sealed class Loads(Server server) : IDisposable
+internal sealed class Loads(Durable.Server server) : IDisposable
 {
     private const int Keys = 10_000;
     private static readonly TimeSpan Time = TimeSpan.FromSeconds(2);

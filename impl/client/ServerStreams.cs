@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Seams;
 
 namespace Vigil.Client;
 

@@ -40,5 +40,6 @@ internal static class Refusals
         + " empty directory.");
 
     public static StorageException InUse(IDisk disk) => new(
-        $"{disk.Name} is in use by another process. Nothing was changed. End that process, or name another directory.");
+        $"{disk.Name} is in use by another process, or is already open in this process. Nothing was changed. End that"
+        + " process, dispose the open store, or name another directory.");
 }

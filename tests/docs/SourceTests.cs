@@ -34,10 +34,10 @@ public sealed partial class SourceTests
             "impl/cli/Check/PutLoad.cs",
             "impl/core/Compaction/AutoCompactor.cs",
             "impl/core/Leases/LeaseExpiry.cs",
+            "impl/replica/Node/ClusterNode.cs",
+            "impl/replica/Node/Peers/Senders.cs",
             "impl/seams/LongTimers.cs",
             "impl/server/Hosting/Observing/AuditLog.cs",
-            "impl/server/Node/ClusterNode.cs",
-            "impl/server/Node/Peers/Senders.cs",
         ],
         InImpl(Timer()));
 

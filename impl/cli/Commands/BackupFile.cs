@@ -94,7 +94,7 @@ internal static class BackupFile
         try
         {
             return !Directory.Exists(directory) || Directory.EnumerateFileSystemEntries(directory)
-                .All(path => Path.GetFileName(path) == MemberDirectory.LostAndFound);
+                .All(path => Path.GetFileName(path) == FileDisk.LostAndFound);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

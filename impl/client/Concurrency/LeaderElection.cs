@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Vigil.Api;
+using Vigil.Seams;
 
 namespace Vigil.Client.Concurrency;
 

@@ -11,6 +11,9 @@ public sealed class FileDisk : IDisk
     /// </summary>
     private const string LockFile = "lock";
 
+    /// <summary>The directory that Linux creates in the root of a file system, which may be a data directory.</summary>
+    internal const string LostAndFound = "lost+found";
+
     /// <summary>EROFS.</summary>
     private const int ReadOnlyFileSystem = 30;
 
@@ -88,6 +91,10 @@ public sealed class FileDisk : IDisk
             return null;
         }
     });
+
+    /// <summary>The name of a subdirectory, which no store creates; null if there is none.</summary>
+    internal static string? FindForeignDirectory(string path) =>
+        Directory.EnumerateDirectories(path).Select(Path.GetFileName).FirstOrDefault(name => name != LostAndFound);
 
     internal static async ValueTask OnPool(Action action) => await Task.Run(() => Refused(action));
 

@@ -12,9 +12,13 @@ namespace Vigil.Server.Hosting;
 /// <param name="stopping">
 /// Cancelled when the server stops: every stream then ends with <see cref="EtcdErrors.Stopped"/>.
 /// </param>
-[BindServiceMethod(typeof(WireBinding), nameof(WireBinding.Bind))]
+[BindServiceMethod(typeof(HealthService), nameof(Bind))]
 internal sealed class HealthService(CancellationToken stopping) : Health.HealthBase
 {
+    /// <summary>Binds the service as <see cref="WireBinding"/> binds etcd's services.</summary>
+    public static void Bind(ServiceBinderBase binder, Health.HealthBase? service) =>
+        Health.BindService(new WireBinding.CheckedBinder(binder), service);
+
     /// <inheritdoc/>
     public override Task<HealthCheckResponse> Check(HealthCheckRequest request, ServerCallContext context) =>
         request.Service.Length == 0

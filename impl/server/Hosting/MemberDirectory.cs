@@ -9,9 +9,6 @@ namespace Vigil.Server.Hosting;
 /// <summary>Opens and checks a member's data directory.</summary>
 internal static class MemberDirectory
 {
-    /// <summary>The directory that Linux creates in the root of a file system, which may be a data directory.</summary>
-    internal const string LostAndFound = "lost+found";
-
     /// <summary>Opens the directory; creates it with access for its owner only if it does not exist.</summary>
     /// <exception cref="StartException">There can't be a directory with this path.</exception>
     /// <exception cref="IOException">The disk failed or is full.</exception>
@@ -72,8 +69,7 @@ internal static class MemberDirectory
         }
 
         // Foreign files were already refused, but not directories, such as etcd's.
-        var strange = Directory.EnumerateDirectories(disk.Name).Select(Path.GetFileName)
-            .FirstOrDefault(name => name != LostAndFound);
+        var strange = FileDisk.FindForeignDirectory(disk.Name);
         return strange is null
             ? null
             : throw new StartException(

@@ -16,7 +16,7 @@ public sealed record AuthOptions
     /// <summary>
     /// The time after which an unused random token expires; above zero. 5 minutes by default, as in etcd.
     /// </summary>
-    public TimeSpan TokenTtl { get; init; } = TimeSpan.FromMinutes(5);
+    public TimeSpan TokenTtl { get; init; } = CallerOptions.Default.TokenTtl;
 
     /// <summary>
     /// The bcrypt cost of password hashes, from 4 to 31: each step doubles the time. 10 by default, as in etcd.

@@ -1,33 +1,13 @@
-using System.Runtime.ExceptionServices;
 using Grpc.Core;
 using Vigil.Core;
-using Vigil.Seams;
 using Vigil.Server.Auth;
 using Vigil.Server.Auth.Jwt;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Upkeep;
-using Vigil.Storage;
 
 namespace Vigil.Server;
 
-/// <summary>
-/// Assembles a member from its dependencies: the store, the cluster, the services and the background work.
-/// </summary>
-/// <remarks>
-/// Members are only assembled here: for <c>vigil serve</c>, for other hosts and for the simulation, so that the
-/// simulated code is the production code.
-/// </remarks>
-internal sealed class MemberAssembly : IDisposable
+/// <summary>A <see cref="Replica"/> with etcd's services for clients.</summary>
+internal sealed class MemberAssembly : Replica
 {
-    private readonly Supervisor _supervisor;
-    private readonly MemberUpkeep _upkeep;
-
-    /// <summary>Cancelled when this member's content was found to differ from the other members'.</summary>
-    private readonly CancellationTokenSource _corrupt = new();
-    private readonly CancellationToken _whenCorrupt;
-    private StorageException? _corruption;
-
     /// <summary>Assembles a member. It does not serve requests or run background work yet.</summary>
     /// <param name="seams">The clock, the source of random numbers and the spawner.</param>
     /// <param name="identity">The member's identity.</param>
@@ -49,95 +29,11 @@ internal sealed class MemberAssembly : IDisposable
         MemberLog? log,
         AuthOptions options,
         CancellationToken stopping)
-    {
-        _whenCorrupt = _corrupt.Token;
-        var lessor = new Lessor(store, seams.Time, seams.Entropy);
-        var alarms = new Alarms();
-        var auth = new AuthStore(seams.Time, options);
-        Peers = log is null ? null : new PeerSide(log, seams, identity, connector => new ClusterNode(
-            new NodeParts
-            {
-                Identity = identity,
-                Store = store,
-                Lessor = lessor,
-                Alarms = alarms,
-                Auth = auth,
-                Storage = log.Storage,
-                KnownPeers = log.KnownPeers,
-                Connector = connector,
-                OnRefused = log.OnRefused,
-                OnForged = log.OnForged,
-                Observer = log.Observer,
-                Time = seams.Time,
-                Entropy = seams.Entropy,
-                Spawner = seams.Spawner,
-                OnFault = seams.OnFault,
-            },
-            log.Recovered,
-            log.Node));
-        _supervisor = new Supervisor(seams.Spawner, seams.OnFault);
-        ICluster cluster = Node is null ? new MemoryCluster(store, lessor, identity, alarms, auth) : Node;
-        ITokenProvider tokens = options.JwtKeys is { } keys
-            ? new JwtTokenProvider(auth, cluster, keys, seams.Time)
-            : new SimpleTokenProvider(auth, cluster, seams.Entropy);
-        var authenticator = new Authenticator(auth, cluster, tokens, options.CommonNameOf);
-        Member = new LocalMember(
-            store, cluster, lessor, identity, alarms, auth, authenticator, limits, _supervisor, seams.Time);
-        var corruption = Peers is not null && log is { Node.CorruptCheckInterval.Ticks: > 0 }
-            ? new CorruptionCheck(Member, Peers.Connector, seams.Time, log.Node, EndAsCorrupt)
-            : null;
-        _upkeep = new MemberUpkeep(Member, compaction, corruption, seams.Time, _supervisor)
-        {
-            ReadDisk = log?.ReadDisk,
-        };
-        Services = new MemberServices(Member, seams, options, tokens, stopping);
-    }
-
-    /// <summary>The state that the services share.</summary>
-    public LocalMember Member { get; }
+        : base(seams, identity, store, limits, compaction, log, CallerOptionsOf(options, seams.Time)) =>
+        Services = new MemberServices(Member, seams, options, Tokens, stopping);
 
     /// <summary>The services for clients.</summary>
     public MemberServices Services { get; }
-
-    /// <summary>The parts that communicate with other members; null for a member in memory.</summary>
-    public PeerSide? Peers { get; }
-
-    /// <summary>The Raft node; null for a member in memory.</summary>
-    public ClusterNode? Node => Peers?.Node;
-
-    /// <summary>
-    /// Starts the background work: leases expire, and history is compacted and freed. It runs until this object is
-    /// disposed.
-    /// </summary>
-    public void Begin() => _upkeep.Begin();
-
-    /// <summary>Runs a durable member until it is stopped or removed, or its disk fails. Called once.</summary>
-    /// <param name="onReplayed">Called once, when the member has applied its WAL and may admit clients.</param>
-    /// <param name="stopping">Stops the member.</param>
-    /// <exception cref="InvalidOperationException">The member is in memory.</exception>
-    /// <exception cref="IOException">The disk failed; nothing that was acknowledged is lost.</exception>
-    /// <exception cref="StorageException">The member's content differs from the other members'.</exception>
-    public async Task<NodeEnd> RunAsync(Action onReplayed, CancellationToken stopping)
-    {
-        var node = Node ?? throw new InvalidOperationException("An in-memory member has no node loop.");
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, _whenCorrupt);
-        Begin();
-        try
-        {
-            var end = await node.RunAsync(onReplayed, ending.Token);
-            if (_corruption is not null)
-            {
-                ExceptionDispatchInfo.Throw(_corruption);
-            }
-
-            return end;
-        }
-        finally
-        {
-            _upkeep.Dispose();
-            await _supervisor.IdleAsync();
-        }
-    }
 
     /// <summary>Binds all services.</summary>
     public void Bind(ServiceBinderBase binder)
@@ -146,16 +42,11 @@ internal sealed class MemberAssembly : IDisposable
         Peers?.Bind(binder);
     }
 
-    /// <summary>Stops the background work. Further calls do nothing.</summary>
-    public void Dispose()
+    private static CallerOptions CallerOptionsOf(AuthOptions options, TimeProvider time) => new(options.TokenTtl)
     {
-        _upkeep.Dispose();
-        _corrupt.Dispose();
-    }
-
-    private void EndAsCorrupt(StorageException corruption)
-    {
-        _corruption = corruption;
-        _corrupt.Cancel();
-    }
+        CreateTokens = options.JwtKeys is { } keys
+            ? (auth, cluster) => new JwtTokenProvider(auth, cluster, keys, time)
+            : null,
+        CommonNameOf = options.CommonNameOf,
+    };
 }

@@ -14,7 +14,7 @@ internal static class ScoreCommand
 {
     private static readonly Option<string[]> Project = new("--project")
     {
-        Description = "Only mutants of these projects: core, raft, storage, server, client.",
+        Description = "Only mutants of these projects: core, raft, storage, server, embedded, client.",
         AllowMultipleArgumentsPerToken = true,
     };
 

@@ -29,5 +29,7 @@ internal sealed record SourceMutant(
     public ulong Hash => ulong.Parse(Key, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
     /// <summary>The short project name used on the command line, such as <c>core</c>.</summary>
-    public string ShortProject => Project[(Project.LastIndexOf('.') + 1)..].ToLowerInvariant();
+    /// <remarks>The replica counts as a part of the server.</remarks>
+    public string ShortProject =>
+        Project == "Vigil.Replica" ? "server" : Project[(Project.LastIndexOf('.') + 1)..].ToLowerInvariant();
 }

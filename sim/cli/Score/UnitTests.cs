@@ -21,6 +21,7 @@ internal sealed class UnitTests(string root, ScoreFolder folder, ScoreLimits lim
         new("raft", "tests/impl", "Vigil.Tests.Impl", "Raft"),
         new("storage", "tests/impl", "Vigil.Tests.Impl", "Storage"),
         new("server", "tests/impl", "Vigil.Tests.Impl", "Server", "Node", "Migration", "Timing", "Users"),
+        new("embedded", "tests/impl", "Vigil.Tests.Impl", "Embedded"),
         new("client", "tests/impl", "Vigil.Tests.Impl", "Client"),
     ];
 

@@ -123,7 +123,7 @@ internal sealed class RetentionCheck
     {
         var owner = type.Name.Split('`')[0];
         if (type.Assembly.GetName().Name is not ("Vigil.Server" or "Vigil.Core" or "Vigil.Raft" or "Vigil.Storage"
-            or "Vigil.Seams") || Exempt.Contains(owner) || owner.StartsWith('<'))
+            or "Vigil.Replica" or "Vigil.Seams") || Exempt.Contains(owner) || owner.StartsWith('<'))
         {
             return [];
         }

@@ -9,6 +9,7 @@ using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Checks.Probes;
 using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Clusters.Embedded;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Search;
@@ -138,6 +139,12 @@ internal sealed class Execution
         var bounds = new TestBounds(new LinkOptions(), PhaseTimes.Of(workload).StepsMax, int.MaxValue);
         var test = new TestExecution(
             choices, bounds, log is null ? null : new TraceRecorder { Messages = log }, "driver");
+        if (workload.World.Embedding != Embedding.None)
+        {
+            var embedded = new EmbeddedExecution(test.World, workload, log);
+            return embedded.Check(test.Run(_ => embedded.RunAsync(), seed));
+        }
+
         var execution = new Execution(test.World, workload, mutants, log, trace);
         switch (test.Run(_ => execution.DriveAsync(), seed))
         {

@@ -47,4 +47,7 @@ internal enum Setup
 
     /// <summary>One member, at each of its limits and beyond.</summary>
     Limits,
+
+    /// <summary>The embedded store, in memory and on a disk with crashes.</summary>
+    Embedded,
 }

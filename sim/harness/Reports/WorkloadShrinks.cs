@@ -10,7 +10,7 @@ public static class WorkloadShrinks
     private static readonly string[] Fixed =
     [
         nameof(WorldOptions.Keys), nameof(WorldOptions.Members), nameof(WorldOptions.HasLongTicks),
-        nameof(WorldOptions.HasShortTicks), nameof(WorldOptions.FreezesWhenQuiet),
+        nameof(WorldOptions.HasShortTicks), nameof(WorldOptions.FreezesWhenQuiet), nameof(WorldOptions.Embedding),
     ];
 
     /// <summary>Returns the smaller variants. None equals <paramref name="workload"/>.</summary>

@@ -5,6 +5,7 @@ using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites.Auth;
 using Vigil.Sim.Harness.Suites.Client;
+using Vigil.Sim.Harness.Suites.Embedded;
 using Vigil.Sim.Harness.Suites.Procedures;
 using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Harness.Suites.Recipes;
@@ -108,6 +109,7 @@ internal sealed record SuiteRun(IReadOnlyList<string> Laws, string? Message, IEx
         Setup.Requests => (RequestTest.RunAsync, Documented),
         Setup.Limits => (LimitTest.RunAsync, Documented),
         Setup.Store => (StoreTest.RunAsync, Documented),
+        Setup.Embedded => (EmbeddedTest.RunAsync, Documented),
         Setup.Procedures => (ProcedureTest.RunAsync, Documented),
         _ => throw new ArgumentOutOfRangeException(nameof(setup), setup, "This suite is not a test."),
     };

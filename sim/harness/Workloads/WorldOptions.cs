@@ -163,6 +163,10 @@ public sealed record WorldOptions
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool UsesGateway { get; init; }
 
+    /// <summary>Whether the clients call an embedded store instead of a server.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Embedding Embedding { get; init; }
+
     /// <summary>The options that differ from their defaults.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Tuning Tuning { get; init; }

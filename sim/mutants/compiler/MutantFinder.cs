@@ -39,7 +39,10 @@ internal sealed partial class MutantFinder
         var member = MemberOf(change.At);
         var before = Line(change.At.ToString());
         var after = Line(change.After);
-        var text = string.Join('\n', file, member, change.Kind, before, after);
+
+        // The replica counts as a part of the server, so moving a file between the two keeps its keys.
+        var keyedFile = file.Replace("impl/replica/", "impl/server/", StringComparison.Ordinal);
+        var text = string.Join('\n', keyedFile, member, change.Kind, before, after);
         var place = _alike[text] = _alike.GetValueOrDefault(text) + 1;
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(
             string.Create(CultureInfo.InvariantCulture, $"{text}\n{place}")));

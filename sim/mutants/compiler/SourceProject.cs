@@ -17,6 +17,8 @@ internal sealed record SourceProject(string Name, string Folder, params string[]
         new("Vigil.Core", "impl/core"),
         new("Vigil.Raft", "impl/raft"),
         new("Vigil.Storage", "impl/storage", "Hosting/"),
+        new("Vigil.Replica", "impl/replica", "Hosting/"),
+        new("Vigil.Embedded", "impl/embedded", "Hosting/"),
         new("Vigil.Server", "impl/server", "Hosting/"),
         new("Vigil.Client", "impl/client", "Hosting/"),
     ];

@@ -37,11 +37,8 @@ internal sealed class SimClient
     private readonly int _thinksMs;
     private readonly List<(CancellationTokenSource Stop, Task End)> _watches = [];
     private readonly List<IProgressReader> _readers = [];
-    private readonly SortedDictionary<int, long> _seen = [];
-    private long _newest = 1;
-    private long _compacted;
+    private readonly ClientKnowledge _knowledge;
     private readonly ReaderPauses _pauses;
-    private int _values;
 
     /// <summary>The step of the script that was begun last.</summary>
     private ScriptStep? _current;
@@ -67,7 +64,8 @@ internal sealed class SimClient
         _fail = fail;
         _server = server;
         _leases = leases;
-        _requests = new StepRequests(leases, () => _newest, _seen, NewValue);
+        _knowledge = new ClientKnowledge(number, leases);
+        _requests = _knowledge.Requests;
         _number = number;
         _script = script;
         _client = client;
@@ -147,7 +145,7 @@ internal sealed class SimClient
         (await CallAsync(new RangeRequest(KeyRange.All))).Response as RangeResponse;
 
     /// <summary>Puts a unique value to a key that all clients share.</summary>
-    public Task<Outcome> PutAsync() => CallAsync(new PutRequest(EdgeCaseKeys.KeyOf(0), NewValue(0)));
+    public Task<Outcome> PutAsync() => CallAsync(new PutRequest(EdgeCaseKeys.KeyOf(0), _knowledge.NewValue(0)));
 
     /// <summary>Grants a lease.</summary>
     /// <returns>The lease ID, regardless of the outcome.</returns>
@@ -166,8 +164,6 @@ internal sealed class SimClient
 
     /// <summary>Watches the shared key from the current revision on.</summary>
     public WatchConsumer WatchFirst() => StartWatch(new WatchStep(0, 1, 0));
-
-    private Blob NewValue(int padding) => Blob.Utf8($"c{_number}.{++_values}{new string('.', padding)}");
 
     /// <summary>Executes one step, independent of the script.</summary>
     public async Task TakeAsync(ScriptStep step)
@@ -190,8 +186,7 @@ internal sealed class SimClient
                 await CallAsync(_requests.Of(txn));
                 break;
             case CompactStep compact:
-                await CallAsync(new CompactRequest(
-                    compact.Exact == 0 ? Math.Max(1, _newest - compact.Back) : compact.Exact));
+                await CallAsync(_knowledge.RequestOf(compact));
                 break;
             case GrantStep grant:
                 await GrantAsync(grant.Seconds, grant.Again);
@@ -221,7 +216,7 @@ internal sealed class SimClient
                 break;
             case MoveLeaderStep or AlarmStep or HashStep or StatusStep:
                 await (_operator
-                    ?? throw Invariant.Unreachable("The client is not an operator.")).TakeAsync(step, _newest);
+                    ?? throw Invariant.Unreachable("The client is not an operator.")).TakeAsync(step, _knowledge.Newest);
                 break;
             case PauseStep pause:
                 await ReaderPauses.YieldAsync(pause.Steps);
@@ -327,43 +322,8 @@ internal sealed class SimClient
             await Task.Delay(TimeSpan.FromMilliseconds(_restsMs), _clock);
         }
 
-        if (outcome is { IsOk: true, Response: { } response })
-        {
-            _newest = Math.Max(_newest, response.Revision);
-            Remember(request, response);
-        }
-
+        _knowledge.Learn(request, outcome);
         return outcome;
-    }
-
-    private void Remember(Request request, Response response)
-    {
-        switch (request, response)
-        {
-            case (PutRequest put, PutResponse):
-                Remember(put.Key, response.Revision);
-                break;
-            case (CompactRequest compact, CompactResponse):
-                _compacted = Math.Max(_compacted, compact.Revision);
-                break;
-            case (RangeRequest { Revision: 0 }, RangeResponse range):
-                foreach (var kv in range.Kvs)
-                {
-                    Remember(kv.Key, kv.ModRevision);
-                }
-
-                break;
-            default:
-                break;
-        }
-    }
-
-    private void Remember(Blob key, long modRevision)
-    {
-        if (key.Span is [(byte)'k', _])
-        {
-            _seen[key.Span[1] - '0'] = modRevision;
-        }
     }
 
     private WatchConsumer StartWatch(WatchStep step)
@@ -413,14 +373,6 @@ internal sealed class SimClient
             ? $"watch {watch} has {string.Join(", ", set)}"
             : "";
 
-    private Checks.History.WatchRequest ToRequest(WatchStep step) => new(EdgeCaseKeys.RangeOf(step.Key, step.Count))
-    {
-        StartRevision = step.Exact != 0 ? step.Exact
-            : step.FromCompacted && _compacted > 0 ? _compacted
-            : step.Back == 0 ? 0 : Math.Max(1, _newest - step.Back + (step.Back > 0 ? 1 : 0)),
-        PrevKv = step.PrevKv,
-        NoPut = step.NoPut,
-        NoDelete = step.NoDelete,
-        MayShare = _client.IsMerging,
-    };
+    private Checks.History.WatchRequest ToRequest(WatchStep step) =>
+        _knowledge.RequestOf(step) with { MayShare = _client.IsMerging };
 }

@@ -23,7 +23,9 @@ public static class Branches
 
     /// <summary>The assemblies that are instrumented, in the order in which their branches are numbered.</summary>
     internal static IReadOnlyList<string> Assemblies { get; } =
-        ["Vigil.Core", "Vigil.Raft", "Vigil.Storage", "Vigil.Server", "Vigil.Client"];
+    [
+        "Vigil.Core", "Vigil.Raft", "Vigil.Storage", "Vigil.Replica", "Vigil.Embedded", "Vigil.Server", "Vigil.Client",
+    ];
 
     /// <summary>All branches by number; empty if this build is not instrumented.</summary>
     internal static IReadOnlyList<Branch> All => Table.Value;

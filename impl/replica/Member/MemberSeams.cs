@@ -12,6 +12,9 @@ namespace Vigil.Server;
 internal sealed record MemberSeams(
     TimeProvider Time, IEntropy Entropy, ISpawner Spawner, Action<string, Exception> OnFault)
 {
+    /// <summary>The clock by which leases expire and history is compacted. An application may stop it.</summary>
+    public TimeProvider RetentionTime { get; init; } = Time;
+
     /// <summary>Measures the watch streams; null for no measurement.</summary>
     public IWatchObserver? Watches { get; init; }
 }

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Vigil.Api.Peers;
 using Vigil.Raft;
 using Vigil.Server.Hosting;
-using Vigil.Server.Node.Machine;
+using Vigil.Server.Node.Members;
 using Vigil.Storage;
 
 namespace Vigil.Server.Starting;
@@ -23,10 +23,10 @@ internal sealed class ForcedCluster
     private readonly (long Term, long Index) _end;
 
     /// <summary>The members that the log has added and not removed.</summary>
-    private readonly SortedDictionary<ulong, Api.Member> _members = [];
+    private readonly SortedDictionary<ulong, Api.Member> _members;
 
     /// <summary>All that the log has added: a removal in it may have been refused.</summary>
-    private readonly SortedSet<ulong> _ever = [];
+    private readonly SortedSet<ulong> _ever;
 
     /// <exception cref="StartException">The member has no data, or was removed.</exception>
     public ForcedCluster(StorageIdentity identity, Recovered recovered)
@@ -34,17 +34,8 @@ internal sealed class ForcedCluster
         var snapshot = recovered.Snapshot ?? throw Refusal("this member has received no data; use another one");
         (_cluster, _self, _recovered) = (identity.ClusterId, identity.MemberId, recovered);
         _end = recovered.Entries is [.., var last] ? (last.Term, last.Index) : (snapshot.Term, snapshot.Index);
-        foreach (var member in MemberSnapshot.Of(snapshot).Head.Members)
-        {
-            _members[member.ID] = member.Clone();
-            _ever.Add(member.ID);
-        }
-
-        foreach (var entry in recovered.Entries.Where(one => one.Index > snapshot.Index))
-        {
-            Follow(entry);
-        }
-
+        var logged = new LoggedMembers(recovered);
+        (_members, _ever) = (logged.Current, logged.Ever);
         if (!_members.ContainsKey(_self))
         {
             throw Refusal("this member was removed, or has not learned yet that it was added; use another one");
@@ -107,36 +98,6 @@ internal sealed class ForcedCluster
         new(kind, id, new Proposal { Member = new Api.Member { ID = id } }.ToByteArray());
 
     private static StartException Refusal(string why) => new($"--force-new-cluster: {why}. Nothing was changed");
-
-    private void Follow(Entry entry)
-    {
-        if (EntryContent.ReadConfChange(entry) is not var (change, member))
-        {
-            return;
-        }
-
-        _ever.Add(change.Node);
-        var known = _members.GetValueOrDefault(change.Node);
-        switch (change.Kind)
-        {
-            case ConfChangeKind.Remove:
-                _members.Remove(change.Node);
-                break;
-            case ConfChangeKind.AddVoter when known is not null:
-                known.IsLearner = false;
-                break;
-            case ConfChangeKind.Update when known is not null:
-                known.PeerURLs.Clear();
-                known.PeerURLs.Add(member.PeerURLs);
-                break;
-            case ConfChangeKind.AddVoter or ConfChangeKind.AddLearner when member.PeerURLs.Count > 0:
-                _members.TryAdd(change.Node, member);
-                break;
-            default:
-                // The change is refused when it is applied.
-                break;
-        }
-    }
 
     private void Check(List<(Api.Member Member, (long Term, long Index) End)> reached)
     {

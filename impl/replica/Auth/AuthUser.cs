@@ -5,7 +5,7 @@ namespace Vigil.Server.Auth;
 /// <summary>A user.</summary>
 /// <param name="Name">The user's name; not empty.</param>
 /// <param name="Password">
-/// The hash by <see cref="Passwords"/>; null for a user without a password, who uses a client certificate.
+/// The hash by <c>Passwords</c>; null for a user without a password, who uses a client certificate.
 /// </param>
 /// <param name="Roles">The names of the user's roles, in order.</param>
 /// <param name="Since">The auth revision at which the user's credentials were last changed.</param>

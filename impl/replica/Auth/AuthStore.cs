@@ -10,7 +10,7 @@ namespace Vigil.Server.Auth;
 /// same users on every member.
 /// </summary>
 /// <remarks>Changed only in the order of the log; may be read from any thread.</remarks>
-internal sealed class AuthStore(TimeProvider time, AuthOptions options)
+internal sealed class AuthStore(TimeProvider time, TimeSpan tokenTtl)
 {
     private volatile AuthState _state = AuthState.Initial;
     private volatile bool _isBehind;
@@ -32,7 +32,7 @@ internal sealed class AuthStore(TimeProvider time, AuthOptions options)
     public CancellationToken Enabling => _enabling.Token;
 
     /// <summary>The tokens of logged-in users.</summary>
-    public SimpleTokens Tokens { get; } = new(time, options.TokenTtl);
+    public SimpleTokens Tokens { get; } = new(time, tokenTtl);
 
     /// <summary>Checks permissions against the current state.</summary>
     /// <param name="who">The user; null if unauthenticated.</param>

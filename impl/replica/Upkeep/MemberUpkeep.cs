@@ -10,6 +10,7 @@ internal sealed class MemberUpkeep(
     ICompactionPolicy? compaction,
     CorruptionCheck? corruption,
     TimeProvider time,
+    TimeProvider retentionTime,
     Supervisor supervisor) : IDisposable
 {
     /// <summary>The time before failed work is restarted.</summary>
@@ -25,7 +26,7 @@ internal sealed class MemberUpkeep(
     {
         if (member.Cluster is MemoryCluster)
         {
-            _expiry = new LeaseExpiry(member.Lessor, time);
+            _expiry = new LeaseExpiry(member.Lessor, retentionTime);
         }
         else
         {
@@ -39,7 +40,7 @@ internal sealed class MemberUpkeep(
 
         if (compaction is not null)
         {
-            Keep("member.compact", new Compactor(member, compaction, time).RunAsync);
+            Keep("member.compact", new Compactor(member, compaction, retentionTime).RunAsync);
         }
 
         if (corruption is not null)

@@ -59,7 +59,8 @@ internal sealed class PeerLinks(
     /// </remarks>
     public void Follow(Membership membership, long ticks)
     {
-        var members = membership.List();
+        // The WAL of a standalone member may name members that were removed later.
+        var members = options.IsStandalone ? [] : membership.List();
         foreach (var member in members.Where(member => member.ID != _self.ID))
         {
             _unlisted.Remove(member.ID);

@@ -1,6 +1,4 @@
-using Vigil.Seams;
-
-namespace Vigil.Client;
+namespace Vigil.Seams;
 
 /// <summary>
 /// A stream as the caller enumerates it: it runs outside the caller's synchronization context, and cancellations

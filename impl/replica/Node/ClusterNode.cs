@@ -75,7 +75,7 @@ internal sealed class ClusterNode : ICluster
         _mailbox = new Mailbox<INodeMail>();
         parts.Storage.Values.OnFailure = failure => _mailbox.Add(new StorageFailed(failure));
         _supervisor = new Supervisor(parts.Spawner, parts.OnFault);
-        _watch = new LoopWatchdog(parts.Time, options.ElectionTimeout);
+        _watch = new LoopWatchdog(parts.Time, options.StallTimeout);
         _leadership = new Leadership(_raft, options, _leaderless, parts.Time);
         _proposals = new Proposals(Id, _raft, parts, options, _waiters, _mailbox);
         _reads = new Reads(_raft, _machine, parts, options, _waiters, _mailbox, _watch);

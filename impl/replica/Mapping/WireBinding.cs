@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Grpc.Health.V1;
 using Vigil.Api;
 using Vigil.Api.Peers;
 
@@ -24,9 +23,6 @@ internal static class WireBinding
 
     /// <summary>Like <see cref="OutOfMemory"/>, with the cause.</summary>
     public static Status OutOfMemoryFor(string cause) => new(OutOfMemory.StatusCode, $"{OutOfMemory.Detail}: {cause}");
-
-    public static void Bind(ServiceBinderBase binder, Health.HealthBase? service) =>
-        Health.BindService(new CheckedBinder(binder), service);
 
     public static void Bind(ServiceBinderBase binder, Peer.PeerBase? service) =>
         Peer.BindService(new CheckedBinder(binder), service);
@@ -86,7 +82,8 @@ internal static class WireBinding
         }
     }
 
-    private sealed class CheckedBinder(ServiceBinderBase inner) : ServiceBinderBase
+    /// <summary>Binds methods so that they reject malformed messages.</summary>
+    internal sealed class CheckedBinder(ServiceBinderBase inner) : ServiceBinderBase
     {
         public override void AddMethod<TRequest, TResponse>(
             Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler) =>

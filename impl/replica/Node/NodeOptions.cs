@@ -5,6 +5,8 @@ namespace Vigil.Server.Node;
 /// <summary>The configuration of a node.</summary>
 internal sealed record NodeOptions
 {
+    private static readonly TimeSpan Never = TimeSpan.FromDays(10_000);
+
     /// <summary>The interval of Raft's ticks and of a leader's heartbeats. Above zero.</summary>
     public TimeSpan TickInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
@@ -91,7 +93,13 @@ internal sealed record NodeOptions
     public TimeSpan ElectionTimeout => ElectionTicks * TickInterval;
 
     /// <summary>The time-out of a request: like etcd's, 5 s and two election time-outs.</summary>
-    public TimeSpan RequestTimeout => TimeSpan.FromSeconds(5) + (2 * ElectionTimeout);
+    public TimeSpan RequestTimeout => IsStandalone ? Never : TimeSpan.FromSeconds(5) + (2 * ElectionTimeout);
+
+    /// <summary>The time without an iteration of the loop after which the member reports no leader.</summary>
+    public TimeSpan StallTimeout => IsStandalone ? Never : ElectionTimeout;
+
+    /// <summary>Whether there can be no other member to fail over to. Requests then wait for a slow disk.</summary>
+    public bool IsStandalone { get; init; }
 
     /// <summary>The newest log format version that this build supports; tests set others.</summary>
     internal int Version { get; init; } = Versions.Known;

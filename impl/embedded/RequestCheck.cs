@@ -1,0 +1,44 @@
+using System.Runtime.CompilerServices;
+using Vigil.Core;
+
+namespace Vigil.Embedded;
+
+/// <summary>Validates the arguments of a <see cref="VigilStore"/>.</summary>
+internal static class RequestCheck
+{
+    /// <summary>The maximum size of the keys and values of one request. A request is one entry of the WAL.</summary>
+    public const int MaxBytes = 64 << 20;
+
+    /// <summary>Returns a request that is complete, has no empty key and is not too large.</summary>
+    public static T Valid<T>(T request, [CallerArgumentExpression(nameof(request))] string name = "")
+        where T : Op
+    {
+        ArgumentNullException.ThrowIfNull(request, name);
+        var bytes = Measure(request, name);
+        return bytes <= MaxBytes
+            ? request
+            : throw new ArgumentException(
+                $"The request has {bytes} bytes of keys and values, and the limit is {MaxBytes}. Split the data.",
+                name);
+    }
+
+    /// <summary>Returns a key that is not empty.</summary>
+    public static Bytes ValidKey(Bytes key, [CallerArgumentExpression(nameof(key))] string name = "") => key.IsEmpty
+        ? throw new ArgumentException("A key must not be empty. Use KeyRange.All to select all keys.", name)
+        : key;
+
+    private static long Measure(Op op, string name) => op switch
+    {
+        PutOp put => (long)ValidKey(put.Key, name).Length + put.Value.Length,
+        DeleteRangeOp delete => Measure(delete.Range, name),
+        RangeOp read => Measure(read.Range, name),
+        _ => Measure((TxnOp)op, name),
+    };
+
+    private static long Measure(TxnOp txn, string name) =>
+        txn.Compares.Sum(compare => Measure(compare.Range, name) + compare.Value.Length)
+        + txn.Success.Concat(txn.Failure).Sum(op => Measure(op, name));
+
+    private static long Measure(KeyRange range, string name) =>
+        (long)ValidKey(range.Key, name).Length + range.End.Length;
+}

@@ -1,0 +1,53 @@
+using Grpc.Core;
+using Vigil.Seams;
+using Vigil.Server;
+using Vigil.Server.Node.Machine;
+using Vigil.Server.Node.Members;
+using Vigil.Server.Node.Peers;
+using Vigil.Storage;
+
+namespace Vigil.Embedded;
+
+/// <summary>Opens the WAL of a single-member cluster, which is what <c>vigil serve --data-dir</c> creates.</summary>
+internal static class StandaloneLog
+{
+    /// <summary>The defaults of <c>vigil serve</c>. Nothing listens at the URL.</summary>
+    private static readonly Founding Founding = new("etcd-cluster", [new("default", ["http://127.0.0.1:2380"])]);
+
+    /// <summary>Opens the WAL, or creates it on an empty disk.</summary>
+    /// <exception cref="StorageException">The disk is in use, damaged, or belongs to a larger cluster.</exception>
+    public static async Task<MemberLog> OpenAsync(IDisk disk, StoreEnvironment environment)
+    {
+        var options = environment.Storage with { StateReader = MemberSnapshotReader.Create };
+        var (storage, recovered) = await LogOpener.IdentityAsync(disk) is { } identity
+            ? await LogOpener.OpenAsync(disk, identity, options)
+            : await CreateAsync(disk, options);
+        if (!new LoggedMembers(recovered).Current.Keys.SequenceEqual([storage.Identity.MemberId]))
+        {
+            storage.Dispose();
+            throw NotAlone(disk);
+        }
+
+        // Callers in this process hold their requests in memory anyway, so rejecting a burst would save nothing.
+        var node = environment.Node with { IsStandalone = true, MaxProposals = int.MaxValue };
+        return new MemberLog(storage, recovered, new NoPeers(), node);
+    }
+
+    /// <summary>Creates the exception for the directory of a larger cluster.</summary>
+    public static StorageException NotAlone(IDisk disk) => new(
+        $"{disk.Name} belongs to a cluster with other members, so it can't be opened as an embedded store."
+        + " Connect to the cluster with Vigil.Client, or restore a backup with `vigil snapshot restore`.");
+
+    private static async Task<(LogStore, Recovered)> CreateAsync(IDisk disk, StorageOptions options)
+    {
+        var identity = new StorageIdentity(Founding.ClusterId, Founding.IdOf(Founding.Founders[0]));
+        var (hardState, snapshot) = Founding.Begin();
+        var storage = await LogOpener.CreateAsync(disk, identity, hardState, snapshot, options);
+        return (storage, new Recovered(hardState, snapshot, [], CutBytes: 0));
+    }
+
+    private sealed class NoPeers : IPeerConnector
+    {
+        public CallInvoker Connect(Api.Member member) => throw Invariant.Unreachable("A standalone node has no peers.");
+    }
+}

@@ -1,0 +1,246 @@
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Core;
+using Vigil.Seams;
+using Vigil.Server;
+using Vigil.Server.Auth;
+using Vigil.Storage;
+
+namespace Vigil.Embedded;
+
+/// <summary>Runs the replica behind a <see cref="VigilStore"/>, and reports why it has closed. Thread-safe.</summary>
+internal sealed class StoreEngine : IAsyncDisposable
+{
+    private readonly string _name;
+    private readonly Replica _replica;
+    private readonly AutoCompactor? _memoryCompactor;
+    private readonly CancellationTokenSource _closed = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly TaskCompletionSource _disposed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task _running = Task.CompletedTask;
+    private volatile Exception? _failure;
+    private volatile bool _isDisposing;
+
+    private StoreEngine(string name, MemberLog? log, VigilStoreOptions options, StoreEnvironment environment)
+    {
+        (_name, Options) = (name, options);
+        var seams = new MemberSeams(environment.Time, environment.Entropy, environment.Spawner, (_, e) => Fail(e))
+        {
+            RetentionTime = options.TimeProvider,
+        };
+        var ids = log?.Storage.Identity ?? new StorageIdentity(1, 1);
+        var compaction = options.CreateCompactionPolicy();
+
+        // The WAL must replay with any limit, so requests are checked before they get to the store.
+        Store = new WatchableStore(options.Limits with { TxnOpsMax = int.MaxValue });
+        _replica = new Replica(
+            seams,
+            new ServerIdentity(ids.ClusterId, ids.MemberId),
+            Store,
+            new ServerLimits { QuotaBytes = 0 },
+            log is null ? null : compaction,
+            log,
+            CallerOptions.Default);
+
+        // It compacts inside the timer's callback, so a test sees the effect as soon as it has advanced its clock.
+        if (log is null && compaction is not null)
+        {
+            _memoryCompactor = new AutoCompactor(Store, compaction, options.TimeProvider);
+        }
+    }
+
+    public VigilStoreOptions Options { get; }
+
+    /// <summary>The store, for reads. It has every acknowledged write and no write that could still be lost.</summary>
+    public WatchableStore Store { get; }
+
+    public LocalMember Member => _replica.Member;
+
+    /// <summary>Canceled when the store is disposed or has failed.</summary>
+    public CancellationToken Closed => _closed.Token;
+
+    public bool IsClosed => _isDisposing || _failure is not null;
+
+    public static StoreEngine CreateInMemory(VigilStoreOptions options, StoreEnvironment environment)
+    {
+        var engine = new StoreEngine("memory", log: null, options, environment);
+        engine._replica.Begin();
+        return engine;
+    }
+
+    /// <summary>Opens a durable store, and waits until it has applied its whole WAL.</summary>
+    public static async Task<StoreEngine> OpenAsync(
+        IDisk disk, VigilStoreOptions options, StoreEnvironment environment, CancellationToken cancellationToken)
+    {
+        var log = await StandaloneLog.OpenAsync(disk, environment);
+        StoreEngine? engine = null;
+        try
+        {
+            engine = new StoreEngine(disk.Name, log, options, environment);
+            await engine.ReplayAsync(environment.Spawner, cancellationToken);
+
+            // The removal of a member may be in the WAL without having been committed.
+            return engine.Member.Cluster.Members.Count > 1
+                ? throw StandaloneLog.NotAlone(disk)
+                : await engine.InvokeAsync(_ => engine.LeadAsync(cancellationToken), cancellationToken);
+        }
+        catch
+        {
+            await (engine?.DisposeAsync() ?? ValueTask.CompletedTask);
+            log.Storage.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Applies a command, once it is durable.</summary>
+    /// <exception cref="StoreException">The store rejected the command.</exception>
+    public Task<T> WriteAsync<T>(StoreCommand command, CancellationToken cancellationToken)
+        where T : class
+    {
+        using (CallerContext.Leave())
+        {
+            return ProposeAsync<T>(command, cancellationToken);
+        }
+    }
+
+    /// <summary>Reads the store on the caller's thread.</summary>
+    public Task<T> ReadAsync<T>(Func<WatchableStore, T> read, CancellationToken cancellationToken) =>
+        CallAsync(member => ValueTask.FromResult(read(member.Store)), cancellationToken);
+
+    /// <summary>Calls the member, outside the caller's synchronization context.</summary>
+    public Task<T> CallAsync<T>(Func<LocalMember, ValueTask<T>> call, CancellationToken cancellationToken)
+    {
+        using (CallerContext.Leave())
+        {
+            return InvokeAsync(call, cancellationToken);
+        }
+    }
+
+    /// <summary>Throws <see cref="ClosedException"/> if the store has closed, or reports a cancellation.</summary>
+    public void ThrowIfEnded(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (IsClosed)
+        {
+            throw ClosedException();
+        }
+    }
+
+    /// <summary>Creates the exception that says why the store has closed.</summary>
+    public Exception ClosedException() => _failure is { } failure
+        ? new IOException(
+            $"The store in {_name} has stopped: {failure.Message.TrimEnd('.')}. Fix the cause, dispose the store and"
+            + " open it again.",
+            failure)
+        : new ObjectDisposedException(nameof(VigilStore));
+
+    /// <summary>Closes the store. Every call waits until the directory is unlocked.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (!Interlocked.Exchange(ref _isDisposing, true))
+        {
+            await StopAsync();
+        }
+
+        await _disposed.Task;
+    }
+
+    /// <remarks>Not built on <see cref="InvokeAsync"/>: a closure would add much to the cost of a put.</remarks>
+    private async Task<T> ProposeAsync<T>(StoreCommand command, CancellationToken cancellationToken)
+        where T : class
+    {
+        ThrowIfEnded(cancellationToken);
+        try
+        {
+            return (await Member.Cluster.ProposeAsync(command, AuthInfo.Root, cancellationToken)).As<T>().Value;
+        }
+        catch (Exception e) when (IsCausedByStop(e))
+        {
+            await _running;
+            throw ClosedException();
+        }
+    }
+
+    private async Task<T> InvokeAsync<T>(Func<LocalMember, ValueTask<T>> call, CancellationToken cancellationToken)
+    {
+        ThrowIfEnded(cancellationToken);
+        try
+        {
+            return await call(Member);
+        }
+        catch (Exception e) when (IsCausedByStop(e))
+        {
+            // The node fails its requests before it reports the cause.
+            await _running;
+            throw ClosedException();
+        }
+    }
+
+    /// <remarks>A value file that can't be read has either been closed by the node, or stops the node.</remarks>
+    private static bool IsCausedByStop(Exception failure) =>
+        failure is StorageException || (failure is RpcException error && EtcdErrors.Stopped.Is(error));
+
+    private async Task ReplayAsync(ISpawner spawner, CancellationToken cancellationToken)
+    {
+        var replayed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _running = spawner.Spawn("store", () => RunAsync(replayed));
+        await replayed.Task.WaitAsync(cancellationToken);
+        ThrowIfEnded(cancellationToken);
+    }
+
+    /// <summary>Waits until the member has elected itself, which lease operations require.</summary>
+    private async ValueTask<StoreEngine> LeadAsync(CancellationToken cancellationToken)
+    {
+        await Member.Cluster.ConfirmReadAsync(cancellationToken);
+        return this;
+    }
+
+    private async Task RunAsync(TaskCompletionSource replayed)
+    {
+        try
+        {
+            await _replica.RunAsync(replayed.SetResult, _stopping.Token);
+        }
+        catch (Exception e)
+        {
+            Fail(e);
+        }
+
+        replayed.TrySetResult();
+    }
+
+    private async Task StopAsync()
+    {
+        EndWaits();
+        try
+        {
+            // Saves the remaining time of the leases.
+            await (_replica.Node?.HandOverAsync(CancellationToken.None) ?? default);
+        }
+        catch (RpcException e) when (IsCausedByStop(e))
+        {
+            // The node has failed. At the next start, the leases continue from their last checkpoint.
+        }
+        finally
+        {
+            _stopping.Cancel();
+            await _running;
+            _memoryCompactor?.Dispose();
+            _replica.Dispose();
+            _disposed.SetResult();
+        }
+    }
+
+    private void Fail(Exception failure)
+    {
+        Interlocked.CompareExchange(ref _failure, failure, null);
+        EndWaits();
+        _stopping.Cancel();
+    }
+
+    private void EndWaits()
+    {
+        Store.CloseStreams();
+        _closed.Cancel();
+    }
+}

@@ -1,0 +1,123 @@
+using System.Runtime.CompilerServices;
+using Vigil.Core;
+using Vigil.Storage;
+
+namespace Vigil.Embedded;
+
+/// <summary>A watch with a fixed start. Each enumeration has its own stream, which it closes when it ends.</summary>
+internal sealed class StoreWatch
+{
+    private readonly StoreEngine _engine;
+    private readonly StoreWatchOptions _options;
+    private readonly long _start;
+
+    /// <summary>Fixes the start now, so that no write between this call and the enumeration is missed.</summary>
+    /// <param name="engine">The store.</param>
+    /// <param name="options">What the watch delivers.</param>
+    /// <param name="name">The name of the caller's parameter, for exceptions.</param>
+    public StoreWatch(StoreEngine engine, StoreWatchOptions options, string name)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentOutOfRangeException.ThrowIfNegative(options.StartRevision);
+        RequestCheck.ValidKey(options.Range.Key, name);
+        if (options.Range.IsEmpty)
+        {
+            throw new ArgumentException($"The range {options.Range} is empty: its end must be above its key.", name);
+        }
+
+        (_engine, _options) = (engine, options);
+        _start = options.StartRevision > 0 ? options.StartRevision : engine.Store.CurrentRevision + 1;
+    }
+
+    /// <summary>Delivers single events. The options must not ask for snapshots.</summary>
+    public async IAsyncEnumerable<Event> ReadEventsAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var stream = Open(_start);
+        while (true)
+        {
+            if (!TryBorrow(stream, out var response, cancellationToken))
+            {
+                await stream.WaitToReadAsync(cancellationToken);
+            }
+
+            for (var i = 0; i < response.Events.Length; i++)
+            {
+                _engine.ThrowIfEnded(cancellationToken);
+                yield return response.Events.Span[i];
+            }
+        }
+    }
+
+    /// <summary>Delivers whole revisions and snapshots.</summary>
+    public async IAsyncEnumerable<StoreWatchResponse> ReadResponsesAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (var needsSnapshot = _options.SnapshotFirst; ; needsSnapshot = true)
+        {
+            var snapshot = needsSnapshot ? await _engine.ReadAsync(ReadSnapshot, cancellationToken) : null;
+            using var stream = Open(snapshot is null ? _start : snapshot.Revision + 1);
+            if (snapshot is not null)
+            {
+                yield return new StoreWatchResponse(snapshot);
+
+                // The iterator would otherwise keep the whole range in memory.
+                snapshot = null;
+            }
+
+            WatchResponse response;
+            do
+            {
+                if (!TryBorrow(stream, out response, cancellationToken))
+                {
+                    await stream.WaitToReadAsync(cancellationToken);
+                }
+                else if (response.Kind == WatchResponseKind.Events)
+                {
+                    yield return new StoreWatchResponse(response.Events.ToArray());
+                }
+            }
+            while (response.Kind != WatchResponseKind.Canceled);
+        }
+    }
+
+    private RangeResult ReadSnapshot(WatchableStore store) => store.Range(new RangeOp(_options.Range)).Value;
+
+    private WatchStream Open(long start)
+    {
+        try
+        {
+            var stream = _engine.Store.OpenStream(hasAllPrevious: false);
+            stream.Create(new WatchOptions
+            {
+                Range = _options.Range,
+                StartRevision = start,
+                PrevKv = _options.PrevKv,
+                NoPut = _options.NoPut,
+                NoDelete = _options.NoDelete,
+            });
+            return stream;
+        }
+        catch (ObjectDisposedException)
+        {
+            throw _engine.ClosedException();
+        }
+    }
+
+    /// <summary>Takes one step. The store cancels the watch only for a compaction.</summary>
+    private bool TryBorrow(WatchStream stream, out WatchResponse response, CancellationToken cancellationToken)
+    {
+        _engine.ThrowIfEnded(cancellationToken);
+        try
+        {
+            var isRead = stream.TryBorrow(out response);
+            return response.Kind == WatchResponseKind.Canceled && !_options.Resync
+                ? throw new WatchCompactedException(_options.Range, response.CompactRevision)
+                : isRead;
+        }
+        catch (StorageException e)
+        {
+            // A value file is damaged, or the node has closed it.
+            throw _engine.IsClosed ? _engine.ClosedException() : new IOException(e.Message, e);
+        }
+    }
+}

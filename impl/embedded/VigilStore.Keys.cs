@@ -1,0 +1,129 @@
+using Vigil.Core;
+using static Vigil.Embedded.RequestCheck;
+
+namespace Vigil.Embedded;
+
+/// <content>Reads, writes and transactions.</content>
+public sealed partial class VigilStore
+{
+    /// <summary>Reads the value of a key as UTF-8 text.</summary>
+    /// <returns>Null if the key does not exist.</returns>
+    public Task<string?> GetStringAsync(Bytes key, CancellationToken cancellationToken = default)
+    {
+        var request = new RangeOp(KeyRange.Exact(ValidKey(key)));
+        return _engine.ReadAsync(
+            store => store.Range(request).Value.Kvs is [var kv] ? kv.Value.ToStringUtf8() : null, cancellationToken);
+    }
+
+    /// <summary>Reads the keys of a range, in key order. A string selects a single key.</summary>
+    public Task<RangeResult> GetAsync(KeyRange range, CancellationToken cancellationToken = default) =>
+        GetAsync(Valid(new RangeOp(range), nameof(range)), cancellationToken);
+
+    /// <summary>Reads the keys of a range with a limit, a sort order or filters, or at an earlier revision.</summary>
+    /// <exception cref="StoreException">The revision was compacted, or is in the future.</exception>
+    public Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken = default)
+    {
+        Valid(request);
+        return _engine.ReadAsync(store => store.Range(request).Value, cancellationToken);
+    }
+
+    /// <summary>Sets the value of a key. A string is stored as UTF-8.</summary>
+    public Task<PutResult> PutAsync(Bytes key, Bytes value, CancellationToken cancellationToken = default) =>
+        WriteAsync<PutResult>(Valid(new PutOp(ValidKey(key), value), nameof(value)), cancellationToken);
+
+    /// <summary>Sets the value of a key to a text, which is stored as UTF-8.</summary>
+    public Task<PutResult> PutAsync(string key, string value, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        ArgumentNullException.ThrowIfNull(value);
+        return PutAsync(Bytes.Utf8(key), Bytes.Utf8(value), cancellationToken);
+    }
+
+    /// <summary>Sets the value of a key to a copy of some bytes.</summary>
+    public Task<PutResult> PutAsync(
+        Bytes key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
+        PutAsync(key, Bytes.Copy(value.Span), cancellationToken);
+
+    /// <summary>Sets the value of a binary key. The key and the value are copied.</summary>
+    public Task<PutResult> PutAsync(
+        ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
+        PutAsync(Bytes.Copy(key.Span), value, cancellationToken);
+
+    /// <summary>Sets the value of a key, with options such as a lease.</summary>
+    /// <exception cref="StoreException">The lease does not exist, or the options do not fit the key.</exception>
+    public Task<PutResult> PutAsync(PutOp request, CancellationToken cancellationToken = default) =>
+        WriteAsync<PutResult>(Valid(request), cancellationToken);
+
+    /// <summary>Deletes the keys of a range at a single revision. A string selects a single key.</summary>
+    public Task<DeleteRangeResult> DeleteAsync(KeyRange range, CancellationToken cancellationToken = default) =>
+        DeleteAsync(Valid(new DeleteRangeOp(range), nameof(range)), cancellationToken);
+
+    /// <summary>Deletes the keys of a range, and can return the deleted pairs.</summary>
+    public Task<DeleteRangeResult> DeleteAsync(DeleteRangeOp request, CancellationToken cancellationToken = default) =>
+        WriteAsync<DeleteRangeResult>(Valid(request), cancellationToken);
+
+    /// <summary>Sets a key only if it has an expected value. The key keeps its lease.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="expectedValue">The text that the key must have; null if the key must not exist.</param>
+    /// <param name="value">The new value.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>True if the key was set.</returns>
+    public Task<bool> CompareAndSwapAsync(
+        Bytes key, string? expectedValue, Bytes value, CancellationToken cancellationToken = default)
+    {
+        if (expectedValue is null)
+        {
+            return CompareAndSwapAsync(key, expectedModRevision: 0, value, cancellationToken);
+        }
+
+        var condition = Equality(key, CompareTarget.Value) with { Value = expectedValue };
+        return SwapAsync(condition, new PutOp(key, value) { IgnoreLease = true }, cancellationToken);
+    }
+
+    /// <summary>Sets a key only if it has not changed since it was read. The key keeps its lease.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="expectedModRevision">
+    /// The <see cref="KeyValue.ModRevision"/> that the key must have; 0 if the key must not exist.
+    /// </param>
+    /// <param name="value">The new value.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>True if the key was set.</returns>
+    public Task<bool> CompareAndSwapAsync(
+        Bytes key, long expectedModRevision, Bytes value, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(expectedModRevision);
+        var condition = Equality(key, CompareTarget.Mod) with { Number = expectedModRevision };
+        return SwapAsync(condition, new PutOp(key, value) { IgnoreLease = expectedModRevision > 0 }, cancellationToken);
+    }
+
+    /// <summary>Evaluates comparisons, then runs one of two lists of operations at a single revision.</summary>
+    /// <returns>The result. A comparison that fails is not an error: see <see cref="TxnResult.Succeeded"/>.</returns>
+    /// <exception cref="StoreException">
+    /// The transaction has too many operations, could change a key twice, or has an operation that is rejected.
+    /// </exception>
+    public Task<TxnResult> TxnAsync(TxnOp request, CancellationToken cancellationToken = default)
+    {
+        CommandArguments.Check(request);
+        if (TxnCheck.Shape(Valid(request), _engine.Options.Limits.TxnOpsMax) is not StoreError.None and var error)
+        {
+            return Task.FromException<TxnResult>(new StoreException(error));
+        }
+
+        return CommandArguments.IsReadOnly(request)
+            ? _engine.ReadAsync(store => store.Txn(request).Value, cancellationToken)
+            : WriteAsync<TxnResult>(request, cancellationToken);
+    }
+
+    private static Compare Equality(Bytes key, CompareTarget target) =>
+        new(KeyRange.Exact(ValidKey(key)), target, CompareResult.Equal);
+
+    private Task<bool> SwapAsync(Compare condition, PutOp put, CancellationToken cancellationToken)
+    {
+        var request = Valid(new TxnOp([condition], [put], []), "value");
+        return _engine.CallAsync(
+            async _ => (await WriteAsync<TxnResult>(request, cancellationToken)).Succeeded, cancellationToken);
+    }
+
+    private Task<T> WriteAsync<T>(Op request, CancellationToken cancellationToken)
+        where T : OpResult => _engine.WriteAsync<T>(new WriteCommand(request), cancellationToken);
+}

@@ -1,0 +1,95 @@
+using System.Runtime.CompilerServices;
+using Vigil.Core;
+using Vigil.Seams;
+
+namespace Vigil.Embedded;
+
+/// <content>Leases.</content>
+public sealed partial class VigilStore
+{
+    private const int RenewalsPerTimeToLive = 3;
+
+    /// <summary>Grants a lease. Keys that are put with its ID are deleted when it expires.</summary>
+    /// <param name="timeToLive">Above zero. It is rounded up to whole seconds, and to at least two seconds.</param>
+    /// <param name="cancellationToken">Stops waiting. The lease may still be granted, and then expires.</param>
+    /// <remarks>The time of a lease does not pass while a durable store is closed.</remarks>
+    /// <exception cref="StoreException">The time to live exceeds 9,000,000,000 seconds.</exception>
+    public Task<LeaseInfo> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeToLive, TimeSpan.Zero);
+        var seconds = (long)Math.Ceiling(timeToLive.TotalSeconds);
+        return _engine.CallAsync(
+            async member =>
+            {
+                Result<LeaseGrantResult> result;
+                do
+                {
+                    // A concurrent grant may take the same ID.
+                    var command = new GrantLeaseCommand(member.Lessor.DrawId(), seconds);
+                    result = await member.WriteAsync<LeaseGrantResult>(command, cancellationToken);
+                }
+                while (result.Error == StoreError.LeaseExists);
+
+                var lease = result.Value.Lease;
+                return lease with { RemainingSeconds = lease.Seconds };
+            },
+            cancellationToken);
+    }
+
+    /// <summary>Revokes a lease, and deletes its keys at a single revision.</summary>
+    /// <exception cref="StoreException">The lease does not exist.</exception>
+    public Task<LeaseRevokeResult> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken = default) =>
+        _engine.WriteAsync<LeaseRevokeResult>(new RevokeLeaseCommand(leaseId), cancellationToken);
+
+    /// <summary>Gets a lease with its remaining time and its keys.</summary>
+    /// <returns>Null if the lease does not exist.</returns>
+    public Task<LeaseInfo?> GetLeaseAsync(long leaseId, CancellationToken cancellationToken = default) =>
+        _engine.CallAsync(member => ValueTask.FromResult(member.Lessor.Find(leaseId)), cancellationToken);
+
+    /// <summary>Lists the IDs of all leases.</summary>
+    public Task<IReadOnlyList<long>> ListLeasesAsync(CancellationToken cancellationToken = default) =>
+        _engine.ReadAsync<IReadOnlyList<long>>(
+            static store => [.. store.ListLeases().Select(static lease => lease.Id)], cancellationToken);
+
+    /// <summary>Renews a lease once, for its full time to live.</summary>
+    /// <returns>The time to live; zero if the lease has expired or does not exist.</returns>
+    public Task<TimeSpan> KeepLeaseAliveOnceAsync(long leaseId, CancellationToken cancellationToken = default) =>
+        _engine.CallAsync(
+            async member => TimeSpan.FromSeconds(await member.Cluster.KeepAliveAsync(leaseId, cancellationToken)),
+            cancellationToken);
+
+    /// <summary>
+    /// Renews a lease whenever a third of its time to live has passed, for as long as the result is enumerated.
+    /// </summary>
+    /// <returns>The time to live after each renewal. The sequence ends after zero: the lease has ended.</returns>
+    public IAsyncEnumerable<TimeSpan> KeepLeaseAliveAsync(
+        long leaseId, CancellationToken cancellationToken = default) =>
+        new CallerStream<TimeSpan>(token => RenewAsync(leaseId, token), cancellationToken);
+
+    private async IAsyncEnumerable<TimeSpan> RenewAsync(
+        long leaseId, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _engine.Closed);
+        var time = _engine.Options.TimeProvider;
+        while (true)
+        {
+            var renewedAt = time.GetTimestamp();
+            var timeToLive = await KeepLeaseAliveOnceAsync(leaseId, cancellationToken);
+            yield return timeToLive;
+            if (timeToLive == TimeSpan.Zero)
+            {
+                yield break;
+            }
+
+            try
+            {
+                var pause = (timeToLive / RenewalsPerTimeToLive) - time.GetElapsedTime(renewedAt);
+                await LongTimers.DelayAsync(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, time, ending.Token);
+            }
+            catch (OperationCanceledException) when (_engine.IsClosed)
+            {
+                throw _engine.ClosedException();
+            }
+        }
+    }
+}

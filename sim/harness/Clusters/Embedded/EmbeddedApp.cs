@@ -1,0 +1,114 @@
+using Vigil.Core;
+using Vigil.Embedded;
+using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Storage;
+
+namespace Vigil.Sim.Harness.Clusters.Embedded;
+
+/// <summary>An application with an embedded store: its disk, which survives crashes, and its current process.</summary>
+/// <param name="scheduler">The scheduler to run on.</param>
+/// <param name="world">The store's settings.</param>
+/// <param name="fail">Reports a violation.</param>
+internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Action<Law, string> fail)
+{
+    /// <summary>The name of the process. Reports show the store in the lane with this name.</summary>
+    public const string Name = ServerHost.Name;
+
+    private SimProcess? _process;
+    private StoreEngine? _engine;
+    private int _diskErrorsAtStart;
+
+    public DiskImage Disk { get; } = new(Name);
+
+    /// <summary>The application's options, apart from the clock and the limits.</summary>
+    public VigilStoreOptions Options { get; init; } = new();
+
+    public bool IsDurable => world.Embedding == Embedding.Durable;
+
+    public SimProcess Process => _process ?? throw new InvalidOperationException("The application has not started.");
+
+    /// <summary>The store of the current process; null until it is open.</summary>
+    public VigilStore? Store { get; private set; }
+
+    /// <summary>The statistics of the current store.</summary>
+    public StoreStats Stats => (_engine?.Store ?? new WatchableStore()).ReadStats();
+
+    /// <summary>Whether the application has begun to dispose its store.</summary>
+    public bool IsStopping { get; private set; }
+
+    /// <summary>Starts a new process, which opens the store and passes it to <paramref name="onOpened"/>.</summary>
+    public Task StartAsync(Action<VigilStore> onOpened)
+    {
+        _process = scheduler.NewProcess(Name);
+        _process.OnFailure = Failed;
+        (_engine, Store, IsStopping, _diskErrorsAtStart) = (null, null, false, Disk.Refused);
+        return _process.Spawn("open", async () =>
+        {
+            try
+            {
+                _engine = await OpenAsync(_process);
+                onOpened(Store = new VigilStore(_engine));
+            }
+            catch (Exception e) when (e is IOException or StorageException && HasDiskFailed)
+            {
+                // The application stays down until the fault ends.
+            }
+        });
+    }
+
+    /// <summary>Cuts the power. The disk keeps any part of what was not flushed.</summary>
+    public void Crash()
+    {
+        Process.Kill();
+        Disk.Crash(scheduler.Choices);
+    }
+
+    /// <summary>Disposes the store while it is in use.</summary>
+    public Task StopAsync() => Process.Spawn("dispose", async () =>
+    {
+        IsStopping = true;
+        await (Store?.DisposeAsync() ?? ValueTask.CompletedTask);
+    });
+
+    /// <summary>Checks that a stopped application has no task, timer or stream left.</summary>
+    public void CheckStopped()
+    {
+        LeakCheck.CheckProcesses([Process], fail);
+        CheckNoStreams();
+    }
+
+    /// <summary>Checks that the store has no stream or watcher.</summary>
+    public void CheckNoStreams() => LeakCheck.CheckStores(_engine is null ? [] : [_engine.Store], fail);
+
+    /// <summary>Whether an exception is the documented result of the disposal or of a disk fault.</summary>
+    public bool Explains(Exception failure) => failure switch
+    {
+        ObjectDisposedException => IsStopping,
+        IOException => HasDiskFailed,
+        _ => false,
+    };
+
+    private bool HasDiskFailed => Disk.Refused > _diskErrorsAtStart;
+
+    private async Task<StoreEngine> OpenAsync(SimProcess process)
+    {
+        var plan = ClusterPlan.Of(world, mutants: default, Failed, fail);
+        var options = VigilStoreOptions.Checked(Options with { TimeProvider = process.Clock, Limits = plan.Store });
+        var environment = new StoreEnvironment(process.Clock, process, process)
+        {
+            Node = plan.Node with { CorruptCheckInterval = TimeSpan.Zero },
+            Storage = plan.Storage,
+        };
+        return IsDurable
+            ? await StoreEngine.OpenAsync(new SimDisk(process, Disk), options, environment, CancellationToken.None)
+            : StoreEngine.CreateInMemory(options, environment);
+    }
+
+    private void Failed(string task, Exception failure) =>
+        fail(Law.InvariantHeld, $"{task}: {ExceptionText.Of(failure)}");
+}

@@ -1,0 +1,58 @@
+using Vigil.Sim.Harness.Clusters.Embedded;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Harness.Suites.Embedded;
+
+/// <summary>Runs a workload of the server's generator on an embedded store, or <see cref="EmbeddedApiTest"/>.</summary>
+internal static class EmbeddedTest
+{
+    private static readonly WorkloadScope Scope = new() { Added = AdditionShares.Dense };
+
+    /// <summary>Runs one execution.</summary>
+    public static async Task RunAsync(SimWorld world)
+    {
+        var random = new WorkloadRandom(world.Scheduler.Choices);
+        var embedding = random.Chance("durable", 70) ? Embedding.Durable : Embedding.InMemory;
+        if (random.Chance("api", 25))
+        {
+            await new EmbeddedApiTest(world, random, embedding).RunAsync();
+            return;
+        }
+
+        var execution = new EmbeddedExecution(world, Generate(world, random, embedding), log: null);
+        await execution.RunAsync();
+        if (execution.Check(broken: null) is { Violations: [var first, ..] } report)
+        {
+            foreach (var line in HistoryTrace.Write(report))
+            {
+                world.Note(line);
+            }
+
+            world.Fail(first.Law.Name, first.Message);
+        }
+    }
+
+    private static Workload Generate(SimWorld world, WorkloadRandom random, Embedding embedding)
+    {
+        var workload = WorkloadGenerator.Draw(world.Scheduler.Choices, Scope);
+        var options = workload.World with
+        {
+            Embedding = embedding,
+            SnapshotAfterBytes = random.OneOf("snapshot bytes", [1 << 20, 1, 300]),
+            ThinksMs = random.OneOf("think time", [0, 100]),
+        };
+        var faults = Enumerable.Range(0, random.Below("faults", 4)).Select(_ => new FaultStep(
+            random.OneOf("fault", [FaultKind.Reset, .. EmbeddedExecution.DurableFaults]),
+            Client: random.Below("client", 3),
+            After: random.Below("after", 60),
+            LastsMs: random.OneOf("lasts", [0, 500]))
+        {
+            WaitsMs = options.ThinksMs * random.Below("waits", 6),
+            Overlaps = random.Chance("while opening", 25),
+        });
+        return workload with { World = options, Faults = [.. faults] };
+    }
+}
