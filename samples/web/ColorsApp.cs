@@ -25,7 +25,7 @@ public static class ColorsApp
         app.MapVigil();
         app.MapGet("/colors/{name}", (string name, WatchableStore store) =>
             store.Range(new RangeOp(KeyRange.Exact($"colors/{name}"))).Value.Kvs is [var color]
-                ? Results.Text(color.Value.ToString())
+                ? Results.Text(color.Value.ToStringUtf8())
                 : Results.NotFound());
         app.MapPut("/colors/{name}", async (string name, string value, ICluster cluster, CancellationToken left) =>
         {

@@ -12,6 +12,8 @@ public sealed class ReferenceTests
     [InlineData("impl/", "impl/")]
     [InlineData("impl/core/", "impl/seams/")]
     [InlineData("impl/raft/", "impl/seams/")]
+    [InlineData("impl/replica/", "impl/api/", "impl/core/", "impl/raft/", "impl/seams/", "impl/storage/")]
+    [InlineData("impl/embedded/", "impl/replica/", "impl/raft/", "impl/storage/")]
     [InlineData("impl/client/", "impl/api/", "impl/seams/")]
     [InlineData("sim/simulation/", "impl/seams/", "sim/hooks/")]
     [InlineData("sim/adapters/", "sim/simulation/")]

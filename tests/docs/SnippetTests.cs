@@ -39,8 +39,8 @@ public sealed class SnippetTests
     [InlineData("<!-- impl/core/Bytes.cs -->\n```csharp\nnamespace Vigil.Core;\n```", "is not compiled for a reader")]
     [InlineData("<!-- samples/embedded/Program.cs -->\n```csharp\nvar store = new Store();\n```", "new Store()")]
     [InlineData(
-        "<!-- samples/embedded/Program.cs -->\n```csharp\nusing Vigil.Core;\nvar store = new WatchableStore();\n```",
-        "var store")]
+        "<!-- samples/embedded/Program.cs -->\n```csharp\nusing Vigil.Core;\nvar kv = change.Kv;\n```",
+        "var kv")]
     public void A_snippet_without_a_matching_source_is_detected(string text, string complaint) =>
         Assert.Contains(complaint, Assert.Single(Complaints(new MarkdownFile("x.md", text))), StringComparison.Ordinal);
 
@@ -48,9 +48,21 @@ public sealed class SnippetTests
     public void A_snippet_may_omit_lines() => Assert.Empty(Complaints(new MarkdownFile(
         "x.md",
         "<!-- samples/embedded/Program.cs -->\n```csharp\nusing Vigil.Core;\n"
-            + "// …\nvar store = new WatchableStore();\n```")));
+            + "// …\nawait using var store = VigilStore.CreateInMemory();\n```")));
 
-    private static bool IsSnippet(Fence fence) => fence.Language is "csharp" or "cs" || fence.Source is not null;
+    [Fact]
+    public void Every_program_in_a_readme_is_marked_to_be_run() => Assert.Empty(
+        from file in MarkdownFile.All()
+        where Path.GetFileName(file.Path) == "README.md"
+        from fence in file.Fences
+        where fence.Lines[0].Split(' ') is ["using", _] && !IsProgram(fence)
+        select $"{file.Path}: {fence.Lines[0]}");
+
+    /// <summary>Whether <c>.ci/programs</c> builds and runs the block as it is printed.</summary>
+    private static bool IsProgram(Fence fence) => fence.Source?.Split(' ') is ["program:", _, ..];
+
+    private static bool IsSnippet(Fence fence) =>
+        !IsProgram(fence) && (fence.Language is "csharp" or "cs" || fence.Source is not null);
 
     private static IEnumerable<string> Complaints(MarkdownFile file) => file.Fences.Where(IsSnippet)
         .Select(fence => Complaint(fence) is { } complaint ? $"{file.Path}: {complaint}" : null)

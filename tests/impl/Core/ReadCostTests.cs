@@ -64,6 +64,36 @@ public sealed class ReadCostTests
             [Keys - 999, Keys, Keys], txn.Responses.OfType<RangeResult>().Select(found => (int)found.Count));
     }
 
+    [Fact]
+    public void A_range_skips_deleted_keys()
+    {
+        var deletion = _store.DeleteRange(new DeleteRangeOp(new KeyRange(Key(0), Key(Keys - 1)))).Value;
+        _store.Put(new PutOp("later", ""));
+        var twoLeaves = 2 * StoreScale.Default.IndexOrder;
+        Check(new RangeOp(KeyRange.All), 2, twoLeaves);
+        Check(new RangeOp(KeyRange.All) { Revision = deletion.Revision }, 1, twoLeaves);
+        Check(new RangeOp(KeyRange.All) { Revision = _filled }, Keys, Keys + 1);
+    }
+
+    [Theory]
+    [InlineData("key/499", 1, 10, 10)]
+    [InlineData("key/2", 1, 1000, 1000)]
+    [InlineData("key/0", 2000, 0, 128)]
+    public void A_lagging_watcher_does_not_visit_the_changes_of_other_keys(
+        string prefix, long start, int events, int maxVisited)
+    {
+        using var stream = _store.OpenStream();
+        stream.Create(new WatchOptions { Range = KeyRange.Prefix(prefix), StartRevision = start });
+        var delivered = 0;
+        while (stream.TryRead(out var response))
+        {
+            delivered += response.Events.Length;
+        }
+
+        Assert.Equal(events, delivered);
+        Assert.InRange(_store.ReadStats().VisitedTotal, events, maxVisited);
+    }
+
     private void Check(RangeOp op, long count, int maxVisited)
     {
         var before = _store.ReadStats().VisitedTotal;

@@ -192,7 +192,7 @@ public sealed class JwtTests : IAsyncLifetime
 
     /// <summary>Without a cluster, which is needed only for tokens issued by other members.</summary>
     private static Vigil.Server.Auth.Jwt.JwtTokenProvider TokensOf(JwtOptions options, TimeProvider time) => new(
-        new Vigil.Server.Auth.AuthStore(time, new AuthOptions()), null!, JwtKeyFiles.Read(options), time);
+        new Vigil.Server.Auth.AuthStore(time, new AuthOptions().TokenTtl), null!, JwtKeyFiles.Read(options), time);
 
     private static async Task<string> LoginAsync(string url)
     {
