@@ -29,7 +29,7 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
         Setup.Clusters or Setup.Raft or Setup.Auth or Setup.Procedures => 300,
         Setup.Storage or Setup.Store => 1_000,
         Setup.Client => 2_000,
-        Setup.Locks or Setup.Recipes or Setup.Requests or Setup.Users => 500,
+        Setup.Locks or Setup.Recipes or Setup.Requests or Setup.Users or Setup.Freshness => 500,
         Setup.RangeStreams or Setup.Operators or Setup.Limits => 50,
         _ => throw Invariant.Unreachable("The setup has no number of seeds."),
     };

@@ -50,4 +50,7 @@ internal enum Setup
 
     /// <summary>The embedded store, in memory and on a disk with crashes.</summary>
     Embedded,
+
+    /// <summary>Caches, recipes and watches whose member stays partitioned, or whose store is reset.</summary>
+    Freshness,
 }

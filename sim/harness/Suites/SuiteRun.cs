@@ -111,6 +111,7 @@ internal sealed record SuiteRun(IReadOnlyList<string> Laws, string? Message, IEx
         Setup.Store => (StoreTest.RunAsync, Documented),
         Setup.Embedded => (EmbeddedTest.RunAsync, Documented),
         Setup.Procedures => (ProcedureTest.RunAsync, Documented),
+        Setup.Freshness => (FreshnessTest.RunAsync, FreshnessTest.Fresh),
         _ => throw new ArgumentOutOfRangeException(nameof(setup), setup, "This suite is not a test."),
     };
 

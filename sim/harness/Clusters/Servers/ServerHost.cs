@@ -16,7 +16,7 @@ internal sealed class ServerHost : IServers
 {
     public const string Name = "server";
 
-    /// <summary>The server's identity, which restarts don't change.</summary>
+    /// <summary>The server's default identity, which restarts don't change.</summary>
     public static ServerIdentity Identity { get; } = new(ClusterId: 0xC1, MemberId: 0xA1)
     {
         ClientUrls = ["http://server:2379"],
@@ -30,6 +30,7 @@ internal sealed class ServerHost : IServers
     private readonly Action<Law, string> _onBroken;
     private readonly Func<string, ICompactionPolicy>? _newCompaction;
     private readonly bool _usesGateway;
+    private readonly ServerIdentity _identity;
     private long _looks;
     private StoreStats? _before;
 
@@ -45,8 +46,10 @@ internal sealed class ServerHost : IServers
         Action<Law, string> onBroken,
         int drift = 0,
         Func<string, ICompactionPolicy>? newCompaction = null,
-        bool usesGateway = false)
+        bool usesGateway = false,
+        ServerIdentity? identity = null)
     {
+        _identity = identity ?? Identity;
         _usesGateway = usesGateway;
         _onBroken = onBroken;
         _newCompaction = newCompaction;
@@ -83,7 +86,7 @@ internal sealed class ServerHost : IServers
 
     public int Resolve(int member) => 0;
 
-    public ulong IdOf(int member) => member == 0 ? Identity.MemberId : ulong.MaxValue;
+    public ulong IdOf(int member) => member == 0 ? _identity.MemberId : ulong.MaxValue;
 
     public SimProcess ProcessOf(int member) => Process;
 
@@ -119,7 +122,7 @@ internal sealed class ServerHost : IServers
         var server = new SimServer(process) { OnFailure = _onFailure };
         _assembly = new MemberAssembly(
             new MemberSeams(process.Clock, process, process, _onFailure),
-            Identity,
+            _identity,
             Store,
             _limits,
             _newCompaction?.Invoke(Name),
@@ -130,7 +133,7 @@ internal sealed class ServerHost : IServers
         _assembly.Begin();
         Alarms.Forget();
         var quota = new QuotaCheck(
-            Name, Identity.MemberId, Store, _assembly.Member.Alarms, _limits.QuotaBytes, () => ++_looks, Alarms,
+            Name, _identity.MemberId, Store, _assembly.Member.Alarms, _limits.QuotaBytes, () => ++_looks, Alarms,
             _onBroken);
         _assembly.Member.Space.OnRoom = quota.OnRoom;
         var answers = new AnswerCheck(Name, _assembly.Member, written: new(), _onBroken);

@@ -99,7 +99,7 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
     private static int CostOf(Setup setup) => setup switch
     {
         Setup.Server or Setup.Raft or Setup.Storage or Setup.Client or Setup.Requests or Setup.Store => 1,
-        Setup.Locks or Setup.Recipes or Setup.Users => 2,
+        Setup.Locks or Setup.Recipes or Setup.Users or Setup.Freshness => 2,
         _ => 4,
     };
 

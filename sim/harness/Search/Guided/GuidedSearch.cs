@@ -24,7 +24,7 @@ internal sealed class GuidedSearch(IReadOnlyList<Input> corpus) : ISearch
             (Setup.Server, 150), (Setup.Clusters, 20), (Setup.Raft, 160), (Setup.Storage, 220), (Setup.Client, 50),
             (Setup.Auth, 3), (Setup.Locks, 4), (Setup.Recipes, 14), (Setup.RangeStreams, 1), (Setup.Operators, 3),
             (Setup.Requests, 30), (Setup.Store, 130), (Setup.Procedures, 16), (Setup.Users, 12), (Setup.Limits, 2),
-            (Setup.Embedded, 40),
+            (Setup.Embedded, 40), (Setup.Freshness, 12),
         }.SelectMany(static one => Enumerable.Repeat(one.Suite, one.Share)),
     ];
 

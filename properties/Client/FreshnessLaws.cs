@@ -1,0 +1,34 @@
+using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Suites.Recipes;
+using Vigil.Sim.Testing;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Properties.Client;
+
+/// <summary>Caches, recipes and watches never stay stale in silence.</summary>
+public sealed class FreshnessLaws
+{
+    [Fact]
+    public void Consumers_of_a_partitioned_member_catch_up_or_are_notified() =>
+        MustReachBothOutcomes(Simulation.Check(FreshnessTest.PartitionAsync, Budget.For(40)));
+
+    [Fact]
+    public void Consumers_of_a_store_that_was_reset_catch_up_or_are_notified() =>
+        MustReachBothOutcomes(Simulation.Check(FreshnessTest.ResetAsync, Budget.For(200)));
+
+    [Fact]
+    public void A_lagging_member_or_a_future_start_revision_is_not_a_reset() =>
+        Simulation.Check(FreshnessTest.LagAsync, Budget.For(15));
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void No_consumer_stays_stale_in_a_long_search() =>
+        MustReachBothOutcomes(Simulation.Check(FreshnessTest.RunAsync, Budget.For(5000)));
+
+    private static void MustReachBothOutcomes(SimulationResult? result)
+    {
+        result.MustReach(FreshnessTest.CaughtUp, perExecution: 0.5);
+        result.MustReach(FreshnessTest.Notified, perExecution: 0.3);
+    }
+}
