@@ -37,7 +37,8 @@ public record ClientWatchOptions
     /// <summary>
     /// What to do when the watch needs history that was compacted: true delivers the current contents of the whole
     /// range (<see cref="Api.WatchResponse.Snapshot"/>) and continues from there; false throws
-    /// <see cref="WatchCompactedException"/>.
+    /// <see cref="WatchCompactedException"/>. The same applies when the store was reset
+    /// (<see cref="StoreResetException"/>); the snapshot's revision can then be lower than earlier ones.
     /// </summary>
     public bool Resync { get; init; }
 
@@ -50,7 +51,8 @@ public record ClientWatchOptions
     /// skipped. There is one exception: with <see cref="FromLastRevision"/>, a consumer that crashes before it has
     /// processed the first response begins with the key that is the newest by then. For exactly-once processing,
     /// write the revision (<c>Header.Revision</c> of a snapshot, otherwise that of the last event) in the same
-    /// transaction as the results, and skip responses that are not above it.
+    /// transaction as the results, and skip responses that are not above it. If the store may be reset, always
+    /// apply a snapshot, because its revision can be lower.
     /// </remarks>
     public IWatchCursorStore? CursorStore { get; init; }
 
@@ -83,6 +85,18 @@ public record ClientWatchOptions
     /// <c>WithFragment</c>.
     /// </summary>
     public bool Fragment { get; init; }
+
+    /// <summary>
+    /// Whether the watch leaves a member that has no leader or can't serve a linearizable read, even without
+    /// <see cref="VigilClientOptions.RequireLeader"/>. A partitioned member would keep it open and send nothing.
+    /// </summary>
+    internal bool RequireLeader { get; init; }
+
+    /// <summary>Is notified of interruptions; null for no notifications.</summary>
+    internal IWatchHealth? Health { get; init; }
+
+    /// <summary>What is known about the store to which the start revision refers.</summary>
+    internal StoreMark Origin { get; init; }
 
     /// <summary>An empty key means the lowest possible key to a watch; a range request would reject it.</summary>
     internal KeySelector Range => new(Key.IsEmpty ? KeySelector.All.Key : Key, RangeEnd);

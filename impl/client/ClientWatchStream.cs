@@ -13,6 +13,9 @@ internal sealed class ClientWatchStream : IDisposable
     /// The time-out for creating the watch, against servers that accept the stream and never respond.
     /// </summary>
     private readonly CancellationTokenSource _opening;
+
+    /// <summary>Never disposed, because the monitor may cancel it while the stream is being closed.</summary>
+    private readonly CancellationTokenSource _closed = new();
     private readonly CancellationTokenSource _either;
     private readonly AsyncDuplexStreamingCall<WatchRequest, WatchResponse> _call;
 
@@ -31,7 +34,7 @@ internal sealed class ClientWatchStream : IDisposable
     {
         Endpoint = endpoint;
         _opening = LongTimers.CancelAfter(openingTimeout, time);
-        _either = CancellationTokenSource.CreateLinkedTokenSource(_opening.Token, cancellationToken);
+        _either = CancellationTokenSource.CreateLinkedTokenSource(_opening.Token, _closed.Token, cancellationToken);
         _call = endpoint.Watch.Watch(new CallOptions(headers, cancellationToken: _either.Token));
     }
 
@@ -39,6 +42,12 @@ internal sealed class ClientWatchStream : IDisposable
 
     /// <summary>True once the server has confirmed the watch.</summary>
     public bool IsCreated { get; private set; }
+
+    /// <summary>The failure with which the monitor broke the stream; null if it did not.</summary>
+    public Exception? MonitorFailure { get; private set; }
+
+    /// <summary>Runs a check in the background until the stream is closed. If it fails, the stream breaks.</summary>
+    public void Monitor(Func<CancellationToken, Task> check) => _ = MonitorAsync(check);
 
     public Task CreateAsync(WatchRequest request) => _call.RequestStream.WriteAsync(request, _either.Token);
 
@@ -82,6 +91,20 @@ internal sealed class ClientWatchStream : IDisposable
         _call.Dispose();
         _either.Dispose();
         _opening.Dispose();
+        _closed.Cancel();
+    }
+
+    private async Task MonitorAsync(Func<CancellationToken, Task> check)
+    {
+        try
+        {
+            await check(_closed.Token);
+        }
+        catch (Exception failure)
+        {
+            MonitorFailure = failure;
+            _closed.Cancel();
+        }
     }
 
     private async Task RequestProgressAsync(Task before)

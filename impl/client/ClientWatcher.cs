@@ -10,6 +10,7 @@ internal sealed class ClientWatcher(
     long startRevision,
     WatchStreams streams,
     VigilClientOptions bounds,
+    Func<RangeRequest, CancellationToken, Task<RangeResponse>> readAnyway,
     IWatchObserver? observer) : IWatchSource
 {
     /// <summary>The watch ID in responses to progress requests.</summary>
@@ -18,6 +19,7 @@ internal sealed class ClientWatcher(
     private readonly WatchCursor _cursor = new(startRevision);
     private readonly Fragments _fragments = new(bounds.FragmentedBytesMax);
     private ClientWatchStream? _stream;
+    private StoreMark _store = options.Origin;
     private bool _wasCreated;
 
     /// <summary>The number of consecutive streams that broke before the watch was created.</summary>
@@ -62,11 +64,12 @@ internal sealed class ClientWatcher(
     private async Task<WatchResponse?> ReadAsync(CancellationToken cancellationToken)
     {
         var stream = _stream;
+        Exception? failure = null;
         try
         {
             if (stream is null)
             {
-                _stream = stream = await streams.OpenAsync(cancellationToken);
+                _stream = stream = await streams.OpenAsync(options.RequireLeader, cancellationToken);
                 await stream.CreateAsync(options.ToRequest(_cursor.Next));
             }
 
@@ -76,6 +79,13 @@ internal sealed class ClientWatcher(
                 if (response.Canceled && streams.HasExpired(response.CancelReason))
                 {
                     throw new OperationCanceledException(response.CancelReason);
+                }
+
+                if (response is { Created: true, Canceled: false })
+                {
+                    await MonitorMemberAsync(stream, cancellationToken);
+                    await VerifyStoreAsync(response.Header, cancellationToken);
+                    options.Health?.Connected();
                 }
 
                 if (response.Created && _isProgressOwed)
@@ -89,14 +99,41 @@ internal sealed class ClientWatcher(
         catch (Exception e) when (IsTransient(e))
         {
             // Only this stream has ended; the next one may work, unless the watch was canceled.
+            failure = stream?.MonitorFailure ?? e;
         }
 
         if (!cancellationToken.IsCancellationRequested)
         {
+            options.Health?.Interrupted(failure);
             await ReplaceAsync(stream, cancellationToken);
         }
 
         return null;
+    }
+
+    /// <summary>If the watch requires a leader, makes its stream break when the member stops following one.</summary>
+    private async ValueTask MonitorMemberAsync(ClientWatchStream stream, CancellationToken cancellationToken)
+    {
+        if (!options.RequireLeader)
+        {
+            return;
+        }
+
+        if (_failures > 0)
+        {
+            // This may be the member that has just failed a probe, so the interruption lasts until it passes one.
+            await streams.ProbeAsync(stream.Endpoint, options.Range.Key, cancellationToken);
+        }
+
+        stream.Monitor(closed => streams.KeepProbingAsync(stream.Endpoint, options.Range.Key, closed));
+    }
+
+    /// <summary>A server accepts any start revision, even one that refers to the history of another store.</summary>
+    /// <exception cref="StoreResetException">The store was reset.</exception>
+    private async ValueTask VerifyStoreAsync(ResponseHeader created, CancellationToken cancellationToken)
+    {
+        _store = await _store.VerifyAsync(
+            created, () => readAnyway(StoreMark.Probe(options.Range.Key), cancellationToken));
     }
 
     private async Task ReplaceAsync(ClientWatchStream? broken, CancellationToken cancellationToken)
@@ -130,6 +167,7 @@ internal sealed class ClientWatcher(
 
         if (!response.Created)
         {
+            _store = _store.Reached(response.Header.Revision);
             _isProgressOwed &= response.WatchId != AllWatches;
             return _cursor.Deliver(response, observer);
         }

@@ -13,8 +13,8 @@ internal interface IWatchObserver
     }
 
     /// <summary>
-    /// History was compacted, so the watch reads the range instead, with a request that is retried until it is
-    /// answered.
+    /// The watch reads the range because its history is gone, or checks whether the store was reset. The request is
+    /// retried until it is answered.
     /// </summary>
     void Resyncing(RangeRequest request);
 

@@ -231,6 +231,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// not notice.
     /// </returns>
     /// <exception cref="WatchCompactedException">The watch needs history that was compacted.</exception>
+    /// <exception cref="StoreResetException">The store lost its data, or was restored from a backup.</exception>
     /// <exception cref="WatchCanceledException">
     /// The server rejected or canceled the watch for another reason.
     /// </exception>
@@ -274,17 +275,14 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         ClientWatchOptions options, IWatchObserver? observer, CancellationToken cancellationToken)
     {
         options.Check();
+        var readAnyway = ReadAnyway(observer);
         var feed = new WatchFeed(
             options,
             (watch, start) => _hub is null
                 ? Open(watch, start, observer)
-                : new MergedWatcher(watch, start, _hub, (own, from) => Open(own, from, observer), GetAsync),
+                : new MergedWatcher(watch, start, _hub, (own, from) => Open(own, from, observer), GetAsync, readAnyway),
             GetAsync,
-            (request, token) =>
-            {
-                observer?.Resyncing(request);
-                return RetryForever.GetAsync(request, token);
-            });
+            readAnyway);
         return new WatchHandle(feed, cancellationToken);
     }
 
@@ -339,8 +337,16 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     private ClientWatcher Open(ClientWatchOptions options, long startRevision, IWatchObserver? observer)
     {
         var streams = new WatchStreams(_endpoints, _options, _headers, _time, _backoff);
-        return new ClientWatcher(options, startRevision, streams, _options, observer);
+        return new ClientWatcher(options, startRevision, streams, _options, ReadAnyway(observer), observer);
     }
+
+    /// <summary>Creates the read of a watch that is retried for as long as no server can be reached.</summary>
+    private Func<RangeRequest, CancellationToken, Task<RangeResponse>> ReadAnyway(IWatchObserver? observer) =>
+        (request, token) =>
+        {
+            observer?.Resyncing(request);
+            return RetryForever.GetAsync(request, token);
+        };
 
     private Task<PutResponse> PutAsync(ByteString key, ByteString value, CancellationToken cancellationToken) =>
         PutAsync(new PutRequest { Key = key, Value = value }, cancellationToken);

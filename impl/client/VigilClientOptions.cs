@@ -43,7 +43,8 @@ public sealed record VigilClientOptions
 
     /// <summary>
     /// Whether a server without a leader fails requests and watches at once, instead of leaving them waiting: etcd's
-    /// metadata <c>hasleader</c>. With several servers, the client then tries the next one.
+    /// metadata <c>hasleader</c>. With several servers, the client then tries the next one. The watches of caches and
+    /// recipes always require a leader.
     /// </summary>
     public bool RequireLeader { get; init; }
 
@@ -81,5 +82,6 @@ public sealed record VigilClientOptions
     /// <summary>The metadata of every call; null for none.</summary>
     internal Metadata? Headers => RequireLeader ? LeaderRequired : null;
 
-    private static Metadata LeaderRequired { get; } = new() { { "hasleader", "true" } };
+    /// <summary>The metadata of a call that requires a leader.</summary>
+    internal static Metadata LeaderRequired { get; } = new() { { "hasleader", "true" } };
 }

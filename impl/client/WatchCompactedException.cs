@@ -5,11 +5,17 @@ namespace Vigil.Client;
 /// <summary>
 /// A watch needs history that was compacted. Read the keys again, and watch from the revision of that response + 1.
 /// </summary>
-public sealed class WatchCompactedException : WatchCanceledException
+public class WatchCompactedException : WatchCanceledException
 {
     /// <summary>Creates the exception for the <paramref name="response"/> that canceled the watch.</summary>
     public WatchCompactedException(WatchResponse response)
         : base(response, EtcdErrors.Compacted.Message)
+    {
+    }
+
+    /// <summary>Creates the exception for history that is gone for another reason.</summary>
+    private protected WatchCompactedException(WatchResponse response, string reason)
+        : base(response, reason)
     {
     }
 

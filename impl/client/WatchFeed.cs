@@ -27,16 +27,26 @@ internal sealed class WatchFeed(
     private bool _isProgressOwed;
     private bool _wasCreated;
 
+    /// <summary>The store to which the start revision of the next source refers.</summary>
+    private StoreMark _origin = options.Origin;
+
     /// <summary>Ends by an exception, with its reader, or when it is canceled, possibly without an exception.</summary>
     public async IAsyncEnumerable<WatchResponse> ReadAllAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var start = await LoadAsync(cancellationToken);
+        if (start > options.StartRevision)
+        {
+            // Unlike a start revision, which may be in the future, this position follows a revision that existed.
+            _origin = _origin.Reached(start.Value - 1);
+        }
+
         if (start is null && (options.SnapshotFirst || options.FromLastRevision))
         {
             var first = options.SnapshotFirst
                 ? await ReadSnapshotAsync(read, cancellationToken)
                 : await ReadNewestAsync(cancellationToken);
+            _origin = StoreMark.Of(first.Header);
             start = first.Header.Revision + 1;
             yield return first;
             await SaveAsync(start.Value, cancellationToken);
@@ -87,6 +97,7 @@ internal sealed class WatchFeed(
             start = snapshot.Header.Revision + 1;
             yield return snapshot;
             await SaveAsync(start.Value, cancellationToken);
+            _origin = StoreMark.Of(snapshot.Header);
         }
     }
 
@@ -120,7 +131,7 @@ internal sealed class WatchFeed(
     {
         // A watch from the current revision starts where it was created, so that revision must be saved.
         var isWanted = options.CreatedNotify || (options.CursorStore is not null && start == 0);
-        var source = open(options with { CreatedNotify = isWanted && !_wasCreated }, start);
+        var source = open(options with { CreatedNotify = isWanted && !_wasCreated, Origin = _origin }, start);
         _wasCreated = true;
         bool isProgressOwed;
         lock (_gate)
@@ -137,15 +148,16 @@ internal sealed class WatchFeed(
         return source;
     }
 
-    /// <returns>False if history was compacted and a snapshot must replace it.</returns>
+    /// <returns>False if history was compacted or reset, and a snapshot must replace it.</returns>
     private async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<WatchResponse> responses)
     {
         try
         {
             return await responses.MoveNextAsync();
         }
-        catch (WatchCompactedException) when (options.Resync)
+        catch (WatchCompactedException gone) when (options.Resync)
         {
+            options.Health?.Interrupted(gone);
             return false;
         }
     }

@@ -14,8 +14,12 @@ namespace Vigil.Client.Caching;
 /// The cache may lag behind the store. To see a particular write, wait for its revision (<see cref="WaitForAsync"/>).
 /// If the watch needs history that was compacted, the cache reads the range again. Before 3.4.25 and 3.5.8, etcd may
 /// report progress ahead of events (etcd #15220); with such a server the wait may end too early.
+/// <para>
+/// The cache leaves a member that has no leader, and sets <see cref="Failure"/> while it can't reach another one. If
+/// the store is reset (see <see cref="StoreResetException"/>), it reads the range again, and its revision can decrease.
+/// </para>
 /// </remarks>
-public sealed class RangeCache : IAsyncDisposable
+public sealed class RangeCache : IAsyncDisposable, IWatchHealth
 {
     private static readonly ImmutableSortedDictionary<ByteString, KeyValue> Nothing =
         ImmutableSortedDictionary.Create<ByteString, KeyValue>(
@@ -24,6 +28,7 @@ public sealed class RangeCache : IAsyncDisposable
     private readonly VigilClient _client;
     private readonly CancellationTokenSource _ending = new();
     private readonly WatchHandle _watch;
+    private readonly WatchOutage _outage;
 
     /// <summary>Guards the fields below.</summary>
     private readonly object _gate = new();
@@ -35,7 +40,15 @@ public sealed class RangeCache : IAsyncDisposable
     private RangeCache(VigilClient client, KeySelector range)
     {
         _client = client;
-        var options = ClientWatchOptions.For(range) with { SnapshotFirst = true, Resync = true, ProgressNotify = true };
+        _outage = new WatchOutage(client.Time);
+        var options = ClientWatchOptions.For(range) with
+        {
+            SnapshotFirst = true,
+            Resync = true,
+            ProgressNotify = true,
+            RequireLeader = true,
+            Health = this,
+        };
         _watch = client.Watch(options, _ending.Token);
     }
 
@@ -52,8 +65,9 @@ public sealed class RangeCache : IAsyncDisposable
     }
 
     /// <summary>
-    /// The failure that ended the watch, such as a revoked permission; the cache is no longer updated. Null while it
-    /// is.
+    /// The reason why the cache is not being updated; null while it is. A <see cref="TimeoutException"/> means that no
+    /// member with a leader has been reachable for 10 seconds: the cache keeps retrying, and clears the failure when it
+    /// succeeds. Any other failure, such as a revoked permission, is permanent.
     /// </summary>
     public Exception? Failure
     {
@@ -61,7 +75,7 @@ public sealed class RangeCache : IAsyncDisposable
         {
             lock (_gate)
             {
-                return _failure;
+                return _failure ?? _outage.Failure;
             }
         }
     }
@@ -82,11 +96,16 @@ public sealed class RangeCache : IAsyncDisposable
     }
 
     /// <summary>Waits until the cache includes every change up to a revision.</summary>
+    /// <remarks>
+    /// While the cache is reconnecting, this waits even for a revision that it has reached, because the store may have
+    /// been reset in the meantime. <see cref="Current"/> never waits.
+    /// </remarks>
     /// <param name="revision">For example, the one in the response to a write. May be in the future.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The range at that revision or a later one.</returns>
     /// <exception cref="InvalidOperationException">
-    /// The cache is no longer updated; the inner exception is the reason.
+    /// The cache is no longer updated, or the store was reset during the wait and has not reached the revision. The
+    /// inner exception is the reason.
     /// </exception>
     public Task<RangeView> WaitForAsync(long revision, CancellationToken cancellationToken)
     {
@@ -104,6 +123,26 @@ public sealed class RangeCache : IAsyncDisposable
             _ending.Cancel();
             return new ValueTask(_following);
         }
+    }
+
+    /// <inheritdoc/>
+    void IWatchHealth.Interrupted(Exception? cause)
+    {
+        lock (_gate)
+        {
+            _outage.Interrupted(cause);
+            if (cause is StoreResetException reset)
+            {
+                _waiters.ForEach(waiter => waiter.Reset = reset);
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    void IWatchHealth.Connected()
+    {
+        _outage.Connected();
+        ReleaseWaiters();
     }
 
     private static async Task<RangeCache> StartAsync(RangeCache cache, CancellationToken cancellationToken)
@@ -144,17 +183,34 @@ public sealed class RangeCache : IAsyncDisposable
 
     private void Apply(WatchResponse response)
     {
-        List<Waiter> reached;
-        RangeView next;
         lock (_gate)
         {
-            _current = next = After(_current, response);
-            reached = _waiters.FindAll(waiter => waiter.Revision <= next.Revision);
-            _waiters.RemoveAll(reached.Contains);
+            _current = After(_current, response);
+            if (response.Snapshot is not null)
+            {
+                _outage.Connected();
+            }
         }
 
-        reached.ForEach(waiter => waiter.Reached.TrySetResult(next));
+        ReleaseWaiters();
     }
+
+    private void ReleaseWaiters()
+    {
+        List<Waiter> released;
+        RangeView view;
+        lock (_gate)
+        {
+            view = _current;
+            released = _waiters.FindAll(waiter => Includes(waiter.Revision) || waiter.Reset is not null);
+            _waiters.RemoveAll(released.Contains);
+        }
+
+        released.ForEach(waiter => waiter.Complete(view));
+    }
+
+    /// <summary>Whether the current view is known to include a revision; requires the lock.</summary>
+    private bool Includes(long revision) => _current.Revision >= revision && !_outage.IsActive;
 
     private RangeView After(RangeView view, WatchResponse response)
     {
@@ -204,7 +260,7 @@ public sealed class RangeCache : IAsyncDisposable
         var waiter = new Waiter(revision);
         lock (_gate)
         {
-            if (_current.Revision >= revision)
+            if (Includes(revision))
             {
                 return _current;
             }
@@ -261,5 +317,26 @@ public sealed class RangeCache : IAsyncDisposable
 
         /// <summary>Completed outside the lock.</summary>
         public TaskCompletionSource<RangeView> Reached { get; } = new();
+
+        /// <summary>The reset that was detected during the wait; null if there was none.</summary>
+        public StoreResetException? Reset { get; set; }
+
+        /// <remarks>
+        /// The first view after a reset was read after the wait began, so a revision that it lacks can't be that of a
+        /// write to the new store.
+        /// </remarks>
+        public void Complete(RangeView view)
+        {
+            if (view.Revision >= revision)
+            {
+                Reached.TrySetResult(view);
+                return;
+            }
+
+            Reached.TrySetException(new InvalidOperationException(
+                $"The store was reset to revision {view.Revision} during the wait for revision {revision}, so that"
+                + " write may be lost. The cache now follows the new store; repeat the write if it is still needed.",
+                Reset));
+        }
     }
 }

@@ -116,7 +116,7 @@ internal sealed class Claims(Session session, ByteString prefix, KeySelector riv
             // waiter.
             var watched = places == 1 ? new KeySelector(before[0].Key, ByteString.Empty) : rivals;
             var ends = ClientWatchOptions.For(watched) with { NoPut = true };
-            await Keys.ChangeAsync(session, ends, found.Header.Revision + 1, cancellationToken);
+            await Keys.ChangeAsync(session, ends, found.Header, cancellationToken);
         }
     }
 }

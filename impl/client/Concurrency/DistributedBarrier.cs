@@ -59,7 +59,7 @@ public sealed class DistributedBarrier(Session session, string name)
             }
 
             closedAt = key.CreateRevision;
-            await Keys.ChangeAsync(session, changes, found.Header.Revision + 1, cancellationToken);
+            await Keys.ChangeAsync(session, changes, found.Header, cancellationToken);
         }
     }
 }

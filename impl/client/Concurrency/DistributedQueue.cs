@@ -74,7 +74,7 @@ public sealed class DistributedQueue(Session session, string name)
             }
 
             var arrivals = ClientWatchOptions.For(_items) with { NoDelete = true };
-            await Keys.ChangeAsync(session, arrivals, found.Header.Revision + 1, cancellationToken);
+            await Keys.ChangeAsync(session, arrivals, found.Header, cancellationToken);
         }
     }
 }

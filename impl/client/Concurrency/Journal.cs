@@ -38,11 +38,14 @@ internal sealed class Journal(Session session, string prefix)
         // The page of a rejected commit is not reused: an earlier attempt may still be in flight.
         page ??= new Page(ByteString.CopyFromUtf8(prefix + session.NewName()));
         var answer = await session.Client.RetryForever.TxnAsync(Bind(request, page), session.Closed);
+        session.Committed(answer.Header.Revision);
+
+        // An earlier attempt leaves the next version. A lower one is the record of an older commit, from a backup.
         var result = answer.Succeeded
             ? Read(answer.Responses[0].ResponseTxn, answer.Header.Revision)
-            : answer.Responses[0].ResponseRange.Kvs is [var note]
+            : answer.Responses[0].ResponseRange.Kvs is [var note] && note.Version > page.Version
                 ? new CommitResult(note.Value.Equals(Yes), note.ModRevision, Responses: null)
-                : throw session.LostBy(cause: null);
+                : throw LoseSession();
         page.Version++;
         lock (_gate)
         {
@@ -68,6 +71,12 @@ internal sealed class Journal(Session session, string prefix)
         bound.Success.Add(new RequestOp { RequestTxn = inner });
         bound.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = page.Key } });
         return bound;
+    }
+
+    private SessionLostException LoseSession()
+    {
+        session.Lose(cause: null);
+        return session.LostBy(cause: null);
     }
 
     private RequestOp Note(Page page, ByteString value) => new()

@@ -33,25 +33,32 @@ internal static class Keys
         Limit = limit,
     };
 
+    /// <summary>The options of a recipe's watch, which continues after a read.</summary>
+    public static ClientWatchOptions After(ResponseHeader read, ClientWatchOptions options) =>
+        options with { StartRevision = read.Revision + 1, Origin = StoreMark.Of(read), RequireLeader = true };
+
     /// <summary>Waits for a change to a range of keys.</summary>
-    /// <param name="session">The session whose client watches.</param>
+    /// <param name="session">The session whose client watches; it is lost if the store is reset.</param>
     /// <param name="options">The keys and the kinds of changes to wait for.</param>
-    /// <param name="revision">The first revision that the caller has not seen.</param>
+    /// <param name="read">The header of the caller's last read of the keys.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>May complete without a change: callers must read the keys again.</returns>
     public static async Task ChangeAsync(
-        Session session, ClientWatchOptions options, long revision, CancellationToken cancellationToken)
+        Session session, ClientWatchOptions options, ResponseHeader read, CancellationToken cancellationToken)
     {
         try
         {
-            await foreach (var response in session.Client.WatchAsync(
-                options with { StartRevision = revision }, cancellationToken))
+            await foreach (var response in session.Client.WatchAsync(After(read, options), cancellationToken))
             {
                 if (response.Events.Count > 0)
                 {
                     return;
                 }
             }
+        }
+        catch (StoreResetException reset)
+        {
+            session.Lose(reset);
         }
         catch (WatchCompactedException)
         {

@@ -50,24 +50,80 @@ public sealed class LeaderElection(Session session, ByteString name)
     /// A sequence that never ends by itself. It has every value that a leader publishes while it is observed, unless
     /// history is compacted meanwhile. Leaders that resign immediately may be missed.
     /// </returns>
+    /// <exception cref="SessionLostException">
+    /// The session has ended, and no member with a leader has been reachable for at least 10 seconds.
+    /// </exception>
     public IAsyncEnumerable<KeyValue> ObserveAsync(CancellationToken cancellationToken) =>
-        new CallerStream<KeyValue>(FollowAllAsync, cancellationToken);
+        new CallerStream<KeyValue>(FollowWhileReachableAsync, cancellationToken);
 
     private Task<RangeResponse> OldestAsync(CancellationToken cancellationToken) =>
         session.Client.RetryForever.GetAsync(
             Keys.ByAge(_candidates, newestFirst: false, limit: 1), cancellationToken);
 
-    private async IAsyncEnumerable<KeyValue> FollowAllAsync(
+    /// <summary>An observation holds nothing, so it outlives its session for as long as it receives changes.</summary>
+    private async IAsyncEnumerable<KeyValue> FollowWhileReachableAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var outage = new WatchOutage(session.Client.Time);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var monitoring = CancelWhenUnreachableAsync(outage, ending);
+        await using var leaders = FollowAllAsync(outage, ending.Token).GetAsyncEnumerator(ending.Token);
+        try
+        {
+            while (await MoveNextAsync())
+            {
+                yield return leaders.Current;
+            }
+        }
+        finally
+        {
+            ending.Cancel();
+            await monitoring;
+        }
+
+        async ValueTask<bool> MoveNextAsync()
+        {
+            try
+            {
+                return await leaders.MoveNextAsync();
+            }
+            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+            {
+                throw session.LostBy(outage.Failure);
+            }
+        }
+    }
+
+    private async Task CancelWhenUnreachableAsync(WatchOutage outage, CancellationTokenSource ending)
+    {
+        try
+        {
+            while (!session.IsLost || outage.Failure is null)
+            {
+                await LongTimers.DelayAsync(WatchOutage.Tolerance / 2, session.Client.Time, ending.Token);
+            }
+
+            ending.Cancel();
+        }
+        catch (OperationCanceledException) when (ending.IsCancellationRequested)
+        {
+            // The observation has ended first.
+        }
+    }
+
+    private async IAsyncEnumerable<KeyValue> FollowAllAsync(
+        WatchOutage outage, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         KeyValue? last = null;
         while (true)
         {
+            outage.Interrupted(cause: null);
             var oldest = await OldestAsync(cancellationToken);
-            var next = oldest.Header.Revision + 1;
+            outage.Connected();
             if (oldest.Kvs is not [var leader, ..])
             {
-                await Keys.ChangeAsync(session, ClientWatchOptions.For(_candidates), next, cancellationToken);
+                var candidates = ClientWatchOptions.For(_candidates) with { Health = outage };
+                await Keys.ChangeAsync(session, candidates, oldest.Header, cancellationToken);
                 continue;
             }
 
@@ -77,7 +133,7 @@ public sealed class LeaderElection(Session session, ByteString name)
                 yield return last = leader;
             }
 
-            await foreach (var said in FollowAsync(leader.Key, next, cancellationToken))
+            await foreach (var said in FollowAsync(leader.Key, oldest.Header, outage, cancellationToken))
             {
                 yield return last = said;
             }
@@ -86,9 +142,12 @@ public sealed class LeaderElection(Session session, ByteString name)
 
     /// <summary>Yields the values of one leader until its leadership ends.</summary>
     private async IAsyncEnumerable<KeyValue> FollowAsync(
-        ByteString key, long revision, [EnumeratorCancellation] CancellationToken cancellationToken)
+        ByteString key,
+        ResponseHeader read,
+        WatchOutage outage,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var options = new ClientWatchOptions { Key = key, StartRevision = revision, Resync = true };
+        var options = Keys.After(read, new ClientWatchOptions { Key = key, Resync = true, Health = outage });
         await foreach (var response in session.Client.WatchAsync(options, cancellationToken))
         {
             if (response.Snapshot is not null)

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Seams;
@@ -14,6 +15,10 @@ namespace Vigil.Client.Concurrency;
 /// live has passed since the last successful renewal was sent. The latter relies on this machine's clock, so it
 /// doesn't prove that no other session holds the same lock. To make sure that only the holder of a lock writes, add
 /// <see cref="LockHandle.IsOwner"/> to the transaction, or check the fencing token (<see cref="LockHandle.Fence"/>).
+/// </para>
+/// <para>
+/// The session also ends when it detects that the store was reset (see <see cref="StoreResetException"/>): a backup may
+/// contain its lease, but not the locks that it has acquired since.
 /// </para>
 /// <para>Source: etcd <c>client/v3/concurrency/session.go</c>.</para>
 /// </remarks>
@@ -32,14 +37,19 @@ public sealed class Session : IAsyncDisposable
     private long _numbers;
     private Task _keeping = Task.CompletedTask;
     private Task? _end;
+    private StoreResetException? _reset;
 
-    private Session(VigilClient client, SessionOptions options, long lease, long since, TimeSpan term)
+    /// <summary>The cluster that granted the lease, and the revision of the last commit.</summary>
+    private StoreMark _store;
+
+    private Session(VigilClient client, SessionOptions options, LeaseGrantResponse grant, long since)
     {
         Client = client;
-        LeaseId = lease;
+        LeaseId = grant.ID;
         _options = options;
         _since = since;
-        _term = term;
+        _term = TimeSpan.FromSeconds(grant.TTL);
+        _store = new StoreMark(grant.Header.ClusterId, Revision: 0);
         Lost = _lost.Token;
         _journal = new Journal(this, options.JournalPrefix);
     }
@@ -174,10 +184,32 @@ public sealed class Session : IAsyncDisposable
         }
     }
 
+    /// <summary>Records the revision of a commit, which the store must keep.</summary>
+    internal void Committed(long revision)
+    {
+        lock (_gate)
+        {
+            _store = _store.Reached(revision);
+        }
+    }
+
+    /// <summary>Ends the session because the store may no longer have its keys, even if the lease exists.</summary>
+    /// <param name="cause">The reset, which later calls report; null if the cause is unknown.</param>
+    internal void Lose(StoreResetException? cause)
+    {
+        lock (_gate)
+        {
+            _reset ??= cause;
+        }
+
+        _lost.Cancel();
+        _closing.Cancel();
+    }
+
     internal SessionLostException LostBy(Exception? cause) => new(
         $"The session with lease {LeaseId:x} has ended, and others may hold what it held. Open another session, and"
         + " acquire again what is still needed.",
-        cause);
+        _reset ?? cause);
 
     private async Task<T> WorkAsync<T>(
         Func<CancellationToken, Task<T>> work, CancellationToken over, CancellationToken cancellationToken)
@@ -226,7 +258,7 @@ public sealed class Session : IAsyncDisposable
         // Taken before the request: the lease starts later, and so also expires later.
         var since = client.Time.GetTimestamp();
         var grant = await client.GrantLeaseAsync(options.TimeToLive, cancellationToken);
-        var session = new Session(client, options, grant.ID, since, TimeSpan.FromSeconds(grant.TTL));
+        var session = new Session(client, options, grant, since);
         session._keeping = session.KeepAsync();
         return session;
     }
@@ -256,6 +288,11 @@ public sealed class Session : IAsyncDisposable
             await LongTimers.DelayAsync(ReadPause(), Client.Time, either.Token);
             return await RenewOnceAsync(either.Token);
         }
+        catch (StoreResetException reset)
+        {
+            Lose(reset);
+            return false;
+        }
         catch (Exception e) when (IsOver(e))
         {
             // The lease expired by the clock, the session was closed, or the server rejected the renewal, for example
@@ -266,7 +303,9 @@ public sealed class Session : IAsyncDisposable
 
     private async Task<bool> RenewOnceAsync(CancellationToken cancellationToken)
     {
+        var store = ReadStoreMark();
         var (renewal, sent) = await Client.RetryForever.RenewLeaseAsync(LeaseId, cancellationToken);
+        await store.VerifyAsync(renewal.Header, () => ProbeAsync(cancellationToken));
         lock (_gate)
         {
             // Once a session has reported that it is lost, it must stay lost.
@@ -291,6 +330,21 @@ public sealed class Session : IAsyncDisposable
             var pause = (_term / 3) - Client.Time.GetElapsedTime(_since);
             return pause > TimeSpan.Zero ? pause : TimeSpan.Zero;
         }
+    }
+
+    private StoreMark ReadStoreMark()
+    {
+        lock (_gate)
+        {
+            return _store;
+        }
+    }
+
+    /// <remarks>Only needed after a commit, which has shown that the user may read the journal.</remarks>
+    private Task<RangeResponse> ProbeAsync(CancellationToken cancellationToken)
+    {
+        var key = ByteString.CopyFromUtf8($"{_options.JournalPrefix}{LeaseId:x}");
+        return Client.RetryForever.GetAsync(StoreMark.Probe(key), cancellationToken);
     }
 
     private TimeSpan ReadLeft()

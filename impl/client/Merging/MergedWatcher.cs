@@ -17,11 +17,13 @@ internal sealed class MergedWatcher(
     long startRevision,
     WatchHub hub,
     Func<ClientWatchOptions, long, IWatchSource> open,
-    Func<RangeRequest, CancellationToken, Task<RangeResponse>> read) : IWatchSource
+    Func<RangeRequest, CancellationToken, Task<RangeResponse>> read,
+    Func<RangeRequest, CancellationToken, Task<RangeResponse>> readAnyway) : IWatchSource
 {
     private SharedWatch? _shared;
     private Subscription? _subscription;
     private IWatchSource? _own;
+    private StoreMark _store = options.Origin;
     private bool _isProgressOwed;
 
     /// <inheritdoc/>
@@ -38,7 +40,7 @@ internal sealed class MergedWatcher(
 
         while (!cancellationToken.IsCancellationRequested)
         {
-            if ((TakeJoined() ?? hub.JoinOrBegin(options, Next)) is { } joined)
+            if ((TakeJoined() ?? hub.JoinOrBegin(options with { Origin = _store }, Next)) is { } joined)
             {
                 (_shared, _subscription) = joined;
                 await foreach (var response in ReadSharedAsync(joined.Watch, joined.Subscription, cancellationToken))
@@ -70,20 +72,27 @@ internal sealed class MergedWatcher(
     }
 
     /// <summary>
-    /// Determines the start revision of a watch from the current one, since a shared watch may lag behind.
+    /// Determines the start revision of a watch from the current one, since a shared watch may lag behind. Also
+    /// verifies the store, because joining a shared watch involves no response from the server.
     /// </summary>
     private async Task<WatchResponse?> BeginAsync(CancellationToken cancellationToken)
     {
-        if (Next != 0 && !options.CreatedNotify)
-        {
-            return null;
-        }
+        // A watch that needs nothing from the response waits for unreachable servers, as its stream would.
+        var needsRevision = Next == 0 || options.CreatedNotify;
+        var present = await VerifyStoreAsync(needsRevision ? read : readAnyway, cancellationToken);
+        Next = Next == 0 ? present.Revision + 1 : Next;
+        return options.CreatedNotify ? new WatchResponse { Header = present, Created = true } : null;
+    }
 
-        // The answer's header has the revision, whatever is read.
-        var request = new RangeRequest { Key = options.Range.Key, CountOnly = true };
-        var present = await read(request, cancellationToken);
-        Next = Next == 0 ? present.Header.Revision + 1 : Next;
-        return options.CreatedNotify ? new WatchResponse { Header = present.Header, Created = true } : null;
+    /// <exception cref="StoreResetException">The store was reset.</exception>
+    private async Task<ResponseHeader> VerifyStoreAsync(
+        Func<RangeRequest, CancellationToken, Task<RangeResponse>> probe, CancellationToken cancellationToken)
+    {
+        options.Health?.Interrupted(cause: null);
+        var present = await probe(StoreMark.Probe(options.Range.Key), cancellationToken);
+        _store = _store.Verify(present.Header);
+        options.Health?.Connected();
+        return present.Header;
     }
 
     private async IAsyncEnumerable<WatchResponse> ReadSharedAsync(
@@ -93,6 +102,12 @@ internal sealed class MergedWatcher(
     {
         try
         {
+            if (_own is not null)
+            {
+                // While the consumer was catching up, the store may have been reset and this shared watch started.
+                await VerifyStoreAsync(readAnyway, cancellationToken);
+            }
+
             if (_isProgressOwed)
             {
                 await RequestProgressAsync();
@@ -103,6 +118,7 @@ internal sealed class MergedWatcher(
                 var (response, _, isOver) = hub.Take(subscription);
                 if (isOver)
                 {
+                    _store = _store.Reached(subscription.StoreRevision);
                     Next = Math.Max(Next, subscription.Next);
                     yield break;
                 }
@@ -133,7 +149,7 @@ internal sealed class MergedWatcher(
     private async IAsyncEnumerable<WatchResponse> ReadOwnAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var own = open(options with { CreatedNotify = true }, Next);
+        var own = open(options with { CreatedNotify = true, Origin = _store }, Next);
         _own = own;
         if (_isProgressOwed)
         {
@@ -142,6 +158,7 @@ internal sealed class MergedWatcher(
 
         await foreach (var response in own.ReadAllAsync(cancellationToken))
         {
+            _store = _store.Reached(response.Header.Revision);
             if (!response.Created)
             {
                 Next = own.Next;

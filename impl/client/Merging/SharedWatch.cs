@@ -12,10 +12,20 @@ namespace Vigil.Client.Merging;
 /// kept. Each response is delivered to all consumers, and <see cref="Next"/> advanced, in one step, so nobody can
 /// join in between. Uses the hub's lock. Source: the idea of etcd's <c>proxy/grpcproxy/watch_broadcast.go</c>.
 /// </remarks>
-internal sealed class SharedWatch(ClientWatchOptions options, IWatchSource source, object gate)
+internal sealed class SharedWatch : IWatchHealth
 {
+    private readonly ClientWatchOptions _options;
+    private readonly IWatchSource _source;
+    private readonly object _gate;
     private readonly List<Subscription> _subscriptions = [];
     private readonly CancellationTokenSource _end = new();
+
+    public SharedWatch(ClientWatchOptions options, Func<ClientWatchOptions, IWatchSource> open, object gate)
+    {
+        _options = options with { Health = this };
+        _gate = gate;
+        _source = open(_options);
+    }
 
     /// <summary>Completes when the server watch has ended and all consumers were notified.</summary>
     public Task Pump { get; set; } = Task.CompletedTask;
@@ -24,14 +34,17 @@ internal sealed class SharedWatch(ClientWatchOptions options, IWatchSource sourc
     /// The first revision that was not read from the server. A response that was read but not yet delivered is below
     /// it, and so below the start of any consumer that joins.
     /// </summary>
-    public long Next => source.Next;
+    public long Next => _source.Next;
 
     /// <summary>True once no consumer can join any more.</summary>
     public bool IsOver { get; private set; }
 
     /// <summary>Whether this watch delivers everything that <paramref name="wanted"/> requests.</summary>
     public bool Covers(ClientWatchOptions wanted) =>
-        !IsOver && options.Range.Covers(wanted.Range) && (options.PrevKv || !wanted.PrevKv);
+        !IsOver
+        && _options.Range.Covers(wanted.Range)
+        && (_options.PrevKv || !wanted.PrevKv)
+        && (_options.RequireLeader || !wanted.RequireLeader);
 
     /// <summary>Adds a consumer; the caller holds the lock and has checked that it may join.</summary>
     public Subscription Join(ClientWatchOptions wanted, long from, VigilClientOptions bounds)
@@ -46,7 +59,7 @@ internal sealed class SharedWatch(ClientWatchOptions options, IWatchSource sourc
     public void Leave(Subscription subscription)
     {
         bool isLast;
-        lock (gate)
+        lock (_gate)
         {
             _subscriptions.Remove(subscription);
             isLast = _subscriptions.Count == 0;
@@ -61,14 +74,20 @@ internal sealed class SharedWatch(ClientWatchOptions options, IWatchSource sourc
 
     public void End() => _end.Cancel();
 
-    public Task RequestProgressAsync() => source.RequestProgressAsync();
+    public Task RequestProgressAsync() => _source.RequestProgressAsync();
+
+    /// <inheritdoc/>
+    public void Interrupted(Exception? cause) => ListHealth().ForEach(health => health.Interrupted(cause));
+
+    /// <inheritdoc/>
+    public void Connected() => ListHealth().ForEach(static health => health.Connected());
 
     /// <summary>Delivers the server's responses until the watch ends or no consumer is left.</summary>
     public async Task RunAsync()
     {
         try
         {
-            await foreach (var response in source.ReadAllAsync(_end.Token))
+            await foreach (var response in _source.ReadAllAsync(_end.Token))
             {
                 Deliver(response);
             }
@@ -84,10 +103,18 @@ internal sealed class SharedWatch(ClientWatchOptions options, IWatchSource sourc
         }
     }
 
+    private List<IWatchHealth> ListHealth()
+    {
+        lock (_gate)
+        {
+            return [.. _subscriptions.Select(static subscription => subscription.Health).OfType<IWatchHealth>()];
+        }
+    }
+
     private void Deliver(WatchResponse response)
     {
         var wakes = new List<Subscription>();
-        lock (gate)
+        lock (_gate)
         {
             for (var i = _subscriptions.Count - 1; i >= 0; i--)
             {
@@ -110,7 +137,7 @@ internal sealed class SharedWatch(ClientWatchOptions options, IWatchSource sourc
     private void EndAll()
     {
         List<Subscription> ended;
-        lock (gate)
+        lock (_gate)
         {
             IsOver = true;
             ended = [.. _subscriptions];

@@ -20,6 +20,12 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
     /// <summary>The first revision that was not buffered; everything requested below it was.</summary>
     public long Next { get; private set; } = from;
 
+    /// <summary>The highest revision that the store has reported, even in responses that were filtered out.</summary>
+    public long StoreRevision { get; private set; }
+
+    /// <summary>See <see cref="ClientWatchOptions.Health"/>.</summary>
+    public IWatchHealth? Health => wanted.Health;
+
     /// <summary>True when nothing more will be buffered.</summary>
     public bool IsOver { get; set; }
 
@@ -35,6 +41,7 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
     /// <returns>True if the reader must be woken.</returns>
     public bool Offer(WatchResponse response)
     {
+        StoreRevision = Math.Max(StoreRevision, response.Header.Revision);
         if (response.Created)
         {
             return false;

@@ -67,7 +67,7 @@ internal sealed class WatchHub(
 
             // Filters are applied for each consumer; the server sends everything that any of them may need.
             var options = wanted with { NoPut = false, NoDelete = false, ProgressNotify = true, CreatedNotify = false };
-            var begun = new SharedWatch(options, open(options, next), _gate);
+            var begun = new SharedWatch(options, shared => open(shared, next), _gate);
             var subscription = begun.Join(wanted, next, bounds);
             _shared.Add(begun);
             begun.Pump = spawner.Spawn("client.shared-watch", () => RunAsync(begun));

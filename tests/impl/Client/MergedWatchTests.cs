@@ -27,11 +27,7 @@ public sealed class MergedWatchTests
             new VigilClientOptions(),
             new PoolSpawner());
         var requests = new List<RangeRequest>();
-        var watch = new MergedWatcher(options, 0, hub, (_, _) => throw new InvalidOperationException(), (request, _) =>
-        {
-            requests.Add(request);
-            return Task.FromResult(new RangeResponse { Header = new ResponseHeader { Revision = 41 } });
-        });
+        var watch = new MergedWatcher(options, 0, hub, (_, _) => throw new InvalidOperationException(), Read, Read);
         await foreach (var response in watch.ReadAllAsync(CancellationToken.None))
         {
             Assert.True(response.Created);
@@ -41,5 +37,11 @@ public sealed class MergedWatchTests
         Assert.Equal(42, watch.Next);
         Assert.Equal(
             new RangeRequest { Key = ByteString.CopyFromUtf8(read), CountOnly = true }, Assert.Single(requests));
+
+        Task<RangeResponse> Read(RangeRequest request, CancellationToken _)
+        {
+            requests.Add(request);
+            return Task.FromResult(new RangeResponse { Header = new ResponseHeader { Revision = 41 } });
+        }
     }
 }
