@@ -67,6 +67,22 @@ public sealed class CompactionErrors
     public Task Catches_a_watch_that_skips_compacted_history() =>
         DeliberateBug.MustBeCaughtAsync("SkipCompacted", Under_Coyote, nameof(CheckCompactionErrors), maxSteps: 6);
 
+    [SeededProperty(MaxTest = 80)]
+    public static Property On_three_members() => HoldsOnThreeMembers(Case.Vigil, schedules: 1);
+
+    [SeededProperty(MaxTest = 80)]
+    [Trait("Category", "Long")]
+    public static Property On_three_members_under_Coyote() => HoldsOnThreeMembers(Case.Coyote, schedules: 1);
+
+    [SeededProperty(MaxTest = 400)]
+    [Trait("Category", "Long")]
+    public static Property On_three_members_in_a_long_search() => HoldsOnThreeMembers(Case.Vigil, schedules: 5);
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public Task Catches_a_member_that_skips_compacted_history() =>
+        DeliberateBug.MustBeCaughtAsync("SkipCompacted", On_three_members, nameof(CheckOnCluster), maxSteps: 12);
+
     private static Property Holds(Gen<Case> cases) => Prop.ForAll(Arb.From(cases, Case.Shrink), test =>
     {
         var executions = test.Run();
@@ -75,18 +91,51 @@ public sealed class CompactionErrors
             .Classify(executions.Reached(CoveragePoint.CompactedRead), "a read was compacted", atLeastPercent: 20);
     });
 
+    private static Property HoldsOnThreeMembers(Gen<Strategy> strategies, int schedules)
+    {
+        var cases = Cases(strategies, schedules).OnThreeMembers();
+        return Prop.ForAll(Arb.From(cases, Case.Shrink), test =>
+        {
+            var executions = test.Run();
+            var spannedElection = executions.Any(ThreeMembers.WatchSpannedElection);
+            var changedMember = executions.Any(ThreeMembers.WatchChangedMember);
+            return executions.Pass(CheckOnCluster)
+                .Classify(executions.Reached(CoveragePoint.WatchCompacted), "a watch was compacted", atLeastPercent: 30)
+                .Classify(executions.Reached(CoveragePoint.CompactedRead), "a read was compacted", atLeastPercent: 10)
+                .Classify(spannedElection, "a watch continued after a leader change", atLeastPercent: 45)
+                .Classify(changedMember, "a watch resumed on another member", atLeastPercent: 40);
+        });
+    }
+
+    private static IEnumerable<string> CheckCompactionErrors(ExecutionHistory history) =>
+        Check(history, isAppliedFor: static (_, _) => true);
+
+    /// <summary>
+    /// Watches are not linearizable: a member that lags may still have the history, and the oracle then checks that it
+    /// delivers all of it. A member has certainly applied a compaction once it reports a later revision,
+    /// which says nothing about the next member if the watch reconnects.
+    /// </summary>
+    private static IEnumerable<string> CheckOnCluster(ExecutionHistory history) =>
+        Check(history, isAppliedFor: static (watch, compaction) =>
+            watch.Items.OfType<WatchCreated>().FirstOrDefault() is { } created
+            && created.HeaderRevision > compaction.Outcome.Response?.Revision
+            && !watch.Items.OfType<WatchReconnected>().Any(resumed => resumed.Seq > created.Seq));
+
     /// <summary>
     /// A compaction at a revision removes those below it. It has surely done so once it is acknowledged, and may have
     /// from the moment of its request.
     /// </summary>
-    private static IEnumerable<string> CheckCompactionErrors(ExecutionHistory history)
+    /// <param name="history">The history to check.</param>
+    /// <param name="isAppliedFor">Whether a watch's server has applied a compaction that was acknowledged.</param>
+    private static IEnumerable<string> Check(ExecutionHistory history, Func<WatchRecord, Operation, bool> isAppliedFor)
     {
         foreach (var watch in history.Watches)
         {
             var start = watch.Request.StartRevision;
             var delivered = watch.Items.OfType<WatchEvents>().LastOrDefault()?.Events[^1].Revision;
             var error = watch.Items.OfType<WatchCompacted>().FirstOrDefault();
-            if (start > 0 && IsCompacted(start, before: watch.Invoked) && (error is null || delivered is not null))
+            var isCompacted = Acknowledged(start, before: watch.Invoked).Any(call => isAppliedFor(watch, call));
+            if (start > 0 && isCompacted && (error is null || delivered is not null))
             {
                 yield return $"{watch} began at a compacted revision, but did not get the error at once.";
             }
@@ -101,15 +150,17 @@ public sealed class CompactionErrors
         foreach (var call in history.Operations)
         {
             if (call.Request is RangeRequest { Revision: > 0 and var revision } && (call.Outcome.IsOk
-                ? IsCompacted(revision, before: call.Invoked)
+                ? Acknowledged(revision, before: call.Invoked).Any()
                 : call.Outcome.Error == ModelError.Compacted && !MayBeCompacted(revision, before: call.Returned)))
             {
                 yield return $"{call} contradicts the compactions before it.";
             }
         }
 
-        bool IsCompacted(long revision, long before) =>
-            Compactions().Any(one => one.Revision > revision && one.Call.Outcome.IsOk && one.Call.Returned < before);
+        IEnumerable<Operation> Acknowledged(long revision, long before) =>
+            from one in Compactions()
+            where one.Revision > revision && one.Call.Outcome.IsOk && one.Call.Returned < before
+            select one.Call;
 
         bool MayBeCompacted(long revision, long before) =>
             Compactions().Any(one => one.Revision > revision && one.Call.Invoked < before);

@@ -65,6 +65,22 @@ public sealed class GapFreeWatches
     public Task Catches_a_client_that_resumes_from_now() =>
         DeliberateBug.MustBeCaughtAsync("ResumeFromNow", Under_Coyote, nameof(CheckGapFree), maxSteps: 6);
 
+    [SeededProperty(MaxTest = 80)]
+    public static Property On_three_members() => HoldsOnThreeMembers(Case.Vigil, schedules: 1);
+
+    [SeededProperty(MaxTest = 80)]
+    [Trait("Category", "Long")]
+    public static Property On_three_members_under_Coyote() => HoldsOnThreeMembers(Case.Coyote, schedules: 1);
+
+    [SeededProperty(MaxTest = 400)]
+    [Trait("Category", "Long")]
+    public static Property On_three_members_in_a_long_search() => HoldsOnThreeMembers(Case.Vigil, schedules: 5);
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public Task Catches_a_failover_that_leaves_a_gap() =>
+        DeliberateBug.MustBeCaughtAsync("ResumeFromNow", On_three_members, nameof(CheckGapFree), maxSteps: 12);
+
     private static Property Holds(Gen<Case> cases) => Prop.ForAll(Arb.From(cases, Case.Shrink), test =>
     {
         var executions = test.Run();
@@ -73,6 +89,20 @@ public sealed class GapFreeWatches
             "a watch reconnected and went on",
             atLeastPercent: 50);
     });
+
+    private static Property HoldsOnThreeMembers(Gen<Strategy> strategies, int schedules)
+    {
+        var cases = Cases(strategies, schedules).OnThreeMembers();
+        return Prop.ForAll(Arb.From(cases, Case.Shrink), test =>
+        {
+            var executions = test.Run();
+            var spannedElection = executions.Any(ThreeMembers.WatchSpannedElection);
+            var changedMember = executions.Any(ThreeMembers.WatchChangedMember);
+            return executions.Pass(CheckGapFree)
+                .Classify(spannedElection, "a watch continued after a leader change", atLeastPercent: 60)
+                .Classify(changedMember, "a watch resumed on another member", atLeastPercent: 70);
+        });
+    }
 
     /// <summary>
     /// Every revision changes a key, so a watch of all keys must deliver each, from its start to the store's last. The

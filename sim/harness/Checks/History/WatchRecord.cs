@@ -35,6 +35,9 @@ public sealed class WatchRecord
     /// <summary>True until the server or the user ends the watch.</summary>
     public bool IsLive => _items.Count == 0 || _items[^1] is not (WatchCompacted or WatchCanceled or WatchClosed);
 
+    /// <summary>The members that sent its responses, with their Raft terms. Only used to measure coverage.</summary>
+    internal HashSet<(ulong Member, ulong Term)> Sources { get; } = [];
+
     /// <summary>A readable form for reports.</summary>
     public override string ToString() => $"watch {Id} of client {Client} ({Request})";
 

@@ -82,7 +82,7 @@ internal sealed class WatchConsumer(
 
             history.Closed(_record);
         }
-        catch (WatchCompactedException compacted)
+        catch (WatchCompactedException compacted) when (compacted is not StoreResetException)
         {
             history.Compacted(_record, compacted.CompactRevision);
             if (step.Resync)
@@ -272,6 +272,7 @@ internal sealed class WatchConsumer(
     {
         var isFirst = _isFirst && !response.Created;
         _isFirst &= response.Created;
+        _record.Sources.Add((response.Header.MemberId, response.Header.RaftTerm));
         _shown = Math.Max(_shown, response.Header.Revision);
         _isProgressOwed &= !response.IsProgressNotify;
         if (response.Created && !options.CreatedNotify)
