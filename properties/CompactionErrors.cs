@@ -83,6 +83,16 @@ public sealed class CompactionErrors
     public Task Catches_a_member_that_skips_compacted_history() =>
         DeliberateBug.MustBeCaughtAsync("SkipCompacted", On_three_members, nameof(CheckOnCluster), maxSteps: 12);
 
+    [SeededProperty(MaxTest = 100)]
+    public static Property Embedded_in_memory() => Holds(Cases(EmbeddedCases.Strategies, schedules: 5).InMemory());
+
+    [SeededProperty(MaxTest = 100)]
+    public static Property Embedded_on_disk() => Holds(Cases(EmbeddedCases.Strategies, schedules: 5).OnDisk());
+
+    [Fact]
+    public Task Catches_an_embedded_watch_that_skips_compacted_history() => DeliberateBug.MustBeCaughtAsync(
+        "SkipCompacted", Embedded_in_memory, nameof(CheckCompactionErrors), maxSteps: 6);
+
     private static Property Holds(Gen<Case> cases) => Prop.ForAll(Arb.From(cases, Case.Shrink), test =>
     {
         var executions = test.Run();

@@ -81,6 +81,16 @@ public sealed class GapFreeWatches
     public Task Catches_a_failover_that_leaves_a_gap() =>
         DeliberateBug.MustBeCaughtAsync("ResumeFromNow", On_three_members, nameof(CheckGapFree), maxSteps: 12);
 
+    [SeededProperty(MaxTest = 100)]
+    public static Property Embedded_in_memory() => Holds(Cases(EmbeddedCases.Strategies, schedules: 5).InMemory());
+
+    [SeededProperty(MaxTest = 100)]
+    public static Property Embedded_on_disk() => Holds(Cases(EmbeddedCases.Strategies, schedules: 5).OnDisk());
+
+    [Fact]
+    public Task Catches_an_embedded_watch_that_starts_late() => DeliberateBug.MustBeCaughtAsync(
+        "StartAtEnumeration", Embedded_in_memory, nameof(CheckGapFree), maxSteps: 6);
+
     private static Property Holds(Gen<Case> cases) => Prop.ForAll(Arb.From(cases, Case.Shrink), test =>
     {
         var executions = test.Run();

@@ -61,6 +61,16 @@ public sealed class LinearizableRevisions
     public Task Catches_a_read_of_the_revision_before() =>
         DeliberateBug.MustBeCaughtAsync("StaleRange", Under_Coyote, nameof(CheckLinearizable), maxSteps: 3);
 
+    [SeededProperty(MaxTest = 100)]
+    public static Property Embedded_in_memory() => Holds(Cases(EmbeddedCases.Strategies, schedules: 5).InMemory());
+
+    [SeededProperty(MaxTest = 100)]
+    public static Property Embedded_on_disk() => Holds(Cases(EmbeddedCases.Strategies, schedules: 5).OnDisk());
+
+    [Fact]
+    public Task Catches_a_write_that_bypasses_the_WAL() => DeliberateBug.MustBeCaughtAsync(
+        "BypassWal", Embedded_on_disk, nameof(CheckLinearizable), maxSteps: 6);
+
     private static Property Holds(Gen<Case> cases) => Prop.ForAll(Arb.From(cases, Case.Shrink), test =>
     {
         var executions = test.Run();

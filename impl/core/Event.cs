@@ -13,6 +13,10 @@ public enum EventType
 /// <summary>A change to a key. Immutable; the watchers that are up to date share it.</summary>
 public sealed class Event
 {
+    /// <summary>Separate fields take 8 bytes less than a <see cref="Core.Revision"/>, which has padding.</summary>
+    private readonly long _mainRevision;
+    private readonly int _subRevision;
+
     /// <param name="kv">The key after the change.</param>
     /// <param name="prevKv">The pair before it.</param>
     /// <param name="sub">The place among the changes of its revision.</param>
@@ -21,7 +25,7 @@ public sealed class Event
     {
         Kv = kv;
         PrevKv = prevKv;
-        Revision = new Revision(kv.ModRevision, sub);
+        (_mainRevision, _subRevision) = (kv.ModRevision, sub);
         SizeBytes = 160 + kv.SizeBytes + (prevKv?.SizeBytes ?? 0) + unreadBytes;
     }
 
@@ -38,7 +42,7 @@ public sealed class Event
     public KeyValue? PrevKv { get; }
 
     /// <summary>The position of the change in history.</summary>
-    public Revision Revision { get; }
+    public Revision Revision => new(_mainRevision, _subRevision);
 
     /// <summary>True if the put created the key.</summary>
     public bool IsCreate => Kv.Version == 1;

@@ -84,7 +84,7 @@ internal static partial class CommandLine
                 : $"{package} is no package of ours";
         }
 
-        if (words is ["nuget", "add", "source", _])
+        if (words is ["nuget", "add", "source", _] or ["new", "web" or "console"] or ["run", "--urls", _])
         {
             return null;
         }

@@ -80,6 +80,12 @@ internal static class MakeMirrorCommand
         {
             // The command was stopped.
         }
+        catch (StoreResetException)
+        {
+            throw new CliException(
+                "the source restarted without its data or was restored from a backup, so the mirror may have other"
+                + " keys; empty it, and mirror again without --rev");
+        }
         catch (WatchCompactedException e)
         {
             throw new CliException(

@@ -257,7 +257,7 @@ public sealed class Lessor
         foreach (var lease in due)
         {
             // If the lease was revoked meanwhile, this does nothing; a new lease with the same ID has another grant.
-            var result = _store.RevokeLease(lease.Id, lease.Grant);
+            var result = _store.Execute(new RevokeLeaseCommand(lease.Id, lease.Grant)).As<LeaseRevokeResult>();
             Invariant.Holds(
                 result.IsOk || result.Error == StoreError.LeaseNotFound,
                 "A revocation is refused only when the lease is gone.");

@@ -75,10 +75,11 @@ public sealed class AllocationTests
         Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / count, 0, maxBytes);
     }
 
+    /// <summary>Reads as the server does. The public read also allocates an array for each response.</summary>
     private static int CountEvents(WatchStream stream)
     {
         var events = 0;
-        while (stream.TryRead(out var response))
+        while (stream.TryBorrow(out var response))
         {
             events += response.Events.Length;
         }

@@ -11,8 +11,12 @@ public sealed class LibraryUseTests
     private readonly WatchableStore _store = new();
 
     [SeededProperty]
-    public bool Text_is_returned_unchanged(UnicodeString text) =>
-        Bytes.Utf8(text.Get).ToStringUtf8() == text.Get && $"{Bytes.Utf8(text.Get)}" == text.Get;
+    public bool Text_is_returned_unchanged(UnicodeString text)
+    {
+        // UTF-8 can't represent a lone surrogate. Like EnumerateRunes, the encoding replaces it with U+FFFD.
+        var expected = string.Concat(text.Get.EnumerateRunes());
+        return Bytes.Utf8(text.Get).ToStringUtf8() == expected && $"{Bytes.Utf8(text.Get)}" == expected;
+    }
 
     [Fact]
     public void Formats_for_logs_escape_control_characters_and_invalid_bytes()

@@ -10,11 +10,12 @@ namespace Vigil.Tests.Sim.Faults;
 /// <summary>What a workload can say, some drawn workload does say.</summary>
 public sealed class DrawnFieldsTests
 {
-    /// <summary>For exhaustive searches and for measuring, which set them by hand.</summary>
+    /// <summary>Exhaustive searches, measurements and the embedded suite set these fields themselves.</summary>
     private static readonly string[] NotForSweeps =
     [
         $"{nameof(WorldOptions)}.{nameof(WorldOptions.FreezesWhenQuiet)}",
         $"{nameof(WorldOptions)}.{nameof(WorldOptions.HasShortTicks)}",
+        $"{nameof(WorldOptions)}.{nameof(WorldOptions.Embedding)}",
     ];
 
     [Fact]

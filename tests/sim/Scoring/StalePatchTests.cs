@@ -84,7 +84,8 @@ public sealed class StalePatchTests : IDisposable
     {
         _root.Write(
             "sim/mutants/patches/Zero.patch",
-            "--- a/impl/seams/Counter.cs\n+++ b/impl/seams/Counter.cs\n@@ @@\n-        return following;\n+return 0;\n");
+            "--- a/impl/seams/Counter.cs\n+++ b/impl/seams/Counter.cs\n@@ @@\n"
+                + "-        return following;\n+return 0;\n");
         var patches = Read("Counter.cs", Source.Replace(before, after, StringComparison.Ordinal));
 
         new BugBuild(patches, _root.Path).Make([SourceProject.Seams], Assemblies.For(AppContext.BaseDirectory));

@@ -215,8 +215,8 @@ internal sealed class SimClient
             case RevokeStep or StopWatchStep or KeepStep:
                 break;
             case MoveLeaderStep or AlarmStep or HashStep or StatusStep:
-                await (_operator
-                    ?? throw Invariant.Unreachable("The client is not an operator.")).TakeAsync(step, _knowledge.Newest);
+                await (_operator ?? throw Invariant.Unreachable("The client is not an operator."))
+                    .TakeAsync(step, _knowledge.Newest);
                 break;
             case PauseStep pause:
                 await ReaderPauses.YieldAsync(pause.Steps);
