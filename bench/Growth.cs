@@ -11,12 +11,25 @@ internal static class Growth
         Row("n = 250 prefix watchers, 10 n puts behind", 250, n => CatchUp(n, keysEach: 10));
         Row("n = 10 prefix watchers, 2,000 n puts behind", 10, n => CatchUp(n, keysEach: 2000));
         Row("n = 250 prefix watchers, one delete of 10 n keys behind", 250, CatchUpWithDelete);
-        Row("a queue of n = 2,000: put, read the first key, delete", 2000, Queue);
-        Row("n = 2,000 times: put a new key, delete its prefix", 2000, DeletePrefix);
+        Row("a queue of n = 2,000: put, read the first key, delete", 2000, n => Queue(new WatchableStore(), n));
+        Row("n = 2,000 times: put a new key, delete its prefix", 2000, n => DeletePrefix(new WatchableStore(), n));
     }
 
-    private static void Row(string what, int size, Func<int, Action> prepare) =>
-        Measure.Ratio(what, () => prepare(size), () => prepare(10 * size));
+    /// <remarks>
+    /// The time for size n is the mean of ten jobs on separate stores. A single small job would fit in the CPU cache
+    /// and end before the first garbage collection, so even linear work would seem to grow faster.
+    /// </remarks>
+    private static void Row(string what, int size, Func<int, Action> prepare)
+    {
+        const int Factor = 10;
+        Measure.Ratio(what, PrepareSmallJobs, () => prepare(Factor * size), baselineJobs: Factor);
+
+        Action PrepareSmallJobs()
+        {
+            var jobs = Enumerable.Repeat(size, Factor).Select(prepare).ToList();
+            return () => jobs.ForEach(static job => job());
+        }
+    }
 
     private static Action CatchUp(int watchers, int keysEach)
     {
@@ -51,9 +64,8 @@ internal static class Growth
         }
     }
 
-    private static Action Queue(int items) => () =>
+    private static Action Queue(WatchableStore store, int items) => () =>
     {
-        var store = new WatchableStore();
         for (var i = 0; i < items; i++)
         {
             Stores.Put(store, Stores.Key(i), 1);
@@ -62,9 +74,8 @@ internal static class Growth
         }
     };
 
-    private static Action DeletePrefix(int items) => () =>
+    private static Action DeletePrefix(WatchableStore store, int items) => () =>
     {
-        var store = new WatchableStore();
         for (var i = 0; i < items; i++)
         {
             Stores.Put(store, Stores.Key(i), 1);

@@ -31,7 +31,8 @@ internal static class Measure
     /// <param name="what">The name of the row.</param>
     /// <param name="baseline">Prepares the first job, which is not timed, and returns its timed part.</param>
     /// <param name="other">The same for the second job.</param>
-    public static void Ratio(string what, Func<Action> baseline, Func<Action> other)
+    /// <param name="baselineJobs">The number by which the time of the first job is divided.</param>
+    public static void Ratio(string what, Func<Action> baseline, Func<Action> other, int baselineJobs = 1)
     {
         const int Pairs = 21;
         for (var warmUp = Stopwatch.StartNew(); warmUp.Elapsed < TimeSpan.FromSeconds(3);)
@@ -40,7 +41,9 @@ internal static class Measure
             other()();
         }
 
-        var pairs = Enumerable.Range(0, Pairs).Select(_ => (First: Time(baseline()), Second: Time(other()))).ToList();
+        var pairs = Enumerable.Range(0, Pairs)
+            .Select(_ => (First: Time(baseline()) / baselineJobs, Second: Time(other())))
+            .ToList();
         var first = Plan.Median(pairs.ConvertAll(pair => pair.First));
         var second = Plan.Median(pairs.ConvertAll(pair => pair.Second));
         var ratio = Plan.Median(pairs.ConvertAll(pair => pair.Second / pair.First));

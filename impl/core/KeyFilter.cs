@@ -7,7 +7,4 @@ internal readonly record struct KeyFilter(bool IncludesLive, long ChangedFrom)
 {
     /// <summary>The keys that exist now.</summary>
     public static KeyFilter Live => new(IncludesLive: true, ChangedFrom: long.MaxValue);
-
-    /// <summary>Whether a key, or any key of a node, may be included.</summary>
-    public bool Includes(bool isLive, long lastRevision) => (IncludesLive && isLive) || lastRevision >= ChangedFrom;
 }

@@ -114,7 +114,7 @@ internal sealed class KeyTree
     public Cursor Seek(Bytes key, KeyFilter filter = default)
     {
         var leaf = LeafFor(key);
-        return new Cursor(leaf, leaf.FirstAtOrAbove(key), filter);
+        return new Cursor(leaf, leaf.MayMatch(filter) ? leaf.FirstAtOrAbove(key) : leaf.Count, filter);
     }
 
     private Node LeafFor(Bytes key)
@@ -233,7 +233,7 @@ internal sealed class KeyTree
         {
             for (; node.Parent is { Children: { } siblings } parent; node = parent)
             {
-                if (FirstLeaf(parent, from: Array.IndexOf(siblings, node) + 1) is { } next)
+                if (parent.MayMatch(filter) && FirstLeaf(parent, from: Array.IndexOf(siblings, node) + 1) is { } next)
                 {
                     return next;
                 }
@@ -251,7 +251,7 @@ internal sealed class KeyTree
 
             foreach (var child in children.AsSpan(from..node.Count))
             {
-                if (filter.Includes(child.Live > 0, child.LastRevision) && FirstLeaf(child, from: 0) is { } first)
+                if (child.MayMatch(filter) && FirstLeaf(child, from: 0) is { } first)
                 {
                     return first;
                 }
@@ -297,6 +297,10 @@ internal sealed class KeyTree
         public static Node Leaf(int order) => new(order, null, new KeyIndex[order]);
 
         public static Node Inner(int order) => new(order, new Node[order], []);
+
+        /// <summary>Whether the filter may include a key in or below the node.</summary>
+        public bool MayMatch(KeyFilter filter) =>
+            (filter.IncludesLive && Live > 0) || LastRevision >= filter.ChangedFrom;
 
         public int FirstAtOrAbove(Bytes key)
         {

@@ -48,7 +48,7 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
         if (found.Entries.Capacity == 0 && keep > 0)
         {
             // A list that grows by doubling would allocate up to four times as much.
-            var expected = range.IsSingle ? 1 : Math.Min(keep, keyspace.Keys.CountLive(range));
+            var expected = range.IsSingle || keep == 1 ? 1 : Math.Min(keep, keyspace.Keys.CountLive(range));
             found.Entries.Capacity = (int)Math.Min(expected, size.RoomBytes / IndexEntry.OverheadBytes);
         }
 
