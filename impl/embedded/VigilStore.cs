@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Vigil.Core;
 using Vigil.Embedded.Hosting;
 using Vigil.Seams;
@@ -48,6 +49,7 @@ public sealed partial class VigilStore : IAsyncDisposable, IDisposable
     /// The directory is in use, is damaged, contains other files, or belongs to a cluster with several members.
     /// </exception>
     /// <exception cref="IOException">The directory can't be created, read or written.</exception>
+    [OverloadResolutionPriority(1)] // Otherwise `new() { ... }` would be taken for a CancellationToken.
     public static Task<VigilStore> OpenAsync(
         string directory, VigilStoreOptions? options, CancellationToken cancellationToken = default)
     {

@@ -131,6 +131,6 @@ public sealed class VigilStoreTests : IDisposable
     private static T Block<T>(Task<T> task) => task.GetAwaiter().GetResult();
 
     private Task<VigilStore> OpenAsync(bool isDurable) => isDurable
-        ? VigilStore.OpenAsync(_folder.Path, new() { TimeProvider = _time }, _timeout.Token)
+        ? VigilStore.OpenAsync(_folder.Path, new() { TimeProvider = _time })
         : Task.FromResult(VigilStore.CreateInMemory(new() { TimeProvider = _time }));
 }

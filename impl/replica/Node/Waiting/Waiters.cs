@@ -55,7 +55,10 @@ internal sealed class Waiters(TimeProvider time)
         }
         finally
         {
+            // If the request could not be sent, nobody awaits the exception that Close may have given the waiter.
             Leave(waiter);
+            waiter.TrySetCanceled(CancellationToken.None);
+            _ = waiter.Task.Exception;
         }
     }
 
