@@ -12,12 +12,6 @@ internal interface IWatchObserver
     {
     }
 
-    /// <summary>
-    /// The watch reads the range because its history is gone, or checks whether the store was reset. The request is
-    /// retried until it is answered.
-    /// </summary>
-    void Resyncing(RangeRequest request);
-
     /// <summary>The server sent events again, or events that were not requested; they are not delivered.</summary>
     void Disbelieved(long headerRevision, IReadOnlyList<Event> events)
     {

@@ -275,14 +275,14 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         ClientWatchOptions options, IWatchObserver? observer, CancellationToken cancellationToken)
     {
         options.Check();
-        var readAnyway = ReadAnyway(observer);
         var feed = new WatchFeed(
             options,
             (watch, start) => _hub is null
                 ? Open(watch, start, observer)
-                : new MergedWatcher(watch, start, _hub, (own, from) => Open(own, from, observer), GetAsync, readAnyway),
+                : new MergedWatcher(
+                    watch, start, _hub, (own, from) => Open(own, from, observer), GetAsync, ReadAnywayAsync),
             GetAsync,
-            readAnyway);
+            ReadAnywayAsync);
         return new WatchHandle(feed, cancellationToken);
     }
 
@@ -337,16 +337,15 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     private ClientWatcher Open(ClientWatchOptions options, long startRevision, IWatchObserver? observer)
     {
         var streams = new WatchStreams(_endpoints, _options, _headers, _time, _backoff);
-        return new ClientWatcher(options, startRevision, streams, _options, ReadAnyway(observer), observer);
+        return new ClientWatcher(options, startRevision, streams, _options, ReadAnywayAsync, observer);
     }
 
-    /// <summary>Creates the read of a watch that is retried for as long as no server can be reached.</summary>
-    private Func<RangeRequest, CancellationToken, Task<RangeResponse>> ReadAnyway(IWatchObserver? observer) =>
-        (request, token) =>
-        {
-            observer?.Resyncing(request);
-            return RetryForever.GetAsync(request, token);
-        };
+    /// <summary>Sends a watch's read, which is retried for as long as no server can be reached.</summary>
+    private Task<RangeResponse> ReadAnywayAsync(RangeRequest request, CancellationToken cancellationToken)
+    {
+        _options.OnWatchRead?.Invoke(request);
+        return RetryForever.GetAsync(request, cancellationToken);
+    }
 
     private Task<PutResponse> PutAsync(ByteString key, ByteString value, CancellationToken cancellationToken) =>
         PutAsync(new PutRequest { Key = key, Value = value }, cancellationToken);

@@ -79,6 +79,9 @@ public sealed record VigilClientOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(SharedBytesMax, 1);
     }
 
+    /// <summary>Tells the simulation of a watch's read, to which <see cref="AttemptsMax"/> does not apply.</summary>
+    internal Action<Api.RangeRequest>? OnWatchRead { get; init; }
+
     /// <summary>The metadata of every call; null for none.</summary>
     internal Metadata? Headers => RequireLeader ? LeaderRequired : null;
 

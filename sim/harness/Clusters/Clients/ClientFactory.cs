@@ -33,7 +33,7 @@ internal sealed class ClientFactory(
         var pacing = new Pacing(process, options, known, fail);
         var client = new VigilClient(
             [.. connections.Select(connection => new PacedInvoker(connection, pacing))],
-            options,
+            options with { OnWatchRead = pacing.AllowUnlimitedRetries },
             process.Clock,
             process,
             process,

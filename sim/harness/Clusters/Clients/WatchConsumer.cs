@@ -146,8 +146,6 @@ internal sealed class WatchConsumer(
         history.Reconnected(_record);
     }
 
-    public void Resyncing(Api.RangeRequest request) => Pacing?.AllowUnlimitedRetries(request);
-
     public void Disbelieved(long headerRevision, IReadOnlyList<Event> events) =>
         history.Events(_record, headerRevision, [.. events.Select(ModelMapping.FromApi)]);
 

@@ -1,5 +1,6 @@
 using Vigil.Core;
 using Vigil.Embedded;
+using Vigil.Server;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Checks;
@@ -34,6 +35,9 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
 
     /// <summary>The store of the current process; null until it is open.</summary>
     public VigilStore? Store { get; private set; }
+
+    /// <summary>The member behind <see cref="Store"/>.</summary>
+    public LocalMember Member => _engine?.Member ?? throw new InvalidOperationException("The store is not open.");
 
     /// <summary>The statistics of the current store.</summary>
     public StoreStats Stats => (_engine?.Store ?? new WatchableStore()).ReadStats();

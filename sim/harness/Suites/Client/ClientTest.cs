@@ -74,7 +74,7 @@ internal sealed class ClientTest
                 .. Enumerable.Range(0, _servers.Count).Select(server =>
                     new PacedInvoker(_network.Connect(_process, FakeServers.NameOf(server)), pacing)),
             ],
-            options,
+            options with { OnWatchRead = pacing.AllowUnlimitedRetries },
             _process.Clock,
             _process,
             _process,
@@ -124,7 +124,7 @@ internal sealed class ClientTest
 
         for (var watches = users == 0 ? 1 + Below("watches", 3) : Below("watches", 3); watches > 0; watches--)
         {
-            var user = new WatchUser(client, pacing, _process, _servers, options.FragmentedBytesMax, Below, Fail);
+            var user = new WatchUser(client, _process, _servers, options.FragmentedBytesMax, Below, Fail);
             _watches.Add(user);
             _ = _process.Spawn("watch", user.RunAsync);
         }

@@ -9,7 +9,6 @@ namespace Vigil.Sim.Harness.Suites.Client;
 /// <summary>A user of a watch that reads, pauses, requests progress and eventually cancels.</summary>
 internal sealed class WatchUser(
     VigilClient client,
-    Pacing pacing,
     SimProcess process,
     FakeServers servers,
     long maxSplitBytes,
@@ -47,7 +46,7 @@ internal sealed class WatchUser(
             do
             {
                 _owed.Begin(await _positions.LoadAsync("user", CancellationToken.None));
-                _watch = client.Watch(options, new Resyncs(pacing), _given.Token);
+                _watch = client.Watch(options, _given.Token);
             }
             while (await ReadAsync(_watch, _owed) && options.CursorStore is not null);
         }
@@ -190,11 +189,5 @@ internal sealed class WatchUser(
         {
             fail("a watch ended long after it was canceled");
         }
-    }
-
-    /// <summary>A watch repeats the read of a snapshot until it is answered.</summary>
-    private sealed class Resyncs(Pacing pacing) : IWatchObserver
-    {
-        public void Resyncing(Api.RangeRequest request) => pacing.AllowUnlimitedRetries(request);
     }
 }

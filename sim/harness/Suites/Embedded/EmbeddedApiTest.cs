@@ -38,7 +38,7 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
         for (var lives = app.IsDurable ? 2 : 1; lives > 0; lives--)
         {
             var running = Task.CompletedTask;
-            await app.StartAsync(store => running = app.Process.Spawn("main", () => UseAsync(store, app.Options)));
+            await app.StartAsync(store => running = app.Process.Spawn("main", () => UseAsync(store, app)));
             await running;
             await world.Delay(Second);
             app.CheckStopped();
@@ -46,7 +46,7 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
         }
     }
 
-    private async Task UseAsync(VigilStore store, VigilStoreOptions options)
+    private async Task UseAsync(VigilStore store, EmbeddedApp app)
     {
         Func<VigilStore, string, string, Task>[] actions = [PutAsync, PutAsync, SwapAsync, DeleteAsync, LeaseAsync];
         for (var calls = 1 + random.Below("calls", 8); calls > 0; calls--)
@@ -55,7 +55,8 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
             await CheckContentsAsync(store);
         }
 
-        await CheckRetentionAsync(store, options);
+        await new MisuseCheck(world, store, app.Member).RunAsync();
+        await CheckRetentionAsync(store, app.Options);
         await CheckDisposalAsync(store);
     }
 
