@@ -63,6 +63,30 @@ public sealed class LeaseCheckpointTests
     }
 
     [Fact]
+    public void Renewals_of_many_other_leases_do_not_give_an_abandoned_lease_a_second_grace()
+    {
+        var stage = new ClusterStage(
+            new WorldOptions { Members = 3 },
+            plan => plan with { Node = plan.Node with { LeaseCheckpointInterval = TimeSpan.FromSeconds(3) } });
+        stage.Run(async () =>
+        {
+            await MoveAsync(stage, 0);
+            await GrantAsync(stage, 30);
+            await stage.SleepAsync(25);
+            await MoveAsync(stage, 1);
+            for (var id = 100; id < 133; id++)
+            {
+                await Leader(stage).ProposeAsync(new GrantLeaseCommand(id, 30), default);
+                await Leader(stage).KeepAliveAsync(id, default);
+            }
+
+            await stage.SleepAsync(4);
+            await MoveAsync(stage, 2);
+            Assert.InRange(await LeftAsync(stage), 4, 7);
+        });
+    }
+
+    [Fact]
     public void The_only_member_continues_with_the_time_left_after_a_clean_stop()
     {
         var stage = new ClusterStage(new WorldOptions { Members = 1 });

@@ -55,7 +55,8 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
     /// <param name="ticks">The loop's tick count.</param>
     public void Advance(long ticks)
     {
-        if (!IsLeading || Checkpoints.IsEmpty)
+        // Not when no time is known: the renewal of a whole TTL also forgets the times of abandoned leases.
+        if (!IsLeading || (_extended.Count > 0 && machine.Lessor.Measured == 0))
         {
             _extended.Clear();
         }
