@@ -8,17 +8,11 @@ internal interface IWatchObserver
     /// <summary>A stream broke, and the watch continues on another one.</summary>
     /// <param name="attempt">The number of consecutive streams that failed; at least 1.</param>
     /// <param name="fromRevision">The start revision of the new stream; 0 for the current one.</param>
-    void Reconnected(int attempt, long fromRevision)
-    {
-    }
+    void Reconnected(int attempt, long fromRevision);
 
     /// <summary>The server sent events again, or events that were not requested; they are not delivered.</summary>
-    void Disbelieved(long headerRevision, IReadOnlyList<Event> events)
-    {
-    }
+    void Disbelieved(long headerRevision, IReadOnlyList<Event> events);
 
     /// <summary>The server reported progress below what was already delivered; it is not delivered.</summary>
-    void DisbelievedProgress(long revision)
-    {
-    }
+    void DisbelievedProgress(long revision);
 }

@@ -17,8 +17,9 @@ internal static class Programs
         var canceling = Task.Run(() => stream.Cancel(id));
         await Task.WhenAll(new Task[] { writing, canceling });
         runtime.Assert(await reading == 0, "the last response is the cancellation");
-        runtime.Assert(store.ReadStats().SyncedWatchers == 0, "a cancelled watcher is in no group");
-        runtime.Assert(!stream.TryRead(out _), "nothing is delivered after the cancellation");
+        runtime.Assert(
+            store.ReadStats().SyncedWatchers == 0 && !stream.TryRead(out _),
+            "a cancelled watcher is in no group, and nothing is delivered after the cancellation");
     };
 
     /// <summary>Keys are written, compacted and moved to other segments between the steps of a range.</summary>

@@ -138,10 +138,13 @@ internal sealed class EmbeddedExecution
                 break;
             case FaultKind.FailingDisk:
                 _history.Fault("the disk begins to fail", FaultEffect.Strikes, EmbeddedApp.Name);
-                _app.Disk.Faults = Failing;
+
+                // A failed write stops the store at once, so a lasting fault affects only reads.
+                var isLasting = duration > TimeSpan.Zero;
+                _app.Disk.Faults = isLasting ? new DiskFaults { FailReadPercent = 50 } : Failing;
                 await _opening;
                 await ReaderPauses.YieldAsync(fault.After);
-                await _world.Delay(2 * ThinkTime);
+                await _world.Delay(isLasting ? SettleTime : 2 * ThinkTime);
                 await StopAsync();
                 _app.Disk.Faults = DiskFaults.None;
                 break;

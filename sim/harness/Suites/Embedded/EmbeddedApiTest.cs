@@ -55,7 +55,7 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
             await CheckContentsAsync(store);
         }
 
-        await new MisuseCheck(world, store, app.Member).RunAsync();
+        await new MisuseCheck(world, store, app).RunAsync();
         await CheckRetentionAsync(store, app.Options);
         await CheckDisposalAsync(store);
     }
@@ -117,7 +117,8 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
             var pair = (await store.GetAsync(key)).Kvs.SingleOrDefault();
             Expect(Law.Compatible, "GetStringAsync", expected, await store.GetStringAsync(key));
             Expect(Law.Compatible, "Value.ToString()", expected, pair?.Value.ToString());
-            Expect(Law.Compatible, "control characters in a logged pair", false, $"{pair}".Any(char.IsControl));
+            var logged = $"{pair} {new PutOp(key, key)} {new Compare(key, CompareTarget.Value, 0) { Value = key }}";
+            Expect(Law.Compatible, "control characters in a log", false, logged.Any(char.IsControl));
         }
     }
 

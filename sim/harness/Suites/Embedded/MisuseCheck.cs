@@ -1,16 +1,19 @@
 using Vigil.Core;
 using Vigil.Embedded;
-using Vigil.Server;
+using Vigil.Server.Node.Members;
+using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Embedded;
 using Vigil.Sim.Testing;
+using Vigil.Storage;
 
 namespace Vigil.Sim.Harness.Suites.Embedded;
 
 /// <summary>Checks that mistakes of application code are rejected at once, and change nothing.</summary>
 /// <param name="world">Receives the violations.</param>
 /// <param name="store">The embedded store.</param>
-/// <param name="member">The member behind it, whose store and cluster a host would inject.</param>
-internal sealed class MisuseCheck(SimWorld world, VigilStore store, LocalMember member)
+/// <param name="app">The application. Its member has the store and the cluster that a host would inject.</param>
+internal sealed class MisuseCheck(SimWorld world, VigilStore store, EmbeddedApp app)
 {
     private static readonly PutOp Put = new("misuse", "");
 
@@ -33,7 +36,12 @@ internal sealed class MisuseCheck(SimWorld world, VigilStore store, LocalMember 
             "a value to ignore", () => store.PutAsync(Put with { Value = "1", IgnoreValue = true }));
         await ExpectAsync<StoreException>(
             "an unknown order", () => store.GetAsync(new RangeOp("a") { SortOrder = (SortOrder)(-1) }));
-        await CheckCoreAsync(member.Store);
+        await ExpectAsync<ArgumentException>("two retention options", static () => Task.FromResult(
+            VigilStoreOptions.Checked(new() { RetainFor = TimeSpan.MaxValue, RetainRevisions = 1 })));
+        await ExpectAsync<StorageException>("the directory of a cluster", OpenClusterDirectoryAsync);
+        var lease = await store.GrantLeaseAsync(TimeSpan.FromHours(1));
+        await ExpectAsync<StoreException>("a lease ID in use", () => ProposeAsync(new GrantLeaseCommand(lease.Id, 5)));
+        await CheckCoreAsync(app.Member.Store);
         if (store.CurrentRevision != revision)
         {
             world.Fail(Law.InvariantHeld.Name, "A rejected request has changed the store.");
@@ -42,7 +50,8 @@ internal sealed class MisuseCheck(SimWorld world, VigilStore store, LocalMember 
 
     private async Task CheckCoreAsync(WatchableStore core)
     {
-        if (member.Cluster is not MemoryCluster)
+        await ExpectAsync<StoreException>("an empty key", () => Task.FromResult(core.Range(new RangeOp("")).Value));
+        if (app.IsDurable)
         {
             await ExpectAsync<InvalidOperationException>("a put without the WAL", () => Task.FromResult(core.Put(Put)));
         }
@@ -59,7 +68,22 @@ internal sealed class MisuseCheck(SimWorld world, VigilStore store, LocalMember 
         await ExpectAsync<OperationCanceledException>("a canceled reader", () => responses.MoveNextAsync().AsTask());
     }
 
-    private async Task ProposeAsync(StoreCommand command) => await member.Cluster.ProposeAsync(command, default);
+    private async Task OpenClusterDirectoryAsync()
+    {
+        var cluster = new Founding("token", [new("a", ["http://a:2380"]), new("b", ["http://b:2380"])]);
+        var identity = new StorageIdentity(cluster.ClusterId, cluster.IdOf(cluster.Founders[0]));
+        var (hardState, snapshot) = cluster.Begin();
+        var disk = new SimDisk(app.Process, new DiskImage("a"));
+        var environment = new StoreEnvironment(app.Process.Clock, app.Process, app.Process)
+        {
+            Storage = new StorageOptions { FillBytes = 4096 },
+        };
+        (await LogOpener.CreateAsync(disk, identity, hardState, snapshot, environment.Storage)).Dispose();
+        await StoreEngine.OpenAsync(disk, app.Options, environment, CancellationToken.None);
+    }
+
+    private async Task<object> ProposeAsync(StoreCommand command) =>
+        (await app.Member.Cluster.ProposeAsync(command, CancellationToken.None)).As<object>().Value;
 
     private async Task ExpectAsync<TException>(string mistake, Func<Task> call)
         where TException : Exception
