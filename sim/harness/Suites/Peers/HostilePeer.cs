@@ -224,10 +224,16 @@ internal sealed class HostilePeer(
         if (message.From == UnknownId)
         {
             batch.Sender.PeerURLs.Add("nowhere");
+            return SendTwiceAsync();
         }
 
-        return _wire.SendAsync(
+        return SendOnceAsync();
+
+        Task<Status> SendOnceAsync() => _wire.SendAsync(
             victim.Name, HostileWire.Peer + nameof(Peer.PeerClient.Send), [batch.ToByteArray()], stop);
+
+        // The second call can arrive while the member asks the others about the first.
+        async Task<Status> SendTwiceAsync() => (await Task.WhenAll([SendOnceAsync(), SendOnceAsync()]))[0];
     }
 
     private enum Forgery
