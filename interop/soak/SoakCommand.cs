@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Vigil.Sim.Audit.Files;
 using Vigil.Sim.Audit.Hosting;
-using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Clusters;
 
 namespace Vigil.Interop.Soak;
 

@@ -3,6 +3,7 @@ using FsCheck.Fluent;
 using Vigil.Properties.Support;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 using Vigil.Tests.Support;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Vigil.Sim.Control;
-using Vigil.Sim.Harness.Search.Guided;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Properties.Serve;

@@ -1,3 +1,4 @@
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Reports.Explain;

@@ -1,4 +1,5 @@
 using FsCheck;
+using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Sim.Strategies;
 using Vigil.Tests.Sim.Sweeps;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Strategies;

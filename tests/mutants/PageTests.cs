@@ -1,5 +1,6 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Reports.Explain;
 using Vigil.Sim.Harness.Search;

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.Loader;
 using FsCheck.Xunit;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Xunit.Abstractions;
 using Xunit.Sdk;

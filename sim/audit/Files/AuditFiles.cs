@@ -1,6 +1,6 @@
 using Vigil.Sim.Audit.Rounds;
 using Vigil.Sim.Audit.Stories;
-using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Clusters;
 
 namespace Vigil.Sim.Audit.Files;
 

@@ -2,7 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Clusters;
 
 namespace Vigil.Sim.Audit.Files;
 

@@ -1,4 +1,4 @@
-using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Workloads;
 
 namespace Vigil.Sim.Audit.Stories;
 

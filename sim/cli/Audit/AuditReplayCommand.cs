@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Audit;
 using Vigil.Sim.Audit.Files;
-using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Clusters;
 
 namespace Vigil.Sim.Cli.Audit;
 

@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Raft.Exhaust;
-using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Strategies.Exhaust;
 

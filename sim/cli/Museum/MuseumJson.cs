@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Vigil.Sim.Cli.Mutation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Mutation.Etcd;
 

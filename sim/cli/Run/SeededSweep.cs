@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Vigil.Seams;
 using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vigil.Sim.Cli.Sweeps;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Search;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Mutation.Scoring;
+using Vigil.Sim.Harness.Scoring;
 using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Sim.Testing.Hosting;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Vigil.Sim.Harness.Mutation.Scoring;
+using Vigil.Sim.Harness.Scoring;
 
 namespace Vigil.Sim.Cli.Score;
 

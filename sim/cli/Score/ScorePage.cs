@@ -1,4 +1,4 @@
-using Vigil.Sim.Harness.Mutation.Scoring;
+using Vigil.Sim.Harness.Scoring;
 
 namespace Vigil.Sim.Cli.Score;
 

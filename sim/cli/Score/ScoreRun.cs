@@ -1,6 +1,6 @@
 using Vigil.Seams;
 using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Mutation.Scoring;
+using Vigil.Sim.Harness.Scoring;
 
 namespace Vigil.Sim.Cli.Score;
 

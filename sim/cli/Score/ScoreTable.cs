@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Vigil.Sim.Harness.Mutation.Scoring;
+using Vigil.Sim.Harness.Scoring;
 
 namespace Vigil.Sim.Cli.Score;
 

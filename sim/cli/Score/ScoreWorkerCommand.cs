@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Mutation.Scoring;
+using Vigil.Sim.Harness.Scoring;
 
 namespace Vigil.Sim.Cli.Score;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Sim.Strategies;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Spectre.Console;
-using Vigil.Sim.Cli.Run;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Reports;

@@ -1,6 +1,5 @@
 using Vigil.Raft;
 using Vigil.Sim.Engine.Disk;
-using Vigil.Sim.Harness.Suites.Storage;
 using Vigil.Storage;
 
 namespace Vigil.Sim.Harness.Checks;

@@ -51,7 +51,7 @@ internal sealed record ExecutionReport(
     public PctShare Pct { get; init; }
 
     /// <summary>The amount of work done in virtual time.</summary>
-    public Search.SweepVolume Volume { get; init; }
+    public SweepVolume Volume { get; init; }
 
     /// <summary>The set of coverage points reached, as one bit for each coverage point in declaration order.</summary>
     public ulong Situation => Coverage.Reached;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation.Etcd;
 using Vigil.Sim.Harness.Suites.Raft;
 

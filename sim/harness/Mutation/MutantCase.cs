@@ -3,6 +3,7 @@ using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Raft;

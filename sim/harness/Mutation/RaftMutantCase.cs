@@ -1,4 +1,5 @@
 using Vigil.Raft;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Suites.Raft;
 
 namespace Vigil.Sim.Harness.Mutation;

@@ -3,7 +3,7 @@ using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Workloads;
 
 namespace Vigil.Sim.Harness.Reports;
@@ -122,7 +122,7 @@ internal sealed record Schedule
     private static string Fingerprint()
     {
         var hash = 0UL;
-        foreach (var c in string.Concat(Search.Sweeps.BuildFingerprint.OfThisBuild().Values))
+        foreach (var c in string.Concat(BuildFingerprint.OfThisBuild().Values))
         {
             hash = StepId.Mix(hash, c);
         }

@@ -1,4 +1,5 @@
 using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vigil.Sim.Harness.Workloads;
 
 namespace Vigil.Sim.Harness.Reports;
 

@@ -2,6 +2,7 @@ using Vigil.Sim.Coyote;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;

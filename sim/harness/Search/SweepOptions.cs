@@ -1,3 +1,4 @@
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 

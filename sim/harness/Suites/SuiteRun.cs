@@ -1,6 +1,8 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites.Auth;

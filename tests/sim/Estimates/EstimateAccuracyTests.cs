@@ -1,6 +1,6 @@
 using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies.Estimates;
 using Vigil.Sim.Strategies.Exhaust;
 using Xunit;

@@ -1,7 +1,7 @@
 using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies.Exhaust;
 using Xunit;
 

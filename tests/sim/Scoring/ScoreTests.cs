@@ -1,6 +1,6 @@
 using Vigil.Sim.Cli.Score;
 using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Mutation.Scoring;
+using Vigil.Sim.Harness.Scoring;
 using Vigil.Tests.Support;
 using Xunit;
 

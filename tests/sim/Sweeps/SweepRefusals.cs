@@ -1,4 +1,5 @@
 using System.Text;
+using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search.Sweeps;
 using Vigil.Sim.Strategies;
 using Vigil.Tests.Support;

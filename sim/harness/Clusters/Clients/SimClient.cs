@@ -6,7 +6,6 @@ using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Workloads;
 using KeyRange = Vigil.Model.KeyRange;
 

@@ -1,10 +1,10 @@
 using Vigil.Model;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Clusters.Invariants;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Testing;

@@ -4,7 +4,7 @@ using Vigil.Server;
 using Vigil.Server.Node;
 using Vigil.Server.Node.Proofs;
 using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Storage;
 

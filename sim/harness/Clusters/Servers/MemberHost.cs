@@ -16,6 +16,7 @@ using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Invariants;
 using Vigil.Storage;
 
 namespace Vigil.Sim.Harness.Clusters.Servers;

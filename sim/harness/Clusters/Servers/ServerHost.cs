@@ -4,6 +4,7 @@ using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Invariants;
 
 namespace Vigil.Sim.Harness.Clusters.Servers;
 

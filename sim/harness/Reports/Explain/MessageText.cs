@@ -5,7 +5,7 @@ using Vigil.Api.Peers;
 using Vigil.Model;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Clusters.Clients;
-using Vigil.Sim.Harness.Suites.Peers;
+using Vigil.Sim.Harness.Clusters.Peers;
 
 namespace Vigil.Sim.Harness.Reports.Explain;
 

@@ -1,3 +1,5 @@
+using Vigil.Sim.Harness.Instrumentation;
+
 namespace Vigil.Sim.Harness.Search.Guided;
 
 /// <summary>A line of <c>impl</c> at which a statement begins.</summary>

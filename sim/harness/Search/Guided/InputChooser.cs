@@ -1,7 +1,7 @@
 using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Suites;
 
 namespace Vigil.Sim.Harness.Search.Guided;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Strategies.Estimates;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 

@@ -1,9 +1,9 @@
 using Vigil.Client;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Clusters.Invariants;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Harness.Suites.Client;

@@ -1,5 +1,5 @@
+using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Clusters.Embedded;
-using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Testing;

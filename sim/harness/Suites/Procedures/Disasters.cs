@@ -6,8 +6,8 @@ using Vigil.Server.Node.Machine;
 using Vigil.Server.Starting;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Faults;
 using Vigil.Sim.Harness.Clusters.Servers;
-using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Storage;
 
 namespace Vigil.Sim.Harness.Suites.Procedures;

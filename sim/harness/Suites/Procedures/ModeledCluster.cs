@@ -5,7 +5,7 @@ using Vigil.Raft;
 using Vigil.Server.Node;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Checks.Probes;
+using Vigil.Sim.Harness.Clusters.Probes;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;

@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Invariants;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;

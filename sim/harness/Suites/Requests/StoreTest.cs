@@ -5,6 +5,7 @@ using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Clusters.Invariants;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
 

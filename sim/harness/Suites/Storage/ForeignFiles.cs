@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Harness.Checks;
 
 namespace Vigil.Sim.Harness.Suites.Storage;
 

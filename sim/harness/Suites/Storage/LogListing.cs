@@ -1,5 +1,6 @@
 using Vigil.Raft;
 using Vigil.Seams;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Storage;
 
 namespace Vigil.Sim.Harness.Suites.Storage;

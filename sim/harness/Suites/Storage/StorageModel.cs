@@ -1,4 +1,5 @@
 using Vigil.Raft;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Storage;
 
 namespace Vigil.Sim.Harness.Suites.Storage;

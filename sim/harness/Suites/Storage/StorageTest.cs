@@ -2,6 +2,7 @@ using Vigil.Raft;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Testing;
 using Vigil.Storage;
 
@@ -249,6 +250,3 @@ internal sealed class StorageTest
         }
     }
 }
-
-/// <summary>A violation of a law of the store.</summary>
-internal sealed class BrokenException(string message) : Exception(message);

@@ -1,0 +1,72 @@
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Testing.Hosting;
+
+namespace Vigil.Sim.Cli;
+
+/// <summary>Stores the schedules of failures.</summary>
+internal static class FailureFiles
+{
+    /// <summary>Writes a schedule to a new file.</summary>
+    /// <returns>False when it could not be written; the error is reported on stderr.</returns>
+    public static bool SaveNew(string path, Schedule schedule) => SaveNew(path, schedule.Write());
+
+    /// <inheritdoc cref="SaveNew(string, Schedule)"/>
+    public static bool SaveNew(string path, string schedule)
+    {
+        try
+        {
+            Termination.Shield(() =>
+            {
+                using var file = new StreamWriter(new FileStream(path, FileMode.CreateNew));
+                file.Write(schedule);
+            });
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            Console.Error.WriteLine($"{path} can't be written: {failure.Message}");
+            return false;
+        }
+    }
+
+    /// <summary>Atomically replaces a file by a schedule.</summary>
+    /// <returns>False when it could not be written; the error is reported on stderr.</returns>
+    public static bool Replace(string path, Schedule schedule) => Replace(path, schedule.Write());
+
+    /// <summary>Atomically replaces a file by a text.</summary>
+    /// <returns>False when it could not be written; the error is reported on stderr.</returns>
+    public static bool Replace(string path, string text)
+    {
+        try
+        {
+            Termination.Shield(() => AtomicFile.Write(path, text));
+            return true;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            Console.Error.WriteLine($"{path} can't be written: {failure.Message}");
+            return false;
+        }
+    }
+
+    /// <summary>Writes a schedule to <c>failures/</c> in the current directory.</summary>
+    /// <returns>The file's path; null when it could not be written, and the error is reported on stderr.</returns>
+    public static string? Save(Schedule schedule) => Save(schedule.FileName, schedule.Write());
+
+    /// <inheritdoc cref="Save(Schedule)"/>
+    public static string? Save(string name, string schedule)
+    {
+        var path = Path.Combine("failures", name);
+        try
+        {
+            Directory.CreateDirectory("failures");
+            Termination.WriteFile(path, schedule);
+            return path;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            Console.Error.WriteLine($"{path} can't be written: {failure.Message}");
+            return null;
+        }
+    }
+}

@@ -1,0 +1,335 @@
+using Vigil.Seams;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Harness.Workloads.Faults;
+
+namespace Vigil.Sim.Harness.Clusters.Faults;
+
+/// <summary>Injects the workload's faults: those with a point there, and the others in order.</summary>
+internal sealed class FaultInjector(
+    IReadOnlyList<FaultStep> faults,
+    IServers servers,
+    SimNetwork network,
+    HistoryRecorder history,
+    SimProcess process,
+    Func<int, SimProcess> client,
+    Func<int, ScriptStep?, Task>? request = null)
+{
+    private const int Flaps = 3;
+
+    private readonly Blocks _blocks = new(network);
+
+    /// <summary>Null for a single in-memory server.</summary>
+    private readonly ClusterFaults? _cluster = servers is ClusterHost cluster
+        ? new ClusterFaults(cluster, network, new Blocks(network), history, process)
+        : null;
+
+    /// <summary>The coverage points of the faults that were injected.</summary>
+    public CoverageCounts Reached { get; } = new();
+
+    /// <summary>Injects the faults until some work has ended, and then ends them.</summary>
+    /// <param name="name">The name of the task that injects the faults without a point.</param>
+    /// <param name="work">Starts the work.</param>
+    public async Task RunBesideAsync(string name, Func<Task> work)
+    {
+        using var stop = new CancellationTokenSource();
+        List<Task> running = faults.Any(static fault => fault.At is null)
+            ? [process.Spawn(name, () => RunAsync(stop.Token))]
+            : [];
+        using (new Points(process.Scheduler, faults, (fault, lane) => running.Add(StartAt(fault, lane, stop.Token))))
+        {
+            await work();
+        }
+
+        stop.Cancel();
+        foreach (var one in running)
+        {
+            await one;
+        }
+    }
+
+    /// <summary>Transfers leadership in a cluster; does nothing for a single server.</summary>
+    public Task MoveLeaderAsync(int member, SimProcess caller) =>
+        _cluster?.MoveLeaderAsync(member, caller, CancellationToken.None) ?? Task.CompletedTask;
+
+    private async Task RunAsync(CancellationToken stop)
+    {
+        var lasting = new List<Task>();
+        foreach (var fault in faults.Where(static fault => fault.At is null))
+        {
+            if (fault.WaitsMs > 0)
+            {
+                await process.WaitForEndAsync(fault.WaitsMs, stop);
+            }
+
+            for (var i = 0; i < fault.After; i++)
+            {
+                await Task.Yield();
+            }
+
+            if (stop.IsCancellationRequested)
+            {
+                break;
+            }
+
+            var strike = StrikeAsync(fault, stop);
+            lasting.Add(strike);
+            if (!fault.Overlaps)
+            {
+                await strike;
+            }
+        }
+
+        foreach (var strike in lasting)
+        {
+            await strike;
+        }
+    }
+
+    private Task StartAt(FaultStep fault, Lane lane, CancellationToken stop)
+    {
+        var member = servers is ClusterHost cluster
+            ? cluster.Members.Select(static one => one.Process).ToList().IndexOf(lane.Process)
+            : FaultStep.Leader;
+        return fault.Kind switch
+        {
+            FaultKind.Stall or FaultKind.StallWoken => Stall(fault, lane),
+            FaultKind.Request => request?.Invoke(fault.Client, fault.Request) ?? Task.CompletedTask,
+            _ => process.Spawn(
+                "point",
+                () => StrikeAsync(fault.Member == FaultStep.AtPoint ? fault with { Member = member } : fault, stop)),
+        };
+    }
+
+    /// <remarks>It begins at once, before another step is taken.</remarks>
+    private Task Stall(FaultStep fault, Lane lane)
+    {
+        var (victim, time) = (lane.Process, TimeSpan.FromMilliseconds(fault.LastsMs));
+        Lane[] lanes = fault.Kind == FaultKind.Stall
+            ? [lane]
+            : [.. process.Scheduler.Candidates.ToArray().Select(static step => step.Lane)
+                .Where(woken => woken.Process == victim).Distinct()];
+        if (lanes.Length == 0 || !servers.Processes.Contains(victim))
+        {
+            return Task.CompletedTask;
+        }
+
+        Reached.Reach(CoveragePoint.Stall);
+        var what = $"{string.Join(" and ", lanes.Select(static one => one.Name))} of {ServerNames.Called(victim.Name)}";
+        var begin = Begin(
+            $"{what} stalls for {fault.LastsMs} ms, after {process.Scheduler.DescribeStep()}", victim.Name);
+        victim.Disturb();
+        Array.ForEach(lanes, one => process.Scheduler.Stall(one, time));
+        return process.Spawn("stall", async () =>
+        {
+            // It ends before the stalled steps run, so calls that wait for them are not judged by their duration.
+            await Task.Delay(time - TimeSpan.FromMilliseconds(1), process.Clock);
+            victim.Disturb();
+            history.EndFault(begin, $"{what} goes on");
+        });
+    }
+
+    private Task StrikeAsync(FaultStep fault, CancellationToken stop)
+    {
+        if (fault.Kind >= FaultKind.PeerPartition && _cluster is null)
+        {
+            return Task.CompletedTask;
+        }
+
+        Reached.Reach(CoveragePointOf(fault.Kind));
+        var member = servers.Resolve(fault.Member);
+        var server = servers.ProcessOf(member).Name;
+        var name = fault.Client == FaultStep.Server ? server : client(fault.Client).Name;
+        return fault.Kind switch
+        {
+            FaultKind.Reset => Now(() => ResetConnection(name, server)),
+            FaultKind.Restart => RestartAsync(fault, member, isSilent: false, stop),
+            FaultKind.SilentRestart => RestartAsync(fault, member, isSilent: true, stop),
+            FaultKind.Partition =>
+                BlockAsync(fault, name, server, up: true, down: true, "the network is partitioned between", stop),
+            FaultKind.BlockRequests =>
+                BlockAsync(fault, name, server, up: true, down: false, "requests are blocked from", stop),
+            FaultKind.BlockResponses =>
+                BlockAsync(fault, name, server, up: false, down: true, "responses are blocked to", stop),
+            FaultKind.Flapping => FlapAsync(fault, name, server, stop),
+            FaultKind.SlowLink => SlowLinkAsync(fault, name, server, stop),
+            FaultKind.Pause => PauseAsync(fault, Victim(fault), stop),
+            FaultKind.SlowProcess => SlowProcessAsync(fault, Victim(fault), stop),
+            FaultKind.ClockJump => Now(() => Jump(fault, Victim(fault))),
+            _ => (_cluster ?? throw Invariant.Unreachable("This fault needs a cluster."))
+                .StrikeAsync(fault, member, stop),
+        };
+    }
+
+    private static Task Now(Action strike)
+    {
+        strike();
+        return Task.CompletedTask;
+    }
+
+    private static CoveragePoint CoveragePointOf(FaultKind kind) => kind switch
+    {
+        FaultKind.Reset => CoveragePoint.Reset,
+        FaultKind.Restart => CoveragePoint.Restart,
+        FaultKind.SilentRestart => CoveragePoint.SilentRestart,
+        FaultKind.Partition => CoveragePoint.Partition,
+        FaultKind.BlockRequests or FaultKind.BlockResponses => CoveragePoint.HalfOpen,
+        FaultKind.Flapping => CoveragePoint.Flapping,
+        FaultKind.SlowLink => CoveragePoint.SlowLink,
+        FaultKind.Pause => CoveragePoint.Pause,
+        FaultKind.SlowProcess => CoveragePoint.SlowProcess,
+        FaultKind.ClockJump => CoveragePoint.ClockJump,
+        FaultKind.PeerPartition => CoveragePoint.PeerPartition,
+        FaultKind.PeerMute or FaultKind.PeerDeaf => CoveragePoint.PeerHalfOpen,
+        FaultKind.PeerReset => CoveragePoint.PeerReset,
+        FaultKind.PowerCut => CoveragePoint.PowerCut,
+        FaultKind.SlowDisk => CoveragePoint.SlowDisk,
+        FaultKind.FailingDisk => CoveragePoint.FailingDisk,
+        FaultKind.FullDisk => CoveragePoint.FullDisk,
+        FaultKind.HangingDisk => CoveragePoint.HangingDisk,
+        FaultKind.FrozenDisk => CoveragePoint.FrozenDisk,
+        FaultKind.SlowPeer => CoveragePoint.SlowPeer,
+        FaultKind.HostilePeer => CoveragePoint.HostilePeer,
+        FaultKind.LeaderMove => CoveragePoint.LeaderMove,
+        FaultKind.MemberChange => CoveragePoint.MemberChange,
+        FaultKind.ChangeBesideMove => CoveragePoint.ChangeBesideMove,
+        FaultKind.MemberReturn => CoveragePoint.MemberReturned,
+        FaultKind.Stop or FaultKind.Downgrade => CoveragePoint.Stopped,
+        FaultKind.LostDirectory => CoveragePoint.LostDirectory,
+        FaultKind.MistakenForce or FaultKind.ForcedCluster => CoveragePoint.ForcedCluster,
+        FaultKind.LowMemory => CoveragePoint.LowMemory,
+        _ => throw Invariant.Unreachable("The fault has no coverage point."),
+    };
+
+    private SimProcess Victim(FaultStep fault) =>
+        fault.Client == FaultStep.Server ? servers.ProcessOf(servers.Resolve(fault.Member)) : client(fault.Client);
+
+    private void ResetConnection(string name, string server)
+    {
+        history.Fault(
+            $"the connection between {name} and {ServerNames.Called(server)} is reset",
+            FaultEffect.Strikes,
+            name,
+            server);
+        network.Reset(name, server);
+    }
+
+    private async Task RestartAsync(FaultStep fault, int member, bool isSilent, CancellationToken stop)
+    {
+        var name = servers.ProcessOf(member).Name;
+        var called = ServerNames.Called(name);
+        var what = isSilent ? $"{called} fails without closing its connections" : $"{called} is killed";
+        if (servers.RestartsImmediately)
+        {
+            history.Fault($"{what} and restarts", FaultEffect.Replaces, name);
+            servers.Kill(member, isSilent);
+            servers.Start(member);
+            return;
+        }
+
+        history.Fault($"{what}, to restart after {fault.LastsMs} ms", FaultEffect.Replaces, name);
+        servers.Kill(member, isSilent);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
+        history.Fault($"{called} restarts", FaultEffect.Replaces, name);
+        servers.Start(member);
+    }
+
+    private void Jump(FaultStep fault, SimProcess victim)
+    {
+        var way = fault.LastsMs < 0 ? "back" : "forward";
+        history.Fault(
+            $"the wall clock of {ServerNames.Called(victim.Name)} jumps {Math.Abs((long)fault.LastsMs)} ms {way}",
+            FaultEffect.Strikes,
+            victim.Name);
+        victim.Clock.Jump(TimeSpan.FromMilliseconds(fault.LastsMs));
+    }
+
+    private async Task BlockAsync(
+        FaultStep fault, string name, string server, bool up, bool down, string what, CancellationToken stop)
+    {
+        var both = up && down ? $" and {ServerNames.Called(server)}" : "";
+        var begin = Begin($"{what} {name}{both} for {fault.LastsMs} ms", name, server);
+        SetBlocked(name, server, up, down, isBlocked: true);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
+        SetBlocked(name, server, up, down, isBlocked: false);
+        history.EndFault(begin, $"the network of {name} works again");
+    }
+
+    private async Task FlapAsync(FaultStep fault, string name, string server, CancellationToken stop)
+    {
+        var begin = Begin(
+            $"the link between {name} and {ServerNames.Called(server)} is repeatedly blocked and unblocked for "
+            + $"{fault.LastsMs} ms",
+            name,
+            server);
+        for (var i = 0; i < Flaps; i++)
+        {
+            SetBlocked(name, server, up: true, down: true, isBlocked: true);
+            await process.WaitForEndAsync(fault.LastsMs / (2 * Flaps), stop);
+            SetBlocked(name, server, up: true, down: true, isBlocked: false);
+            await process.WaitForEndAsync(fault.LastsMs / (2 * Flaps), stop);
+        }
+
+        history.EndFault(begin, $"the network of {name} works again");
+    }
+
+    private async Task SlowLinkAsync(FaultStep fault, string name, string server, CancellationToken stop)
+    {
+        var extra = TimeSpan.FromMilliseconds(Math.Max(1, fault.LastsMs / 8));
+        var begin = Begin(
+            $"messages between {name} and {ServerNames.Called(server)} take {extra.TotalMilliseconds} ms longer for "
+            + $"{fault.LastsMs} ms",
+            name,
+            server);
+        _blocks.Slow(name, server, extra);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
+        _blocks.Slow(name, server, TimeSpan.Zero);
+        history.EndFault(begin, $"the network of {name} is fast again");
+    }
+
+    private async Task PauseAsync(FaultStep fault, SimProcess victim, CancellationToken stop)
+    {
+        if (victim.IsPaused)
+        {
+            return;
+        }
+
+        var begin = Begin($"{ServerNames.Called(victim.Name)} is paused for {fault.LastsMs} ms", victim.Name);
+        network.Pause(victim);
+        await process.WaitForEndAsync(fault.LastsMs, stop);
+        victim.Resume();
+        history.EndFault(begin, $"{ServerNames.Called(victim.Name)} resumes");
+    }
+
+    private async Task SlowProcessAsync(FaultStep fault, SimProcess victim, CancellationToken stop)
+    {
+        var each = TimeSpan.FromMilliseconds(Math.Max(1, fault.LastsMs / 200));
+        var begin = Begin(
+            $"each step of {ServerNames.Called(victim.Name)} takes {each.TotalMilliseconds} ms for {fault.LastsMs} ms",
+            victim.Name);
+        victim.StepTime = each;
+        await process.WaitForEndAsync(fault.LastsMs, stop);
+        victim.StepTime = TimeSpan.Zero;
+        history.EndFault(begin, $"{ServerNames.Called(victim.Name)} is fast again");
+    }
+
+    private FaultRecord Begin(string what, params IReadOnlyList<string> processes) =>
+        history.Fault(what, FaultEffect.Lasts, processes);
+
+    private void SetBlocked(string name, string server, bool up, bool down, bool isBlocked)
+    {
+        if (up)
+        {
+            _blocks.Set(name, server, isBlocked);
+        }
+
+        if (down)
+        {
+            _blocks.Set(server, name, isBlocked);
+        }
+    }
+}

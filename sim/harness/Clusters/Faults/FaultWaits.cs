@@ -1,0 +1,20 @@
+using Vigil.Sim.Engine.Scheduling;
+
+namespace Vigil.Sim.Harness.Clusters.Faults;
+
+/// <summary>Waits for the duration of a fault.</summary>
+internal static class FaultWaits
+{
+    /// <summary>Waits on the clock of the process that injects faults, until <paramref name="stop"/> at most.</summary>
+    public static async Task WaitForEndAsync(this SimProcess process, int milliseconds, CancellationToken stop)
+    {
+        try
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(milliseconds), process.Clock, stop);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // The healing phase has begun, which ends every fault early.
+        }
+    }
+}

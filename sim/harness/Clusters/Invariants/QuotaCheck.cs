@@ -1,0 +1,169 @@
+using Grpc.Core;
+using Vigil.Core;
+using Vigil.Server;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Servers;
+
+namespace Vigil.Sim.Harness.Clusters.Invariants;
+
+/// <summary>
+/// An independent implementation of etcd's admission rules: each response is checked against the alarms and the size
+/// that the member had when the request arrived.
+/// </summary>
+/// <remarks>This is exact, because a request is admitted in the same step in which its handler is called.</remarks>
+internal sealed class QuotaCheck(
+    string name, ulong member, WatchableStore store, Alarms alarms, long quota, Func<long> index, AlarmTracker truth,
+    Action<Law, string> fail)
+{
+    /// <summary>The overhead of a pair beyond its bytes. Source: etcd <c>etcdserver/quota.go</c>.</summary>
+    private const long PairBytes = 256;
+
+    /// <summary>The cost of a lease. It is higher than in etcd, which does not store leases with the keys.</summary>
+    private const long LeaseBytes = 320;
+
+    /// <summary>See <see cref="Engine.Network.SimServer.OnCalled"/>.</summary>
+    public Action<object>? OnCalled(string method, object request)
+    {
+        Observe();
+        if (request is Api.AlarmRequest alarm)
+        {
+            return OnAlarm(alarm);
+        }
+
+        if (CostOf(request) is not { } bytes)
+        {
+            return null;
+        }
+
+        var expected = Expect(bytes);
+        return answer =>
+        {
+            var refused = answer is RpcException refusal ? Which(refusal) : null;
+            if (refused != expected && (refused is not null || answer is not RpcException))
+            {
+                fail(
+                    Law.QuotaKept,
+                    $"{name} answered {request.GetType().Name} of {bytes} bytes with {Word(refused)}, but "
+                    + $"expected was {Word(expected)}: it had {store.SizeBytes} of {quota} bytes, {DescribeAlarms()}.");
+            }
+        };
+    }
+
+    /// <summary>The member is about to disarm its own alarm, which it may when a tenth of its quota is free.</summary>
+    public void OnRoom()
+    {
+        Observe();
+        if (store.SizeBytes <= quota - (quota / 10))
+        {
+            truth.MayBeDisarmed((Api.AlarmType.Nospace, member));
+        }
+    }
+
+    /// <summary>Reports the member's current alarms.</summary>
+    public void Observe() => truth.Observe(name, index(), alarms.List(Api.AlarmType.None));
+
+    /// <summary>The reason why a request must be refused; null when it must be admitted.</summary>
+    private Api.EtcdError? Expect(long bytes)
+    {
+        if (Has(Api.AlarmType.Corrupt))
+        {
+            return Api.EtcdErrors.Corrupt;
+        }
+
+        if (bytes == 0)
+        {
+            return null;
+        }
+
+        if (quota == 0 || store.SizeBytes + bytes <= quota)
+        {
+            return Has(Api.AlarmType.Nospace) ? Api.EtcdErrors.NoSpace : null;
+        }
+
+        if (!alarms.IsRaised(member, Api.AlarmType.Nospace))
+        {
+            truth.MayBeRaised((Api.AlarmType.Nospace, member));
+        }
+
+        return Api.EtcdErrors.NoSpace;
+    }
+
+    /// <summary>
+    /// Tracks an alarm request. A list is that of the moment of the call, or of the answer if the member had to catch
+    /// up first. A change must have been applied on this member when its response is sent.
+    /// </summary>
+    private Action<object>? OnAlarm(Api.AlarmRequest request)
+    {
+        var isRaise = request.Action == Api.AlarmRequest.Types.AlarmAction.Activate;
+        if (request.Action == Api.AlarmRequest.Types.AlarmAction.Get)
+        {
+            var expected = alarms.List(request.Alarm);
+            return answer =>
+            {
+                if (answer is Api.AlarmResponse response && !response.Alarms.SequenceEqual(expected)
+                    && !response.Alarms.SequenceEqual(alarms.List(request.Alarm)))
+                {
+                    fail(Law.QuotaKept, $"{name} has {DescribeAlarms()}, but answered {response}.");
+                }
+            };
+        }
+
+        var alarm = (request.Alarm, request.MemberID);
+        var isDisputed = truth.MayChange(alarm, !isRaise);
+        (isRaise ? (Action<(Api.AlarmType, ulong)>)truth.MayBeRaised : truth.MayBeDisarmed)(alarm);
+        truth.Opened();
+        var requests = truth.Requests;
+        return answer =>
+        {
+            Observe();
+            if (answer is not Api.AlarmResponse)
+            {
+                // It may still take effect.
+                return;
+            }
+
+            truth.Closed();
+            var isAlone = !isDisputed && truth.Open == 0 && truth.Requests == requests;
+            if (isAlone && alarm.Alarm != Api.AlarmType.None && alarms.IsRaised(alarm.MemberID, alarm.Alarm) != isRaise)
+            {
+                fail(Law.QuotaKept, $"{name} confirmed {request}, but has {DescribeAlarms()}.");
+            }
+        };
+    }
+
+    /// <summary>
+    /// The maximum size that a request adds; 0 if it adds nothing, null if it is not subject to admission.
+    /// </summary>
+    private static long? CostOf(object request) => request switch
+    {
+        Api.PutRequest put => CostOf(put),
+        Api.TxnRequest txn when Writes(txn) => CostOf(txn),
+        Api.LeaseGrantRequest => LeaseBytes,
+        Api.DeleteRangeRequest or Api.CompactionRequest or Api.LeaseRevokeRequest => 0,
+        _ => null,
+    };
+
+    private static long CostOf(Api.PutRequest put) => PairBytes + put.Key.Length + put.Value.Length;
+
+    /// <summary>The branch is not known yet, so the larger one counts.</summary>
+    private static long CostOf(Api.TxnRequest txn) => Math.Max(CostOf(txn.Success), CostOf(txn.Failure));
+
+    private static long CostOf(IEnumerable<Api.RequestOp> branch) => branch.Sum(op =>
+        op.RequestPut is { } put ? CostOf(put) : op.RequestTxn is { } nested ? CostOf(nested) : 0);
+
+    private static bool Writes(Api.TxnRequest txn) => txn.Success.Concat(txn.Failure).Any(op =>
+        op.RequestPut is not null || op.RequestDeleteRange is not null
+        || (op.RequestTxn is { } nested && Writes(nested)));
+
+    private static Api.EtcdError? Which(RpcException refusal) =>
+        Api.EtcdErrors.NoSpace.Is(refusal) ? Api.EtcdErrors.NoSpace
+        : Api.EtcdErrors.Corrupt.Is(refusal) ? Api.EtcdErrors.Corrupt
+        : null;
+
+    private static string Word(Api.EtcdError? refusal) => refusal?.Message ?? "no refusal because of an alarm";
+
+    private bool Has(Api.AlarmType type) => alarms.List(type).Count > 0;
+
+    private string DescribeAlarms() =>
+        $"the alarms [{string.Join(", ", alarms.List(Api.AlarmType.None).Select(alarm => alarm.ToString()))}]";
+}

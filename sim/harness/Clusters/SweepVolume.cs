@@ -1,0 +1,38 @@
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Clusters.Servers;
+
+namespace Vigil.Sim.Harness.Clusters;
+
+/// <summary>The amount of work done in the virtual time of executions.</summary>
+/// <param name="Busy">
+/// The time in which clients and faults were active; the rest is spent settling and checking.
+/// </param>
+/// <param name="Acknowledged">The number of requests that succeeded.</param>
+/// <param name="Elections">The number of terms in which there was a leader or candidate.</param>
+/// <param name="BytesSynced">The number of bytes synced to disks.</param>
+internal readonly record struct SweepVolume(TimeSpan Busy, long Acknowledged, long Elections, long BytesSynced)
+{
+    /// <summary>An upper bound for real terms; a forged message may contain the maximum term.</summary>
+    private const long MaxTerms = 1_000_000;
+
+    /// <summary>The amounts of one execution.</summary>
+    /// <param name="history">What the clients saw.</param>
+    /// <param name="servers">The servers.</param>
+    /// <param name="busy">See <see cref="Busy"/>.</param>
+    public static SweepVolume Of(ExecutionHistory history, IServers servers, TimeSpan busy)
+    {
+        var cluster = servers as ClusterHost;
+        return new SweepVolume(
+            busy,
+            history.Operations.Count(operation => operation is { IsOfClient: true, Outcome.IsOk: true }),
+            Math.Min(MaxTerms, cluster?.Members.Max(member => member.Node?.Status.Term) ?? 0),
+            cluster?.Members.Sum(member => member.Disk.BytesSynced) ?? 0);
+    }
+
+    /// <summary>Adds two amounts.</summary>
+    public SweepVolume Plus(SweepVolume other) => new(
+        Busy + other.Busy,
+        Acknowledged + other.Acknowledged,
+        Elections + other.Elections,
+        BytesSynced + other.BytesSynced);
+}

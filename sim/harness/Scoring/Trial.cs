@@ -1,0 +1,130 @@
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Strategies;
+
+namespace Vigil.Sim.Harness.Scoring;
+
+/// <summary>The limits for testing a mutant.</summary>
+/// <param name="Executions">The maximum number of executions; at least 1.</param>
+/// <param name="Cpu">The maximum CPU time; <see cref="TimeSpan.MaxValue"/> for a reproducible result.</param>
+/// <param name="Shrinking">The CPU time for shrinking the story; zero for no story.</param>
+internal readonly record struct TrialBudget(int Executions, TimeSpan Cpu, TimeSpan Shrinking);
+
+/// <summary>Runs executions with a mutant until a law is broken or the budget is spent.</summary>
+/// <remarks>
+/// The first half uses random walks, on seeds that reach the mutant as long as there are any; the second half uses
+/// the portfolio. The next turn goes to the setup that has used the least of the budget, so that expensive setups
+/// don't keep cheap ones from running thousands of executions.
+/// </remarks>
+internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget budget, Func<TimeSpan> cpu)
+{
+    /// <summary>Seeds from here on were not used to build the reach map.</summary>
+    private const ulong FreshSeeds = 1_000_000;
+
+    /// <summary>Tests a mutant.</summary>
+    /// <param name="id">The number of the mutant.</param>
+    /// <param name="key">The key of the mutant.</param>
+    /// <param name="onRun">Called before each execution.</param>
+    /// <param name="onResult">
+    /// Called with the result, and again with the story if the mutant was detected. The story comes last, because the
+    /// mutant may end the process during shrinking.
+    /// </param>
+    public void Run(int id, string key, Action onRun, Action<TrialResult> onResult)
+    {
+        var (result, run) = Try(id, key, onRun);
+        onResult(result);
+        if (run is null || budget.Shrinking == TimeSpan.Zero)
+        {
+            return;
+        }
+
+        var begin = cpu();
+        mutants.Active = id;
+        try
+        {
+            onResult(result with { Story = ShrunkStory.Of(run, IsOver) });
+        }
+        finally
+        {
+            mutants.Active = 0;
+        }
+
+        bool IsOver()
+        {
+            onRun();
+            return cpu() - begin >= budget.Shrinking;
+        }
+    }
+
+    private (TrialResult Result, SuiteRun? Run) Try(int id, string key, Action onRun)
+    {
+        var setups = Enum.GetValues<Setup>().Where(setup => reach.Of(setup, id).Count > 0).ToList();
+        if (setups.Count == 0)
+        {
+            return (new TrialResult(id, key, Verdict.NotReached, [], null, null, null, 0, 0, 0), null);
+        }
+
+        var begin = cpu();
+        var executions = 0;
+        mutants.Active = id;
+        try
+        {
+            foreach (var (setup, strategy, chooser, seed, search) in Attempts(id, setups, begin))
+            {
+                onRun();
+                executions++;
+                var run = SuiteRun.Of(setup, chooser);
+                if (run.Laws.Count > 0)
+                {
+                    var result = new TrialResult(
+                        id, key, Verdict.Killed, run.Laws, run.Message, setup, strategy.ToString(), seed, executions,
+                        (cpu() - begin).TotalSeconds);
+                    return (result, run);
+                }
+
+                search?.End(chooser, run.Choices);
+            }
+        }
+        finally
+        {
+            mutants.Active = 0;
+        }
+
+        var survived = new TrialResult(
+            id, key, Verdict.Survived, [], null, null, null, 0, executions, (cpu() - begin).TotalSeconds);
+        return (survived, null);
+    }
+
+    /// <summary>How many executions of the budget one of a setup takes. Measured time would differ by run.</summary>
+    private static int CostOf(Setup setup) => setup switch
+    {
+        Setup.Server or Setup.Raft or Setup.Storage or Setup.Client or Setup.Requests or Setup.Store => 1,
+        Setup.Locks or Setup.Recipes or Setup.Users or Setup.Freshness => 2,
+        _ => 4,
+    };
+
+    private IEnumerable<(Setup Setup, Strategy Strategy, IChooser Chooser, ulong Seed, ISearch? Search)> Attempts(
+        int id, List<Setup> setups, TimeSpan begin)
+    {
+        var next = setups.ToDictionary(setup => setup, _ => 0);
+        var searches = setups.ToDictionary(setup => setup, _ => Searches.Create(Strategy.Portfolio));
+        for (var spent = 0L; ;)
+        {
+            var share = Math.Max((double)spent / budget.Executions, (cpu() - begin) / budget.Cpu);
+            if (share >= 1)
+            {
+                yield break;
+            }
+
+            var setup = setups.MinBy(one => (long)next[one] * CostOf(one));
+            var (seeds, place) = (reach.Of(setup, id), next[setup]++);
+            var seed = place < seeds.Count ? seeds[place] : FreshSeeds + (ulong)place;
+            spent += CostOf(setup);
+            yield return share < 0.5
+                ? (setup, Strategy.Random, new RandomWalk(seed), seed, null)
+                : (setup, Strategy.Portfolio, searches[setup].Begin(seed), seed, searches[setup]);
+        }
+    }
+}
