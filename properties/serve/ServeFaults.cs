@@ -53,7 +53,7 @@ internal sealed class ServeFaults(SimWorld world, ServeCluster cluster, IReadOnl
         var client = clients[Math.Abs(fault.Client) % clients.Count];
         var process = fault.Client == FaultStep.Server ? member : client;
         var all = cluster.Members.Select(static one => one.Machine).ToList();
-        var others = fault.Kind < FaultKind.PeerPartition ? [client] : all.FindAll(one => one != member);
+        var others = fault.Kind.Scope() == FaultScope.Server ? [client] : all.FindAll(one => one != member);
         var inward = others.ConvertAll(one => (From: one.Name, To: member.Name));
         var outward = others.ConvertAll(one => (From: member.Name, To: one.Name));
         List<(string From, string To)> both = [.. inward, .. outward];

@@ -15,17 +15,6 @@ internal static class ShortFaultCheck
     /// <summary>Half of the election time-out.</summary>
     private const int ShortMs = 1_000;
 
-    /// <summary>The faults that lose nothing, and only delay it.</summary>
-    private static readonly FaultKind[] Delays =
-    [
-        FaultKind.Partition, FaultKind.BlockRequests, FaultKind.BlockResponses, FaultKind.Flapping, FaultKind.SlowLink,
-        FaultKind.Pause, FaultKind.ClockJump, FaultKind.PeerPartition, FaultKind.PeerMute, FaultKind.PeerDeaf,
-        FaultKind.SlowPeer, FaultKind.FrozenDisk, FaultKind.Stall, FaultKind.StallWoken, FaultKind.Request,
-    ];
-
-    /// <summary>The faults that may lose a write on its way, which a client must not send again.</summary>
-    private static readonly FaultKind[] Losses = [FaultKind.Reset, FaultKind.PeerReset, FaultKind.LeaderMove];
-
     /// <summary>Checks the calls when the scripts have ended.</summary>
     /// <param name="workload">The workload; nothing is checked unless its faults are short.</param>
     /// <param name="history">The history.</param>
@@ -35,31 +24,62 @@ internal static class ShortFaultCheck
     {
         var steps = workload.Clients.SelectMany(static client => client.Steps)
             .Concat(workload.Faults.Select(static fault => fault.Request)).ToList();
-        var losses = workload.Faults.Count(static fault => Losses.Contains(fault.Kind))
+        var losses = workload.Faults.Count(static fault => fault.Kind.Impact() == FaultImpact.Loss)
             + steps.Count(static step => step is MoveLeaderStep) + installs;
-        if (workload.World is not { Members: > 0, GivesUpAfter: 0 } || workload.World.Tuning.HasFlag(Tuning.FewMessages)
-            || losses > 1 || steps.Exists(static step => step is GetStep { IsStreamed: true })
-            || workload.Faults.Any(static fault => !Delays.Contains(fault.Kind) && !Losses.Contains(fault.Kind))
-            || workload.Faults.Where(static fault => fault.Kind != FaultKind.ClockJump && Delays.Contains(fault.Kind))
-                .Sum(static fault => fault.LastsMs) > ShortMs)
+        var hasStreamedRead = steps.Exists(static step => step is GetStep { IsStreamed: true });
+        if (!ToleratesShortFaults(workload.World) || !AreShort(workload.Faults) || losses > 1 || hasStreamedRead)
         {
             return;
         }
 
-        // Before the first write the cluster may have had no leader. Other members learn of it a little later, and
-        // until then refuse clients that require one. A lease that is kept ends with an open renewal.
-        var first = history.Operations.Where(static one => one.Outcome.Response is PutResponse)
-            .MinBy(static one => one.Returned);
-        var failed = history.Operations.FirstOrDefault(one => one is { IsOfClient: true, Outcome.IsUnknown: true }
-            && one.Invoked > first?.Returned
-            && (!workload.World.RequiresLeader || one.InvokedAt > first.ReturnedAt + TimeSpan.FromMilliseconds(ShortMs))
-            && (one.Request is LeaseKeepAliveRequest
-                ? !steps.Exists(static step => step is KeepStep)
-                : losses == 0 || one.Request is RangeRequest));
+        var failed = CallsWithLeader(workload.World, history)
+            .FirstOrDefault(call => call.Outcome.IsUnknown && MustSucceed(call));
         if (failed is not null)
         {
             var text = $"{failed} failed, though no fault lasted longer than {ShortMs} ms or could lose it.";
             fail(new Violation(Law.Available, text) { Operations = [failed.Id], Seq = failed.Returned });
         }
+
+        bool MustSucceed(Operation call) => call.Request switch
+        {
+            // A client that stops keeping a lease alive abandons its last renewal.
+            LeaseKeepAliveRequest => !steps.Exists(static step => step is KeepStep),
+
+            // The client retries a lost read, but not a lost write.
+            RangeRequest => true,
+            _ => losses == 0,
+        };
+    }
+
+    private static bool ToleratesShortFaults(WorldOptions world)
+    {
+        var isCluster = world.Members > 0;
+        var clientsGiveUp = world.GivesUpAfter != 0;
+        var mayDropMessages = world.Tuning.HasFlag(Tuning.FewMessages);
+        return isCluster && !clientsGiveUp && !mayDropMessages;
+    }
+
+    private static bool AreShort(IReadOnlyList<FaultStep> faults)
+    {
+        var hasOutage = faults.Any(static fault => fault.Kind.Impact() == FaultImpact.Outage);
+        var delays = faults.Where(static fault => fault.Kind.Impact() == FaultImpact.Delay);
+        return !hasOutage && delays.Sum(static fault => fault.LastsMs) <= ShortMs;
+    }
+
+    /// <summary>Returns the clients' calls after the first write, which proves that the cluster has a leader.</summary>
+    private static IEnumerable<Operation> CallsWithLeader(WorldOptions world, ExecutionHistory history)
+    {
+        var firstWrite = history.Operations.Where(static call => call.Outcome.Response is PutResponse)
+            .MinBy(static call => call.Returned);
+        if (firstWrite is null)
+        {
+            return [];
+        }
+
+        // Other members learn of the leader a little later, and until then reject clients that require one.
+        var leaderKnownAt = firstWrite.ReturnedAt + TimeSpan.FromMilliseconds(ShortMs);
+        return history.Operations
+            .Where(call => call.IsOfClient && call.Invoked > firstWrite.Returned)
+            .Where(call => !world.RequiresLeader || call.InvokedAt > leaderKnownAt);
     }
 }

@@ -37,7 +37,7 @@ internal sealed class VigilCluster
 
     private static readonly FaultOptions AllFaults = FaultOptions.Cluster with
     {
-        Kinds = [.. Enum.GetValues<FaultKind>().Where(static kind => kind <= FaultKind.MemberReturn)],
+        Kinds = FaultKinds.In(FaultScope.Server, FaultScope.Cluster, FaultScope.Reconfiguration),
     };
 
     private readonly SimWorld _world;

@@ -82,10 +82,11 @@ public static class WorkloadShrinks
 
     private static IEnumerable<FaultStep> Simpler(FaultStep fault)
     {
+        var needsPoint = fault.Kind.Scope() == FaultScope.InjectionPoint;
         FaultStep[] candidates =
         [
             fault with { Kind = FaultKind.Reset, Client = Math.Max(0, fault.Client), LastsMs = 5, Overlaps = false },
-            .. RecordDefaults.Resets(fault).Where(simpler => simpler.At == fault.At || fault.Kind < FaultKind.Stall),
+            .. RecordDefaults.Resets(fault).Where(simpler => simpler.At == fault.At || !needsPoint),
             fault with { After = 0 },
             fault with { After = fault.After / 2 },
             fault with { After = Math.Max(0, fault.After - 1) },

@@ -8,6 +8,13 @@ internal sealed class WorldFaults(SimWorld world, DisturbanceOptions options)
     /// <summary>The number of equal parts of the fault-free time, at the end of one of which a fault begins.</summary>
     private const int Moments = 100;
 
+    /// <summary>The kinds that apply to the link between two machines. All others apply to one machine.</summary>
+    private const Disturbances LinkFaults =
+        Disturbances.Reset | Disturbances.Partition | Disturbances.HalfOpen | Disturbances.SlowLink;
+
+    /// <summary>The kinds that have no duration.</summary>
+    private const Disturbances InstantFaults = Disturbances.Reset | Disturbances.Restart | Disturbances.PowerCut;
+
     /// <summary>The time between SIGTERM and SIGKILL, as in Kubernetes.</summary>
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(30);
 
@@ -50,16 +57,16 @@ internal sealed class WorldFaults(SimWorld world, DisturbanceOptions options)
     {
         SimMachine[] machines = [.. world.Machines.Where(MayStrike)];
         var kind = _kinds[world.Fault("fault.kind", _kinds.Length)];
-        var isOfOne = kind >= Disturbances.Pause;
-        if (machines.Length < (isOfOne ? 1 : 2))
+        var affectsLink = LinkFaults.HasFlag(kind);
+        if (machines.Length < (affectsLink ? 2 : 1))
         {
             return;
         }
 
         var one = calling is { IsAlive: true } ? calling : machines[world.Fault("fault.machine", machines.Length)];
         var others = machines.Where(machine => machine != one).ToArray();
-        var other = isOfOne ? one.Name : others[world.Fault("fault.other", others.Length)].Name;
-        var lasts = kind is Disturbances.Reset or Disturbances.Restart or Disturbances.PowerCut
+        var other = affectsLink ? others[world.Fault("fault.other", others.Length)].Name : one.Name;
+        var lasts = InstantFaults.HasFlag(kind)
             ? TimeSpan.Zero
             : options.Durations[world.Fault("fault.lasts", options.Durations.Count)];
         switch (kind)

@@ -14,7 +14,7 @@ namespace Vigil.Tests.Sim.Faults;
 public sealed class FaultOptionsTests
 {
     /// <summary>These belong to points (<see cref="PointTests"/>), and no option names them.</summary>
-    private static readonly FaultKind[] OfPoints = [FaultKind.Stall, FaultKind.StallWoken, FaultKind.Request];
+    private static readonly IReadOnlyList<FaultKind> OfPoints = FaultKinds.In(FaultScope.InjectionPoint);
 
     public static TheoryData<FaultKind> Kinds => [.. Enum.GetValues<FaultKind>().Except(OfPoints)];
 
@@ -84,7 +84,7 @@ public sealed class FaultOptionsTests
         int[] victims = kind is FaultKind.Pause or FaultKind.SlowProcess or FaultKind.ClockJump
             ? [FaultStep.Server, 0] : [0];
         // Without a pause between requests, all would be refused before there is a leader.
-        var world = kind < FaultKind.PeerPartition
+        var world = kind.Scope() == FaultScope.Server
             ? new WorldOptions { Keys = 1 }
             : new WorldOptions { Keys = 1, Members = 3, RestsMs = 1500, ThinksMs = 300 };
 

@@ -135,7 +135,7 @@ internal sealed class FaultInjector(
 
     private Task StrikeAsync(FaultStep fault, CancellationToken stop)
     {
-        if (fault.Kind >= FaultKind.PeerPartition && _cluster is null)
+        if (fault.Kind.Scope() != FaultScope.Server && _cluster is null)
         {
             return Task.CompletedTask;
         }

@@ -9,7 +9,7 @@ public sealed record FaultOptions
     /// <summary>The faults for clusters.</summary>
     public static readonly FaultOptions Cluster = new()
     {
-        Kinds = [.. Enum.GetValues<FaultKind>().Where(kind => kind < FaultKind.ChangeBesideMove)],
+        Kinds = FaultKinds.In(FaultScope.Server, FaultScope.Cluster),
         StepsMax = 6,
         MaxAfter = 250,
         DurationsMs = [500, 3_000, 6_000, 20_000],
@@ -19,8 +19,7 @@ public sealed record FaultOptions
     /// The kinds that may be enabled. Each execution first draws which of them are: omitting some leaves more room
     /// for the others.
     /// </summary>
-    public IReadOnlyList<FaultKind> Kinds { get; init; } =
-        [.. Enum.GetValues<FaultKind>().Where(kind => kind < FaultKind.PeerPartition)];
+    public IReadOnlyList<FaultKind> Kinds { get; init; } = FaultKinds.In(FaultScope.Server);
 
     /// <summary>The percentage chance that each kind is enabled in an execution.</summary>
     public int OnPercent { get; init; } = 50;
