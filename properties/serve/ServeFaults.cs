@@ -1,5 +1,6 @@
 using Vigil.Cli;
 using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Testing;
@@ -54,30 +55,27 @@ internal sealed class ServeFaults(SimWorld world, ServeCluster cluster, IReadOnl
         var process = fault.Client == FaultStep.Server ? member : client;
         var all = cluster.Members.Select(static one => one.Machine).ToList();
         var others = fault.Kind.Scope() == FaultScope.Server ? [client] : all.FindAll(one => one != member);
-        var inward = others.ConvertAll(one => (From: one.Name, To: member.Name));
-        var outward = others.ConvertAll(one => (From: member.Name, To: one.Name));
-        List<(string From, string To)> both = [.. inward, .. outward];
+        var otherNames = others.ConvertAll(static machine => machine.Name);
+        var inbound = Route.Inbound(member.Name, otherNames);
+        var outbound = Route.Outbound(member.Name, otherNames);
+        Route[] both = [.. inbound, .. outbound];
         await (fault.Kind switch
         {
-            FaultKind.Reset or FaultKind.PeerReset => Once(() => inward.ForEach(one => world.Reset(one.From, one.To))),
-            FaultKind.Partition or FaultKind.PeerPartition => BlockAsync(both, time),
-            FaultKind.BlockRequests or FaultKind.PeerDeaf => BlockAsync(inward, time),
-            FaultKind.BlockResponses or FaultKind.PeerMute => BlockAsync(outward, time),
+            FaultKind.Reset or FaultKind.PeerReset =>
+                Once(() => otherNames.ForEach(other => world.Reset(other, member.Name))),
+            FaultKind.Partition or FaultKind.PeerPartition => HoldAsync(world.Faults.Block(both)),
+            FaultKind.BlockRequests or FaultKind.PeerDeaf => HoldAsync(world.Faults.Block(inbound)),
+            FaultKind.BlockResponses or FaultKind.PeerMute => HoldAsync(world.Faults.Block(outbound)),
             FaultKind.Flapping => FlapAsync(both, time),
-            FaultKind.SlowLink or FaultKind.SlowPeer => DuringAsync(
-                time, isOn => both.ForEach(one => world.Slow(one.From, one.To, isOn ? time / 8 : default))),
+            FaultKind.SlowLink or FaultKind.SlowPeer => HoldAsync(world.Faults.Slow(both, time / 8)),
             FaultKind.Restart => Once(() => member.Restart()),
             FaultKind.SilentRestart => Once(member.CutPower),
             FaultKind.PowerCut => Once(() => all.ForEach(static one => one.CutPower())),
-            FaultKind.Pause => DuringAsync(time, isOn => (isOn ? (Action)process.Pause : process.Resume)()),
+            FaultKind.Pause => HoldAsync(SimFaults.Pause(process)),
             FaultKind.ClockJump => Once(() => process.JumpClock(time)),
-            FaultKind.SlowDisk => DuringAsync(time, isOn => member.SlowDisk(isOn ? time / 8 : default)),
-            FaultKind.FullDisk => DuringAsync(time, isOn => member.LimitDisk(isOn ? 0 : null)),
-            FaultKind.FailingDisk => DuringAsync(time, isOn =>
-            {
-                world.Note(member.Name, $"{TraceLine.Fault}syncs {(isOn ? "fail" : "work again")}");
-                member.Disk.Faults = isOn ? new DiskFaults { FailSyncPercent = 100 } : DiskFaults.None;
-            }),
+            FaultKind.SlowDisk => HoldAsync(SimFaults.SlowDisk(member, time / 8)),
+            FaultKind.FullDisk => HoldAsync(SimFaults.FillDisk(member)),
+            FaultKind.FailingDisk => HoldAsync(FailSyncs(member)),
             FaultKind.FrozenDisk or FaultKind.HangingDisk => FreezeAsync(member, time),
             FaultKind.LeaderMove => cluster.MoveLeaderAsync(fault.Member),
             _ => throw new ArgumentOutOfRangeException(nameof(fault), fault.Kind, "Machines have no such fault."),
@@ -87,12 +85,14 @@ internal sealed class ServeFaults(SimWorld world, ServeCluster cluster, IReadOnl
             member.Restart();
         }
 
+        Task HoldAsync(ActiveFault active) => active.HealAfterAsync(Task.Delay(time));
+
         async Task FreezeAsync(SimMachine machine, TimeSpan lasts)
         {
             world.Note(machine.Name, $"{TraceLine.Fault}disk hangs for {fault.LastsMs} ms");
-            var thaw = machine.Disk.Freeze();
+            var frozen = SimFaults.FreezeDisk(machine.Disk);
             await Task.Delay(lasts);
-            thaw();
+            frozen.Heal();
             if (fault.Kind == FaultKind.HangingDisk)
             {
                 machine.Kill();
@@ -129,7 +129,8 @@ internal sealed class ServeFaults(SimWorld world, ServeCluster cluster, IReadOnl
         async Task ExpectAsync(bool succeeds, string what, Func<MachineProcess, Task<int>> program)
         {
             var code = await member.InterruptAsync(what, program);
-            if (code is null || code == ExitCodes.Success != succeeds)
+            var hasSucceeded = code == ExitCodes.Success;
+            if (code is null || hasSucceeded != succeeds)
             {
                 var outcome = code is null ? "goes on running" : $"exits with {code}";
                 world.Fail(Law.Refused.Name, $"{member.Name} {what}, and {outcome}.");
@@ -163,27 +164,24 @@ internal sealed class ServeFaults(SimWorld world, ServeCluster cluster, IReadOnl
         await cluster.HealAsync();
     }
 
-    private async Task BlockAsync(List<(string From, string To)> links, TimeSpan time)
+    private ActiveFault FailSyncs(SimMachine machine)
     {
-        links.ForEach(link => world.Block(link.From, link.To));
-        await Task.Delay(time);
-        links.ForEach(link => world.Unblock(link.From, link.To));
+        world.Note(machine.Name, $"{TraceLine.Fault}syncs fail");
+        machine.Disk.Faults = new DiskFaults { FailSyncPercent = 100 };
+        return new ActiveFault(() =>
+        {
+            world.Note(machine.Name, $"{TraceLine.Fault}syncs work again");
+            machine.Disk.Faults = DiskFaults.None;
+        });
     }
 
-    private async Task FlapAsync(List<(string From, string To)> links, TimeSpan time)
+    private async Task FlapAsync(Route[] routes, TimeSpan time)
     {
         for (var i = 0; i < 4; i++)
         {
-            await BlockAsync(links, time / 8);
+            await world.Faults.Block(routes).HealAfterAsync(Task.Delay(time / 8));
             await Task.Delay(time / 8);
         }
-    }
-
-    private static async Task DuringAsync(TimeSpan time, Action<bool> set)
-    {
-        set(true);
-        await Task.Delay(time);
-        set(false);
     }
 
     private static Task Once(Action fault)

@@ -31,6 +31,7 @@ public sealed class SimWorld
         _onBroken = onBroken;
         trace?.Messages.Begin(scheduler);
         Network = new SimNetwork(scheduler, link) { Log = trace?.Messages };
+        Faults = new SimFaults(Network, trace is null ? null : Log);
         _observed = scheduler.Causality.NewObject();
         _test = scheduler.NewProcess(test);
         _test.OnFailure = (task, failure) => Threw(TestExecution.Name, task, failure);
@@ -43,6 +44,9 @@ public sealed class SimWorld
     public IReadOnlyList<SimMachine> Machines => _machines;
 
     internal SimNetwork Network { get; }
+
+    /// <summary>Applies faults, and writes them to the trace.</summary>
+    internal SimFaults Faults { get; }
 
     internal MarkCounts Marks { get; } = new();
 
@@ -154,8 +158,7 @@ public sealed class SimWorld
     public void Reset(string one, string other)
     {
         Log(one, $"FAULT the connections to {other} break");
-        Network.Reset(one, other);
-        Network.Reset(other, one);
+        Faults.Reset(Route.Between(one, other));
     }
 
     /// <summary>
@@ -164,27 +167,22 @@ public sealed class SimWorld
     /// </summary>
     public void Block(string from, string to)
     {
-        Log(from, $"FAULT messages to {to} are blocked");
         Network.SetBlocked(from, to, isBlocked: true);
+        Faults.LogBlocked(new Route(from, to));
     }
 
     /// <summary>
     /// Ends <see cref="Block"/>. Delayed messages arrive, unless their connection was given up in the meantime.
     /// </summary>
+    /// <remarks>A partition from <see cref="Disturb"/> is independent, and lasts until its own end.</remarks>
     public void Unblock(string from, string to)
     {
-        Log(from, $"FAULT messages to {to} are no longer blocked");
         Network.SetBlocked(from, to, isBlocked: false);
+        Faults.LogUnblocked(new Route(from, to));
     }
 
     /// <summary>Adds latency to each message from one machine to another; zero removes it.</summary>
-    public void Slow(string from, string to, TimeSpan extra)
-    {
-        Log(from, extra == TimeSpan.Zero
-            ? $"FAULT messages to {to} are no longer delayed"
-            : $"FAULT messages to {to} take {extra.TotalMilliseconds:0} ms longer");
-        Network.SetExtraLatency(from, to, extra);
-    }
+    public void Slow(string from, string to, TimeSpan extra) => Faults.SetLatency([new Route(from, to)], extra);
 
     /// <summary>Injects faults that the search chooses: which, when, where and for how long.</summary>
     /// <param name="options">Which faults to inject; null for the defaults, without restarts and clock jumps.</param>

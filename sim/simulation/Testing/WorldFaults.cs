@@ -1,4 +1,5 @@
 using Vigil.Seams;
+using Vigil.Sim.Engine.Network;
 
 namespace Vigil.Sim.Testing;
 
@@ -85,45 +86,25 @@ internal sealed class WorldFaults(SimWorld world, DisturbanceOptions options)
                 await world.Delay(one.IsAlive ? TimeSpan.Zero : lasts);
                 one.Restart();
                 break;
-            case Disturbances.FullDisk:
-                one.LimitDisk(freeBytes: 0);
-                await world.Delay(lasts);
-                one.LimitDisk(freeBytes: null);
-                break;
-            case Disturbances.SlowDisk:
-                one.SlowDisk(lasts / 8);
-                await world.Delay(lasts);
-                one.SlowDisk(TimeSpan.Zero);
-                break;
             case Disturbances.ClockJump:
                 one.JumpClock(world.Fault("fault.back", 2) == 1 ? -lasts : lasts);
                 break;
-            case Disturbances.Pause:
-                one.Pause();
-                await world.Delay(lasts);
-                one.Resume();
-                break;
-            case Disturbances.HalfOpen:
-                world.Block(one.Name, other);
-                await world.Delay(lasts);
-                world.Unblock(one.Name, other);
-                break;
-            case Disturbances.Partition:
-                world.Block(one.Name, other);
-                world.Block(other, one.Name);
-                await world.Delay(lasts);
-                world.Unblock(one.Name, other);
-                world.Unblock(other, one.Name);
-                break;
-            case Disturbances.SlowLink:
-                world.Slow(one.Name, other, lasts / 8);
-                world.Slow(other, one.Name, lasts / 8);
-                await world.Delay(lasts);
-                world.Slow(one.Name, other, TimeSpan.Zero);
-                world.Slow(other, one.Name, TimeSpan.Zero);
-                break;
             default:
-                throw Invariant.Unreachable("Unknown kind.");
+                var fault = Apply(kind, one, other, delay: lasts / 8);
+                await world.Delay(lasts);
+                fault.Heal();
+                break;
         }
     }
+
+    private ActiveFault Apply(Disturbances kind, SimMachine machine, string other, TimeSpan delay) => kind switch
+    {
+        Disturbances.FullDisk => SimFaults.FillDisk(machine),
+        Disturbances.SlowDisk => SimFaults.SlowDisk(machine, delay),
+        Disturbances.Pause => SimFaults.Pause(machine),
+        Disturbances.HalfOpen => world.Faults.Block(Route.Outbound(machine.Name, other)),
+        Disturbances.Partition => world.Faults.Block(Route.Between(machine.Name, other)),
+        Disturbances.SlowLink => world.Faults.Slow(Route.Between(machine.Name, other), delay),
+        _ => throw Invariant.Unreachable("Unknown kind."),
+    };
 }

@@ -179,6 +179,55 @@ public sealed class FaultTests
             kinds);
     }
 
+    [Fact]
+    public void A_disturbance_does_not_lift_a_block_that_the_test_set() => Passes(async world =>
+    {
+        StartPair(world);
+        world.Block("a", "b");
+        await PartitionAsync(world, seconds: 1);
+        Assert.True(world.Network.LinkBetween("a", "b").IsBlocked);
+        Assert.False(world.Network.LinkBetween("b", "a").IsBlocked);
+    });
+
+    [Fact]
+    public void A_partition_outlasts_a_shorter_one_that_overlaps_it() =>
+        PartitionOutlasts(world => PartitionAsync(world, seconds: 1));
+
+    [Fact]
+    public void Unblock_does_not_end_a_disturbance() => PartitionOutlasts(world =>
+    {
+        world.Unblock("a", "b");
+        return Task.CompletedTask;
+    });
+
+    private static void PartitionOutlasts(Func<SimWorld, Task> interference) => Passes(async world =>
+    {
+        StartPair(world);
+        var link = world.Network.LinkBetween("a", "b");
+        var partition = PartitionAsync(world, seconds: 30);
+        await world.Delay(TimeSpan.FromSeconds(2));
+        await interference(world);
+
+        // The search may also choose to inject no fault.
+        Assert.Equal(!partition.IsCompleted, link.IsBlocked);
+        await partition;
+        Assert.False(link.IsBlocked);
+    });
+
+    private static void StartPair(SimWorld world)
+    {
+        world.Start("a", _ => Task.CompletedTask);
+        world.Start("b", _ => Task.CompletedTask);
+    }
+
+    private static Task PartitionAsync(SimWorld world, int seconds) => world.Disturb(new DisturbanceOptions
+    {
+        Kinds = Disturbances.Partition,
+        FaultsMax = 1,
+        QuietMax = TimeSpan.FromSeconds(1),
+        Durations = [TimeSpan.FromSeconds(seconds)],
+    });
+
     private static string Kind(string line)
     {
         var fault = line[(line.IndexOf("FAULT ", StringComparison.Ordinal) + 6)..];

@@ -7,6 +7,7 @@ using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Harness.Clusters.Faults;
 
@@ -31,7 +32,7 @@ internal sealed class Availability(
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    private readonly Blocks _blocks = new(network);
+    private readonly SimFaults _faults = new(network);
 
     /// <summary>
     /// Whether the cluster is large enough to lose one member, and every client knows one that remains.
@@ -136,12 +137,8 @@ internal sealed class Availability(
                 victim.Disk.Faults = new DiskFaults { HangPercent = 100, Hang = Timeout.InfiniteTimeSpan };
                 break;
             default:
-                foreach (var other in loss == MemberLoss.Isolated ? others.Concat(clients) : others)
-                {
-                    _blocks.Set(victim.Name, other, isBlocked: true);
-                    _blocks.Set(other, victim.Name, isBlocked: true);
-                }
-
+                var unreachable = loss == MemberLoss.Isolated ? others.Concat(clients) : others;
+                _faults.Block(Route.Between(victim.Name, unreachable));
                 break;
         }
     }

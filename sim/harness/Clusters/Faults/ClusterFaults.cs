@@ -7,52 +7,45 @@ using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Clusters.Peers;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Harness.Clusters.Faults;
 
 /// <summary>The faults that affect members of a cluster but not a single server.</summary>
 internal sealed class ClusterFaults(
-    ClusterHost cluster, SimNetwork network, Blocks blocks, HistoryRecorder history, SimProcess process)
+    ClusterHost cluster, SimNetwork network, HistoryRecorder history, SimProcess process)
 {
     private readonly MembershipFaults _members =
         new(cluster, new MemberOperator(cluster, network, process), history, process);
 
     private readonly StartFaults _starts = new(cluster, history, process);
 
+    private readonly SimFaults _faults = new(network);
+
+    /// <summary>Injects a fault into the member with the given index, and completes when it has ended.</summary>
     public Task StrikeAsync(FaultStep fault, int member, CancellationToken stop)
     {
         var victim = cluster.Members[member];
+        var name = victim.Name;
+        string[] others = [.. cluster.Members.Where(other => other != victim).Select(static other => other.Name)];
         return fault.Kind switch
         {
-            FaultKind.PeerPartition =>
-                BlockAsync(fault, victim, "the network is partitioned between", up: true, down: true, stop),
+            FaultKind.PeerPartition => BlockAsync(
+                Route.Between(name, others), $"the network is partitioned between {name} and the other members"),
             FaultKind.PeerMute =>
-                BlockAsync(fault, victim, "messages to other members are blocked from", up: true, down: false, stop),
+                BlockAsync(Route.Outbound(name, others), $"messages to other members are blocked from {name}"),
             FaultKind.PeerDeaf =>
-                BlockAsync(fault, victim, "messages from other members are blocked to", up: false, down: true, stop),
-            FaultKind.PeerReset => ResetAsync(victim),
-            FaultKind.SlowPeer => SlowAsync(fault, victim, stop),
+                BlockAsync(Route.Inbound(name, others), $"messages from other members are blocked to {name}"),
+            FaultKind.PeerReset => ResetAsync(name, others),
+            FaultKind.SlowPeer => HoldAsync(SlowPeer(fault, name, others)),
             FaultKind.HostilePeer => new HostilePeer(cluster, network, history, process).StrikeAsync(victim, stop),
             FaultKind.PowerCut => CutPowerAsync(fault, stop),
-            FaultKind.SlowDisk => ApplyDiskFaultsAsync(
-                fault,
-                victim,
-                new DiskFaults
-                {
-                    SlowSyncPercent = 100,
-                    SlowSync = TimeSpan.FromMilliseconds(Math.Max(1, fault.LastsMs / 8)),
-                },
-                "syncs slowly",
-                stop),
+            FaultKind.SlowDisk => HoldAsync(SlowDisk(fault, victim)),
             FaultKind.FailingDisk when victim.DamageValues() is { } file => RotAsync(fault, member, file, stop),
-            FaultKind.FailingDisk when process.Scheduler.Choices.Chance(ChoiceKind.Addition, "fails to read", 40) =>
-                ApplyDiskFaultsAsync(fault, victim, new DiskFaults { FailReadPercent = 50 }, "fails to read", stop),
-            FaultKind.FailingDisk =>
-                ApplyDiskFaultsAsync(fault, victim, new DiskFaults { FailSyncPercent = 100 }, "fails to sync", stop),
-            FaultKind.FullDisk => ApplyDiskFaultsAsync(
-                fault, victim, new DiskFaults { CapacityBytes = victim.Disk.UsedBytes + 64 }, "is full", stop),
-            FaultKind.HangingDisk => HangAsync(fault, member, stop),
-            FaultKind.FrozenDisk => FreezeAsync(fault, victim, stop),
+            FaultKind.FailingDisk => HoldAsync(FailingDisk(victim)),
+            FaultKind.FullDisk => HoldAsync(FullDisk(victim)),
+            FaultKind.HangingDisk => HoldAsync(HangingDisk(member)),
+            FaultKind.FrozenDisk => HoldAsync(FrozenDisk(victim)),
             FaultKind.LeaderMove => MoveLeaderAsync(member, process, stop),
             FaultKind.MemberChange => _members.ReplaceAsync(victim, stop),
             FaultKind.ChangeBesideMove => _members.ChangeBesideMoveAsync(fault, victim, stop),
@@ -61,80 +54,34 @@ internal sealed class ClusterFaults(
             FaultKind.LostDirectory => _starts.LoseDirectoryAsync(fault, victim, stop),
             FaultKind.MistakenForce => _starts.ForceByMistakeAsync(fault, victim),
             FaultKind.ForcedCluster => _starts.ForceAsync(),
-            FaultKind.LowMemory => LackMemoryAsync(fault, victim, stop),
+            FaultKind.LowMemory => HoldAsync(LowMemory(victim)),
             _ => throw Invariant.Unreachable("Unknown fault of members."),
         };
+
+        Task HoldAsync(TimedFault timed) => timed.RunAsync(fault.LastsMs, history, process, stop);
+
+        Task BlockAsync(Route[] routes, string description) => HoldAsync(new TimedFault(
+            () => _faults.Block(routes),
+            description,
+            $"the network between {name} and the other members works again",
+            [name, .. others]));
     }
 
-    private IEnumerable<string> OthersOf(MemberHost victim) =>
-        cluster.Members.Where(member => member != victim).Select(member => member.Name);
-
-    private async Task BlockAsync(
-        FaultStep fault, MemberHost victim, string what, bool up, bool down, CancellationToken stop)
+    private TimedFault SlowPeer(FaultStep fault, string name, string[] others)
     {
-        var others = OthersOf(victim).ToArray();
-        var begin = history.Fault(
-            $"{what} {victim.Name}{(up && down ? " and the other members" : "")} for {fault.LastsMs} ms",
-            FaultEffect.Lasts,
-            [victim.Name, .. others]);
-        SetBlocked(isBlocked: true);
-        await process.WaitForEndAsync(fault.LastsMs, stop);
-        SetBlocked(isBlocked: false);
-        history.EndFault(begin, $"the network between {victim.Name} and the other members works again");
-
-        void SetBlocked(bool isBlocked)
-        {
-            foreach (var other in others)
-            {
-                if (up)
-                {
-                    blocks.Set(victim.Name, other, isBlocked);
-                }
-
-                if (down)
-                {
-                    blocks.Set(other, victim.Name, isBlocked);
-                }
-            }
-        }
-    }
-
-    private async Task SlowAsync(FaultStep fault, MemberHost victim, CancellationToken stop)
-    {
-        var others = OthersOf(victim).ToArray();
         var extra = TimeSpan.FromMilliseconds(Math.Max(1, fault.LastsMs / 10));
-        var begin = history.Fault(
-            $"messages between {victim.Name} and the other members take {extra.TotalMilliseconds} ms longer for "
-            + $"{fault.LastsMs} ms",
-            FaultEffect.Lasts,
-            [victim.Name, .. others]);
-        foreach (var other in others)
-        {
-            blocks.Slow(victim.Name, other, extra);
-        }
-
-        await process.WaitForEndAsync(fault.LastsMs, stop);
-        foreach (var other in others)
-        {
-            blocks.Slow(victim.Name, other, TimeSpan.Zero);
-        }
-
-        history.EndFault(begin, $"messages between {victim.Name} and the other members are fast again");
+        return new TimedFault(
+            () => _faults.Slow(Route.Between(name, others), extra),
+            $"messages between {name} and the other members take {extra.TotalMilliseconds} ms longer",
+            $"messages between {name} and the other members are fast again",
+            [name, .. others]);
     }
 
-    private Task ResetAsync(MemberHost victim)
+    private Task ResetAsync(string name, string[] others)
     {
-        var others = OthersOf(victim).ToArray();
         history.Fault(
-            $"the connections between {victim.Name} and the other members are reset",
-            FaultEffect.Strikes,
-            [victim.Name, .. others]);
-        foreach (var other in others)
-        {
-            network.Reset(victim.Name, other);
-            network.Reset(other, victim.Name);
-        }
-
+            $"the connections between {name} and the other members are reset", FaultEffect.Strikes, [name, .. others]);
+        _faults.Reset(Route.Between(name, others));
         return Task.CompletedTask;
     }
 
@@ -156,20 +103,34 @@ internal sealed class ClusterFaults(
     }
 
     /// <summary>Applies faults to a member's disk. If its process ends, it is restarted after the repair.</summary>
-    private async Task ApplyDiskFaultsAsync(
-        FaultStep fault, MemberHost victim, DiskFaults faults, string what, CancellationToken stop)
+    private static TimedFault DiskFault(MemberHost victim, DiskFaults faults, string symptom)
     {
-        var begin =
-            history.Fault($"the disk of {victim.Name} {what} for {fault.LastsMs} ms", FaultEffect.Lasts, victim.Name);
-        victim.Disk.Faults = faults;
-        await process.WaitForEndAsync(fault.LastsMs, stop);
-        victim.HealDisk();
-        history.EndFault(begin, $"the disk of {victim.Name} works again");
-        if (!victim.IsRunning)
+        var disk = $"the disk of {victim.Name}";
+        return new TimedFault(Apply, $"{disk} {symptom}", $"{disk} works again", victim.Name)
         {
-            victim.Start();
+            Recover = victim.Start,
+        };
+
+        ActiveFault Apply()
+        {
+            victim.Disk.Faults = faults;
+            return new ActiveFault(victim.HealDisk);
         }
     }
+
+    private static TimedFault SlowDisk(FaultStep fault, MemberHost victim)
+    {
+        var syncTime = TimeSpan.FromMilliseconds(Math.Max(1, fault.LastsMs / 8));
+        return DiskFault(victim, new DiskFaults { SlowSyncPercent = 100, SlowSync = syncTime }, "syncs slowly");
+    }
+
+    private static TimedFault FullDisk(MemberHost victim) =>
+        DiskFault(victim, new DiskFaults { CapacityBytes = victim.Disk.UsedBytes + 64 }, "is full");
+
+    private TimedFault FailingDisk(MemberHost victim) =>
+        process.Scheduler.Choices.Chance(ChoiceKind.Addition, "fails to read", 40)
+            ? DiskFault(victim, new DiskFaults { FailReadPercent = 50 }, "fails to read")
+            : DiskFault(victim, new DiskFaults { FailSyncPercent = 100 }, "fails to sync");
 
     /// <summary>Waits while a file of values is damaged; then an operator restores it from a copy.</summary>
     private async Task RotAsync(FaultStep fault, int member, string file, CancellationToken stop)
@@ -192,43 +153,39 @@ internal sealed class ClusterFaults(
     /// <summary>
     /// Makes a member's disk hang. Calls still hanging at the end never return, so an operator kills the process.
     /// </summary>
-    private async Task HangAsync(FaultStep fault, int member, CancellationToken stop)
+    private TimedFault HangingDisk(int member)
     {
         var victim = cluster.Members[member];
-        var begin =
-            history.Fault($"the disk of {victim.Name} hangs for {fault.LastsMs} ms", FaultEffect.Lasts, victim.Name);
-        victim.Disk.Faults = new DiskFaults { HangPercent = 50, Hang = Timeout.InfiniteTimeSpan };
-        await process.WaitForEndAsync(fault.LastsMs, stop);
-        victim.HealDisk();
-        history.EndFault(begin, $"the disk of {victim.Name} works again");
-        if (victim.Disk.Hanging > 0)
+        var faults = new DiskFaults { HangPercent = 50, Hang = Timeout.InfiniteTimeSpan };
+        return DiskFault(victim, faults, "hangs") with { Recover = Restart };
+
+        void Restart()
         {
-            history.Fault($"{victim.Name} is killed, because its disk still hangs", FaultEffect.Replaces, victim.Name);
-            cluster.Kill(member, isSilent: false);
+            if (victim.Disk.Hanging > 0)
+            {
+                history.Fault(
+                    $"{victim.Name} is killed, because its disk still hangs", FaultEffect.Replaces, victim.Name);
+                cluster.Kill(member, isSilent: false);
+            }
+
+            victim.Start();
         }
-
-        victim.Start();
     }
 
-    private async Task FreezeAsync(FaultStep fault, MemberHost victim, CancellationToken stop)
-    {
-        var begin = history.Fault(
-            $"the disk of {victim.Name} is frozen for {fault.LastsMs} ms", FaultEffect.Lasts, victim.Name);
-        var thaw = victim.Disk.Freeze();
-        await process.WaitForEndAsync(fault.LastsMs, stop);
-        thaw();
-        history.EndFault(begin, $"the disk of {victim.Name} is no longer frozen");
-    }
+    private static TimedFault FrozenDisk(MemberHost victim) => new(
+        () => SimFaults.FreezeDisk(victim.Disk),
+        $"the disk of {victim.Name} is frozen",
+        $"the disk of {victim.Name} is no longer frozen",
+        victim.Name);
 
-    private async Task LackMemoryAsync(FaultStep fault, MemberHost victim, CancellationToken stop)
+    private static TimedFault LowMemory(MemberHost victim)
     {
-        var begin = history.Fault(
-            $"{victim.Name} is short of memory for {fault.LastsMs} ms", FaultEffect.Lasts, victim.Name);
-        victim.Disk.Faults = victim.Disk.Faults with { NoMemoryPercent = 30 };
-        await process.WaitForEndAsync(fault.LastsMs, stop);
-        victim.HealDisk();
-        history.EndFault(begin, $"{victim.Name} has enough memory again");
-        victim.Start();
+        var faults = victim.Disk.Faults with { NoMemoryPercent = 30 };
+        return DiskFault(victim, faults, "fails to read") with
+        {
+            Description = $"{victim.Name} is short of memory",
+            HealedDescription = $"{victim.Name} has enough memory again",
+        };
     }
 
     /// <summary>Requests a leadership transfer.</summary>

@@ -6,6 +6,7 @@ using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Harness.Clusters.Faults;
 
@@ -21,11 +22,11 @@ internal sealed class FaultInjector(
 {
     private const int Flaps = 3;
 
-    private readonly Blocks _blocks = new(network);
+    private readonly SimFaults _faults = new(network);
 
     /// <summary>Null for a single in-memory server.</summary>
     private readonly ClusterFaults? _cluster = servers is ClusterHost cluster
-        ? new ClusterFaults(cluster, network, new Blocks(network), history, process)
+        ? new ClusterFaults(cluster, network, history, process)
         : null;
 
     /// <summary>The coverage points of the faults that were injected.</summary>
@@ -108,11 +109,9 @@ internal sealed class FaultInjector(
     /// <remarks>It begins at once, before another step is taken.</remarks>
     private Task Stall(FaultStep fault, Lane lane)
     {
-        var (victim, time) = (lane.Process, TimeSpan.FromMilliseconds(fault.LastsMs));
-        Lane[] lanes = fault.Kind == FaultKind.Stall
-            ? [lane]
-            : [.. process.Scheduler.Candidates.ToArray().Select(static step => step.Lane)
-                .Where(woken => woken.Process == victim).Distinct()];
+        var victim = lane.Process;
+        var time = TimeSpan.FromMilliseconds(fault.LastsMs);
+        var lanes = fault.Kind == FaultKind.Stall ? [lane] : RunnableLanes(victim);
         if (lanes.Length == 0 || !servers.Processes.Contains(victim))
         {
             return Task.CompletedTask;
@@ -133,6 +132,12 @@ internal sealed class FaultInjector(
         });
     }
 
+    private Lane[] RunnableLanes(SimProcess victim)
+    {
+        var runnable = process.Scheduler.Candidates.ToArray().Select(static step => step.Lane);
+        return [.. runnable.Where(lane => lane.Process == victim).Distinct()];
+    }
+
     private Task StrikeAsync(FaultStep fault, CancellationToken stop)
     {
         if (fault.Kind.Scope() != FaultScope.Server && _cluster is null)
@@ -149,20 +154,25 @@ internal sealed class FaultInjector(
             FaultKind.Reset => Now(() => ResetConnection(name, server)),
             FaultKind.Restart => RestartAsync(fault, member, isSilent: false, stop),
             FaultKind.SilentRestart => RestartAsync(fault, member, isSilent: true, stop),
-            FaultKind.Partition =>
-                BlockAsync(fault, name, server, up: true, down: true, "the network is partitioned between", stop),
-            FaultKind.BlockRequests =>
-                BlockAsync(fault, name, server, up: true, down: false, "requests are blocked from", stop),
-            FaultKind.BlockResponses =>
-                BlockAsync(fault, name, server, up: false, down: true, "responses are blocked to", stop),
+            FaultKind.Partition => BlockAsync(
+                Route.Between(name, server),
+                $"the network is partitioned between {name} and {ServerNames.Called(server)}"),
+            FaultKind.BlockRequests => BlockAsync(Route.Outbound(name, server), $"requests are blocked from {name}"),
+            FaultKind.BlockResponses => BlockAsync(Route.Inbound(name, server), $"responses are blocked to {name}"),
             FaultKind.Flapping => FlapAsync(fault, name, server, stop),
-            FaultKind.SlowLink => SlowLinkAsync(fault, name, server, stop),
-            FaultKind.Pause => PauseAsync(fault, Victim(fault), stop),
-            FaultKind.SlowProcess => SlowProcessAsync(fault, Victim(fault), stop),
+            FaultKind.SlowLink => HoldAsync(SlowLink(fault, name, server)),
+            FaultKind.Pause when Victim(fault).IsPaused => Task.CompletedTask,
+            FaultKind.Pause => HoldAsync(Pause(Victim(fault))),
+            FaultKind.SlowProcess => HoldAsync(SlowProcess(fault, Victim(fault))),
             FaultKind.ClockJump => Now(() => Jump(fault, Victim(fault))),
             _ => (_cluster ?? throw Invariant.Unreachable("This fault needs a cluster."))
                 .StrikeAsync(fault, member, stop),
         };
+
+        Task HoldAsync(TimedFault timed) => timed.RunAsync(fault.LastsMs, history, process, stop);
+
+        Task BlockAsync(Route[] routes, string description) => HoldAsync(new TimedFault(
+            () => _faults.Block(routes), description, $"the network of {name} works again", name, server));
     }
 
     private static Task Now(Action strike)
@@ -215,7 +225,7 @@ internal sealed class FaultInjector(
             FaultEffect.Strikes,
             name,
             server);
-        network.Reset(name, server);
+        _faults.Reset(new Route(name, server));
     }
 
     private async Task RestartAsync(FaultStep fault, int member, bool isSilent, CancellationToken stop)
@@ -248,17 +258,6 @@ internal sealed class FaultInjector(
         victim.Clock.Jump(TimeSpan.FromMilliseconds(fault.LastsMs));
     }
 
-    private async Task BlockAsync(
-        FaultStep fault, string name, string server, bool up, bool down, string what, CancellationToken stop)
-    {
-        var both = up && down ? $" and {ServerNames.Called(server)}" : "";
-        var begin = Begin($"{what} {name}{both} for {fault.LastsMs} ms", name, server);
-        SetBlocked(name, server, up, down, isBlocked: true);
-        await process.WaitForEndAsync(fault.LastsMs, stop);
-        SetBlocked(name, server, up, down, isBlocked: false);
-        history.EndFault(begin, $"the network of {name} works again");
-    }
-
     private async Task FlapAsync(FaultStep fault, string name, string server, CancellationToken stop)
     {
         var begin = Begin(
@@ -268,68 +267,41 @@ internal sealed class FaultInjector(
             server);
         for (var i = 0; i < Flaps; i++)
         {
-            SetBlocked(name, server, up: true, down: true, isBlocked: true);
+            var partition = _faults.Block(Route.Between(name, server));
             await process.WaitForEndAsync(fault.LastsMs / (2 * Flaps), stop);
-            SetBlocked(name, server, up: true, down: true, isBlocked: false);
+            partition.Heal();
             await process.WaitForEndAsync(fault.LastsMs / (2 * Flaps), stop);
         }
 
         history.EndFault(begin, $"the network of {name} works again");
     }
 
-    private async Task SlowLinkAsync(FaultStep fault, string name, string server, CancellationToken stop)
+    private TimedFault SlowLink(FaultStep fault, string name, string server)
     {
         var extra = TimeSpan.FromMilliseconds(Math.Max(1, fault.LastsMs / 8));
-        var begin = Begin(
-            $"messages between {name} and {ServerNames.Called(server)} take {extra.TotalMilliseconds} ms longer for "
-            + $"{fault.LastsMs} ms",
-            name,
-            server);
-        _blocks.Slow(name, server, extra);
-        await process.WaitForEndAsync(fault.LastsMs, stop);
-        _blocks.Slow(name, server, TimeSpan.Zero);
-        history.EndFault(begin, $"the network of {name} is fast again");
+        return new TimedFault(
+            () => _faults.Slow(Route.Between(name, server), extra),
+            $"messages between {name} and {ServerNames.Called(server)} take {extra.TotalMilliseconds} ms longer",
+            $"the network of {name} is fast again",
+            [name, server]);
     }
 
-    private async Task PauseAsync(FaultStep fault, SimProcess victim, CancellationToken stop)
-    {
-        if (victim.IsPaused)
-        {
-            return;
-        }
+    private TimedFault Pause(SimProcess victim) => new(
+        () => _faults.Pause(victim),
+        $"{ServerNames.Called(victim.Name)} is paused",
+        $"{ServerNames.Called(victim.Name)} resumes",
+        victim.Name);
 
-        var begin = Begin($"{ServerNames.Called(victim.Name)} is paused for {fault.LastsMs} ms", victim.Name);
-        network.Pause(victim);
-        await process.WaitForEndAsync(fault.LastsMs, stop);
-        victim.Resume();
-        history.EndFault(begin, $"{ServerNames.Called(victim.Name)} resumes");
-    }
-
-    private async Task SlowProcessAsync(FaultStep fault, SimProcess victim, CancellationToken stop)
+    private static TimedFault SlowProcess(FaultStep fault, SimProcess victim)
     {
-        var each = TimeSpan.FromMilliseconds(Math.Max(1, fault.LastsMs / 200));
-        var begin = Begin(
-            $"each step of {ServerNames.Called(victim.Name)} takes {each.TotalMilliseconds} ms for {fault.LastsMs} ms",
+        var stepTime = TimeSpan.FromMilliseconds(Math.Max(1, fault.LastsMs / 200));
+        return new TimedFault(
+            () => SimFaults.SlowProcess(victim, stepTime),
+            $"each step of {ServerNames.Called(victim.Name)} takes {stepTime.TotalMilliseconds} ms",
+            $"{ServerNames.Called(victim.Name)} is fast again",
             victim.Name);
-        victim.StepTime = each;
-        await process.WaitForEndAsync(fault.LastsMs, stop);
-        victim.StepTime = TimeSpan.Zero;
-        history.EndFault(begin, $"{ServerNames.Called(victim.Name)} is fast again");
     }
 
     private FaultRecord Begin(string what, params IReadOnlyList<string> processes) =>
         history.Fault(what, FaultEffect.Lasts, processes);
-
-    private void SetBlocked(string name, string server, bool up, bool down, bool isBlocked)
-    {
-        if (up)
-        {
-            _blocks.Set(name, server, isBlocked);
-        }
-
-        if (down)
-        {
-            _blocks.Set(server, name, isBlocked);
-        }
-    }
 }

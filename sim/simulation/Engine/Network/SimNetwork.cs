@@ -16,6 +16,10 @@ internal sealed class SimNetwork
     private readonly Scheduler _scheduler;
     private readonly SimProcess _process;
     private readonly SimProcess _nobody;
+    private readonly HashSet<Link> _blockedByTest = [];
+
+    /// <summary>Contains a link once for each fault that blocks it.</summary>
+    private readonly LinkedList<Link> _blockedByFaults = [];
 
     /// <summary>The table of connections, as <see cref="Footprint.Resource"/>.</summary>
     private readonly int _table;
@@ -67,35 +71,34 @@ internal sealed class SimNetwork
     /// <summary>
     /// Blocks or unblocks one direction. Its connections break if it stays blocked for the keep-alive timeout.
     /// </summary>
+    /// <remarks>This is the test's own block. It is independent of those from <see cref="AddBlock"/>.</remarks>
     public void SetBlocked(string from, string to, bool isBlocked)
     {
         var link = LinkBetween(from, to);
-        if (link.IsBlocked == isBlocked)
+        if (isBlocked)
         {
-            return;
+            _blockedByTest.Add(link);
+        }
+        else
+        {
+            _blockedByTest.Remove(link);
         }
 
-        Touch(link.Resource);
-        link.IsBlocked = isBlocked;
-        if (!isBlocked)
-        {
-            link.OnUnblocked?.Invoke();
-        }
+        UpdateBlocked(link);
+    }
 
-        foreach (var connection in _connections.ToArray())
+    /// <summary>Blocks one direction for a fault. The link opens when no fault and no test blocks it.</summary>
+    /// <returns>An action that removes this block, unless <see cref="Heal"/> already has.</returns>
+    public Action AddBlock(string from, string to)
+    {
+        var link = LinkBetween(from, to);
+        var block = _blockedByFaults.AddLast(link);
+        UpdateBlocked(link);
+        return () =>
         {
-            if (connection.Up == link || connection.Down == link)
-            {
-                if (isBlocked)
-                {
-                    WatchForTimeout(connection);
-                }
-                else
-                {
-                    connection.Resume();
-                }
-            }
-        }
+            block.List?.Remove(block);
+            UpdateBlocked(link);
+        };
     }
 
     /// <summary>Adds latency to one direction; zero removes it.</summary>
@@ -121,9 +124,10 @@ internal sealed class SimNetwork
         }
     }
 
-    /// <summary>Unblocks every link.</summary>
+    /// <summary>Removes all blocks, both the test's and those of faults.</summary>
     public void Heal()
     {
+        _blockedByFaults.Clear();
         foreach (var (from, to) in _links.Keys.ToArray())
         {
             SetBlocked(from, to, isBlocked: false);
@@ -233,6 +237,37 @@ internal sealed class SimNetwork
         }
 
         Choices.Note(last);
+    }
+
+    private void UpdateBlocked(Link link)
+    {
+        var isBlocked = _blockedByTest.Contains(link) || _blockedByFaults.Contains(link);
+        if (link.IsBlocked == isBlocked)
+        {
+            return;
+        }
+
+        Touch(link.Resource);
+        link.IsBlocked = isBlocked;
+        if (!isBlocked)
+        {
+            link.OnUnblocked?.Invoke();
+        }
+
+        foreach (var connection in _connections.ToArray())
+        {
+            if (connection.Up == link || connection.Down == link)
+            {
+                if (isBlocked)
+                {
+                    WatchForTimeout(connection);
+                }
+                else
+                {
+                    connection.Resume();
+                }
+            }
+        }
     }
 
     private void BreakWhere(Func<Connection, bool> matches, string why)
