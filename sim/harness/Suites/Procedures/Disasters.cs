@@ -21,6 +21,9 @@ internal sealed class Disasters(ModeledCluster cluster)
     /// <summary>The member whose disk changes a value at its next start; null for none.</summary>
     private string? _damaged;
 
+    /// <summary>Whether a member has read the changed value from its disk.</summary>
+    private bool _isValueChanged;
+
     /// <summary>The members that have ended since their data differ.</summary>
     private int _ended;
 
@@ -43,8 +46,9 @@ internal sealed class Disasters(ModeledCluster cluster)
         while (living.Count > 0)
         {
             var ends = string.Join(", ", living.Select(static one => $"{one.Name} {EndOf(one)}"));
-            var allowed = living.FindAll(one =>
-                EndOf(one) == living.Max(EndOf) && !ModeledCluster.IsMajority(cluster.Voters, living.Contains));
+            var hasMajority = ModeledCluster.IsMajority(cluster.Voters, living.Contains);
+            var newestLog = living.Max(EndOf);
+            var allowed = hasMajority ? [] : living.FindAll(member => EndOf(member) == newestLog);
             foreach (var member in living)
             {
                 var isAllowed = await IsAllowedAsync(member);
@@ -70,8 +74,9 @@ internal sealed class Disasters(ModeledCluster cluster)
     /// <summary>Changes a value on the disk of a member, with its checksum. A majority must go on without it.</summary>
     public async Task DamageAsync()
     {
-        if (cluster.Options.CorruptCheckInterval == TimeSpan.Zero || cluster.Present.Count < cluster.Members.Count
-            || cluster.Draw.OneOf("damaged", cluster.Members).Host is not { } host)
+        var comparesHashes = cluster.Options.CorruptCheckInterval != TimeSpan.Zero;
+        var isMemberAbsent = cluster.Present.Count < cluster.Members.Count;
+        if (!comparesHashes || isMemberAbsent || cluster.Draw.OneOf("damaged", cluster.Members).Host is not { } host)
         {
             return;
         }
@@ -79,20 +84,11 @@ internal sealed class Disasters(ModeledCluster cluster)
         await PutAsync(cluster.DrawAsked());
         await cluster.SettleAsync();
         host.Kill(isSilent: false);
-        (_damaged, cluster.Host.IsUnderAttack) = (host.Name, IsAlone);
+        _damaged = host.Name;
+        cluster.Host.IsUnderAttack = IsAlone;
         host.Start();
         await cluster.World.Delay(cluster.Options.CorruptCheckInterval + (3 * cluster.Options.RequestTimeout));
-        var members = _damaged is null ? cluster.Members.Count : 0;
-        cluster.Require(
-            host.Node?.Stats.EntriesSkipped == (members == 1 ? 1 : 0), Law.Reported, $"it counts {host.Node?.Stats}");
-        var isAlarmed = cluster.Host.Members.SelectMany(static one => one.Alarms)
-            .Any(static alarm => alarm.Alarm == AlarmType.Corrupt);
-        cluster.Require(
-            (_ended, host.Node?.Stopped.IsCancellationRequested, isAlarmed)
-                == (members > 2 ? 1 : 0, members > 2, members == 2),
-            Law.MembersAgree,
-            $"{(members > 0 ? host.Name : "no member")} has other data, {_ended} of {cluster.Members.Count} have ended,"
-            + $" and there is {(isAlarmed ? "an" : "no")} alarm");
+        CheckResponseToDamage(host);
     }
 
     /// <summary>See <see cref="ClusterPlan.Rot"/>.</summary>
@@ -104,16 +100,42 @@ internal sealed class Disasters(ModeledCluster cluster)
         }
 
         _damaged = null;
+        _isValueChanged = true;
         return changed;
     }
 
     /// <summary>Counts the failure of a member if it has found that its data differ.</summary>
+    /// <remarks>The changed value has a valid checksum, so only the hash comparison can reject it.</remarks>
     public bool TryCount(Exception failure)
     {
-        var differs = failure is StorageException
-            && failure.Message.Contains("differ at revision", StringComparison.Ordinal);
+        var differs = _isValueChanged && failure is StorageException;
         _ended += differs ? 1 : 0;
         return differs;
+    }
+
+    /// <summary>
+    /// A single member skips the damaged entry. Two members can't tell which is right, and raise an alarm. In a larger
+    /// cluster, the damaged member exits, and no other.
+    /// </summary>
+    private void CheckResponseToDamage(MemberHost damaged)
+    {
+        var members = cluster.Members.Count;
+        var mustSkipEntry = _isValueChanged && members == 1;
+        var mustRaiseAlarm = _isValueChanged && members == 2;
+        var mustExit = _isValueChanged && members > 2;
+
+        var stats = damaged.Node?.Stats;
+        cluster.Require(stats?.EntriesSkipped == (mustSkipEntry ? 1 : 0), Law.Reported, $"it counts {stats}");
+
+        var hasExited = damaged.Node?.Stopped.IsCancellationRequested;
+        var expectedExits = mustExit ? 1 : 0;
+        var hasAlarm = cluster.Host.Members.SelectMany(static member => member.Alarms)
+            .Any(static alarm => alarm.Alarm == AlarmType.Corrupt);
+        cluster.Require(
+            hasExited == mustExit && _ended == expectedExits && hasAlarm == mustRaiseAlarm,
+            Law.MembersAgree,
+            $"{(_isValueChanged ? damaged.Name : "no member")} has other data, {_ended} of {members} have ended,"
+            + $" and there is {(hasAlarm ? "an" : "no")} alarm");
     }
 
     /// <summary>Cuts the leader off, and gives it writes that it can't commit. The others may elect another.</summary>

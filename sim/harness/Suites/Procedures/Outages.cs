@@ -1,14 +1,28 @@
 using Grpc.Core;
 using Vigil.Server.Node;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Workloads.Faults;
 
 namespace Vigil.Sim.Harness.Suites.Procedures;
 
 /// <summary>Takes members away and brings them back, such that a majority of the voters is left.</summary>
 internal sealed class Outages(ModeledCluster cluster, ModeledLeases leases)
 {
+    /// <summary>The faults that take a member away, with their text in the trace.</summary>
+    private static readonly (FaultKind Kind, string Description)[] Causes =
+    [
+        (FaultKind.PeerPartition, "is cut off"),
+        (FaultKind.Restart, "is killed"),
+        (FaultKind.SilentRestart, "loses power"),
+        (FaultKind.Stop, "is stopped"),
+    ];
+
     /// <summary>Kills a member, stops it or cuts it off.</summary>
-    public Task LeaveAsync() => DrawLeaving() is var member && CanLack(member) ? LeaveAsync(member) : RestartAsync();
+    public Task LeaveAsync()
+    {
+        var member = DrawLeaving();
+        return CanLack(member) ? LeaveAsync(member) : RestartAsync();
+    }
 
     /// <summary>Brings a member back, perhaps while another one leaves.</summary>
     public async Task ReturnAsync()
@@ -18,7 +32,8 @@ internal sealed class Outages(ModeledCluster cluster, ModeledLeases leases)
             return;
         }
 
-        var (member, leaving) = (cluster.Draw.OneOf("returning", absent), DrawLeaving());
+        var member = cluster.Draw.OneOf("returning", absent);
+        var leaving = DrawLeaving();
         Return(member);
         if (cluster.Draw.Chance("another leaves", 40) && CanLack(leaving) && Finds(member, without: leaving))
         {
@@ -77,16 +92,18 @@ internal sealed class Outages(ModeledCluster cluster, ModeledLeases leases)
             return;
         }
 
-        var way = cluster.Draw.OneOf("outage", ["is cut off", "is killed", "loses power", "is stopped"]);
-        cluster.Log($"{member.Name} {way}");
-        if (way == "is stopped")
+        var (kind, description) = cluster.Draw.OneOf("outage", Causes);
+        cluster.Log($"{member.Name} {description}");
+        if (kind == FaultKind.Stop)
         {
-            var (leads, others) = (cluster.Leader == member, cluster.Voters.FindAll(one => one != member));
+            var leads = cluster.Leader == member;
+            var others = cluster.Voters.FindAll(voter => voter != member);
             var isHandedOver = false;
             await host.Process.Spawn("hand over", async () => isHandedOver = await HandOverAsync(node));
+            var hasSuccessor = others.Count > 0 && others.TrueForAll(static voter => voter.IsPresent);
+            var mustHandOver = leads && hasSuccessor && cluster.IsConnected;
             cluster.Require(
-                isHandedOver || !leads || others.Count == 0 || !others.TrueForAll(static one => one.IsPresent)
-                    || !cluster.IsConnected,
+                isHandedOver || !mustHandOver,
                 Law.Available,
                 $"{member.Name} stops without handing its leadership over");
             if (leads && others.Count == 0)
@@ -97,9 +114,9 @@ internal sealed class Outages(ModeledCluster cluster, ModeledLeases leases)
             await host.StopAsync();
         }
 
-        if (way != "is cut off")
+        if (kind != FaultKind.PeerPartition)
         {
-            host.Kill(isSilent: way == "loses power");
+            host.Kill(isSilent: kind == FaultKind.SilentRestart);
         }
 
         member.AbsentSince = cluster.Now;
