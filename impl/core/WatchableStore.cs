@@ -57,6 +57,9 @@ public sealed class WatchableStore
     /// <summary>The store's only lock.</summary>
     internal StoreLock Lock => _lock;
 
+    /// <summary>The open watch streams. Guarded by the lock, except in the single-threaded simulator.</summary>
+    internal IReadOnlyCollection<WatchStream> Streams => _registry.Streams;
+
     /// <inheritdoc cref="WatchMemoryLimit.EvictedTotal"/>
     internal long EvictedTotal => _registry.MemoryLimit.EvictedTotal;
 
@@ -256,7 +259,7 @@ public sealed class WatchableStore
                 _mvcc.CurrentRevision,
                 _mvcc.CompactRevision,
                 _mvcc.Keyspace.Keys.Count,
-                _registry.Streams.Count,
+                Streams.Count,
                 _registry.WatcherCount,
                 _registry.Synced.Count,
                 _registry.MemoryLimit.Events,

@@ -47,6 +47,7 @@ internal sealed class Execution
     private readonly List<SimClient> _clients = [];
     private readonly LeaseBook _leases = new();
     private readonly List<Violation> _failures = [];
+    private readonly WatcherTrace? _watchers;
     private long? _finalRevision;
     private bool _hasConverged;
     private TimeSpan _busy;
@@ -117,13 +118,19 @@ internal sealed class Execution
         {
             _scheduler.OnStep += new LeaseTimeCheck(cluster, _history, _scheduler, Fail).AfterStep;
         }
+
+        if (log is not null)
+        {
+            _watchers = WatcherTrace.Of(log);
+            _scheduler.OnStep += _ => ObserveStores(_watchers);
+        }
     }
 
     /// <summary>Runs a workload and judges it.</summary>
     /// <param name="workload">The clients' scripts and the faults.</param>
     /// <param name="choices">Decides everything else; the workload may already have been drawn from it.</param>
     /// <param name="mutants">The deliberate faults in the code under test.</param>
-    /// <param name="log">Records the messages on the network; null for none.</param>
+    /// <param name="log">Records the network's messages and the watchers' state changes; null for none.</param>
     /// <param name="trace">Records a digest of the state after each step; null for none.</param>
     /// <param name="seed">The seed, to report a step that does not end; null for a replay.</param>
     public static ExecutionReport Run(
@@ -181,6 +188,21 @@ internal sealed class Execution
         }
     }
 
+    /// <summary>Called after each step, because a server has a new store after a restart.</summary>
+    private void ObserveStores(WatcherTrace watchers)
+    {
+        if (_servers is not ClusterHost cluster)
+        {
+            watchers.Observe(ServerHost.Name, _servers.Stores.Single());
+            return;
+        }
+
+        foreach (var member in cluster.Members)
+        {
+            watchers.Observe(member.Name, member.Store);
+        }
+    }
+
     private ExecutionReport Judge()
     {
         var history = _history.Finish(_finalRevision, _hasConverged);
@@ -207,7 +229,7 @@ internal sealed class Execution
             _class ?? _scheduler.Causality.Class,
             _scheduler.Steps,
             _scheduler.Now,
-            history,
+            _watchers?.Annotate(history, verdict.Violations) ?? history,
             [.. verdict.Violations, .. _failures],
             coverage)
         {
@@ -357,8 +379,9 @@ internal sealed class Execution
         var answer = await reader.ReadNewestAsync() ?? (isOutnumbered ? await reader.ReadNewestAsync() : null);
         if (answer is not { } newest)
         {
-            Fail(Law.Convergence,
-                $"A read was not answered, though all faults were healed. Still waiting: {DescribeWaiting()}.");
+            var hadFaults = _history.Finish(null, converged: false).Faults.Count > 0;
+            var despiteHealing = hadFaults ? ", though all faults were healed" : "";
+            Fail(Law.Convergence, $"A read was not answered{despiteHealing}. Still waiting: {DescribeWaiting()}.");
             return;
         }
 

@@ -267,6 +267,28 @@ public sealed class WatchLawTests
             (script, watch) => Send(script, watch, 4, 5),
             law: null);
 
+    [Fact]
+    public void A_gap_lists_only_the_missing_revisions_of_the_watched_keys()
+    {
+        var script = Script();
+        var watch = script.Recorder.StartWatch(0, Everything with { NoDelete = true });
+        Send(script, watch, 2);
+        script.Recorder.Progress(watch, 5);
+        var violation = Assert.Single(new HistoryOracle().Judge(script.Finish()).Violations);
+        Assert.Contains("has a gap at revisions 3, 5:", violation.Message);
+        Assert.Equal([1, 3], violation.Operations);
+    }
+
+    [Fact]
+    public void A_gap_at_the_end_mentions_the_faults_that_were_healed()
+    {
+        var script = Script();
+        Send(script, script.Recorder.StartWatch(0, Everything), 2, 3, 4);
+        script.Recorder.Fault("a reset", FaultEffect.Strikes, "server");
+        var violation = Assert.Single(new HistoryOracle().Judge(script.Finish()).Violations);
+        Assert.Matches("has a gap at revision 5: .*, though all faults were healed", violation.Message);
+    }
+
     private static void Send(ScriptedHistory script, WatchRecord watch, params long[] revisions) =>
         script.Recorder.Events(watch, revisions[^1], [.. revisions.SelectMany(revision => script.At(revision))]);
 

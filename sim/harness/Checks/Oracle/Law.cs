@@ -190,7 +190,7 @@ public sealed class Law
 
     /// <summary>Once faults are healed, everything is delivered.</summary>
     public static Law Convergence { get; } = new(
-        nameof(Convergence), "Once all faults are healed, every live watch gets every event, and the members agree.");
+        nameof(Convergence), "Eventually, every live watch gets every event without gaps, and the members agree.");
 
     /// <summary>Members hold identical data.</summary>
     public static Law MembersAgree { get; } = new(

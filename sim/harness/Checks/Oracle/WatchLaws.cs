@@ -10,6 +10,9 @@ namespace Vigil.Sim.Harness.Checks.Oracle;
 /// </summary>
 internal sealed class WatchLaws
 {
+    /// <summary>The number of missing revisions that a violation lists, and whose writes it refers to.</summary>
+    private const int MaxListedRevisions = 8;
+
     private readonly WatchRecord _watch;
     private readonly ExecutionHistory _history;
     private readonly CertifiedOrder _order;
@@ -139,8 +142,9 @@ internal sealed class WatchLaws
 
         if (_expected.Next is { } rest && rest.Revision == _lastEvent && events.Events.Count > 0)
         {
-            return Wrong(Law.Atomic, events, $"{_watch} delivered revision {rest.Revision} without {rest}: a"
-                + " revision must arrive complete, in one response.", rest.Revision);
+            var evidence = $"it delivered revision {rest.Revision} without {rest}. A revision must arrive complete, in"
+                + " one response";
+            return Gap(Law.Atomic, events, rest, through: rest.Revision, evidence);
         }
 
         return events.HeaderRevision < _lastEvent && events.Events.Count > 0
@@ -194,49 +198,56 @@ internal sealed class WatchLaws
     /// <summary>Describes what is wrong with an event that is not the next expected one.</summary>
     private Violation Misplaced(WatchEvents events, WatchEvent e, Change? next, int batchFirst)
     {
-        var (law, text) = DescribeMisplaced(events, e, next, batchFirst);
+        var violation = DescribeMisplaced(events, e, next, batchFirst);
+        var law = violation.Law;
         var isResumption = _isResumed && (law == Law.Unique || law == Law.Ordered || law == Law.Reliable);
-        return Wrong(isResumption ? Law.Resumable : law, events, text, e.Revision);
+        return violation with { Law = isResumption ? Law.Resumable : law, Revision = e.Revision };
     }
 
-    private (Law Law, string Text) DescribeMisplaced(WatchEvents events, WatchEvent e, Change? next, int batchFirst)
+    private Violation DescribeMisplaced(WatchEvents events, WatchEvent e, Change? next, int batchFirst)
     {
         var delivered = $"{_watch} delivered {e}";
         if (!_watch.Request.Wants(e.Type, e.Kv.Key))
         {
-            return (Law.Filtered, $"{delivered}, which it did not request.");
+            return Wrong(Law.Filtered, events, $"{delivered}, which it did not request.");
         }
 
         var happened = Find(e);
         if (happened is null)
         {
-            return (Law.Faithful, $"{delivered}, but no such change was made at revision {e.Revision}.");
+            return Wrong(Law.Faithful, events, $"{delivered}, but no such change was made at revision {e.Revision}.");
         }
 
         if (e.Revision < _expected.Start)
         {
-            return (Law.NothingBelowStart, $"{delivered}, below its start revision, {_expected.Start}.");
+            return Wrong(Law.NothingBelowStart, events, $"{delivered}, below its start revision, {_expected.Start}.");
         }
 
         var place = _expected.PlaceOf(happened);
         if (place >= 0 && place < _expected.Delivered)
         {
-            return (Law.Unique, $"{delivered} for the second time.");
+            return Wrong(Law.Unique, events, $"{delivered} for the second time.");
         }
 
         if (e.Revision <= _progress)
         {
-            return (Law.Bookmarkable, $"{delivered} after a progress notification at {_progress}.");
+            return Wrong(Law.Bookmarkable, events, $"{delivered} after a progress notification at {_progress}.");
         }
 
-        if (next is not null && IsDeliveredLater(events, next))
+        if (next is null)
         {
-            return (Law.Ordered, $"{delivered} before {next}.");
+            return Wrong(Law.Reliable, events, $"{delivered}, though no further event was expected.");
         }
 
-        return next is not null && next.Revision == e.Revision && _expected.Delivered >= batchFirst
-            ? (Law.Atomic, $"{delivered} without {next}, which belongs to the same revision.")
-            : (Law.Reliable, $"{delivered}, but not {next} before it.");
+        if (IsDeliveredLater(events, next))
+        {
+            return Wrong(Law.Ordered, events, $"{delivered} before {next}.");
+        }
+
+        var isSameRevision = next.Revision == e.Revision && _expected.Delivered >= batchFirst;
+        return isSameRevision
+            ? Gap(Law.Atomic, events, next, through: e.Revision, $"it delivered {e} without {next}")
+            : Gap(Law.Reliable, events, next, through: e.Revision - 1, $"it delivered {e}, but not {next} before it");
     }
 
     private Violation? CheckProgress(WatchProgress progress)
@@ -261,10 +272,13 @@ internal sealed class WatchLaws
         }
 
         _progress = revision;
-        return _expected.Next is { } next && next.Revision <= revision
-            ? Wrong(Law.Bookmarkable, progress, $"{_watch} reported progress at {revision}, but had not"
-                + $" delivered {next}.", revision)
-            : null;
+        if (_expected.Next is not { } next || next.Revision > revision)
+        {
+            return null;
+        }
+
+        var evidence = $"it reported progress at {revision}, but had not delivered {next}";
+        return Gap(Law.Bookmarkable, progress, next, through: revision, evidence) with { Revision = revision };
     }
 
     private Violation? CheckCompacted(WatchCompacted compacted)
@@ -319,16 +333,41 @@ internal sealed class WatchLaws
             return null;
         }
 
+        var despiteHealing = _history.Faults.Count > 0 ? ", though all faults were healed" : "";
         if (!_expected.IsStarted)
         {
-            return Wrong(
-                Law.Convergence, null, $"{_watch} was never created, though all faults were healed.");
+            return Wrong(Law.Convergence, null, $"{_watch} was never created{despiteHealing}.");
         }
 
-        return _expected.Next is { } missing && missing.Revision <= (_history.FinalRevision ?? _order.LastRevision)
-            ? Wrong(Law.Convergence, null, $"{_watch} never delivered {missing}, though all faults were healed.",
-                missing.Revision)
+        var last = _history.FinalRevision ?? _order.LastRevision;
+        return _expected.Next is { } missing && missing.Revision <= last
+            ? Gap(Law.Convergence, null, missing, through: last, $"it never delivered {missing}{despiteHealing}")
             : null;
+    }
+
+    /// <summary>Reports missing events, with their revisions and the operations that wrote them.</summary>
+    /// <param name="law">The violated law.</param>
+    /// <param name="item">The response that skipped the events; null if the watch delivered nothing after them.</param>
+    /// <param name="first">The first missing event.</param>
+    /// <param name="through">The last revision that the watch should have delivered by then.</param>
+    /// <param name="evidence">A clause that says how the gap became visible.</param>
+    private Violation Gap(Law law, WatchItem? item, Change first, long through, string evidence)
+    {
+        List<long> missing = [first.Revision];
+        for (var revision = first.Revision + 1; revision <= Math.Min(through, _order.LastRevision); revision++)
+        {
+            if (_order.Changes(revision).Any(change => _watch.Request.Wants(change.Type, change.Kv.Key)))
+            {
+                missing.Add(revision);
+            }
+        }
+
+        var listed = missing.Take(MaxListedRevisions).ToList();
+        var noun = missing.Count == 1 ? "revision" : "revisions";
+        var rest = missing.Count > listed.Count ? $" and {missing.Count - listed.Count} more" : "";
+        var text = $"{_watch} has a gap at {noun} {string.Join(", ", listed)}{rest}: {evidence}.";
+        var writers = listed.Select(_order.Writer).Where(static writer => writer >= 0);
+        return Wrong(law, item, text, first.Revision) with { Operations = [.. writers] };
     }
 
     /// <summary>The compaction that must have affected this watch; null when there is none.</summary>

@@ -34,16 +34,18 @@ internal sealed class EmbeddedExecution
     private readonly EmbeddedApp _app;
     private readonly List<EmbeddedCaller> _callers;
     private readonly List<Violation> _violations = [];
+    private readonly WatcherTrace? _watchers;
     private Task _opening = Task.CompletedTask;
     private long? _finalRevision;
 
     /// <param name="world">The simulated world.</param>
     /// <param name="workload">A workload with an <see cref="WorldOptions.Embedding"/>.</param>
-    /// <param name="log">Receives the position of each record, for an HTML report; null for none.</param>
+    /// <param name="log">Receives the position of each record and the watchers' state changes; null for none.</param>
     public EmbeddedExecution(SimWorld world, Workload workload, MessageLog? log)
     {
         (_world, _workload) = (world, workload);
         _history = new HistoryRecorder(world.Clock) { OnRecorded = log is null ? null : log.Recorded };
+        _watchers = log is null ? null : WatcherTrace.Of(log);
         _app = new EmbeddedApp(world.Scheduler, workload.World, Fail);
 
         // The last caller has no script. It makes the final read.
@@ -106,7 +108,7 @@ internal sealed class EmbeddedExecution
             scheduler.Causality.Class,
             scheduler.Steps,
             scheduler.Now,
-            history,
+            _watchers?.Annotate(history, verdict.Violations) ?? history,
             [.. verdict.Violations, .. _violations],
             CoverageFinder.History(history, verdict.Order, _app.Stats, shared: []))
         {
@@ -115,7 +117,11 @@ internal sealed class EmbeddedExecution
         };
     }
 
-    private void Start() => _opening = _app.StartAsync(store => _callers.ForEach(caller => caller.Continue(store)));
+    private void Start() => _opening = _app.StartAsync(store =>
+    {
+        _watchers?.Observe(EmbeddedApp.Name, _app.Member.Store);
+        _callers.ForEach(caller => caller.Continue(store));
+    });
 
     private async Task InjectAsync(FaultStep fault)
     {

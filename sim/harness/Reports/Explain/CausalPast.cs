@@ -58,6 +58,10 @@ internal static class CausalPast
         return violation switch
         {
             { Watch: { } watch, Seq: { } seq } => Last(moments, moment => moment.WatchId == watch && moment.Seq == seq),
+
+            // No delivery skipped the missing event, so the write itself is the deciding moment.
+            { Watch: not null, Revision: { } missing } =>
+                Last(moments, moment => moment.Kind == MomentKind.Write && moment.Revision == missing),
             { Watch: { } watch } => Last(moments, moment => moment.WatchId == watch),
             { Operations.Count: > 0 } => Last(moments, moment => IsEnd(moment, violation)),
             _ => -1,

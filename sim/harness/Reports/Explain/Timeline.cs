@@ -30,6 +30,7 @@ internal sealed class Timeline
         var timeline = new Timeline(report, log, keys);
         timeline.AddOperations();
         timeline.AddWatches();
+        timeline.AddWatcherChanges();
         timeline.AddFaults();
         timeline.AddMessages();
         timeline.AddWrites();
@@ -121,6 +122,14 @@ internal sealed class Timeline
         }
     }
 
+    private void AddWatcherChanges()
+    {
+        foreach (var change in WatcherTrace.Of(_log).Explaining(_report.History, _report.Violations))
+        {
+            Add(change.Place, Moment.At(change.Place, MomentKind.Note, change.Server, change.Text));
+        }
+    }
+
     private void AddFaults()
     {
         var faults = _report.History.Faults;
@@ -200,9 +209,13 @@ internal sealed class Timeline
                 Keys = [.. changes.Select(change => change.Kv.Key.ToString()).Distinct()],
                 Operation = writer,
                 Revision = revision,
+                IsBroken = IsMissedByWatch(writer),
             }));
         }
     }
+
+    private bool IsMissedByWatch(int writer) =>
+        _report.Violations.Any(violation => violation.Watch is not null && violation.Operations.Contains(writer));
 
     /// <summary>If no order was found, shows the revisions that the responses to puts claim.</summary>
     private void AddClaims()

@@ -189,7 +189,7 @@ internal sealed class WatchComparison
             return null;
         }
 
-        var mark = isDelivered ? "" : since >= 0 ? "gap" : "never delivered";
+        var mark = isDelivered ? "" : "gap";
         return new ExpectedEvent(
             change.Revision,
             EventText.Of(change.Type, change.Kv),
