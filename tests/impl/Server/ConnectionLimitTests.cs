@@ -89,6 +89,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
         using var raw = await RawHttp2.ConnectAsync(Url, _timeout.Token);
         await raw.SendAsync([.. Resets(1, ResetRate.MaxResets + 1), .. Ping()], _timeout.Token);
         Assert.Equal(EnhanceYourCalm, await GoAwayAsync(raw));
+        _time.Advance(LingeringClose.Timeout);
         await Assert.ThrowsAnyAsync<IOException>(() => raw.ReadAsync(_timeout.Token));
     }
 
@@ -113,6 +114,29 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
         Assert.Equal(EnhanceYourCalm, await GoAwayAsync(raw));
 
         byte[] Provoke(int stream) => [.. Open(stream), .. updates.SelectMany(by => Widen(stream, by))];
+    }
+
+    /// <summary>If the server closed its socket at once, TCP would reset the connection and drop its output.</summary>
+    [Fact]
+    public async Task A_disconnected_client_may_keep_sending_until_the_time_out()
+    {
+        using var client = new TcpClient { ReceiveBufferSize = 4096, NoDelay = true };
+        using var raw = await RawHttp2.ConnectAsync(client, Url, _timeout.Token);
+        await raw.SendAsync(
+            Many(1, ResetRate.MaxResets + 1, stream => [.. Open(stream), .. Widen(stream, int.MaxValue)]),
+            _timeout.Token);
+        while ((await raw.ReadAsync(_timeout.Token)).Type != RawHttp2.GoAway)
+        {
+            await raw.SendAsync(Widen(stream: 0, by: 1), _timeout.Token);
+        }
+
+        for (var i = 0; i < 10_000; i++)
+        {
+            await raw.SendAsync(Ping(), _timeout.Token);
+        }
+
+        _time.Advance(LingeringClose.Timeout);
+        await Assert.ThrowsAnyAsync<IOException>(() => raw.ReadAsync(_timeout.Token));
     }
 
     [Fact]

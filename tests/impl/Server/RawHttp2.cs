@@ -33,9 +33,12 @@ internal sealed class RawHttp2 : IDisposable
     public static RemoteCertificateValidationCallback AnyCertificate { get; } =
         static (_, certificate, _, _) => certificate is not null;
 
-    public static async Task<RawHttp2> ConnectAsync(Uri server, CancellationToken cancellationToken)
+    public static Task<RawHttp2> ConnectAsync(Uri server, CancellationToken cancellationToken) =>
+        ConnectAsync(new TcpClient(), server, cancellationToken);
+
+    /// <summary>Connects with a configured client, and takes ownership of it.</summary>
+    public static async Task<RawHttp2> ConnectAsync(TcpClient client, Uri server, CancellationToken cancellationToken)
     {
-        var client = new TcpClient();
         await client.ConnectAsync(server.Host, server.Port, cancellationToken);
         Stream stream = client.GetStream();
         if (server.Scheme == Uri.UriSchemeHttps)

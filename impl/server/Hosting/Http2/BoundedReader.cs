@@ -8,7 +8,8 @@ namespace Vigil.Server.Hosting.Http2;
 /// disconnected with a reason. Not thread-safe, like every <see cref="PipeReader"/>.
 /// </summary>
 internal sealed class BoundedReader(
-    PipeReader inner, ResetRate resets, PingRate pings, GoAwayWriter output, ClientTraffic? traffic)
+    PipeReader inner, ResetRate resets, PingRate pings, GoAwayWriter output, LingeringClose close,
+    ClientTraffic? traffic)
     : PipeReader
 {
     private readonly FrameHeaders _headers = new(resets, pings, () => output.Written);
@@ -82,6 +83,7 @@ internal sealed class BoundedReader(
             if ((FindProvoked() ?? Pass(read)) is { } refusal)
             {
                 _isCut = true;
+                close.Start();
                 output.SendAway(resets.Highest, refusal);
             }
         }

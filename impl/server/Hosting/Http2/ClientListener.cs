@@ -73,11 +73,13 @@ internal static class ClientListener
         Func<PipeReader, PipeReader> repair)
     {
         var output = new GoAwayWriter(connection.Transport.Output, traffic);
+        using var close = new LingeringClose(time);
         var input = new BoundedReader(
-            connection.Transport.Input, new ResetRate(time), pings, output, traffic);
+            connection.Transport.Input, new ResetRate(time), pings, output, close, traffic);
         connection.Transport = new Bounded(repair(input), output);
         await next(connection);
         output.End();
+        await close.WaitAsync(connection.ConnectionClosed);
     }
 
     /// <summary>Whether the client speaks HTTP/2; null if it disconnected or took too long.</summary>

@@ -89,8 +89,9 @@ internal sealed class GoAwayWriter(PipeWriter inner, ClientTraffic? traffic) : P
 
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
-        Begin();
+        // A flush ends at a frame boundary, so the reason can be sent with it.
         _hasUnflushed = false;
+        Begin();
         traffic?.AddSent(_written - _counted);
         _counted = _written;
         return inner.FlushAsync(cancellationToken);
