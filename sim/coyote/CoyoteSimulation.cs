@@ -5,12 +5,15 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.Coyote;
 
 /// <summary>Like <see cref="Simulation"/>, but Coyote decides which process of the test takes the next step.</summary>
+/// <remarks>
+/// The default strategy of the options, <see cref="Strategy.Random"/>, selects <see cref="Strategy.CoyoteRandom"/>.
+/// </remarks>
 public static class CoyoteSimulation
 {
     /// <summary>Runs executions until one fails or the maximum is reached, and shrinks the failure.</summary>
     /// <param name="options">The strategy, which is one of Coyote's, and the limits of the search.</param>
     /// <param name="test">The test. It must create everything anew each time it is called.</param>
-    /// <exception cref="ArgumentException">The strategy is not one of Coyote's.</exception>
+    /// <exception cref="ArgumentException">The strategy is neither the default nor one of Coyote's.</exception>
     public static SimulationResult Search(SimulationOptions options, Func<SimWorld, Task> test) =>
         Simulation.Search(WithEngine(options), test);
 
@@ -21,17 +24,19 @@ public static class CoyoteSimulation
     /// <see cref="Strategy.CoyoteRandom"/>.
     /// </param>
     /// <param name="name">Supplied by the compiler: the name of the calling method, as test filters know it.</param>
-    /// <exception cref="ArgumentException">The strategy is not one of Coyote's.</exception>
+    /// <exception cref="ArgumentException">The strategy is neither the default nor one of Coyote's.</exception>
     public static SimulationResult? Check(
         Func<SimWorld, Task> test, SimulationOptions? options = null, [CallerMemberName] string name = "") =>
-        Simulation.Check(test, WithEngine(options ?? new() { Strategy = Strategy.CoyoteRandom }), name);
+        Simulation.Check(test, WithEngine(options ?? new()), name);
 
     private static SimulationOptions WithEngine(SimulationOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
+        var strategy = options.Strategy == Strategy.Random ? Strategy.CoyoteRandom : options.Strategy;
         return options with
         {
-            Engine = CoyoteSearch.For(options.Strategy) ?? throw new ArgumentException(
+            Strategy = strategy,
+            Engine = CoyoteSearch.For(strategy) ?? throw new ArgumentException(
                 $"{options.Strategy} is not one of Coyote's strategies. Use the class Simulation, or set Strategy to "
                 + $"one of: {string.Join(", ", Searches.OfCoyote)}.",
                 nameof(options)),
