@@ -1,5 +1,4 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
+using System.Reflection;
 using FsCheck;
 using Vigil.Tests.Support;
 using Xunit;
@@ -7,7 +6,7 @@ using Xunit;
 namespace Vigil.Properties.Support;
 
 /// <summary>Shows that a property can fail.</summary>
-internal static partial class DeliberateBug
+internal static class DeliberateBug
 {
     /// <summary>Fails unless a property catches a deliberate bug, and FsCheck shrinks the case.</summary>
     /// <param name="bug">The name of a patch in <c>sim/mutants/patches</c>.</param>
@@ -16,15 +15,18 @@ internal static partial class DeliberateBug
     /// <param name="maxSteps">The most steps and faults that the shrunk case may have.</param>
     public static async Task MustBeCaughtAsync(string bug, Func<Property> property, string check, int maxSteps)
     {
-        var (_, failure) = await PropertyRun.RunAsync(property.Method, [], bug, check);
+        var (_, failure, input) = await PropertyRun.RunAsync(property.Method, [], bug, check);
         Assert.True(failure is not null, $"{check} does not notice the bug {bug}.");
-        var steps = Steps().Matches(failure).LastOrDefault()?.Groups[1].Value;
         Assert.True(
-            failure.Contains($"{check}: ", StringComparison.Ordinal)
-                && int.TryParse(steps, CultureInfo.InvariantCulture, out var count) && count <= maxSteps,
+            failure.Contains($"{check}: ", StringComparison.Ordinal) && SizeOf(input.LastOrDefault()) <= maxSteps,
             $"{check} should have caught {bug} in at most {maxSteps} steps.\n{failure}");
     }
 
-    [GeneratedRegex(@"^(\d+) steps, ", RegexOptions.Multiline)]
-    private static partial Regex Steps();
+    // The case comes from the load context with the seeded bugs, so it can't be cast to this context's type.
+    private static int? SizeOf(object? test) =>
+        (int?)Read(Read(test, nameof(Case.Workload)), nameof(Case.Workload.Size));
+
+    private static object? Read(object? instance, string property) => instance?.GetType()
+        .GetProperty(property, BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)
+        ?.GetValue(instance);
 }

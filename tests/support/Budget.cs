@@ -4,7 +4,6 @@ using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
-using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Tests.Support;
 
@@ -16,12 +15,10 @@ namespace Vigil.Tests.Support;
 /// </remarks>
 internal static class Budget
 {
-    private static readonly ulong? MovedSeed = Environment.GetEnvironmentVariable("VIGIL_SIM_SEED") == "fresh"
+    /// <summary>The seed that VIGIL_SIM_SEED selects; null if the variable is not set.</summary>
+    public static ulong? MovedSeed { get; } = Environment.GetEnvironmentVariable("VIGIL_SIM_SEED") == "fresh"
         ? (ulong)new OsEntropy().Next("seed", int.MaxValue)
         : ReadNumber("VIGIL_SIM_SEED");
-
-    /// <summary>The seed of the properties' cases.</summary>
-    public static ulong Seed { get; } = MovedSeed ?? 1;
 
     /// <summary>The deliberate bug that properties run with; empty for none.</summary>
     public static string Mutant { get; } = Environment.GetEnvironmentVariable("VIGIL_SIM_MUTANT") ?? "";
@@ -57,19 +54,16 @@ internal static class Budget
             ? (int)Math.Clamp((double)usual * executions / 10_000, 1, 1_000_000)
             : usual;
 
-    /// <summary>The command that runs a property again with the same cases and schedules.</summary>
-    /// <param name="test">The full name of the test.</param>
+    /// <summary>The variables besides the seed that repeat a run of a property, each as NAME=value.</summary>
     /// <param name="mutant">The deliberate bug that is switched on; empty for none.</param>
-    public static string CommandFor(string test, string mutant)
+    public static string[] VariablesFor(string mutant)
     {
         string[] variables =
         [
-            $"VIGIL_SIM_SEED={Seed}",
             $"VIGIL_SIM_EXECUTIONS={ReadNumber("VIGIL_SIM_EXECUTIONS")}",
             $"VIGIL_SIM_MUTANT={mutant}",
         ];
-        return TestSettings.Paste(
-            AppContext.BaseDirectory, test, treeNode: null, [.. variables.Where(static one => !one.EndsWith('='))]);
+        return [.. variables.Where(static one => !one.EndsWith('='))];
     }
 
     private static ulong? ReadNumber(string name)

@@ -1,24 +1,20 @@
-using FsCheck.Xunit;
+using System.Reflection;
 using Xunit.Sdk;
 
 namespace Vigil.Tests.Support;
 
-/// <summary>
-/// A property whose cases follow from VIGIL_SIM_SEED, so that a test run of one build has one outcome. Its failure ends
-/// with the command that repeats it.
-/// </summary>
+/// <summary>Marks a seeded property that also reads this repository's environment variables.</summary>
 /// <remarks>
-/// Another seed is another search: a number, or <c>fresh</c> for one that was never used. VIGIL_SIM_MUTANT switches a
-/// deliberate bug on.
+/// VIGIL_SIM_SEED is a number, or <c>fresh</c> for a random seed. VIGIL_SIM_MUTANT switches a seeded bug on.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Method)]
-[XunitTestCaseDiscoverer("Vigil.Tests.Support.SeededPropertyDiscoverer", "Vigil.Tests.Support")]
-public sealed class SeededPropertyAttribute : PropertyAttribute
+public sealed class SeededPropertyAttribute : Sim.FsCheck.SeededPropertyAttribute
 {
-    /// <summary>Takes the seed from the environment.</summary>
-    public SeededPropertyAttribute()
+    /// <inheritdoc/>
+    internal override async Task<(string Output, string? Failure)> RunAsync(
+        MethodInfo property, object[] constructorArguments, TestOutputHelper log)
     {
-        // FsCheck wants two numbers, the second odd.
-        Replay = $"({Budget.Seed},{(Budget.Seed << 1) | 1})";
+        var (output, failure, _) = await PropertyRun.RunAsync(property, constructorArguments, Budget.Mutant, log: log);
+        return (output, failure);
     }
 }

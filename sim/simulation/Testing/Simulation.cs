@@ -55,7 +55,11 @@ public static class Simulation
     /// The schedule of a failure is saved in the folder <c>failures</c> next to the test's binaries. With
     /// VIGIL_TEST_SCHEDULE set to that file, the test replays it instead of searching; a schedule of another test is
     /// ignored. VIGIL_TEST_SEED sets the first seed of the search, and VIGIL_TEST_EXECUTIONS its number of executions,
-    /// without a limit of time.
+    /// without a limit of time. An HTML page of the failure is saved beside the schedule.
+    /// <para>
+    /// For an FsCheck property, use <c>[SeededProperty]</c> from the package Vigil.Simulation.FsCheck. In any other
+    /// FsCheck property, the schedule is neither shrunk nor saved, because it can't be replayed without its input.
+    /// </para>
     /// </remarks>
     /// <param name="test">The test. It must create everything anew each time it is called.</param>
     /// <param name="options">The strategy and limits of the search; null for the defaults.</param>
@@ -73,6 +77,12 @@ public static class Simulation
     internal static SimulationResult? Check(
         Func<SimWorld, Task> test, SimulationOptions options, string name, TestSettings settings)
     {
+        if (PropertyContext.Check is { } checkInSeededProperty)
+        {
+            return checkInSeededProperty(test, options);
+        }
+
+        var hasUnseededInput = PropertyContext.IsCalledByFsCheck(name);
         SimulationResult? result = null;
         SimulationFailure? found;
         if (settings.Load(name) is { } recorded)
@@ -87,7 +97,9 @@ public static class Simulation
                 options = options with { Executions = count, Time = null };
             }
 
-            result = Search(options with { Describe = SaveAndShrink }, test);
+            result = hasUnseededInput
+                ? Search(options with { ShrinkExecutionsMax = 0 }, test)
+                : Search(options with { Describe = SaveAndShrink }, test);
             found = result.Failure;
         }
 
@@ -96,13 +108,21 @@ public static class Simulation
             return result;
         }
 
+        failure = failure with { Schedule = failure.Schedule with { Test = name } };
+        if (hasUnseededInput)
+        {
+            // FsCheck reports the last input that fails, so the page that remains belongs to the reported input.
+            var page = settings.SaveLatestPage(name, failure.ToPage());
+            throw new SimulationFailedException(failure with { HasUnseededInput = true, PagePath = page });
+        }
+
         if (failure.IsDeterministic)
         {
-            failure = failure with { Schedule = failure.Schedule with { Test = name } };
             string[] bySeed = PasteSeed(failure) is { } command ? [command] : [];
             failure = failure with { Commands = [settings.Save(failure.Schedule), .. bySeed] };
         }
 
+        failure = failure with { PagePath = settings.SavePage(failure.Schedule, failure.ToPage()) };
         settings.DeleteUnshrunk(name);
         throw new SimulationFailedException(failure);
 

@@ -12,6 +12,11 @@ public sealed record SimulationFailure
         "The same choices led to another execution, so this failure can't be replayed. The\n"
         + "test depends on a real clock, thread or random number, or on static state.";
 
+    private const string UnseededAdvice =
+        "No command can reproduce this failure, because FsCheck generated the input from its own seed.\n"
+        + "Use [SeededProperty] from the package Vigil.Simulation.FsCheck instead of [Property]. It shrinks\n"
+        + "the schedule too, and prints one seed that reproduces both the input and the schedule.";
+
     /// <summary>What went wrong.</summary>
     public required string Message { get; init; }
 
@@ -51,14 +56,22 @@ public sealed record SimulationFailure
     public override string ToString()
     {
         var changed = Schedule.Choices.Count(static choice => choice.Value > 0);
+        var shrunk = $"from {ChoicesFound} choices to {Schedule.Choices.Count}; {changed} differ from the default";
         return Head([Message], Seed, Schedule.Strategy)
+            + Section("input", Schedule.Input?.Text ?? "")
             + Section("unstable", IsDeterministic ? "" : Unstable)
-            + Section(
-                "shrunk", $"from {ChoicesFound} choices to {Schedule.Choices.Count}; {changed} differ from the default")
+            + Section("shrunk", HasUnseededInput ? "" : shrunk)
             + Trace([.. Lines.Select((line, i) => ($"{line}", i == Lines.Count - 1))])
+            + Section("page", PagePath)
             + Section("replay", Again)
             + BySeed(string.Join('\n', Commands.Skip(1)));
     }
+
+    /// <summary>The path of the saved HTML page; empty if none was saved.</summary>
+    internal string PagePath { get; init; } = "";
+
+    /// <summary>True when the test ran in an FsCheck property whose input does not follow from the seed.</summary>
+    internal bool HasUnseededInput { get; init; }
 
     /// <summary>True when the seed alone determines the original execution.</summary>
     internal bool FollowsFromSeed =>
@@ -83,6 +96,11 @@ public sealed record SimulationFailure
             if (!IsDeterministic)
             {
                 return "not possible; see unstable";
+            }
+
+            if (HasUnseededInput)
+            {
+                return UnseededAdvice;
             }
 
             if (Commands.Count > 0)

@@ -37,6 +37,9 @@ public sealed record SimulationSchedule
     /// <summary>The location of the test; null for a test of machines, which only its own program can run.</summary>
     internal TestPlace? Place { get; init; }
 
+    /// <summary>The generated input that the schedule belongs to; null unless the test is a seeded property.</summary>
+    internal PropertyInput? Input { get; init; }
+
     /// <summary>The behavior of the network.</summary>
     public required LinkOptions Link { get; init; }
 
@@ -47,8 +50,12 @@ public sealed record SimulationSchedule
     public int StepsAtOneTimeMax { get; init; } = StepsAtOneTimeDefault;
 
     /// <summary>Writes the schedule as JSON, for <see cref="Read"/>.</summary>
-    public string Write() => ScheduleFile.Write(new RecordedExecution<TestSetup>(
-        Message, Strategy, Seed, Hash, new TestSetup(Link, StepsMax, StepsAtOneTimeMax, Test, Place), Choices, Order));
+    public string Write()
+    {
+        var setup = new TestSetup(Link, StepsMax, StepsAtOneTimeMax, Test, Place, Input);
+        return ScheduleFile.Write(
+            new RecordedExecution<TestSetup>(Message, Strategy, Seed, Hash, setup, Choices, Order));
+    }
 
     /// <summary>Reads the output of <see cref="Write"/>.</summary>
     /// <exception cref="ScheduleFormatException">
@@ -73,6 +80,7 @@ public sealed record SimulationSchedule
             Message = message,
             Test = setup.Test,
             Place = setup.Place,
+            Input = setup.Input,
             Link = setup.Link,
             StepsMax = setup.StepsMax,
             StepsAtOneTimeMax = setup.StepsAtOneTimeMax,
@@ -89,5 +97,6 @@ public sealed record SimulationSchedule
         int StepsMax,
         int StepsAtOneTimeMax = StepsAtOneTimeDefault,
         string Test = "",
-        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] TestPlace? Place = null);
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] TestPlace? Place = null,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] PropertyInput? Input = null);
 }

@@ -41,7 +41,9 @@ public sealed partial class CheckTests : IDisposable
         Assert.Contains($"by seed   dotnet test {project} ", message, StringComparison.Ordinal);
         Assert.EndsWith(
             " -e VIGIL_TEST_SEED=0x6 --filter 'FullyQualifiedName~.A_test'\n", message, StringComparison.Ordinal);
-        Assert.Single(_folder.GetFiles());
+        var page = Assert.Single(_folder.GetFiles("*.html"));
+        Assert.Contains($"page      {page.FullName}\n", message, StringComparison.Ordinal);
+        Assert.Equal(2, _folder.GetFiles().Length);
     }
 
     [Fact]
@@ -142,8 +144,8 @@ public sealed partial class CheckTests : IDisposable
         }
         finally
         {
+            // The file stays, because a test that runs in parallel may have read the variable already.
             Environment.SetEnvironmentVariable("VIGIL_TEST_SCHEDULE", null);
-            File.Delete(file);
         }
     }
 

@@ -12,9 +12,14 @@ namespace Vigil.Sim.Testing.Hosting;
 /// <param name="Folder">The folder in which failures are saved.</param>
 internal sealed record TestSettings(string Schedule, string Seed, string Folder)
 {
-    private const string ScheduleVariable = "VIGIL_TEST_SCHEDULE";
-    private const string SeedVariable = "VIGIL_TEST_SEED";
-    private const string ExecutionsVariable = "VIGIL_TEST_EXECUTIONS";
+    /// <summary>The environment variable for <see cref="Schedule"/>.</summary>
+    public const string ScheduleVariable = "VIGIL_TEST_SCHEDULE";
+
+    /// <summary>The environment variable for <see cref="Seed"/>.</summary>
+    public const string SeedVariable = "VIGIL_TEST_SEED";
+
+    /// <summary>The environment variable for <see cref="Executions"/>.</summary>
+    public const string ExecutionsVariable = "VIGIL_TEST_EXECUTIONS";
 
     /// <summary>
     /// The maximum length of a test's name in a file name: file systems allow 255 bytes, with the suffixes.
@@ -94,11 +99,25 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
 
     /// <summary>Saves the schedule of a failure.</summary>
     /// <returns>The command that replays it.</returns>
-    public string Save(SimulationSchedule schedule)
+    public string Save(SimulationSchedule schedule) =>
+        Paste(AppContext.BaseDirectory, schedule.Test, TreeNode, $"{ScheduleVariable}={SaveSchedule(schedule)}");
+
+    /// <summary>Saves the schedule of a failure.</summary>
+    /// <returns>The path of the file.</returns>
+    public string SaveSchedule(SimulationSchedule schedule)
     {
         var path = PathOf(schedule, "schedule.json");
         Write(path, schedule.Write());
-        return Paste(AppContext.BaseDirectory, schedule.Test, TreeNode, $"{ScheduleVariable}={path}");
+        return path;
+    }
+
+    /// <summary>Saves the HTML page of a test's latest failure, and replaces the previous one.</summary>
+    /// <returns>The path of the page.</returns>
+    public string SaveLatestPage(string test, string page)
+    {
+        var path = Path.Combine(Folder, $"{FileNameOf(test)}.html");
+        Write(path, page);
+        return path;
     }
 
     /// <summary>Saves the HTML page of a failure.</summary>
@@ -165,8 +184,12 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
                 + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(test)))[..8];
     }
 
-    private string PathOf(SimulationSchedule schedule, string kind) =>
-        Path.Combine(Folder, $"{FileNameOf(schedule.Test)}-{schedule.Hash:x16}.{kind}");
+    private string PathOf(SimulationSchedule schedule, string kind)
+    {
+        // Two seeds of a property can lead to different inputs whose executions have the same hash.
+        var seed = schedule.Input is null ? "" : $"-{schedule.Seed:x}";
+        return Path.Combine(Folder, $"{FileNameOf(schedule.Test)}{seed}-{schedule.Hash:x16}.{kind}");
+    }
 
     private string PathOfUnshrunk(string test) => Path.Combine(Folder, $"{FileNameOf(test)}-unshrunk.schedule.json");
 

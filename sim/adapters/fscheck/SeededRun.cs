@@ -1,0 +1,219 @@
+using System.Reflection;
+using FsCheck;
+using FsCheck.Xunit;
+using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
+using Xunit;
+using Xunit.Sdk;
+using static Vigil.Sim.Testing.FailureSections;
+
+namespace Vigil.Sim.FsCheck;
+
+/// <summary>Runs a method that has a <see cref="SeededPropertyAttribute"/>, and reports its failure.</summary>
+internal sealed class SeededRun
+{
+    private static readonly AsyncLocal<SeededRun?> Running = new();
+
+    private readonly MethodInfo _property;
+    private readonly Type _class;
+    private readonly TestSettings _settings;
+    private readonly int? _executions;
+    private readonly SimulationSchedule? _recorded;
+    private readonly InputSearch _search;
+
+    /// <exception cref="FormatException">The seed or the number of executions is invalid.</exception>
+    /// <exception cref="ScheduleFormatException">The schedule file can't be read.</exception>
+    public SeededRun(MethodInfo property, TestSettings settings)
+    {
+        _property = property;
+        _class = property.ReflectedType ?? throw new ArgumentException("The method has no class.", nameof(property));
+        _settings = settings;
+        _executions = settings.ReadExecutions();
+        _recorded = settings.Load(Name);
+        Seed = _recorded?.Seed ?? settings.ReadSeed() ?? SeededPropertyAttribute.Of(property).Seed;
+        _search = new InputSearch(property, _executions, Seed);
+    }
+
+    /// <summary>Gets the run of the property that is being checked.</summary>
+    public static SeededRun Current =>
+        Running.Value ?? throw new InvalidOperationException("This method requires a test with [SeededProperty].");
+
+    /// <summary>Gets the full name of the test.</summary>
+    public string Name => $"{_class.FullName}.{_property.Name}";
+
+    /// <summary>Gets the seed of the inputs and schedules.</summary>
+    public ulong Seed { get; }
+
+    /// <summary>Gets the environment variable with which <see cref="Command"/> sets the seed.</summary>
+    public string SeedVariable { get; init; } = TestSettings.SeedVariable;
+
+    /// <summary>Gets additional variables that the printed commands set, each as NAME=value.</summary>
+    public IReadOnlyList<string> Variables { get; init; } = [];
+
+    /// <summary>Gets the command that repeats this run in any shell and folder.</summary>
+    public string Command => CommandWith($"{SeedVariable}=0x{Seed:x}");
+
+    /// <summary>Gets the classes that must have a minimum share of the inputs.</summary>
+    public RequiredShares Shares { get; } = new();
+
+    /// <summary>Gets the values of the shrunk input; empty unless the search has found a failure.</summary>
+    public object[] FailingInput { get; private set; } = [];
+
+    /// <summary>
+    /// Gets or sets a function that adds text to the failure message. A failing input sets it. Only the function of
+    /// the final shrunk input is called, once.
+    /// </summary>
+    public Func<string>? DescribeFailure
+    {
+        get => _search.DescribeCurrent;
+        set => _search.DescribeCurrent = value;
+    }
+
+    /// <summary>Runs the property for all inputs on one instance of its class.</summary>
+    /// <param name="constructorArguments">The arguments for the constructor of the class.</param>
+    /// <param name="log">Receives the inputs of a verbose property.</param>
+    /// <returns>FsCheck's summary, and the failure message or null.</returns>
+    public async Task<(string Output, string? Failure)> RunAsync(object[] constructorArguments, TestOutputHelper log)
+    {
+        Running.Value = this;
+        var config = ReadConfig(log);
+        var instance = _property.IsStatic ? null : Activator.CreateInstance(_class, constructorArguments);
+        using var disposable = instance as IDisposable;
+        var lifetime = instance as IAsyncLifetime;
+        await (lifetime?.InitializeAsync() ?? Task.CompletedTask);
+        try
+        {
+            // FsCheck blocks on asynchronous properties, which could deadlock in xunit's synchronization context.
+            return await Task.Run(() => Replay(config, instance) is { } failure
+                ? ("", failure)
+                : Search(config, instance));
+        }
+        catch (TargetInvocationException thrown) when (thrown.InnerException is { } generatorError)
+        {
+            return ("", Report($"{generatorError}"));
+        }
+        finally
+        {
+            await (lifetime?.DisposeAsync() ?? Task.CompletedTask);
+        }
+    }
+
+    /// <summary>Combines the attributes of the method, its classes and its assembly, as FsCheck does.</summary>
+    private Config ReadConfig(TestOutputHelper log)
+    {
+        var collection = new TestCollection(new TestAssembly(Reflector.Wrap(_class.Assembly)), null, Name);
+        var method = new TestMethod(new TestClass(collection, Reflector.Wrap(_class)), Reflector.Wrap(_property));
+        using var test = new PropertyTestCase(
+            new NullMessageSink(), TestMethodDisplay.Method, TestMethodDisplayOptions.None, method, null);
+        var config = test.Init(log);
+        if (config.Replay is not null)
+        {
+            throw new NotSupportedException("[SeededProperty] does not support Replay. Set Seed instead.");
+        }
+
+        // FsCheck requires an odd increment.
+        return config.WithParallelRunConfig(null).WithReplay(Seed, (Seed << 1) | 1);
+    }
+
+    /// <summary>Replays the schedule file. Returns null if there is none, or if it no longer fails.</summary>
+    private string? Replay(Config config, object? instance)
+    {
+        if (_recorded is not { } schedule)
+        {
+            return null;
+        }
+
+        if (schedule.Input is not { FailedChecks.Count: > 0 } input)
+        {
+            return Report($"{_settings.Schedule} can't be replayed, because it records no input.");
+        }
+
+        var replay = new InputReplay(
+            _property, _executions, input, schedule, (test, _) => Simulation.Replay(schedule, test).Failure);
+        if (!replay.TryRun(config, instance))
+        {
+            return Report(
+                $"{_settings.Schedule} can't be replayed, because the property no longer reaches the recorded input.\n"
+                    + "Its generator, its shrinker or its calls of Check have changed.",
+                Section("recorded", input.Text));
+        }
+
+        return replay.Failure is { } failure ? SaveAndReport(failure, input) : null;
+    }
+
+    private (string Output, string? Failure) Search(Config config, object? instance)
+    {
+        var result = _search.Run(config, instance);
+        if (result is not TestResult.Failed failed)
+        {
+            var summary = Runner.onFinishedToString("", result);
+            var problem = result.IsPassed ? Shares.FindMissed() : summary;
+            return (summary, problem is null ? null : Report(problem));
+        }
+
+        var (data, original, shrunk, outcome) = (failed.Item1, failed.Item2, failed.Item3, failed.Item4);
+        FailingInput = [.. shrunk];
+        var output = $"Input {data.NumberOfTests} failed. Shrink steps: {data.NumberOfShrinks}.\n"
+            + Section("original", _search.Format(original));
+        var exception = ((Outcome.Failed)outcome).Item;
+        var description = _search.DescribeFinal?.Invoke() is { } text ? $"\n{text.TrimEnd()}\n" : "";
+        var failure = _search.FindCheck(exception) is { } check
+            ? ShrinkSchedule(config, instance, check.Failure, _search.Record(failed, check)) + description
+            : Report(DescribeCause(data, exception), Section("input", _search.Format(shrunk)) + description);
+        return (output, failure);
+    }
+
+    private string ShrinkSchedule(Config config, object? instance, SimulationFailure found, PropertyInput input)
+    {
+        var replay = new InputReplay(_property, _executions, input, found.Schedule, Shrink);
+        var shrunk = replay.TryRun(config, instance) ? replay.Failure : null;
+        return SaveAndReport(shrunk ?? found with { IsDeterministic = false }, input);
+
+        SimulationFailure Shrink(Func<SimWorld, Task> test, SimulationOptions options)
+        {
+            // An execution that hangs has no report. If one hangs during shrinking, the original failure is kept.
+            var smallest = found;
+            if (found.Report is { } report)
+            {
+                Watchdog.Run(
+                    options.StepTimeMax,
+                    () => smallest = TestFailures.Shrink(report, found.Seed, options, test, found.Execution));
+            }
+
+            return smallest;
+        }
+    }
+
+    private string SaveAndReport(SimulationFailure failure, PropertyInput input)
+    {
+        var schedule = failure.Schedule with { Test = Name, Seed = Seed, Input = input };
+        failure = failure with { Seed = Seed, Schedule = schedule };
+        if (failure.IsDeterministic)
+        {
+            var path = _settings.SaveSchedule(schedule);
+            failure = failure with { Commands = [CommandWith($"{TestSettings.ScheduleVariable}={path}"), Command] };
+        }
+
+        return (failure with { PagePath = _settings.SavePage(schedule, failure.ToPage()) }).ToString();
+    }
+
+    private static string DescribeCause(TestData data, Exception exception)
+    {
+        // FsCheck represents a result of false as an exception that was never thrown.
+        var cause = exception is AggregateException { InnerExceptions: [var only] } ? only : exception;
+        var wasThrown = cause.StackTrace is not null || cause.GetType() != typeof(Exception);
+        var lines = wasThrown ? data.Labels.Append($"{cause}") : data.Labels.DefaultIfEmpty(cause.Message);
+        return string.Join('\n', lines);
+    }
+
+    private string Report(string problem, string details = "") =>
+        $"{Section("BROKEN", problem)}\n{Section("seed", $"0x{Seed:x}")}{details}{BySeed(Command)}";
+
+    private string CommandWith(string variable)
+    {
+        string[] executions = _executions is { } count ? [$"{TestSettings.ExecutionsVariable}={count}"] : [];
+        return TestSettings.Paste(
+            AppContext.BaseDirectory, Name, treeNode: null, [variable, .. executions, .. Variables]);
+    }
+}
