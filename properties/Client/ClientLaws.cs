@@ -1,6 +1,5 @@
-using Vigil.Sim.Harness.Suites.Client;
-using Vigil.Sim.Testing;
-using Vigil.Tests.Support;
+using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Suites;
 using Xunit;
 
 namespace Vigil.Properties.Client;
@@ -9,9 +8,9 @@ namespace Vigil.Properties.Client;
 public sealed class ClientLaws
 {
     [Fact]
-    public void The_client_keeps_its_documented_guarantees() => Simulation.Check(ClientTest.RunAsync, Budget.For(500));
+    public void The_client_keeps_its_documented_guarantees() => SuiteCatalog.Client.Check(500);
 
     [Fact]
     [Trait("Category", "Long")]
-    public void The_client_keeps_them_in_a_long_search() => Simulation.Check(ClientTest.RunAsync, Budget.For(5000));
+    public void The_client_keeps_them_in_a_long_search() => SuiteCatalog.Client.Check(5000);
 }

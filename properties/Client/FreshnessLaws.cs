@@ -1,7 +1,7 @@
 using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Recipes;
 using Vigil.Sim.Testing;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Properties.Client;
@@ -11,20 +11,20 @@ public sealed class FreshnessLaws
 {
     [Fact]
     public void Consumers_of_a_partitioned_member_catch_up_or_are_notified() =>
-        MustReachBothOutcomes(Simulation.Check(FreshnessTest.PartitionAsync, Budget.For(40)));
+        MustReachBothOutcomes(SuiteCatalog.Freshness.Check(40, "Partition"));
 
     [Fact]
     public void Consumers_of_a_store_that_was_reset_catch_up_or_are_notified() =>
-        MustReachBothOutcomes(Simulation.Check(FreshnessTest.ResetAsync, Budget.For(200)));
+        MustReachBothOutcomes(SuiteCatalog.Freshness.Check(200, "Reset"));
 
     [Fact]
     public void A_lagging_member_or_a_future_start_revision_is_not_a_reset() =>
-        Simulation.Check(FreshnessTest.LagAsync, Budget.For(15));
+        SuiteCatalog.Freshness.Check(15, "Lag");
 
     [Fact]
     [Trait("Category", "Long")]
     public void No_consumer_stays_stale_in_a_long_search() =>
-        MustReachBothOutcomes(Simulation.Check(FreshnessTest.RunAsync, Budget.For(5000)));
+        MustReachBothOutcomes(SuiteCatalog.Freshness.Check(5000));
 
     private static void MustReachBothOutcomes(SimulationResult? result)
     {

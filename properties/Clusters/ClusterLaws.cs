@@ -56,6 +56,7 @@ public sealed class ClusterLaws(ITestOutputHelper output)
         test => test.Run().KeepAllLaws());
 
     private void CheckSweep(int executions, Strategy strategy) => LawAsserts.CheckSweep(
-        new SweepOptions { Executions = executions, Scope = WorkloadScope.Clusters, Strategy = strategy },
-        CoverageCounts.OfClusters, reachesAllFrom: 500, maxShrinks: 2_000, output);
+        SuiteCatalog.Clusters,
+        new SweepOptions { Executions = executions, Strategy = strategy },
+        CoverageCounts.OfClusters, reachesAllFrom: 500, output);
 }

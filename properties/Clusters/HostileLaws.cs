@@ -35,17 +35,7 @@ public sealed class HostileLaws
                 DurationsMs = [500, 3_000, 20_000],
             }
             : scope.Faults;
-        var options = Budget.Scale(new SweepOptions
-        {
-            Executions = Executions,
-            Scope = scope with { Faults = faults },
-        });
-        var result = Sweep.Run(options, TimeProvider.System);
-        if (result.Failure is { } failure)
-        {
-            var smallest = SweepFailures.Shrink(failure, default, maxExecutions: Executions);
-            var schedule = Schedule.Of(smallest, "", result.FailureSeed, $"{options.Strategy}");
-            Assert.Fail(FailureText.Write(smallest, schedule, failure.Workload.Size, path: null));
-        }
+        var setup = new Setup(SuiteCatalog.Clusters) { Limits = scope with { Faults = faults } };
+        LawAsserts.Check(setup, Executions, Strategy.Random);
     }
 }

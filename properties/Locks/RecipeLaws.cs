@@ -2,9 +2,9 @@ using Vigil.Api;
 using Vigil.Properties.Support;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Recipes;
 using Vigil.Sim.Testing;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Properties.Locks;
@@ -15,12 +15,12 @@ public sealed class RecipeLaws
     [Fact]
     [Trait("Category", "Slow")]
     public void Recipes_keep_their_guarantees() =>
-        Simulation.Check(RecipeTest.RunAsync, Budget.For(200)).MustReach(RecipeTest.Used, perExecution: 1);
+        SuiteCatalog.Recipes.Check(200).MustReach(RecipeTest.Used, perExecution: 1);
 
     [Fact]
     [Trait("Category", "Long")]
     public void Recipes_keep_their_guarantees_in_a_long_search() =>
-        Simulation.Check(RecipeTest.RunAsync, Budget.For(600)).MustReach(RecipeTest.Used, perExecution: 1);
+        SuiteCatalog.Recipes.Check(600).MustReach(RecipeTest.Used, perExecution: 1);
 
     [Theory]
     [Trait("Category", "Long")]
@@ -32,9 +32,8 @@ public sealed class RecipeLaws
     [InlineData(nameof(RecipeKind.Barrier))]
     [InlineData(nameof(RecipeKind.Stm))]
     [InlineData(nameof(RecipeKind.Cache))]
-    public void Each_recipe_keeps_its_guarantees(string kind) => Simulation
-        .Check(world => RecipeTest.RunAsync(world, Enum.Parse<RecipeKind>(kind)), Budget.For(600))
-        .MustReach(RecipeTest.Used, perExecution: 1);
+    public void Each_recipe_keeps_its_guarantees(string kind) =>
+        SuiteCatalog.Recipes.Check(600, kind).MustReach(RecipeTest.Used, perExecution: 1);
 
     /// <summary>Otherwise a shrunk failure may show a session that revokes the lease of another.</summary>
     [Fact]

@@ -1,7 +1,6 @@
 using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Services;
-using Vigil.Sim.Testing;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Properties.Locks;
@@ -11,24 +10,24 @@ public sealed class ServiceLaws
 {
     [Fact]
     public void A_lock_never_has_two_owners_at_once() =>
-        Simulation.Check(LockTest.RunAsync, Budget.For(150)).MustReach(Ownership.Owned, perExecution: 2);
+        SuiteCatalog.Locks.Check(150).MustReach(Ownership.Owned, perExecution: 2);
 
     [Fact]
     [Trait("Category", "Long")]
     public void A_lock_never_has_two_owners_in_a_long_search() =>
-        Simulation.Check(LockTest.RunAsync, Budget.For(1000)).MustReach(Ownership.Owned, perExecution: 2);
+        SuiteCatalog.Locks.Check(1000).MustReach(Ownership.Owned, perExecution: 2);
 
     [Fact]
-    public void A_streamed_range_is_the_range_at_one_revision() => Simulation
-        .Check(RangeStreamTest.RunAsync, Budget.For(100)).MustReach(RangeStreamTest.SeveralParts, perExecution: 2);
+    public void A_streamed_range_is_the_range_at_one_revision() => SuiteCatalog.RangeStreams
+        .Check(100).MustReach(RangeStreamTest.SeveralParts, perExecution: 2);
 
     [Fact]
     [Trait("Category", "Slow")]
     public void Members_agree_on_all_that_operators_change() =>
-        Simulation.Check(OperatorTest.RunAsync, Budget.For(60)).MustReach(OperatorTest.Changed, perExecution: 5);
+        SuiteCatalog.Operators.Check(60).MustReach(OperatorTest.Changed, perExecution: 5);
 
     [Fact]
     [Trait("Category", "Long")]
     public void Members_agree_on_all_that_operators_change_in_a_long_search() =>
-        Simulation.Check(OperatorTest.RunAsync, Budget.For(200)).MustReach(OperatorTest.Changed, perExecution: 5);
+        SuiteCatalog.Operators.Check(200).MustReach(OperatorTest.Changed, perExecution: 5);
 }

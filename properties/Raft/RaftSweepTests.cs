@@ -19,30 +19,15 @@ public sealed class RaftSweepTests(ITestOutputHelper output)
     [InlineData(3, 600, Strategy.Portfolio)]
     public void Every_Raft_law_holds(int members, int executions, Strategy strategy)
     {
-        var scaled = Budget.Scale(new SweepOptions { Executions = executions });
-        var options = new RaftSweepOptions
-        {
-            Executions = scaled.Executions,
-            Seed = scaled.Seed,
-            Time = scaled.Time,
-            Strategy = strategy,
-            Scope = new RaftScope { Members = members },
-        };
-        var result = RaftSweep.Run(options, TimeProvider.System);
-        output.WriteLine(
-            $"{result.Executions} executions, {result.Steps} steps, healed in {result.MaxHealingTicks} ticks");
-        if (result.Failure is { } failure)
-        {
-            output.WriteLine(RaftFailure.WriteFound(failure, options, result.FailureSeed, "", Repository.Simulator));
-            Assert.Fail(RaftFailure.Write(failure, options, result.FailureSeed, "", Repository.Simulator));
-        }
-
+        var totals = new RaftTotals();
+        var done = LawAsserts.Check(SetupOf(members), executions, strategy, totals.Add);
+        output.WriteLine($"{done} executions, {totals.Steps} steps, healed in {totals.MaxHealingTicks} ticks");
         foreach (var point in Enum.GetValues<RaftCoveragePoint>())
         {
-            output.WriteLine($"{point}: {result.Coverage[(int)point]}");
-            if (members == 3 && strategy == Strategy.Random && result.Executions >= 4_000)
+            output.WriteLine($"{point}: {totals.Coverage[(int)point]}");
+            if (members == 3 && strategy == Strategy.Random && done >= 4_000)
             {
-                Assert.True(result.Coverage[(int)point] > 0, $"The sweep never reached {point}.");
+                Assert.True(totals.Coverage[(int)point] > 0, $"The sweep never reached {point}.");
             }
         }
     }
@@ -54,7 +39,7 @@ public sealed class RaftSweepTests(ITestOutputHelper output)
         {
             var (first, second) = (Run(seed), Run(seed));
             Assert.Equal(first.Hash, second.Hash);
-            Assert.Equal(first.Hash, RaftSweep.Replay(first.Choices, new RaftScope()).Hash);
+            Assert.Equal(first.Hash, first.Setup.Run(new ReplayChooser(first.Choices, isStrict: true)).Hash);
             Assert.NotEqual(first.Hash, Run(seed + 1_000).Hash);
         }
     }
@@ -71,18 +56,19 @@ public sealed class RaftSweepTests(ITestOutputHelper output)
     [InlineData(3, 0x6d4b)]
     [InlineData(5, 0x2599)]
     public void Past_failures_do_not_reappear(int members, ulong seed) =>
-        Assert.Empty(Run(seed, members).Violations);
+        Assert.Empty(Run(seed, members).Findings);
 
     [Fact]
     public void Recording_the_story_does_not_change_the_execution()
     {
         var quiet = Run(7);
-        var kept = RaftExecution.Run(new ChoiceStream(new RandomWalk(7)), new RaftScope { KeepsTrace = true });
+        var kept = quiet.Setup.Run(new RandomWalk(7), new RunOptions(KeepsTrace: true));
         Assert.Empty(quiet.Trace);
         Assert.NotEmpty(kept.Trace);
         Assert.Equal(quiet.Hash, kept.Hash);
     }
 
-    private static RaftReport Run(ulong seed, int members = 3) =>
-        RaftExecution.Run(new ChoiceStream(new RandomWalk(seed)), new RaftScope { Members = members });
+    private static Setup SetupOf(int members) => new(SuiteCatalog.Raft) { Members = [members] };
+
+    private static SuiteRun Run(ulong seed, int members = 3) => SetupOf(members).Run(new RandomWalk(seed));
 }

@@ -1,7 +1,6 @@
 using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Procedures;
-using Vigil.Sim.Testing;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Properties.Server;
@@ -16,6 +15,6 @@ public sealed class ProcedureLaws
     [Trait("Category", "Long")]
     public void It_has_them_in_a_long_search() => Check(executions: 600);
 
-    private static void Check(int executions) => Simulation
-        .Check(ProcedureTest.RunAsync, Budget.For(executions)).MustReach(ProcedureTest.Elected, perExecution: 1);
+    private static void Check(int executions) => SuiteCatalog.Procedures
+        .Check(executions).MustReach(ProcedureTest.Elected, perExecution: 1);
 }

@@ -1,6 +1,5 @@
-using Vigil.Sim.Harness.Suites.Requests;
-using Vigil.Sim.Testing;
-using Vigil.Tests.Support;
+using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Suites;
 using Xunit;
 
 namespace Vigil.Properties.Server;
@@ -10,17 +9,17 @@ public sealed class RequestLaws
 {
     [Fact]
     public void Requests_from_the_schema_get_the_answers_of_the_model() =>
-        Simulation.Check(RequestTest.RunAsync, Budget.For(150));
+        SuiteCatalog.Requests.Check(150);
 
     [Fact]
     public void The_store_gives_them_with_other_calls_wherever_it_releases_its_lock() =>
-        Simulation.Check(StoreTest.RunAsync, Budget.For(500));
+        SuiteCatalog.Store.Check(500);
 
     [Fact]
     public void Each_limit_is_exact_and_a_refusal_takes_nothing_from_it() =>
-        Simulation.Check(LimitTest.RunAsync, Budget.For(30));
+        SuiteCatalog.Limits.Check(30);
 
     [Fact]
     [Trait("Category", "Long")]
-    public void They_do_in_a_long_search() => Simulation.Check(RequestTest.RunAsync, Budget.For(3000));
+    public void They_do_in_a_long_search() => SuiteCatalog.Requests.Check(3000);
 }

@@ -10,7 +10,7 @@ namespace Vigil.Properties.Server;
 /// <summary>Long sweeps over generated workloads: every law holds, and every situation of interest occurs.</summary>
 public sealed class SweepLaws(ITestOutputHelper output)
 {
-    /// <summary>The README's first command, which the gate runs, is the first half of this sweep.</summary>
+    /// <summary>The README's first command, which the gate runs, includes the first third of this sweep.</summary>
     [Fact]
     [Trait("Category", "Long")]
     public void Every_law_holds() => CheckSweep(10_000, Strategy.Random);
@@ -29,7 +29,8 @@ public sealed class SweepLaws(ITestOutputHelper output)
     public void Every_law_holds_under_each_strategy_of_Coyote(Strategy strategy) => CheckSweep(1_500, strategy);
 
     private void CheckSweep(int executions, Strategy strategy) => LawAsserts.CheckSweep(
+        SuiteCatalog.Server,
         new SweepOptions { Executions = executions, Strategy = strategy },
         Enum.GetValues<CoveragePoint>().Except(CoverageCounts.OfClusters),
-        reachesAllFrom: 5_000, maxShrinks: 10_000, output);
+        reachesAllFrom: 5_000, output);
 }

@@ -1,7 +1,6 @@
 using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Storage;
-using Vigil.Sim.Testing;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Properties.Storage;
@@ -11,5 +10,5 @@ public sealed class StorageLaws
 {
     [Fact]
     public void Exactly_the_acknowledged_writes_are_recovered() =>
-        Simulation.Check(StorageTest.RunAsync, Budget.For(3000)).MustReach(StorageTest.Opened, perExecution: 1.5);
+        SuiteCatalog.Storage.Check(3000).MustReach(StorageTest.Opened, perExecution: 1.5);
 }

@@ -1,6 +1,5 @@
-using Vigil.Sim.Harness.Suites.Embedded;
-using Vigil.Sim.Testing;
-using Vigil.Tests.Support;
+using Vigil.Properties.Support;
+using Vigil.Sim.Harness.Suites;
 using Xunit;
 
 namespace Vigil.Properties.Store;
@@ -9,10 +8,10 @@ namespace Vigil.Properties.Store;
 public sealed class EmbeddedProperties
 {
     [Fact]
-    public void The_embedded_store_matches_the_model() => Simulation.Check(EmbeddedTest.RunAsync, Budget.For(300));
+    public void The_embedded_store_matches_the_model() => SuiteCatalog.Embedded.Check(300);
 
     [Fact]
     [Trait("Category", "Long")]
     public void The_embedded_store_matches_the_model_in_a_long_search() =>
-        Simulation.Check(EmbeddedTest.RunAsync, Budget.For(10_000));
+        SuiteCatalog.Embedded.Check(10_000);
 }

@@ -35,32 +35,21 @@ internal sealed record Case(Workload Workload, Strategy Strategy, ulong Seed, in
     public Executions Run()
     {
         var property = PropertyRun.Current;
-        var options = new SweepOptions
+        var suite = SuiteCatalog.For(Workload);
+        var setup = new Setup(suite) { Workload = Workload, Mutant = DeliberateBugs.Activate(property.Bug, suite) };
+        var loop = new SearchLoop(Strategy, Seed, Budget.SchedulesFor(Schedules), TimeProvider.System);
+        var runs = new List<SuiteRun>();
+        var result = new SuiteSearch(setup, loop) { CheckEvery = 0 }.RunWhile((run, _) =>
         {
-            Workload = Workload,
-            Strategy = Strategy,
-            Seed = Seed,
-            Executions = Budget.SchedulesFor(Schedules),
-            CheckEvery = 0,
-        };
-        var loop = Sweep.LoopOf(options, TimeProvider.System) with
-        {
-            Engine = CoyoteSearch.For(Strategy, report => property.Operations += report.Operations),
-        };
-        var reports = new List<ExecutionReport>();
-        loop.Run(
-            (chooser, seed, place) => Sweep.Execute(chooser, options, new ActiveMutant(property.Bug), seed, place),
-            (report, _) =>
-            {
-                reports.Add(report);
-                property.Interleavings.Add(report.Hash);
-                return true;
-            });
-        return new Executions(this, reports);
+            runs.Add(run);
+            property.Interleavings.Add(run.Hash);
+            return true;
+        });
+        property.Operations += result.Coyote?.Operations ?? 0;
+        return new Executions(this, runs);
     }
 
     /// <summary>The case as FsCheck prints it.</summary>
     public override string ToString() =>
-        $"{Workload.Size} steps, {Schedules} schedules of {Strategy} from seed 0x{Seed:x}\n"
-        + CSharpLiteral.Write(Workload, indent: 0);
+        $"{Workload.Size} steps, {Schedules} schedules of {Strategy}\n{CSharpLiteral.Write(Workload, indent: 0)}";
 }

@@ -7,66 +7,98 @@ using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Testing;
 using Vigil.Tests.Support;
+using static Vigil.Sim.Testing.FailureSections;
 
 namespace Vigil.Properties.Support;
 
 /// <summary>The executions of a <see cref="Case"/>, one for each schedule.</summary>
-internal sealed class Executions(Case test, IReadOnlyList<ExecutionReport> reports)
+internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
 {
+    /// <summary>The maximum number of executions that shrink the schedule, after FsCheck has shrunk the case.</summary>
+    private const int ShrinkExecutions = 300;
+
+    private IEnumerable<ExecutionReport> Reports => runs.Select(static run => run.Report).OfType<ExecutionReport>();
+
     /// <summary>Whether any of them reached a coverage point.</summary>
-    public bool Reached(CoveragePoint point) => reports.Any(report => report.Coverage[point] > 0);
+    public bool Reached(CoveragePoint point) => Reports.Any(report => report.Coverage[point] > 0);
 
     /// <summary>Whether the history of any of them matches.</summary>
-    public bool Any(Func<ExecutionHistory, bool> match) => reports.Any(report => match(report.History));
+    public bool Any(Func<ExecutionHistory, bool> match) => Reports.Any(report => match(report.History));
 
     /// <summary>Holds if a check finds nothing in any history, and the oracle finds no law broken either.</summary>
     /// <param name="check">Describes what is wrong in a history.</param>
     /// <param name="name">Supplied by the compiler: the name of the check.</param>
     public Property Pass(
         Func<ExecutionHistory, IEnumerable<string>> check,
-        [CallerArgumentExpression(nameof(check))] string name = "") => FailAtFirst(reports
-            .SelectMany((report, place) => check(report.History).Select(wrong => new Failure(place, name, wrong)))
-            .Concat(Violations()));
+        [CallerArgumentExpression(nameof(check))] string name = "")
+    {
+        var failures =
+            from run in runs
+            from message in run.Report is ExecutionReport report ? check(report.History) : []
+            select new Failure(run, new Finding(name, message), new HistoryCheck(name, check));
+        return FailAtFirst(failures.Concat(Violations()));
+    }
 
     /// <summary>Holds if the oracle finds no law broken.</summary>
     public Property KeepAllLaws() => FailAtFirst(Violations());
 
-    private IEnumerable<Failure> Violations() => reports.SelectMany(static (report, place) =>
-        report.Violations.Select(violation => new Failure(place, violation.Law.Name, violation.Message)));
+    private IEnumerable<Failure> Violations() =>
+        runs.SelectMany(static run => run.Findings.Select(finding => new Failure(run, finding, Check: null)));
 
-    /// <summary>
-    /// Saves a failure in the one file of the property. FsCheck only goes on with smaller cases, so at any time that
-    /// holds the smallest failure so far. A smaller case only counts if the same check fails.
-    /// </summary>
+    /// <summary>While FsCheck shrinks, a smaller case only counts if the same check fails.</summary>
     private Property FailAtFirst(IEnumerable<Failure> failures)
     {
         var property = PropertyRun.Current;
-        var before = property.FirstFailure;
-        var only = before?.Check ?? property.ExpectedCheck;
-        if (failures.FirstOrDefault(failure => only is null || failure.Check == only) is not { } found)
+        var only = property.FirstFailure?.Check ?? property.ExpectedCheck;
+        if (failures.FirstOrDefault(failure => only is null || failure.Finding.Law == only) is not { } found)
         {
             return true.ToProperty();
         }
 
-        var message = $"{found.Check}: {found.Message}";
-        property.FirstFailure ??= (found.Check, test.Workload.Size);
-        if (property.ExpectedCheck is not null)
+        if (property.ExpectedCheck is null)
         {
-            return false.Label(message);
+            property.DescribeFailure = () => Describe(found, property);
+            if (property.FirstFailure is null)
+            {
+                Console.Error.Write(Found($"{found.Finding}", path: null, property.Command));
+            }
         }
 
-        var report = reports[found.Place];
-        var schedule = Schedule.Of(report, property.Bug, test.Seed + (ulong)found.Place, test.Strategy.ToString());
-        var path = LawAsserts.Save(schedule, $"{property.Name}.schedule.json");
-        if (before is null)
-        {
-            Console.Error.Write(FailureSections.Found(message, path, property.Command));
-        }
-
-        var from = property.FirstFailure.Value.Size;
-        return false.Label($"{message}\n{FailureText.Write(report, schedule, from, path, Repository.Simulator)}");
+        property.FirstFailure ??= (found.Finding.Law, test.Workload.Size);
+        return false.Label($"{found.Finding}");
     }
 
-    /// <summary>What a check or a law says of the execution at an index.</summary>
-    private sealed record Failure(int Place, string Check, string Message);
+    /// <summary>Shrinks the schedule of the smallest case, and saves it with its page.</summary>
+    private string Describe(Failure found, PropertyRun property)
+    {
+        var setup = found.Run.Setup with { Check = found.Check, Laws = [found.Finding.Law] };
+        var failure = setup.Run(new SiteChooser(found.Run.Choices));
+        var needsTest = found.Check is not null;
+        var schedule = Schedule.Of(failure, property.Seed, $"{test.Strategy}") with
+        {
+            Test = needsTest ? property.Command : "",
+        };
+        var pipeline = new FailurePipeline(Repository.Simulator, Save, Announce: static _ => { })
+        {
+            Shrinker = FailureShrinker.Within(ShrinkExecutions) with { KeepsInput = true },
+        };
+        var saved = pipeline.Run(failure, schedule, bySeed: null);
+
+        var replay = needsTest ? property.Command : FailureText.CommandFor($"{saved.Path}", Repository.Simulator);
+        var page = PageWriter.Write(Explanation.Of(saved.Schedule, replay, ranksCauses: false));
+        return string.Concat(FailureText.Violations(saved.Run).Select(static text => Section("BROKEN", text)))
+            + Section("shrunk", $"from {property.FirstFailure?.Size} steps to {test.Workload.Size}")
+            + FailureText.Details(saved.Schedule)
+            + Section("page", LawAsserts.Save($"{property.Name}.html", page))
+            + Section("replay", needsTest ? "" : replay);
+
+        // Each property has one file, which a later failure replaces.
+        string Save(string name, string text) => LawAsserts.Save($"{property.Name}.schedule.json", text);
+    }
+
+    /// <summary>A violation in an execution.</summary>
+    /// <param name="Run">The execution.</param>
+    /// <param name="Finding">The violation.</param>
+    /// <param name="Check">The property's own check that found it; null if the oracle did.</param>
+    private sealed record Failure(SuiteRun Run, Finding Finding, HistoryCheck? Check);
 }

@@ -1,59 +1,95 @@
-using Vigil.Sim.Harness.Checks;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Testing.Hosting;
 using Vigil.Tests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Vigil.Properties.Support;
 
-/// <summary>Runs a sweep and reports the law that broke.</summary>
+/// <summary>Searches a suite, and reports a failure as <c>vigil-sim</c> does.</summary>
 internal static class LawAsserts
 {
-    /// <summary>Fails if a law breaks in a sweep; reports how often each situation occurred.</summary>
-    /// <param name="options">The options before scaling by the environment, with a scope that `replay` has.</param>
+    /// <summary>Saves failures in the repository's folder <c>failures</c>.</summary>
+    public static FailurePipeline Pipeline { get; } = new(Repository.Simulator, Save, Console.Error.Write);
+
+    /// <summary>Fails if a law is violated in a search.</summary>
+    /// <param name="setup">What to run.</param>
+    /// <param name="executions">The number of executions, unless the environment sets another number.</param>
+    /// <param name="strategy">The strategy, unless the environment sets another strategy that the suite has.</param>
+    /// <param name="onRun">Receives each execution; null for no callback.</param>
+    /// <returns>The number of executions.</returns>
+    public static int Check(Setup setup, int executions, Strategy strategy, Action<SuiteRun>? onRun = null)
+    {
+        var scaled = Budget.Scale(new SweepOptions { Executions = executions, Strategy = strategy });
+        var loop = Sweep.LoopOf(scaled, TimeProvider.System);
+        var search = new SuiteSearch(setup, setup.Suite.SupportsCoyote ? loop : loop with { Strategy = strategy });
+        return Check(search, onRun);
+    }
+
+    /// <summary>Fails if a law is violated in a sweep, or if a situation never occurs.</summary>
+    /// <param name="suite">The suite.</param>
+    /// <param name="options">The executions and the strategy, unless the environment sets other values.</param>
     /// <param name="coverage">The situations.</param>
     /// <param name="reachesAllFrom">The number of executions from which on each situation must have occurred.</param>
-    /// <param name="maxShrinks">The maximum number of executions for shrinking a failure.</param>
-    /// <param name="output">Receives the report.</param>
+    /// <param name="output">Receives the count of each situation.</param>
     public static void CheckSweep(
-        SweepOptions options, IEnumerable<CoveragePoint> coverage, int reachesAllFrom, int maxShrinks,
+        WorkloadSuite suite, SweepOptions options, IEnumerable<CoveragePoint> coverage, int reachesAllFrom,
         ITestOutputHelper output)
     {
-        var scaled = Budget.Scale(options);
-        var command = new SeedCommand(scaled.Strategy, scaled.Mutant, scaled.Scope.Members);
-        Assert.Equivalent(command.Scope, scaled.Scope, strict: true);
-        var result = Sweep.Run(scaled, TimeProvider.System);
-        output.WriteLine($"{result.Executions} executions, {result.Choices} choices, {scaled.Strategy}");
-        if (result.Failure is { } failure)
-        {
-            var bySeed = command.For(Repository.Simulator, result.FailureSeed, scaled.Seed);
-            var found = Schedule.Of(failure, "", result.FailureSeed, scaled.Strategy.ToString());
-            var path = Save(found, found.FileName);
-            output.WriteLine(FailureText.WriteFound(failure, path, bySeed));
-            var smallest = SweepFailures.Shrink(failure, default, maxExecutions: maxShrinks);
-            var schedule = found.As(smallest);
-            Save(schedule, found.FileName);
-            Assert.Fail(
-                FailureText.Write(smallest, schedule, failure.Workload.Size, path, Repository.Simulator, bySeed));
-        }
-
+        var totals = new SweepResult();
+        Check(new Setup(suite), options.Executions, options.Strategy, totals.Add);
+        output.WriteLine($"{totals.Executions} executions, {totals.Choices} choices");
         foreach (var point in coverage)
         {
-            output.WriteLine($"{point}: {result.Coverage[point]}");
-            if (result.Executions >= reachesAllFrom)
+            output.WriteLine($"{point}: {totals.Coverage[point]}");
+            if (totals.Executions >= reachesAllFrom)
             {
-                Assert.True(result.Coverage[point] > 0, $"The sweep never reached {point}.");
+                Assert.True(totals.Coverage[point] > 0, $"The sweep never reached {point}.");
             }
         }
     }
 
-    /// <summary>Writes a schedule to the repository's folder <c>failures</c>, and returns the path.</summary>
-    public static string Save(Schedule schedule, string name)
+    /// <summary>Fails if a law is violated in a search, or if an exception of a task is never observed.</summary>
+    /// <param name="suite">The suite.</param>
+    /// <param name="executions">The number of executions, unless the environment sets another number.</param>
+    /// <param name="scope">One of the scopes of the suite; empty for the default.</param>
+    public static SimulationResult Check(this TestSuite suite, int executions, string scope = "")
+    {
+        // Only Simulation runs the garbage collections that reveal unobserved exceptions.
+        var options = Budget.For(executions) with { ShrinkExecutionsMax = 0 };
+        var result = Simulation.Search(options, suite.TestOf(scope));
+        if (result.Failure is { } failure)
+        {
+            var loop = new SearchLoop(options.Strategy, failure.Seed, Executions: 1, TimeProvider.System);
+            var search = new SuiteSearch(new Setup(suite) { Scope = scope }, loop);
+            var hasEnded = failure.Report is not null;
+            if (hasEnded)
+            {
+                Check(search, onRun: null);
+            }
+
+            var command = hasEnded ? null : search.CommandFor(Repository.Simulator, failure.Seed);
+            var where = FailureSections.Section("suite", $"{suite} {scope}");
+            Assert.Fail($"{failure}{where}{FailureSections.BySeed(command)}");
+        }
+
+        return result;
+    }
+
+    /// <summary>Writes a file to the repository's folder <c>failures</c>, and returns its path.</summary>
+    public static string Save(string name, string text)
     {
         var path = Path.Combine(Directory.CreateDirectory(Path.Combine(Repository.Root, "failures")).FullName, name);
-        AtomicFile.Write(path, schedule.Write());
+        AtomicFile.Write(path, text);
         return path;
+    }
+
+    private static int Check(SuiteSearch search, Action<SuiteRun>? onRun)
+    {
+        var result = search.Run(onRun);
+        if (result.Failure is { } failure)
+        {
+            Assert.Fail(search.Report(failure, result.Seed, Pipeline).Report);
+        }
+
+        return result.Executions;
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Testing.Hosting;
 
@@ -6,11 +7,18 @@ namespace Vigil.Sim.Cli;
 /// <summary>Stores the schedules of failures.</summary>
 internal static class FailureFiles
 {
+    /// <summary>The pipeline that saves a failure in <c>failures/</c>, and announces it on standard output.</summary>
+    /// <param name="execution">The number of the failing execution in its search, from 1.</param>
+    public static FailurePipeline PipelineFor(int execution)
+    {
+        return new FailurePipeline(ThisProgram.Anywhere, Save, Announce) { Shield = Termination.Shield };
+
+        void Announce(string found) => Console.Write(string.Create(
+            CultureInfo.InvariantCulture, $"A law broke in execution {execution}.\n{found}Shrinking it …\n\n"));
+    }
+
     /// <summary>Writes a schedule to a new file.</summary>
     /// <returns>False when it could not be written; the error is reported on stderr.</returns>
-    public static bool SaveNew(string path, Schedule schedule) => SaveNew(path, schedule.Write());
-
-    /// <inheritdoc cref="SaveNew(string, Schedule)"/>
     public static bool SaveNew(string path, string schedule)
     {
         try
@@ -56,12 +64,11 @@ internal static class FailureFiles
     /// <inheritdoc cref="Save(Schedule)"/>
     public static string? Save(string name, string schedule)
     {
-        var path = Path.Combine("failures", name);
+        var path = Path.GetFullPath(Path.Combine("failures", name));
         try
         {
             Directory.CreateDirectory("failures");
-            Termination.WriteFile(path, schedule);
-            return path;
+            return Replace(path, schedule) ? path : null;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -16,6 +16,12 @@ internal static class SearchOptions
         DefaultValueFactory = static _ => 5000,
     };
 
+    public static readonly Option<int?> ExecutionsOrDefault = new("--executions", "-n")
+    {
+        Description = "The number of executions. By default, 1000 to 10000 for each test within 20 seconds, unless "
+            + "--seconds is given; 5000 for Vigil's own store, and 50 to 2000 with --suite.",
+    };
+
     public static readonly Option<int> Seconds = new("--seconds")
     {
         Description = "The maximum time of a search, in seconds; 0 for no limit.",
@@ -47,7 +53,7 @@ internal static class SearchOptions
     public static readonly Option<int> Workers = new("--workers")
     {
         Description = "The number of threads, or of tests at once, which does not change the result; one per core by "
-            + "default. Strategies that learn (QLearning, Mutation, Portfolio and Coyote's) use one.",
+            + "default. Strategies that learn (such as QLearning, Mutation and Portfolio) use one.",
         DefaultValueFactory = static _ => Math.Min(Environment.ProcessorCount, ThreadWorkers.MaxCount),
     };
 
@@ -87,7 +93,7 @@ internal static class SearchOptions
     public static string? ReadMutant(ParseResult parsed)
     {
         var name = parsed.GetValue(Mutant) ?? "";
-        if (ActiveMutant.Find(name) is not null)
+        if (name.Length == 0 || DeliberateBugs.OfSweep(name) is not null)
         {
             return name;
         }

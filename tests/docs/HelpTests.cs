@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Vigil.Cli;
 using Vigil.Sim.Cli;
+using Vigil.Sim.Cli.Entry;
 using Vigil.Tests.Impl.Cli;
 using Vigil.Tests.Support;
 using Xunit;

@@ -24,13 +24,11 @@ public sealed class ClusterShrinkTests
         };
         var failure = Sweep.Run(options, TimeProvider.System).Failure;
         Assert.NotNull(failure);
-        Assert.True(failure.Workload.Size > 40, "This one is large, or there is nothing to see.");
-        var found = ActiveMutant.Find(Mutant);
-        Assert.NotNull(found);
-        var smallest = SweepFailures.Shrink(failure, found.Value, maxExecutions: 300);
-        Assert.Equal(failure.Violations[0].Law, smallest.Violations[0].Law);
-        Assert.InRange(smallest.Workload.Size, 1, 8);
-        Assert.InRange(HistoryTrace.Write(smallest).Count, 1, 12);
+        Assert.True(failure.Steps > 40, "This one is large, or there is nothing to see.");
+        var smallest = FailureShrinker.Within(300).Shrink(failure).Smallest;
+        Assert.Equal(failure.Findings[0].Law, smallest.Findings[0].Law);
+        Assert.InRange(smallest.Steps, 1, 8);
+        Assert.InRange(Schedule.Of(smallest, 1, "Random").Run(keepsTrace: true).Trace.Count, 1, 12);
     }
 
     [Fact]

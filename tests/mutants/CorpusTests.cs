@@ -6,40 +6,47 @@ using Xunit.Abstractions;
 namespace Vigil.Tests.Mutants;
 
 /// <summary>
-/// Replays past failures: those of deliberate faults must still be found from their schedules, and real
-/// bugs must stay fixed.
+/// Replays past failures. A schedule names the seeded bug that undoes its fix. It must fail with that bug, and pass
+/// without it. A schedule without a seeded bug must replay exactly, and pass.
 /// </summary>
-public sealed class CorpusTests(ITestOutputHelper output)
+public sealed class CorpusTests
 {
     public static TheoryData<string> Schedules => [.. Names];
 
-    public static TheoryData<string> Fixed => [.. Names.Where(static name => Read(name).Mutant.Length == 0)];
+    /// <summary>The findings in real code, as opposed to seeded bugs that a search must find.</summary>
+    public static TheoryData<string> Fixed =>
+        [.. Names.Where(static name => !DeliberateBugs.CasesOf(name.Split('.')[0]).Any())];
+
+    internal static string Folder => Path.Combine(Repository.Root, "properties", "Corpus", "schedules");
 
     private static IEnumerable<string> Names => Directory.GetFiles(Folder, "*.schedule.json")
         .Select(static path => Path.GetFileName(path)).Order(StringComparer.Ordinal);
 
-    private static string Folder => Path.Combine(Repository.Root, "properties", "Corpus", "schedules");
-
     [Theory]
     [MemberData(nameof(Schedules))]
-    public void Past_bugs_stay_fixed_and_mutants_are_found_again(string name)
-    {
-        var schedule = Read(name);
-        Check(name, schedule.Mutant.Length > 0 ? ReplayResult.Of(schedule) : ReplayResult.Of(schedule, 20));
-    }
+    public void A_past_failure_is_still_reached_and_stays_fixed(string name) =>
+        StoredScheduleTests.AssertValid(Read(name), "properties/Corpus/schedules");
+
+    [Theory]
+    [MemberData(nameof(Fixed))]
+    public void Past_bugs_stay_fixed_in_similar_orders(string name) => AssertGone(name, attempts: 20);
 
     [Theory]
     [MemberData(nameof(Fixed))]
     [Trait("Category", "Long")]
-    public void Past_bugs_stay_fixed_in_other_orders(string name) => Check(name, ReplayResult.Of(Read(name)));
+    public void Past_bugs_stay_fixed_in_other_orders(string name) => AssertGone(name, ReplayRule.MaxAttempts);
 
     private static Schedule Read(string name) => Schedule.Read(File.ReadAllText(Path.Combine(Folder, name)));
 
-    private void Check(string name, ReplayResult found)
+    private static void AssertGone(string name, int attempts)
     {
-        output.WriteLine($"{name}: {found.Kind} in execution {found.Executions}");
-        Assert.True(
-            found.Report.Holds == (found.Schedule.Mutant.Length == 0),
-            FailureText.Write(found.Report, found.Schedule, found.Report.Workload.Size, null));
+        // A compact file has no order of events, so the schedule is recorded again first.
+        var stored = Read(name);
+        var complete = ReplayResult.Of(stored, ReplayRule.AdaptedAttempts).Schedule;
+        var found = ReplayResult.Of(complete with { Mutant = "", Law = stored.Law }, attempts);
+        if (!found.Report.Holds)
+        {
+            Assert.Fail(FailureText.Write(found.Report, found.Schedule, found.Report.Steps, path: null));
+        }
     }
 }

@@ -27,10 +27,8 @@ internal sealed class Explained
         var options = new SweepOptions { Mutant = mutant, Executions = 2000, Laws = [law] };
         var result = Sweep.Run(options, TimeProvider.System);
         var failure = result.Failure ?? throw new InvalidOperationException($"{law} did not notice {mutant}.");
-        var ordered = failure with { Violations = [.. failure.Violations.OrderBy(v => v.Law.Name == law ? 0 : 1)] };
-        var mutants = ActiveMutant.Find(mutant) ?? throw new InvalidOperationException($"There is no mutant {mutant}.");
-        var smallest = SweepFailures.Shrink(ordered, mutants, maxExecutions: 2000);
-        return Schedule.Of(smallest, mutant, result.FailureSeed, nameof(Strategy.Random));
+        var smallest = FailureShrinker.Within(2000).Shrink(failure).Smallest;
+        return Schedule.Of(smallest, result.FailureSeed, nameof(Strategy.Random));
     }
 
     /// <summary>Explains a schedule.</summary>

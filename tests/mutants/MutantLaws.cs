@@ -19,19 +19,19 @@ public sealed class MutantLaws(ITestOutputHelper output)
 
     private static readonly string Folder = Path.Combine(Repository.Root, "sim", "mutants", "schedules");
 
-    public static TheoryData<string> Cases => [.. DeliberateBugs.Cases.Select(MutantSchedule.NameOf)];
+    public static TheoryData<string> Cases => [.. DeliberateBugs.Cases.Select(mutant => mutant.FileName)];
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void Every_mutant_is_caught_in_its_stored_schedule_or_by_a_search(string file)
+    public void Every_mutant_violates_its_law_in_its_stored_schedule_which_passes_without_it(string file)
     {
-        var mutant = DeliberateBugs.Cases.Single(one => MutantSchedule.NameOf(one) == file);
+        var mutant = DeliberateBugs.Cases.Single(one => one.FileName == file);
         var path = Path.Combine(Folder, file);
-        if (!File.Exists(path) || !MutantSchedule.Shows(mutant, File.ReadAllText(path)))
-        {
-            output.WriteLine($"{file} is missing or no longer shows the bug. CONTRIBUTING.md says how to store it.");
-            Assert.True(IsFound(mutant), $"{mutant.Name} was not found in {Margin * mutant.MaxExecutions} executions.");
-        }
+        Assert.True(File.Exists(path), $"{file} is missing. CONTRIBUTING.md says how to store it.");
+        var schedule = Schedule.Read(File.ReadAllText(path));
+        Assert.Equal(mutant.Name, schedule.Mutant);
+        Assert.Contains(schedule.Law, mutant.Laws);
+        StoredScheduleTests.AssertValid(schedule, "sim/mutants/schedules");
     }
 
     /// <summary>One test, because the cases of a theory would share one core.</summary>
@@ -39,27 +39,31 @@ public sealed class MutantLaws(ITestOutputHelper output)
     [Trait("Category", "Long")]
     public void Every_mutant_is_found_by_a_search() => Assert.Empty(
         Partitioner.Create(DeliberateBugs.Cases, EnumerablePartitionerOptions.NoBuffering).AsParallel()
-            .Where(mutant => !IsFound(mutant)).Select(static mutant => $"{mutant.Name} in {mutant.Setup}").ToList());
+            .Where(mutant => !IsFound(mutant)).Select(static mutant => $"{mutant.Name} in {mutant.Suite}").ToList());
 
     [Fact]
     public void Every_stored_schedule_belongs_to_a_mutant() => Assert.Empty(
-        Directory.GetFiles(Folder).Select(Path.GetFileName).Except(DeliberateBugs.Cases.Select(MutantSchedule.NameOf)));
+        Directory.GetFiles(Folder).Select(Path.GetFileName)
+            .Except(DeliberateBugs.Cases.Select(mutant => mutant.FileName)));
 
     [Fact]
     public void Every_test_that_a_header_names_switches_its_bug_on()
     {
         foreach (var bug in DeliberateBugs.All)
         {
-            Assert.All(bug.Tests, test => Assert.Contains(
-                $"\"{bug.Name}\"", File.ReadAllText(Path.Combine(Repository.Root, test)), StringComparison.Ordinal));
+            Assert.All(bug.Tests, test => Assert.Contains($"\"{bug.Name}\"", TextOf(test), StringComparison.Ordinal));
         }
+
+        static string TextOf(string test) => Path.GetFileNameWithoutExtension(test) == nameof(CorpusTests)
+            ? string.Concat(Directory.GetFiles(CorpusTests.Folder).Select(File.ReadAllText))
+            : File.ReadAllText(Path.Combine(Repository.Root, test));
     }
 
     [Fact]
     public void A_failure_names_the_settings_that_it_needs()
     {
         var schedule = Explained.Find("RepeatAfterSync", "Unique");
-        var text = FailureText.Write(schedule.Run(isStrict: true), schedule, schedule.Workload.Size, null);
+        var text = FailureText.Write(schedule.Run(), schedule, 1, null);
         Assert.Matches("\nsettings  .*Tuning\\.SmallBuffers", text);
         Assert.DoesNotContain("Members = ", text, StringComparison.Ordinal);
     }
@@ -68,9 +72,10 @@ public sealed class MutantLaws(ITestOutputHelper output)
     public void A_story_ends_where_a_check_inside_the_execution_failed()
     {
         var schedule = Schedule.Read(File.ReadAllText(Path.Combine(Folder, "ExpireInLoop.schedule.json")));
-        var report = ReplayResult.Of(schedule).Report;
+        var replay = ReplayResult.Of(schedule);
+        var report = Assert.IsType<ExecutionReport>(replay.Report.Report);
         Assert.DoesNotContain("Answered breaks", HistoryTrace.Write(report)[^1], StringComparison.Ordinal);
-        Assert.Matches(@"\n  > +\d+  check +Answered breaks\n\n", FailureText.Write(report, schedule, 1, null));
+        Assert.Matches(@"\n  > +\d+  check +Answered breaks\n\n", FailureText.Details(replay.Schedule));
     }
 
     [Fact]
@@ -88,13 +93,14 @@ public sealed class MutantLaws(ITestOutputHelper output)
     private bool IsFound(MutantCase mutant)
     {
         var loop = new SearchLoop(Strategy.Random, 1, Margin * mutant.MaxExecutions, TimeProvider.System);
-        if (mutant.Find(loop) is not { } find)
+        var result = new SuiteSearch(mutant.Setup, loop) { CheckEvery = 0 }.Run();
+        if (result.Failure is not { } failure)
         {
             return false;
         }
 
-        mutant.CheckReplay(find);
-        output.WriteLine($"{mutant.Name} in {mutant.Setup}: found after {find.Executions} executions");
+        Assert.Contains(Schedule.Of(failure, result.Seed, $"{loop.Strategy}").Law, mutant.Laws);
+        output.WriteLine($"{mutant.Name} in {mutant.Suite}: found after {result.Executions} executions");
         return true;
     }
 }

@@ -22,9 +22,9 @@ public sealed class PageTests
     [Fact]
     public void Recording_an_execution_does_not_change_it()
     {
-        var recorded = Duplicate.Value.Run(isStrict: true, new MessageLog());
+        var recorded = Duplicate.Value.Run(keepsTrace: true);
         Assert.Equal(Duplicate.Value.Hash, recorded.Hash);
-        Assert.Equal(HistoryTrace.Write(Duplicate.Value.Run(isStrict: true)), HistoryTrace.Write(recorded));
+        Assert.Equal(Duplicate.Value.Run().Findings, recorded.Findings);
     }
 
     [Fact]
@@ -38,8 +38,8 @@ public sealed class PageTests
     public void Pages_of_unshrunk_executions_are_below_two_megabytes()
     {
         var pages = Enumerable.Range(1, 20)
-            .Select(seed => Sweep.Execute(new RandomWalk((ulong)seed), new SweepOptions(), default))
-            .Select(report => Explained.Of(Schedule.Of(report, "", 1, nameof(Strategy.Random))).Page);
+            .Select(seed => new Setup(SuiteCatalog.Server).Run(new RandomWalk((ulong)seed)))
+            .Select(report => Explained.Of(Schedule.Of(report, 1, nameof(Strategy.Random))).Page);
         Assert.All(pages, page => Assert.InRange(page.Length, 1, MaxPage));
     }
 

@@ -12,23 +12,23 @@ public sealed class RaftMutantTests
     [Trait("Category", "Long")]
     public void A_shrunk_failure_breaks_the_same_law()
     {
-        var mutant = RaftMutantCase.Find("SkipUpToDate");
-        Assert.NotNull(mutant);
-        var options = new RaftSweepOptions { Scope = mutant.Scope(3), Law = mutant.Law };
-        var result = RaftSweep.Run(options, TimeProvider.System);
+        var setup = Assert.Single(DeliberateBugs.CasesOf("SkipUpToDate")).Setup;
+        var search = new SuiteSearch(setup, new SearchLoop(Strategy.Random, 1, 1000, TimeProvider.System));
+        var result = search.Run();
         Assert.NotNull(result.Failure);
-        var shrunk = RaftFailure.Shrink(result.Failure, options.Scope, mutant.Law).Choices;
-        Assert.True(shrunk.Count < result.Failure.Choices.Count);
-        Assert.True(RaftSweep.Replay(shrunk, options.Scope).Breaks(mutant.Law));
-        var text = RaftFailure.Write(result.Failure, options, result.FailureSeed, mutant.Name);
-        Assert.Contains(mutant.Law.Guarantee, text, StringComparison.Ordinal);
-        Assert.Contains($"--seed 0x{result.FailureSeed:x}", text, StringComparison.Ordinal);
+        var saved = search.Report(result.Failure, result.Seed, new("vigil-sim", (name, _) => name, _ => { }));
+        Assert.True(saved.Schedule.Choices.Count < result.Failure.Choices.Count);
+        var law = RaftLaw.All.Single(law => law.Name == saved.Schedule.Run().Failure?.Law);
+        Assert.Equal(setup.Laws, [law.Name]);
+        Assert.Contains(law.Guarantee, saved.Report, StringComparison.Ordinal);
+        Assert.Contains($"--seed 0x{result.Seed:x}", saved.Report, StringComparison.Ordinal);
     }
 
     [Fact]
     public void The_execution_with_only_default_choices_elects_one_leader_and_succeeds()
     {
-        var report = RaftExecution.Run(new ChoiceStream(new ReplayChooser([], isStrict: false)), new RaftScope());
+        var run = new Setup(SuiteCatalog.Raft).Run(new ReplayChooser([], isStrict: false));
+        var report = Assert.IsType<RaftReport>(run.Report);
         Assert.Empty(report.Violations);
         Assert.Equal(1, report.Elections);
     }

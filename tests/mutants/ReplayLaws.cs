@@ -33,7 +33,7 @@ public sealed class ReplayLaws
     public void Different_seeds_give_different_executions()
     {
         var hashes = Enumerable.Range(1, 100)
-            .Select(seed => Sweep.Execute(new RandomWalk((ulong)seed), new SweepOptions(), default).Hash)
+            .Select(seed => new Setup(SuiteCatalog.Server).Run(new RandomWalk((ulong)seed)).Hash)
             .ToArray();
         Assert.Equal(hashes.Length, hashes.Distinct().Count());
     }
@@ -43,10 +43,13 @@ public sealed class ReplayLaws
     {
         var (schedule, report) = FindFailure();
         var read = Schedule.Read(schedule.Write());
-        var again = read.Run(isStrict: true);
+        var again = read.Run();
         Assert.Equal(schedule.Hash, again.Hash);
-        Assert.Equal(report.Violations.Select(v => v.Message), again.Violations.Select(v => v.Message));
-        Assert.Equal(HistoryTrace.Write(report), HistoryTrace.Write(again));
+        Assert.Equal(report.Findings.Select(v => v.Message), again.Findings.Select(v => v.Message));
+        Assert.Equal(TraceOf(report), TraceOf(again));
+
+        static IReadOnlyList<string> TraceOf(SuiteRun run) =>
+            HistoryTrace.Write(Assert.IsType<ExecutionReport>(run.Report));
     }
 
     [Fact]
@@ -58,7 +61,7 @@ public sealed class ReplayLaws
         var first = SimProcessRun.Run("replay", file.Path);
         var second = SimProcessRun.Run("replay", file.Path);
         Assert.Equal(1, first.ExitCode);
-        Assert.Contains($"BROKEN    {report.Violations[0].Law}", first.Output, StringComparison.Ordinal);
+        Assert.Contains($"BROKEN    {report.Findings[0].Law}", first.Output, StringComparison.Ordinal);
         Assert.Equal(first.Output, second.Output);
     }
 
@@ -68,10 +71,10 @@ public sealed class ReplayLaws
         var options = new SweepOptions { Mutant = Mutant, Strategy = Strategy.CoyoteRandom };
         var failure = Sweep.Run(options, TimeProvider.System).Failure;
         Assert.NotNull(failure);
-        var schedule = Schedule.Of(failure, Mutant, 1, nameof(Strategy.CoyoteRandom));
+        var schedule = Schedule.Of(failure, 1, nameof(Strategy.CoyoteRandom));
         Assert.Equal(
-            failure.Violations.Select(v => v.Message),
-            schedule.Run(isStrict: true).Violations.Select(v => v.Message));
+            failure.Findings.Select(v => v.Message),
+            schedule.Run().Findings.Select(v => v.Message));
     }
 
     [Fact]
@@ -79,17 +82,15 @@ public sealed class ReplayLaws
     {
         var failure = Sweep.Run(new SweepOptions { Mutant = Mutant }, TimeProvider.System).Failure;
         Assert.NotNull(failure);
-        var found = ActiveMutant.Find(Mutant);
-        Assert.NotNull(found);
-        var smallest = SweepFailures.Shrink(failure, found.Value, maxExecutions: 20_000);
-        Assert.Equal(failure.Violations[0].Law, smallest.Violations[0].Law);
-        Assert.InRange(smallest.Workload.Size, 1, Math.Min(12, failure.Workload.Size));
+        var smallest = FailureShrinker.Within(20_000).Shrink(failure).Smallest;
+        Assert.Equal(failure.Findings[0].Law, smallest.Findings[0].Law);
+        Assert.InRange(smallest.Steps, 1, Math.Min(12, failure.Steps));
     }
 
-    private static (Schedule Schedule, ExecutionReport Report) FindFailure()
+    private static (Schedule Schedule, SuiteRun Report) FindFailure()
     {
         var result = Sweep.Run(new SweepOptions { Mutant = Mutant }, TimeProvider.System);
         Assert.NotNull(result.Failure);
-        return (Schedule.Of(result.Failure, Mutant, result.FailureSeed, nameof(Strategy.Random)), result.Failure);
+        return (Schedule.Of(result.Failure, result.FailureSeed, nameof(Strategy.Random)), result.Failure);
     }
 }

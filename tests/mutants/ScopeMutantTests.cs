@@ -32,17 +32,17 @@ public sealed class ScopeMutantTests
     [MemberData(nameof(InRaftScopes))]
     [Trait("Category", "Long")]
     public void A_mutant_is_found_in_its_Raft_scope(string name, string mutant) =>
-        Assert.NotNull(SmallSearch.States(Find(name), Mutant(mutant), 1_000_000, reduces: false).Violation);
+        Assert.NotNull(SmallSearch.States(Find(name), mutant, 1_000_000, reduces: false).Violation);
 
     [Fact]
     public void Every_Raft_mutant_is_in_a_scope_or_listed_as_uncovered() => Assert.Equal(
-        RaftMutantCase.All.Where(static mutant => mutant.IsOfNode).Select(static mutant => mutant.Name).Order(),
+        RaftScopes.Mutants.Order(),
         SmallScopes.All.SelectMany(static scope => scope.Mutants).Concat(SmallScopes.MutantsInNone).Distinct().Order());
 
     [Fact]
     public void A_search_by_executions_finds_a_mutant_and_its_story()
     {
-        var found = SmallSearch.Executions(Find("raft-elections"), Mutant("VoteTwice"), 100_000);
+        var found = SmallSearch.Executions(Find("raft-elections"), "VoteTwice", 100_000);
         Assert.NotNull(found.Violation);
         Assert.Contains(found.Trace, static line => line.Contains("Vote", StringComparison.Ordinal));
     }
@@ -84,7 +84,4 @@ public sealed class ScopeMutantTests
 
     private static SmallScope Find(string name) =>
         SmallScopes.Find(name) ?? throw Invariant.Unreachable($"{name} is a scope.");
-
-    private static RaftMutantCase Mutant(string name) =>
-        RaftMutantCase.Find(name) ?? throw Invariant.Unreachable($"{name} is a mutant.");
 }

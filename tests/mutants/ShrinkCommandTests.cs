@@ -45,8 +45,8 @@ public sealed class ShrinkCommandTests
     [Fact]
     public void A_schedule_without_a_failure_has_nothing_to_shrink()
     {
-        var report = Sweep.Execute(new RandomWalk(5), new SweepOptions(), default);
-        using var file = TemporaryFile.With(Schedule.Of(report, "", 5, nameof(Strategy.Random)).Write());
+        var report = new Setup(SuiteCatalog.Server).Run(new RandomWalk(5));
+        using var file = TemporaryFile.With(Schedule.Of(report, 5, nameof(Strategy.Random)).Write());
         var (code, output, _) = SimProcessRun.Run("shrink", file.Path, "--out", file.Path + ".small");
         Assert.Equal(0, code);
         Assert.Contains("nothing to shrink", output, StringComparison.Ordinal);
@@ -69,8 +69,8 @@ public sealed class ShrinkCommandTests
     {
         var result = Sweep.Run(new SweepOptions { Mutant = Mutant, Seed = 1_000_004 }, TimeProvider.System);
         Assert.NotNull(result.Failure);
-        return Schedule.Of(result.Failure, Mutant, result.FailureSeed, nameof(Strategy.Random));
+        return Schedule.Of(result.Failure, result.FailureSeed, nameof(Strategy.Random));
     }
 
-    private static int Size(string path) => Schedule.Read(File.ReadAllText(path)).Workload.Size;
+    private static int Size(string path) => Schedule.Read(File.ReadAllText(path)).Run().Steps;
 }

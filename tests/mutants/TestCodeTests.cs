@@ -23,7 +23,7 @@ public sealed class TestCodeTests
     {
         var result = Sweep.Run(new SweepOptions { Mutant = mutant }, TimeProvider.System);
         Assert.NotNull(result.Failure);
-        var schedule = Schedule.Of(result.Failure, mutant, result.FailureSeed, nameof(Strategy.Random));
+        var schedule = Schedule.Of(result.Failure, result.FailureSeed, nameof(Strategy.Random));
         var failure = Assert.Throws<TargetInvocationException>(() => Run(TestCode.Write(schedule)));
         Assert.Contains($"BROKEN    {schedule.Law}", failure.InnerException?.Message, StringComparison.Ordinal);
         Run(TestCode.Write(schedule with { Mutant = "" }));

@@ -78,7 +78,8 @@ internal static class ExhaustCommand
             }
 
             var mutant = parsed.GetValue(Mutant) ?? "";
-            var (mutants, ofRaft) = (ActiveMutant.Find(mutant), RaftScopes.FindMutant(mutant));
+            var mutants = mutant.Length == 0 ? new ActiveMutant("") : DeliberateBugs.OfSweep(mutant)?.Setup.Mutant;
+            var ofRaft = RaftScopes.FindMutant(mutant);
             if ((mutants is null || scopes.Count == 0) && (small.Count == 0 || (ofRaft is null && mutant.Length > 0)))
             {
                 Console.Error.WriteLine(
@@ -194,8 +195,8 @@ internal static class ExhaustCommand
 
     private static void ShowMutants(Scope scope, int budget)
     {
-        var found = DeliberateBugs.NamesOf(Setup.Server).Select(name => (name, Result: Exhaustion.Run(
-                choices => scope.Run(choices, ActiveMutant.Find(name) ?? default), budget, stopsAtFailure: true)))
+        var found = DeliberateBugs.In(SuiteCatalog.Server).Select(mutant => (name: mutant.Name, Result: Exhaustion.Run(
+                choices => scope.Run(choices, mutant.Setup.Mutant), budget, stopsAtFailure: true)))
             .Where(one => one.Result.Failure is not null)
             .Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.name} ({one.Result.Executions:n0})"));
         Console.WriteLine($"{scope.Name,-10} {string.Join(", ", found)}");

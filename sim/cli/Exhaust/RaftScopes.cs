@@ -1,5 +1,7 @@
 using System.Globalization;
+using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Raft.Exhaust;
 
 namespace Vigil.Sim.Cli.Exhaust;
@@ -15,18 +17,20 @@ namespace Vigil.Sim.Cli.Exhaust;
 internal sealed class RaftScopes(SmallScope scope, int maxExecutions, int maxStates)
 {
     /// <summary>The names of the mutants of a node, on one line.</summary>
-    public static string MutantNames => string.Join(", ", Mutants.Select(one => one.Name));
+    public static string MutantNames => string.Join(", ", Mutants);
 
-    private static IEnumerable<RaftMutantCase> Mutants => RaftMutantCase.All.Where(one => one.IsOfNode);
+    /// <summary>The names of the mutants that are patches of a node.</summary>
+    public static IEnumerable<string> Mutants => DeliberateBugs.In(SuiteCatalog.Raft)
+        .Where(static mutant => mutant.Option == BugOption.None).Select(static mutant => mutant.Name);
 
     /// <summary>Finds a mutant of a node by name; null when there is none.</summary>
-    public static RaftMutantCase? FindMutant(string name) =>
-        RaftMutantCase.Find(name) is { IsOfNode: true } mutant ? mutant : null;
+    public static string? FindMutant(string name) =>
+        Mutants.FirstOrDefault(mutant => mutant.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Explores the scope and prints the results.</summary>
     /// <param name="mutant">The mutant to activate; null for none.</param>
     /// <returns>The exit code.</returns>
-    public int Run(RaftMutantCase? mutant)
+    public int Run(string? mutant)
     {
         var (plain, plainSeconds) = Timed(
             () => SmallSearch.States(scope, mutant, maxStates, Shows("states"), reduces: false));
@@ -69,12 +73,12 @@ internal sealed class RaftScopes(SmallScope scope, int maxExecutions, int maxSta
                 () => SmallSearch.States(scope, mutant, maxStates, Shows("states"), reduces: false));
             if (states.Violation is { } violation)
             {
-                Print(mutant.Name, string.Create(
+                Print(mutant, string.Create(
                     CultureInfo.InvariantCulture, $"{violation.Law} in state {states.Visits:n0}, {seconds:n1} s"));
             }
             else if (!states.IsComplete)
             {
-                Print(mutant.Name, string.Create(
+                Print(mutant, string.Create(
                     CultureInfo.InvariantCulture, $"stopped after {states.Visits:n0} states, {seconds:n1} s"));
             }
         }

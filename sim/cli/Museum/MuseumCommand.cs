@@ -2,6 +2,7 @@ using System.CommandLine;
 using Vigil.Sim.Cli.Mutation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Mutation.Etcd;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli.Museum;
@@ -110,7 +111,7 @@ internal static class MuseumCommand
         {
             Executions = budget,
             ShrinkExecutions = static mutant =>
-                mutant.Setup == Setup.Server ? ShrinkExecutionsMax : MaxClusterShrinkExecutions,
+                mutant.Suite == SuiteCatalog.Server ? ShrinkExecutionsMax : MaxClusterShrinkExecutions,
             IsMuseum = true,
             Folder = folder,
         };

@@ -5,6 +5,8 @@ using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Mutation.Etcd;
 using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli.Mutation;
@@ -19,7 +21,7 @@ internal sealed class MutantRunner(IReadOnlyList<Strategy> strategies, int searc
 
     private static readonly ProgressLabels Labels = new("searches", "found nothing", "all found so far");
 
-    private readonly HashSet<Setup> _warm = [];
+    private readonly HashSet<Suite> _warm = [];
 
     /// <summary>The first seed of the first search.</summary>
     public ulong Seed { get; init; } = 1;
@@ -108,18 +110,16 @@ internal sealed class MutantRunner(IReadOnlyList<Strategy> strategies, int searc
 
         Find Search(ulong seed)
         {
-            WarmUp(mutant.Setup);
+            WarmUp(mutant.Suite);
             var begin = Environment.CpuUsage.TotalTime;
-            var found = mutant.Find(new SearchLoop(strategy, seed, budget, TimeProvider.System) { Time = Time });
+            var loop = new SearchLoop(strategy, seed, budget, TimeProvider.System) { Time = Time };
+            var result = new SuiteSearch(mutant.Setup, loop) { CheckEvery = 0 }.Run();
             var seconds = (Environment.CpuUsage.TotalTime - begin).TotalSeconds;
-            var law = found is null ? ""
-                : found.Execution is ExecutionReport report ? report.Violations[0].Law.Name
-                : mutant.Laws is [var only] ? only
-                : "the test";
-            var find = new Find(key, $"{strategy}", seed, budget, found?.Executions ?? budget, seconds, law);
-            if (found is not null)
+            var find = new Find(key, $"{strategy}", seed, budget, budget, seconds, Law: "");
+            if (result.Failure is { } failure)
             {
-                mutant.CheckReplay(found);
+                var found = Schedule.Of(failure, result.Seed, find.Strategy);
+                find = find with { Executions = result.Executions, Law = found.Law };
                 if (column == 0 && ShrinkExecutions(mutant) > 0 && (isFirst || !IsMuseum))
                 {
                     find = Shrink(mutant, found, find, isKept: isFirst);
@@ -132,46 +132,39 @@ internal sealed class MutantRunner(IReadOnlyList<Strategy> strategies, int searc
         }
     }
 
-    private Find Shrink(MutantCase mutant, MutantFind found, Find find, bool isKept)
+    private Find Shrink(MutantCase mutant, Schedule found, Find find, bool isKept)
     {
-        if (found.Execution is not ExecutionReport failure)
+        var runs = 0;
+        var maxExecutions = mutant.IsOfSweep
+            ? ShrinkExecutions(mutant)
+            : Math.Min(ShrinkExecutions(mutant), mutant.Suite.ShrinkExecutions);
+        var limits = new ShrinkLimits { MaxExecutions = maxExecutions, OnExecution = () => runs++ };
+        var shrinker = new FailureShrinker { Limits = limits, NeedsMutant = Keep is not null };
+        var schedule = found.As(shrinker.Shrink(found.Run()).Smallest);
+        if (Keep is not null && isKept)
         {
-            Save(() => MutantSchedule.Write(mutant, found, find.Strategy, ShrinkExecutions(mutant)));
-            return find;
+            Directory.CreateDirectory(Keep);
+            FailureFiles.SaveNew(Path.Combine(Keep, mutant.FileName), StoredSchedule.Write(schedule));
         }
 
-        var runs = 0;
-        var limits = new ShrinkLimits { MaxExecutions = ShrinkExecutions(mutant), OnExecution = () => runs++ };
-        var (smallest, _) = SweepFailures.Shrink(failure, new ActiveMutant(mutant.Name), limits);
-        Save(() => ToSchedule().Write());
-        Folder?.Write(find.Key, ToSchedule());
+        Folder?.Write(find.Key, schedule);
+        var traced = schedule.Run(keepsTrace: true);
         return find with
         {
-            Steps = Math.Max(1, smallest.Workload.Size),
-            StoryLines = HistoryTrace.Write(smallest).Count,
-            Choices = smallest.Choices.Count,
+            Steps = Math.Max(1, traced.Steps),
+            StoryLines = traced.Trace.Count,
+            Choices = traced.Choices.Count,
             ShrinkExecutions = runs,
         };
-
-        Schedule ToSchedule() => Schedule.Of(smallest, mutant.Name, found.Seed, find.Strategy);
-
-        void Save(Func<string> schedule)
-        {
-            if (Keep is not null && isKept)
-            {
-                Directory.CreateDirectory(Keep);
-                FailureFiles.SaveNew(Path.Combine(Keep, MutantSchedule.NameOf(mutant)), schedule());
-            }
-        }
     }
 
-    private void WarmUp(Setup setup)
+    private void WarmUp(Suite suite)
     {
-        if (IsMuseum && _warm.Add(setup))
+        if (IsMuseum && _warm.Add(suite))
         {
             for (var seed = 1UL; seed <= WarmUps; seed++)
             {
-                new MutantCase("", setup).Run(new RandomWalk(seed));
+                new Setup(suite).Run(new RandomWalk(seed));
             }
         }
     }

@@ -19,7 +19,7 @@ internal static class MutantTable
             {
                 Words("exhibit", row => isMuseum ? row.Key : ""),
                 Words("mutant", row => row.Mutant.Name),
-                Words("search", row => isMuseum ? "" : $"{row.Mutant.Setup}"),
+                Words("search", row => isMuseum ? "" : $"{row.Mutant.Suite}"),
                 Words("strategy", row => row.Strategy),
                 Numbers("found", row => $"{row.Found}/{row.Finds.Count}"),
                 Numbers("executions", row => Count(row.Executions.Median)),

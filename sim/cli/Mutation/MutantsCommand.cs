@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli.Mutation;
@@ -18,8 +19,8 @@ internal static class MutantsCommand
 
     private static readonly Option<int?> Budget = new("--executions", "-n")
     {
-        Description = "The maximum number of executions per search; by default 1000, and 3000 for the client, users, "
-            + "locks and recipes.",
+        Description = "The maximum number of executions per search; by default 1000 for the suites Server, Clusters "
+            + "and Raft, and 3000 for the others.",
     };
 
     private static readonly Option<Strategy[]> By = new("--strategy")
@@ -31,7 +32,7 @@ internal static class MutantsCommand
 
     private static readonly Option<bool> Shrinks = new("--shrink")
     {
-        Description = "Also shrink the first strategy's failures of servers and clusters, and show their sizes.",
+        Description = "Also shrink the first strategy's failures, and show their sizes.",
     };
 
     private static readonly Option<int> ShrinkBudget = new("--shrink-executions")
@@ -57,17 +58,29 @@ internal static class MutantsCommand
             "A folder for the first shrunk schedule of each mutant and search. Existing files are not overwritten.",
     };
 
+    private static readonly Option<string> Refresh = new("--refresh")
+    {
+        HelpName = "folder",
+        Description = "Only record again the schedules in a folder that no longer replay exactly.",
+    };
+
     public static Command Create()
     {
         var command = new Command(
             "mutants", "Shows after how many executions each deliberate bug is found")
         {
-            SeedCount, Budget, By, Shrinks, ShrinkBudget, OfClusters, Only, Keep,
+            SeedCount, Budget, By, Shrinks, ShrinkBudget, OfClusters, Only, Keep, Refresh,
         };
         command.Needs(Shrinks, "only has an effect with --shrink.", ShrinkBudget, Keep);
         command.Excludes(Only, "has no effect with --mutant.", OfClusters);
+        command.Excludes(Refresh, "has no effect with --refresh.", SeedCount, Budget, By, Shrinks, OfClusters, Only);
         command.SetAction(parsed =>
         {
+            if (parsed.GetValue(Refresh) is { } folder)
+            {
+                return ScheduleRefresh.Run(folder);
+            }
+
             var only = parsed.GetValue(Only) ?? [];
             string[] names = [.. DeliberateBugs.Cases.Select(static mutant => mutant.Name).Distinct()];
             if (only.Except(names).FirstOrDefault() is { } unknown)
@@ -91,7 +104,7 @@ internal static class MutantsCommand
             };
             return runner.Print([.. DeliberateBugs.Cases.Where(mutant => only.Length > 0
                 ? only.Contains(mutant.Name)
-                : mutant.Setup == Setup.Clusters || !parsed.GetValue(OfClusters))]);
+                : mutant.Suite == SuiteCatalog.Clusters || !parsed.GetValue(OfClusters))]);
         });
         return command;
     }

@@ -38,9 +38,9 @@ internal static class ExplainCommand
         var command = new Command(
             "explain",
             "Turns a failure into an HTML page: shows what happened, and which choice was decisive. Exits with 1 if "
-            + "the failure was reproduced, and with 3 if it was not.")
+            + "the failure was reproduced, with 0 if it is gone, and with 3 if that is unknown.")
         {
-            PathArgument, Output, NoCause, Force, RecordedSchedule.Exact,
+            PathArgument, Output, NoCause, Force, RecordedSchedule.Exact, HangReport.StepSeconds,
         };
         command.SetAction(async (parsed, stop) =>
         {
@@ -55,8 +55,7 @@ internal static class ExplainCommand
             return RecordedTest.IsIn(path)
                 ? await RecordedTest.RunAsync(
                     path, ranks ? ReplayMode.RanksCauses : ReplayMode.Plain, failure => Write(page, failure), stop)
-                : RecordedSchedule.Run(
-                    path, parsed.GetValue(RecordedSchedule.Exact), found => Write(path, page, found, ranks));
+                : RecordedSchedule.Run(path, parsed, found => Write(path, page, found, ranks));
         });
         return command;
     }
@@ -98,7 +97,7 @@ internal static class ExplainCommand
             return;
         }
 
-        Console.WriteLine($"BROKEN  {data.Violations[0].Law}: {data.Violations[0].Guarantee}");
+        Console.WriteLine($"BROKEN  {data.Violations[0].Law}: {data.Violations[0].Guarantee}".TrimEnd());
         Console.WriteLine($"        {data.Violations[0].Message}");
         Console.WriteLine();
         if (data.Cause is { } cause)

@@ -16,9 +16,6 @@ internal static class GuidedRun
 {
     private const string Name = "Guided";
 
-    /// <summary>Without a workload to simplify, more executions hardly make a story shorter.</summary>
-    private const int MaxShrinking = 1_000;
-
     public static readonly Option<bool> Guided = new("--guided")
     {
         Description = "Search servers, clusters, Raft, the log, the client and the services, and vary the executions "
@@ -46,11 +43,6 @@ internal static class GuidedRun
     public static int Run(ParseResult parsed, SearchLoop loop, bool isVerbose)
     {
         var (name, files) = (parsed.GetValue(SearchOptions.Mutant) ?? "", parsed.GetValue(Corpus) ?? []);
-        if (ActiveMutant.FindAny(name) is not { } mutant)
-        {
-            return SearchOptions.ReportError($"--mutant: there is no '{name}'. The bugs are in sim/mutants/patches.");
-        }
-
         var keep = parsed.GetValue(Keep);
         if (keep is not null && !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(keep))))
         {
@@ -65,7 +57,7 @@ internal static class GuidedRun
         var search = new GuidedSearch(corpus);
         var result = Progress.Show(
             loop.Executions,
-            onProgress => GuidedSweep.Run(search, loop with { OnProgress = done => onProgress(done, 0) }, mutant));
+            onProgress => GuidedSweep.Run(search, loop with { OnProgress = done => onProgress(done, 0) }, name));
         var executions = result.Executions.Values.Sum();
         var isKept = keep is null
             || FailureFiles.Replace(keep, string.Concat(search.Coverage.Corpus().Select(static input => $"{input}\n")));
@@ -74,7 +66,10 @@ internal static class GuidedRun
             var again = $"{ThisProgram.Anywhere} run --guided --seed 0x{loop.Seed:x} -n {executions}"
                 + (name.Length > 0 ? $" --mutant {name}" : "")
                 + string.Concat(files.Select(static file => $" --corpus {Shell.Quote(Path.GetFullPath(file))}"));
-            return Report(failure, new SuiteSetup(input.Suite, name), input.Seed, executions, again);
+            var found = Schedule.Of(failure, loop.Seed, Name);
+            Console.Write(FailureFiles.PipelineFor(executions).Run(failure, found, again).Report);
+            Console.Write(FailureSections.Section("input", $"{input}"));
+            return ExitCodes.Broken;
         }
 
         Print(result, CoveredLine.Of(search.Coverage), isVerbose);
@@ -83,39 +78,6 @@ internal static class GuidedRun
             $"All laws held in {executions:n0} executions ({Name}, from seed 0x{loop.Seed:x}), "
             + $"{result.Elapsed.TotalSeconds:n1} s. {Math.Min(executions, corpus.Count):n0} were of the corpus."));
         return isKept ? ExitCodes.Held : ExitCodes.Unusable;
-    }
-
-    /// <summary>Replays a file if it is the schedule of a suite; otherwise returns null.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="isExact">True to refuse a schedule whose choices no longer fit.</param>
-    /// <returns>The exit code.</returns>
-    public static int? Replay(string path, bool isExact)
-    {
-        try
-        {
-            if (!File.Exists(path) || SuiteSchedule.Read(File.ReadAllText(path)) is not { } schedule)
-            {
-                return null;
-            }
-
-            var (run, fits) = schedule.Replay();
-            if (run.Laws.Count > 0 && (fits || !isExact))
-            {
-                var replay = FailureText.CommandFor(Path.GetFullPath(path), ThisProgram.Anywhere);
-                Console.Write(schedule.Describe(run, replay));
-                return ExitCodes.Broken;
-            }
-
-            Console.WriteLine(isExact
-                ? $"{path} no longer fits this build. Leave --exact out."
-                : $"gone: {path} was recorded in another build. All laws held with its order of events.");
-            return isExact ? ExitCodes.Diverged : ExitCodes.Held;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException
-            or ScheduleFormatException or InvalidOperationException)
-        {
-            return SearchOptions.ReportError($"{path} can't be used. {failure.Message}");
-        }
     }
 
     private static List<Input>? Read(string[] files)
@@ -145,7 +107,8 @@ internal static class GuidedRun
             Console.WriteLine($"unreached {member.Key} {string.Join(',', member)}");
         }
 
-        var suites = result.Executions.Select(static suite => $"{suite.Key} {suite.Value}");
+        var suites = SuiteCatalog.All.Where(result.Executions.ContainsKey)
+            .Select(suite => $"{suite} {result.Executions[suite]}");
         Console.WriteLine($"Executions: {string.Join(", ", suites)}.");
         Console.WriteLine("Lines reached, outside Hosting:");
         foreach (var project in lines.GroupBy(static line => line.Project))
@@ -155,31 +118,5 @@ internal static class GuidedRun
                 CultureInfo.InvariantCulture,
                 $"  {project.Key,-13} {100.0 * reached / all,5:0.0} %  {reached,5:n0} of {all:n0}"));
         }
-    }
-
-    private static int Report(SuiteRun failure, SuiteSetup setup, ulong seed, int execution, string again)
-    {
-        if (failure.Report is ExecutionReport report)
-        {
-            return SeededSweep.Report(report, Schedule.Of(report, setup.Mutant, seed, Name), execution, again);
-        }
-
-        var found = failure.Report is null ? null : SuiteSchedule.Of(failure, setup, seed, Name);
-        var path = found is null ? null : FailureFiles.Save(found.FileName, found.Write());
-        Console.Write(string.Create(
-            CultureInfo.InvariantCulture,
-            $"A law broke in execution {execution}.\n"
-            + $"{FailureSections.Found(failure.Message ?? "", path is null ? null : Path.GetFullPath(path), again)}"));
-        if (found is not null)
-        {
-            Console.Write("Shrinking it …\n\n");
-            var smallest = found.Shrink(MaxShrinking);
-            var replay = path is not null && FailureFiles.Replace(path, smallest.Write())
-                ? FailureText.CommandFor(Path.GetFullPath(path), ThisProgram.Anywhere)
-                : null;
-            Console.Write(smallest.Describe(smallest.Replay().Run, replay) + FailureSections.BySeed(again));
-        }
-
-        return ExitCodes.Broken;
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Harness.Reports;
 
@@ -18,36 +19,55 @@ internal static class RecordedSchedule
 
     /// <summary>Reads a schedule file, replays the execution, and calls a function with the result.</summary>
     /// <param name="path">The file.</param>
-    /// <param name="isExact">True to stop where the recorded choices no longer apply.</param>
+    /// <param name="parsed">The command line, which may have <see cref="Exact"/>.</param>
     /// <param name="then">Receives the result and returns the exit code.</param>
     /// <returns>The exit code.</returns>
-    public static int Run(string path, bool isExact, Func<ReplayResult, int> then)
+    public static int Run(string path, ParseResult parsed, Func<ReplayResult, int> then)
     {
         if (Read(path) is not { } schedule)
         {
             return ExitCodes.Unusable;
         }
 
-        try
+        if (!CanCheck(path, schedule))
         {
-            var mayLook = !isExact && schedule.Build != Schedule.ThisBuild && schedule.Law.Length > 0;
-            var replay = mayLook
-                ? Progress.Show(ReplayResult.MaxExecutions, Attempts, onProgress =>
+            return ExitCodes.Diverged;
+        }
+
+        if (SetupOptions.FindMutantError(schedule.Mutant) is { } error)
+        {
+            return SearchOptions.ReportError($"{path} can't be used, because of its mutant: {error}");
+        }
+
+        var maySearch = !parsed.GetValue(Exact) && schedule.Build != Schedule.ThisBuild && schedule.Law.Length > 0;
+        return HangReport.Watch(parsed, () =>
+        {
+            var replay = maySearch
+                ? Progress.Show(ReplayRule.MaxAttempts, Attempts, onProgress =>
                     ReplayResult.Of(schedule, onProgress: done => onProgress(done, 0)))
                 : ReplayResult.Of(schedule, maxExecutions: 0);
-            if (replay.Kind == ReplayResultKind.Exact || mayLook)
+            if (replay.Fits || maySearch)
             {
                 return then(replay);
             }
 
             Console.Error.WriteLine(Complaint(path, schedule, replay));
             return ExitCodes.Diverged;
-        }
-        catch (InvalidOperationException unknown)
+        });
+    }
+
+    /// <summary>Whether this program has the check that failed. If not, the reason is reported on stderr.</summary>
+    public static bool CanCheck(string path, Schedule schedule)
+    {
+        if (schedule.Test.Length > 0)
         {
-            Console.Error.WriteLine($"{path} can't be used. {unknown.Message}");
-            return ExitCodes.Unusable;
+            var check = schedule.Law.Length > 0 ? $"the check {schedule.Law}" : "a check";
+            Console.Error.WriteLine(
+                $"{path} was not replayed: it failed {check} of a property, which only the property's test can run. "
+                + $"This command reproduces, shrinks and explains the failure:\n{schedule.Test}");
         }
+
+        return schedule.Test.Length == 0;
     }
 
     /// <summary>Reads a schedule file; null on failure, which is reported on stderr.</summary>
@@ -78,8 +98,8 @@ internal static class RecordedSchedule
             + $"{(replay.Divergence is { } where ? $" ({where})" : "")}.\n"),
         ReplayResultKind.Gone => string.Create(
             CultureInfo.InvariantCulture,
-            $"gone: {path} was recorded in another build. {replay.Executions:n0} executions of its workload, with "
-            + $"the recorded order of events, similar and random ones, did not break {replay.Law} again.\n"),
+            $"gone: {path} was recorded in another build. {replay.Executions:n0} executions, with the recorded, "
+            + $"similar and random orders of events, did not reproduce its failure ({replay.Recorded.Law}).\n"),
         _ => "",
     };
 
@@ -89,5 +109,5 @@ internal static class RecordedSchedule
                 + $"{(replay.Divergence is { } place ? $": {place}" : "")}. "
                 + "Something outside the scheduler makes a choice, or the file was changed."
             : $"{path} no longer fits this build: {replay.Divergence ?? "its hash differs"}. "
-                + $"Leave --exact out, or search again with `run --seed 0x{schedule.Seed:x}`.";
+                + "Omit --exact to search for its failure.";
 }

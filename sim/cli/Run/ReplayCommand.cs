@@ -1,9 +1,11 @@
 using System.CommandLine;
 using Vigil.Cli;
 using Vigil.Sim.Cli.Tests;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli.Run;
 
@@ -47,11 +49,11 @@ internal static class ReplayCommand
             "Replays a failure, from its file or its seed. In another build, it searches for the failure of a file. "
             + "Exits with 1 if the failure was reproduced, with 0 if it is gone, and with 3 if that is unknown.")
         {
-            PathArgument,
+            PathArgument, HangReport.StepSeconds,
         };
         Option[] ofFile = [RecordedSchedule.Exact, AsTest, Debug];
         Option[] ofSeed = [Seed, From, RunCommand.By];
-        Option[] ofVigil = [SearchOptions.Mutant, SearchOptions.Members, RunCommand.Slowly, RunCommand.StepSeconds];
+        var ofVigil = SetupOptions.All;
         Option[] ofTests =
         [
             RunTests.Filter, RunTests.ShrinkSeconds, RunTests.NoEscalation, RunTests.Locks, RunTests.Races,
@@ -72,6 +74,12 @@ internal static class ReplayCommand
             {
                 result.AddError("replay needs a schedule file, or --seed.");
             }
+
+            var hasAssembly = result.GetResult(Seed) is not null && result.GetResult(PathArgument)?.Tokens.Count > 0;
+            if (hasAssembly && result.GetResult(HangReport.StepSeconds) is { Implicit: false })
+            {
+                result.AddError($"{HangReport.StepSeconds.Name} {RunCommand.ForVigil}");
+            }
         });
         command.SetAction(async (parsed, stop) =>
         {
@@ -85,16 +93,11 @@ internal static class ReplayCommand
                 return PrintTest(path);
             }
 
-            if (!parsed.GetValue(Debug) && GuidedRun.Replay(path, parsed.GetValue(RecordedSchedule.Exact)) is { } code)
-            {
-                return code;
-            }
-
             var mode = parsed.GetValue(Debug) ? ReplayMode.Debugs : ReplayMode.Plain;
             return RecordedTest.IsIn(path) ? await RecordedTest.RunAsync(path, mode, RecordedTest.Print, stop)
                 : mode == ReplayMode.Debugs ? SearchOptions.ReportError(
                     $"--debug is for tests of your own, and {path} is not the schedule of one.")
-                : RecordedSchedule.Run(path, parsed.GetValue(RecordedSchedule.Exact), found => Print(path, found));
+                : RecordedSchedule.Run(path, parsed, found => Print(path, found));
         });
         return command;
 
@@ -114,39 +117,40 @@ internal static class ReplayCommand
         }
 
         var earlier = unchecked(seed - first);
-        if (earlier >= int.MaxValue || parsed.GetValue(RunCommand.StepSeconds) < 0)
+        if (earlier >= int.MaxValue)
         {
-            return SearchOptions.ReportError(
-                "--from must be at most --seed, and less than 2,147,483,647 below it; --step-seconds at least 0.");
+            return SearchOptions.ReportError("--from must be at most --seed, and less than 2,147,483,647 below it.");
         }
 
         var (count, strategy) = ((int)earlier + 1, parsed.GetValue(RunCommand.By));
-        return parsed.GetValue(PathArgument) is { } assembly
-            ? await RunTests.RepeatAsync(assembly, parsed, first, count, strategy, stop)
-            : SeededSweep.Read(parsed, first, strategy) is { } sweep
-                ? sweep.Watch(parsed.GetValue(RunCommand.StepSeconds), () => RunLast(sweep, seed, count))
-                : ExitCodes.Unusable;
-    }
-
-    /// <summary>Only the last execution is judged, since a shard of a sweep goes on after failures.</summary>
-    private static int RunLast(SeededSweep sweep, ulong seed, int count)
-    {
-        var options = sweep.Options with { Executions = count };
-        ExecutionReport? last = null;
-        Progress.Show(count, onProgress =>
-            (Sweep.LoopOf(options, TimeProvider.System) with { OnProgress = done => onProgress(done, 0) }).Run(
-                (chooser, one, place) => Sweep.Execute(chooser, options, sweep.Mutants, one, place),
-                (report, _) =>
-                {
-                    last = report;
-                    return true;
-                }));
-        if (last is { Holds: false })
+        if (parsed.GetValue(PathArgument) is { } assembly)
         {
-            return sweep.Report(last, seed, count);
+            return await RunTests.RepeatAsync(assembly, parsed, first, count, strategy, stop);
         }
 
-        Console.WriteLine($"All laws held in the execution of seed 0x{seed:x} ({options.Strategy}).");
+        if (SetupOptions.Read(parsed, strategy) is not { } setup)
+        {
+            return ExitCodes.Unusable;
+        }
+
+        var search = new SuiteSearch(setup, new SearchLoop(strategy, first, count, TimeProvider.System));
+        return HangReport.Watch(parsed, () => RunLast(search), search);
+    }
+
+    /// <summary>Only the last execution counts, because a shard of a sweep continues after failures.</summary>
+    private static int RunLast(SuiteSearch search)
+    {
+        var result = Progress.Show(search.Loop.Executions, onProgress =>
+        {
+            var loop = search.Loop with { OnProgress = done => onProgress(done, 0) };
+            return (search with { Loop = loop }).RunWhile(static (_, _) => true);
+        });
+        if (result.Failure is { } failure)
+        {
+            return SearchRun.Report(search, failure, result.Seed, result.Executions);
+        }
+
+        Console.WriteLine($"All laws held in the execution of seed 0x{result.Seed:x} ({search.Loop.Strategy}).");
         return ExitCodes.Held;
     }
 
@@ -155,6 +159,11 @@ internal static class ReplayCommand
         if (RecordedSchedule.Read(path) is not { } schedule)
         {
             return ExitCodes.Unusable;
+        }
+
+        if (!RecordedSchedule.CanCheck(path, schedule))
+        {
+            return ExitCodes.Diverged;
         }
 
         Console.Write(TestCode.Write(schedule));
@@ -170,9 +179,8 @@ internal static class ReplayCommand
             return ExitCodes.Held;
         }
 
-        var again = found.Kind == ReplayResultKind.Refound ? FailureFiles.Save(found.Schedule) : path;
-        Console.Write(FailureText.Write(
-            found.Report, found.Schedule, found.Report.Workload.Size, again, ThisProgram.Anywhere));
+        var again = found.Kind == ReplayResultKind.Exact ? path : FailureFiles.Save(found.Schedule);
+        Console.Write(FailureText.Write(found.Report, found.Schedule, found.Report.Steps, again, ThisProgram.Anywhere));
         return ExitCodes.Broken;
     }
 }

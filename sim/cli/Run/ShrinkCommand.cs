@@ -21,10 +21,9 @@ internal static class ShrinkCommand
             + "If it exists, shrinking continues from it.",
     };
 
-    private static readonly Option<int> Executions = new("--executions", "-n")
+    private static readonly Option<int?> Executions = new("--executions", "-n")
     {
-        Description = "The maximum number of executions.",
-        DefaultValueFactory = static _ => 20_000,
+        Description = "The maximum number of executions; by default, 500 to 20000, depending on the suite.",
     };
 
     private static readonly Option<int> Seconds = new("--seconds")
@@ -36,10 +35,10 @@ internal static class ShrinkCommand
     {
         var command = new Command(
             "shrink",
-            "Shrinks a failure: first its workload, then its choices. Each smaller schedule is saved at once, so you "
-            + "can stop with ^C, and continue with the same command.")
+            "Shrinks a failure: first its operations, then its choices. Each smaller schedule is saved at once, so "
+            + "you can stop with ^C, and continue with the same command.")
         {
-            PathArgument, Output, Executions, Seconds,
+            PathArgument, Output, Executions, Seconds, HangReport.StepSeconds,
         };
         command.SetAction(parsed =>
         {
@@ -53,7 +52,7 @@ internal static class ShrinkCommand
 
             return RecordedSchedule.Run(
                 File.Exists(target) ? target : path,
-                isExact: false,
+                parsed,
                 found =>
                     Shrink(found, target, parsed.GetValue(Executions), TimeSpan.FromSeconds(parsed.GetValue(Seconds))));
         });
@@ -68,7 +67,7 @@ internal static class ShrinkCommand
             : path + ".small" + Ending;
     }
 
-    private static int Shrink(ReplayResult found, string target, int maxExecutions, TimeSpan maxTime)
+    private static int Shrink(ReplayResult found, string target, int? executions, TimeSpan maxTime)
     {
         if (found.Report.Holds)
         {
@@ -76,29 +75,29 @@ internal static class ShrinkCommand
             return ExitCodes.Held;
         }
 
-        var mutants = ActiveMutant.Find(found.Schedule.Mutant) ?? default;
-        var from = (found.Report.Workload.Size, found.Schedule.Choices.Count(choice => choice.Value > 0));
+        var maxExecutions = executions ?? found.Schedule.Suite.ShrinkExecutions;
         var canWrite = true;
         var done = 0L;
         var start = TimeProvider.System.GetTimestamp();
-        var (smallest, isMinimal) = Progress.Show(maxExecutions, onProgress => SweepFailures.Shrink(
-            found.Report,
-            mutants,
-            new ShrinkLimits
+        var (smallest, stepsBefore, isMinimal) = Progress.Show(maxExecutions, onProgress =>
+        {
+            var limits = new ShrinkLimits
             {
                 MaxExecutions = maxExecutions,
                 IsOver = () => maxTime > TimeSpan.Zero && TimeProvider.System.GetElapsedTime(start) >= maxTime,
                 OnExecution = () => onProgress(++done, 0),
-            },
-            report => Save(found.Schedule.As(report))));
+            };
+            var shrinker = new FailureShrinker { Limits = limits, OnSmaller = run => Save(found.Schedule.As(run)) };
+            return shrinker.Shrink(found.Schedule.Run());
+        });
         var schedule = found.Schedule.As(smallest);
-        var gotSmaller = schedule.Write() != found.Schedule.As(found.Report).Write();
+        var gotSmaller = schedule.Write() != found.Schedule.Write();
         if (!canWrite || !FailureFiles.Replace(target, schedule))
         {
             return ExitCodes.Unusable;
         }
 
-        Console.Write(FailureText.Write(smallest, schedule, from.Size, target, ThisProgram.Anywhere));
+        Console.Write(FailureText.Write(smallest, schedule, stepsBefore, target, ThisProgram.Anywhere));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{done:n0} executions; {DescribeNextStep(isMinimal, gotSmaller, maxExecutions)}."));

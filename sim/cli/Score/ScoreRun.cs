@@ -1,6 +1,7 @@
 using Vigil.Seams;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Scoring;
+using Vigil.Sim.Harness.Suites;
 
 namespace Vigil.Sim.Cli.Score;
 
@@ -22,25 +23,12 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
 
     private readonly object _gate = new();
 
-    /// <summary>The number of seeds of a setup that are run to find out what they reach.</summary>
-    private static int ExploredOf(Setup setup) => setup switch
-    {
-        Setup.Server => 1_500,
-        Setup.Clusters or Setup.Raft or Setup.Auth or Setup.Procedures => 300,
-        Setup.Storage or Setup.Store => 1_000,
-        Setup.Client => 2_000,
-        Setup.Locks or Setup.Recipes or Setup.Requests or Setup.Users or Setup.Freshness => 500,
-        Setup.RangeStreams or Setup.Operators or Setup.Limits => 50,
-        _ => throw Invariant.Unreachable("The setup has no number of seeds."),
-    };
-
     /// <summary>Determines which seeds reach which mutants; once for each build.</summary>
     /// <exception cref="InvalidOperationException">A law was broken without a mutant.</exception>
     public async Task<ReachMap> ExploreAsync(Action<string> onStep)
     {
         // A small budget is for a quick answer, which must not wait for all seeds.
-        int[] explored =
-            [.. Enum.GetValues<Setup>().Select(setup => (int)Math.Min(ExploredOf(setup), 2L * limits.Executions))];
+        int[] explored = [.. SuiteCatalog.All.Select(suite => (int)Math.Min(suite.Executions, 2L * limits.Executions))];
         if (folder.ReadReach() is { } known && known.Runs.Values.SequenceEqual(explored))
         {
             return known;

@@ -70,7 +70,7 @@ internal sealed class ScoreTable(
 
         AppendRow(text, "all", Of(null));
         AppendKills(text, "noticed by", static result => result.Laws);
-        AppendKills(text, "in", static result => [result.Setup?.ToString() ?? NoEnd]);
+        AppendKills(text, "in", static result => [result.Setup ?? NoEnd]);
         AppendKills(text, "chosen by", static result => [result.Strategy ?? NoEnd]);
         AppendList(text, "Killed only by unit tests", static result => result.IsKilledByUnitTest);
         AppendList(text, "Survived", static one => one is { Verdict: Verdict.Survived, IsKilledByUnitTest: false });

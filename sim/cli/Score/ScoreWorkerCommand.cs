@@ -3,6 +3,7 @@ using System.Globalization;
 using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Scoring;
+using Vigil.Sim.Harness.Suites;
 
 namespace Vigil.Sim.Cli.Score;
 
@@ -79,12 +80,12 @@ internal static class ScoreWorkerCommand
     {
         var last = folder.ReadCatalog().Max(mutant => mutant.Id);
         var pulse = Pulse();
-        var seeds = new SortedDictionary<Setup, SortedDictionary<int, List<ulong>>>();
-        var counts = new SortedDictionary<Setup, int>();
-        foreach (var setup in Enum.GetValues<Setup>())
+        var seeds = new OrderedDictionary<string, SortedDictionary<int, List<ulong>>>();
+        var counts = new OrderedDictionary<string, int>();
+        foreach (var (index, suite) in SuiteCatalog.All.Index())
         {
-            seeds[setup] = ReachMap.Explore(mutants, last, setup, runs[(int)setup], pulse);
-            counts[setup] = runs[(int)setup];
+            seeds[suite.Name] = ReachMap.Explore(mutants, last, suite, runs[index], pulse);
+            counts[suite.Name] = runs[index];
         }
 
         folder.WriteReach(new ReachMap(seeds, counts));

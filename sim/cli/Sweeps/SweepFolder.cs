@@ -88,7 +88,7 @@ internal sealed class SweepFolder(string path)
     public void Save(ShardResult part) => Write(PathOf(part.Shard.FileName), SweepFile.Write(part));
 
     /// <summary>Writes the schedule of a failure.</summary>
-    public void Save(string name, Schedule schedule) => Write(PathOf(name), Encoding.UTF8.GetBytes(schedule.Write()));
+    public void Save(string name, string schedule) => Write(PathOf(name), Encoding.UTF8.GetBytes(schedule));
 
     /// <summary>
     /// Atomically replaces a file. Readers, and processes that are killed in between, find the old version.

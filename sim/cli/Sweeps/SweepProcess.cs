@@ -41,7 +41,8 @@ internal static class SweepProcess
         Write();
         Progress.Show(part.Executions, onProgress =>
         {
-            ShardSweep.Run(part, Save, () => GoOn(onProgress), stop);
+            var pipeline = new FailurePipeline(ThisProgram.Anywhere, Save, Console.Error.Write);
+            ShardSweep.Run(part, pipeline, () => GoOn(onProgress), stop);
             return part;
         });
         Write();
@@ -49,6 +50,7 @@ internal static class SweepProcess
 
         bool GoOn(Action<long, long> onProgress)
         {
+            unshrunk = null;
             onProgress(part.Answer.Counts.Executions, part.Answer.BrokenCount);
             if (time.GetElapsedTime(written) >= pause)
             {
@@ -69,15 +71,10 @@ internal static class SweepProcess
             pause = cost > limits.Checkpoint ? cost : limits.Checkpoint;
         }
 
-        void Save(string name, Schedule schedule, ExecutionReport? found)
+        string Save(string name, string schedule)
         {
             folder.Save(name, schedule);
-            unshrunk = found is null ? null : Path.GetFullPath(folder.PathOf(name));
-            if (found is not null)
-            {
-                var bySeed = part.Plan.CommandFor(ThisProgram.Anywhere, schedule.Seed);
-                Console.Error.Write(FailureText.WriteFound(found, unshrunk, bySeed));
-            }
+            return unshrunk = Path.GetFullPath(folder.PathOf(name));
         }
     }
 }

@@ -87,9 +87,10 @@ internal static class SweepTables
             foreach (var failure in kept)
             {
                 Console.WriteLine($"        seed 0x{failure.Seed:x}: {failure.Message}");
-                Console.WriteLine("          " + FailureText.CommandFor(
-                    Path.GetFullPath(Path.Combine(folder, failure.Schedule)), ThisProgram.Anywhere));
+                var path = Path.GetFullPath(Path.Combine(folder, failure.Schedule));
+                Console.WriteLine("          " + FailureText.CommandFor(path, ThisProgram.Anywhere));
                 Console.WriteLine("          " + plan.CommandFor(ThisProgram.Anywhere, failure.Seed));
+                Console.WriteLine("          " + FailureText.PageCommandFor(path, ThisProgram.Anywhere));
             }
         }
     }

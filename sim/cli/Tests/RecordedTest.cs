@@ -28,7 +28,7 @@ internal static class RecordedTest
     {
         try
         {
-            return !ScheduleFile.HasWorkload(File.ReadAllText(path));
+            return !ScheduleFile.IsOfSuite(File.ReadAllText(path));
         }
         catch (Exception failure) when (
             failure is IOException or UnauthorizedAccessException or ScheduleFormatException)

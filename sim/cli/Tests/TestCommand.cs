@@ -11,6 +11,8 @@ namespace Vigil.Sim.Cli.Tests;
 /// <summary><c>sim test</c>: builds a project or a solution and searches its tests, as a team does in CI.</summary>
 internal static class TestCommand
 {
+    private static readonly Option<int?> Executions = SearchOptions.ExecutionsOrDefault;
+
     private static readonly Argument<string?> Target = new("project")
     {
         Description = "A project, a solution, a folder with one of them, or a built assembly; the current folder by "
@@ -67,7 +69,7 @@ internal static class TestCommand
         };
         Add("Tests", Configuration, Framework, NoBuild, RunTests.Settings, Filter, Shard);
         Add(
-            "Search", RunCommand.Executions, SearchOptions.Seconds, TotalSeconds, SearchOptions.Seed,
+            "Search", Executions, SearchOptions.Seconds, TotalSeconds, SearchOptions.Seed,
             SearchOptions.Workers, RunTests.ShrinkSeconds, RunTests.Faults, RunTests.Races, RunTests.ResetStatics);
         Add("Results", KnownFailures, Strict, RunTests.Output, RunTests.JUnit);
         command.SetAction((parsed, stop) => RunTests.ReportErrorsAsync(() => RunAsync(parsed, stop)));
@@ -83,7 +85,7 @@ internal static class TestCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
     {
         if (SearchOptions.ReadSeed(parsed) is not { } seed || SearchOptions.ReadWorkers(parsed) is null
-            || RunTests.ReadOptions(parsed, seed, parsed.GetValue(RunCommand.Executions), default) is not { } options)
+            || RunTests.ReadOptions(parsed, seed, parsed.GetValue(Executions), default) is not { } options)
         {
             return ExitCodes.Unusable;
         }

@@ -9,11 +9,22 @@ internal static class ExceptionText
 {
     private const int FramesMax = 4;
 
-    /// <summary>Its type, its message, and its innermost frames outside .NET, each on a line.</summary>
-    public static string Of(Exception failure) => $"{failure.GetType().Name}: {failure.Message}{FramesOf(failure)}";
+    /// <summary>Its type and message, followed by <see cref="DetailsOf"/>.</summary>
+    public static string Of(Exception failure) => $"{failure.GetType().Name}: {failure.Message}{DetailsOf(failure)}";
 
-    /// <summary>The same frames alone, each after a line break.</summary>
-    public static string FramesOf(Exception failure) => string.Concat(
+    /// <summary>Its innermost frames outside .NET and its inner exceptions, each after a line break.</summary>
+    public static string DetailsOf(Exception failure)
+    {
+        IEnumerable<Exception> causes = failure switch
+        {
+            AggregateException several => several.InnerExceptions,
+            { InnerException: { } inner } => [inner],
+            _ => [],
+        };
+        return FramesOf(failure) + string.Concat(causes.Select(static cause => $"\ncaused by {Of(cause)}"));
+    }
+
+    private static string FramesOf(Exception failure) => string.Concat(
         new StackTrace(failure, fNeedFileInfo: true).GetFrames().Select(Describe).OfType<string>().Distinct()
             .Take(FramesMax));
 

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
+using dnlib.DotNet.Pdb;
 using dnlib.DotNet.Writer;
 
 namespace Vigil.Sim.Harness.Instrumentation;
@@ -28,7 +29,7 @@ internal sealed partial class BranchWriter
 
     /// <summary>Instruments the next one of <see cref="Branches.Assemblies"/>.</summary>
     /// <param name="path">The path of the assembly, which contains its symbols or has them beside it.</param>
-    /// <returns>The copy. It has no symbols.</returns>
+    /// <returns>The copy, with embedded symbols, so that stack traces keep their lines.</returns>
     public byte[] Write(string path)
     {
         using var module = ModuleDefMD.Load(path, new ModuleCreationOptions { TryToLoadPdbFromDisk = true });
@@ -44,7 +45,9 @@ internal sealed partial class BranchWriter
 
         module.Resources.Add(new EmbeddedResource(
             Branches.Resource, Encoding.UTF8.GetBytes(string.Join('\n', _branches.Skip(first)))));
-        var (copy, options) = (new MemoryStream(), new ModuleWriterOptions(module) { WritePdb = false });
+        module.PdbState?.PdbFileKind = PdbFileKind.EmbeddedPortablePDB;
+        var copy = new MemoryStream();
+        var options = new ModuleWriterOptions(module) { WritePdb = true };
 
         // The checks find fields by reflection, which must keep its order.
         options.MetadataOptions.Flags |= MetadataFlags.PreserveRids;

@@ -2,6 +2,7 @@ using System.Globalization;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation.Etcd;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Raft;
 
 namespace Vigil.Sim.Harness.Mutation;
@@ -27,7 +28,7 @@ internal sealed record BugHeader(
             {
                 case "Search":
                     var found = ReadCase(name, fields);
-                    cases.Add(cases.Exists(one => one.Setup == found.Setup || (one.IsOfSweep && found.IsOfSweep))
+                    cases.Add(cases.Exists(one => one.Suite == found.Suite || (one.IsOfSweep && found.IsOfSweep))
                         ? throw first.Error("The bug already has a search of this kind.")
                         : found);
                     break;
@@ -50,25 +51,16 @@ internal sealed record BugHeader(
 
     private static MutantCase ReadCase(string name, List<Field> fields)
     {
-        var setup = fields[0].As<Setup>();
-        IReadOnlyList<string> laws = setup switch
+        var suiteName = fields[0].OneOf(fields[0].Value, SuiteCatalog.Names);
+        var suite = SuiteCatalog.All.First(known => known.Name == suiteName);
+        Allow(fields, suite is TestSuite ? ["Search", "Scope", "Laws"] : ["Search", "Scope", "Option", "Laws"]);
+        var laws = Optional(fields, "Laws");
+        return new MutantCase(name, suite)
         {
-            Setup.Server or Setup.Clusters => [.. Law.All.Select(static law => law.Name)],
-            Setup.Raft => [.. RaftLaw.All.Select(static law => law.Name)],
-            _ => [],
+            Scope = Optional(fields, "Scope") is { } scope ? scope.OneOf(scope.Value, suite.Scopes) : "",
+            Option = Optional(fields, "Option")?.As<BugOption>() ?? BugOption.None,
+            Laws = laws is null ? [] : [.. laws.Items.Select(law => laws.OneOf(law, suite.Laws))],
         };
-        Allow(fields, laws.Count > 0 ? ["Search", "Scope", "Option", "Laws"] : ["Search", "Scope"]);
-        var broken = laws.Count > 0 ? Required(fields, "Laws") : null;
-        return setup == Setup.Raft && broken?.Items.Length > 1
-            ? throw broken.Error("A search of Raft takes one law.")
-            : new MutantCase(name, setup)
-            {
-                Scope = Optional(fields, "Scope") is { } scope
-                    ? scope.OneOf(scope.Value, MutantScopes.NamesOf(setup))
-                    : "",
-                Option = Optional(fields, "Option")?.As<BugOption>() ?? BugOption.None,
-                Laws = broken is null ? [] : [.. broken.Items.Select(law => broken.OneOf(law, laws))],
-            };
     }
 
     private static KnownBug ReadEtcd(MutantCase sweep, List<Field> fields)

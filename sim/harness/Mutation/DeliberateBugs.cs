@@ -1,3 +1,5 @@
+using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 
 namespace Vigil.Sim.Harness.Mutation;
@@ -10,26 +12,62 @@ internal static class DeliberateBugs
 
     private static readonly Lazy<IReadOnlyList<BugHeader>> Headers = new(ReadAll);
 
-    private static readonly Lazy<Dictionary<string, MutantCase>> OfSweeps = new(static () =>
-        Cases.Where(static one => one.IsOfSweep).ToDictionary(static one => one.Name, StringComparer.Ordinal));
+    private static readonly Lazy<ILookup<string, MutantCase>> ByName =
+        new(static () => Cases.ToLookup(static mutant => mutant.Name, StringComparer.Ordinal));
 
     /// <summary>All headers, by name.</summary>
     public static IReadOnlyList<BugHeader> All => Headers.Value;
 
     /// <summary>All cases, by search and name. A bug that several searches must find has one for each.</summary>
-    public static IEnumerable<MutantCase> Cases =>
-        All.SelectMany(static bug => bug.Cases).OrderBy(static one => one.Setup);
+    public static IEnumerable<MutantCase> Cases => SuiteCatalog.All.SelectMany(In);
 
     /// <summary>The names that <c>--mutant</c> accepts for a sweep.</summary>
-    public static IEnumerable<string> SweepNames => NamesOf(Setup.Server).Concat(NamesOf(Setup.Clusters));
+    public static IEnumerable<string> SweepNames =>
+        Cases.Where(static mutant => mutant.IsOfSweep).Select(static mutant => mutant.Name);
 
-    /// <summary>The names of the bugs that a search must find.</summary>
-    public static IEnumerable<string> NamesOf(Setup setup) =>
-        Cases.Where(one => one.Setup == setup).Select(static one => one.Name);
+    /// <summary>The cases that a suite must find.</summary>
+    public static IEnumerable<MutantCase> In(Suite suite) =>
+        All.SelectMany(static bug => bug.Cases).Where(mutant => mutant.Suite.Name == suite.Name);
+
+    /// <summary>The cases of a bug, in the order of the suites; empty for any other name.</summary>
+    public static IEnumerable<MutantCase> CasesOf(string? name) => name is null or "" ? [] : ByName.Value[name];
+
+    /// <summary>The case of a bug in a suite; null if there is none.</summary>
+    public static MutantCase? CaseOf(string? name, Suite suite) =>
+        CasesOf(name).FirstOrDefault(mutant => mutant.Suite == suite);
 
     /// <summary>The case of a bug that a sweep of servers or clusters finds; null when there is none.</summary>
-    public static MutantCase? OfSweep(string? name) =>
-        name is null or "" ? null : OfSweeps.Value.GetValueOrDefault(name);
+    public static MutantCase? OfSweep(string? name) => CasesOf(name).FirstOrDefault(static mutant => mutant.IsOfSweep);
+
+    /// <summary>Whether a name is empty or the name of a bug.</summary>
+    public static bool Exists(string name) => name.Length == 0 || All.Any(bug => bug.Name == name);
+
+    /// <summary>Decides whether a bug is a patch or a setting in a suite.</summary>
+    /// <param name="name">The name of the bug; empty for none.</param>
+    /// <param name="suite">The suite.</param>
+    public static ActiveMutant Activate(string name, Suite suite)
+    {
+        var isPatch = MutantSwitch.Find()?.Names.Contains(name) == true;
+        var mutant = CaseOf(name, suite) ?? (isPatch ? null : CasesOf(name).FirstOrDefault());
+        return new ActiveMutant(name, mutant?.Option ?? BugOption.None);
+    }
+
+    /// <summary>The setup that a command line selects. The header of the bug supplies what is not given.</summary>
+    /// <param name="mutant">The name of the bug; empty for none.</param>
+    /// <param name="members">The candidate cluster sizes; empty if not given.</param>
+    /// <param name="suite">The suite; null if not given.</param>
+    public static Setup SetupFor(string mutant, IReadOnlyList<int> members, Suite? suite = null)
+    {
+        suite ??= members.Count > 0 ? SuiteCatalog.Clusters : CasesOf(mutant).FirstOrDefault()?.Suite;
+        suite ??= SuiteCatalog.Server;
+        var membersReplaceScope = members.Count > 0 && suite is WorkloadSuite;
+        return new Setup(suite)
+        {
+            Scope = membersReplaceScope ? "" : CaseOf(mutant, suite)?.Scope ?? "",
+            Members = members,
+            Mutant = Activate(mutant, suite),
+        };
+    }
 
     /// <summary>The scope in which a sweep finds a bug; the default one for any other name.</summary>
     public static WorkloadScope ScopeFor(string name) => OfSweep(name)?.SweepScope ?? new WorkloadScope();

@@ -1,102 +1,52 @@
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Suites;
 
 namespace Vigil.Sim.Harness.Reports;
 
-/// <summary>The result of replaying a recorded execution in this build.</summary>
-public enum ReplayResultKind
+/// <summary>A recorded execution of any suite, replayed in a build that may differ from the original.</summary>
+/// <param name="Kind">The verdict of <see cref="ReplayRule"/>.</param>
+/// <param name="Report">The execution; if the failure is gone, the execution of the recorded choices.</param>
+/// <param name="Recorded">The schedule that was replayed.</param>
+/// <param name="Executions">The number of executions.</param>
+internal sealed record ReplayResult(ReplayResultKind Kind, SuiteRun Report, Schedule Recorded, int Executions)
 {
-    /// <summary>The recorded choices produce the same execution.</summary>
-    Exact,
-
-    /// <summary>The recorded choices no longer apply, but the same law was broken in another execution.</summary>
-    Refound,
-
-    /// <summary>The recorded choices no longer apply, and the law held in every execution tried.</summary>
-    Gone,
-}
-
-/// <summary>A recorded execution, reproduced in a build that may differ from the original.</summary>
-/// <param name="Kind">The result.</param>
-/// <param name="Report">The execution; if the failure is gone, the one closest to the recording.</param>
-/// <param name="Schedule">The schedule that replays it in this build.</param>
-/// <param name="Executions">The number of executions run.</param>
-internal sealed record ReplayResult(ReplayResultKind Kind, ExecutionReport Report, Schedule Schedule, int Executions)
-{
-    /// <summary>The number of executions after which a failure counts as gone.</summary>
-    public const int MaxExecutions = 2000;
-
-    /// <summary>The first attempts stay close to the recorded order, in case only a small change is needed.</summary>
-    private const int MaxDeviations = 400;
-
-    /// <summary>The law that was broken in the recording; empty for none.</summary>
-    public string Law { get; private init; } = "";
-
-    /// <summary>
-    /// Where a strict replay diverged from the recording; null when it did not, or when another execution was used.
-    /// </summary>
+    /// <summary>The first choice that differs from the recording; null if there is none, or it is unknown.</summary>
     public string? Divergence { get; private init; }
 
-    /// <summary>Reproduces a recorded execution.</summary>
+    /// <summary>Whether the recorded choices produce the recorded execution, whatever its verdict is now.</summary>
+    public bool Fits { get; private init; }
+
+    /// <summary>The complete schedule that replays <see cref="Report"/> in this build.</summary>
+    public Schedule Schedule => field ??= Recorded.As(Report);
+
+    /// <summary>Replays a schedule, and searches for its failure if the recorded choices do not show it.</summary>
     /// <param name="schedule">The recording.</param>
-    /// <param name="maxExecutions">
-    /// The number of executions to search for the failure if the exact replay fails; 0 for none.
-    /// </param>
-    /// <param name="onProgress">Receives the number of executions of that search, after each one.</param>
-    /// <exception cref="InvalidOperationException">This build does not have the recorded mutant.</exception>
-    public static ReplayResult Of(Schedule schedule, int maxExecutions = MaxExecutions, Action<long>? onProgress = null)
+    /// <param name="maxExecutions">The maximum number of executions of the search; 0 for no search.</param>
+    /// <param name="onProgress">Receives the number of executions of the search, after each execution.</param>
+    /// <exception cref="InvalidOperationException">This build lacks the mutant, or the check that failed.</exception>
+    public static ReplayResult Of(
+        Schedule schedule, int maxExecutions = ReplayRule.MaxAttempts, Action<long>? onProgress = null)
     {
-        ExecutionReport? nearest = null;
-        string? divergence = null;
-        try
+        if (schedule is { Test.Length: > 0, Check: null })
         {
-            var exact = schedule.Run(isStrict: true);
-            if (exact.Hash == schedule.Hash)
-            {
-                return new ReplayResult(ReplayResultKind.Exact, exact, schedule, 1) { Law = schedule.Law };
-            }
-        }
-        catch (ReplayDivergedException diverged)
-        {
-            divergence = diverged.Message;
+            throw new InvalidOperationException($"Only its test can run the check that failed: {schedule.Test}");
         }
 
-        var done = 1;
-        foreach (var chooser in Choosers(schedule, maxExecutions))
-        {
-            done++;
-            var report = schedule.Run(chooser);
-            nearest ??= report;
-            onProgress?.Invoke(done - 1);
-            if (schedule.Law.Length > 0 && !report.Holds && report.Violations[0].Law.Name == schedule.Law)
-            {
-                return new ReplayResult(ReplayResultKind.Refound, report, schedule.As(report), done)
-                {
-                    Law = schedule.Law,
-                    Divergence = divergence,
-                };
-            }
-        }
+        var setup = schedule.Setup;
+        var first = schedule.Run();
+        var divergence = schedule.IsCompact ? null : ReplayChooser.FindDivergence(schedule.Choices, first.Choices);
+        var fits = first.Hash == schedule.Hash && divergence is null;
+        var hasFailure = schedule.Law.Length > 0;
+        var attempts = ReplayRule.Attempts(schedule.Choices, schedule.Order, hasFailure ? maxExecutions : 0);
+        var (kind, run, executions) = ReplayRule.Apply(
+            first, fits, attempts.Select(Attempt), run => hasFailure ? run.Failure is not null : fits);
+        return new ReplayResult(kind, run, schedule, executions) { Fits = fits, Divergence = divergence };
 
-        nearest ??= schedule.Run(new EventChooser(schedule.Order, schedule.Choices, deviation: null));
-        return new ReplayResult(ReplayResultKind.Gone, nearest, schedule.As(nearest), done)
+        SuiteRun Attempt(IChooser chooser, int index)
         {
-            Law = schedule.Law,
-            Divergence = divergence,
-        };
-    }
-
-    private static IEnumerable<IChooser> Choosers(Schedule schedule, int maxExecutions)
-    {
-        for (var i = 0; i < maxExecutions; i++)
-        {
-            yield return i switch
-            {
-                0 => new EventChooser(schedule.Order, schedule.Choices, deviation: null),
-                1 => new ReplayChooser(schedule.Choices, isStrict: false),
-                < MaxDeviations => new EventChooser(schedule.Order, schedule.Choices, new RandomWalk((ulong)i)),
-                _ => new RandomWalk((ulong)i),
-            };
+            var attempt = setup.Run(chooser);
+            onProgress?.Invoke(index + 1);
+            return attempt;
         }
     }
 }

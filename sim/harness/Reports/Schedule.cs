@@ -1,21 +1,45 @@
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 
 namespace Vigil.Sim.Harness.Reports;
 
-/// <summary>A replayable execution: its workload and all choices after it.</summary>
+/// <summary>A replayable execution of any suite: its setup and its choices.</summary>
 internal sealed record Schedule
 {
-    /// <summary>The clients' scripts and the faults.</summary>
-    public required Workload Workload { get; init; }
+    /// <summary>The <see cref="Law"/> of a failure whose law is unknown. Any violation reproduces it.</summary>
+    public const string AnyLaw = "Any";
 
-    /// <summary>The choices, in order.</summary>
+    /// <summary>The suite.</summary>
+    public Suite Suite { get; init; } = SuiteCatalog.Server;
+
+    /// <inheritdoc cref="Setup.Scope"/>
+    public string Scope { get; init; } = "";
+
+    /// <inheritdoc cref="Setup.Members"/>
+    public IReadOnlyList<int> Members { get; init; } = [];
+
+    /// <inheritdoc cref="Setup.Workload"/>
+    public Workload? Workload { get; init; }
+
+    /// <inheritdoc cref="Setup.HasOptionalOperations"/>
+    public bool HasOptionalOperations { get; init; }
+
+    /// <summary>The property's own check that failed. A file can't hold it, and has <see cref="Test"/>.</summary>
+    public HistoryCheck? Check { get; init; }
+
+    /// <summary>The command that runs the test whose own check failed; empty if a law of the suite failed.</summary>
+    public string Test { get; init; } = "";
+
+    /// <summary>The choices, in order; or grouped by site, if they were read from a compact file.</summary>
     public required IReadOnlyList<Choice> Choices { get; init; }
+
+    /// <inheritdoc cref="RecordedExecution{TSetup}.IsCompact"/>
+    public bool IsCompact { get; init; }
 
     /// <summary>The mutant that was active; empty for none.</summary>
     public required string Mutant { get; init; }
@@ -23,7 +47,7 @@ internal sealed record Schedule
     /// <summary>The hash of the execution.</summary>
     public required ulong Hash { get; init; }
 
-    /// <summary>The law that it breaks; empty for none.</summary>
+    /// <summary>The law that it violates; empty for none.</summary>
     public required string Law { get; init; }
 
     /// <summary>The seed of the original execution, before shrinking.</summary>
@@ -46,78 +70,67 @@ internal sealed record Schedule
     /// <summary>A name for its file, which is unique for each failure.</summary>
     public string FileName => $"{(Mutant.Length > 0 ? Mutant : Law)}-{Seed:x}-{Hash:x16}.schedule.json";
 
-    /// <summary>Reads the text of a schedule file.</summary>
-    /// <exception cref="ScheduleFormatException">The text is something else. The message says why.</exception>
-    public static Schedule Read(string text)
+    /// <summary>What it runs. Only the recorded law counts as a failure.</summary>
+    public Setup Setup => new(Suite)
     {
-        if (!ScheduleFile.HasWorkload(text))
+        Scope = Scope,
+        Members = Members,
+        Workload = Workload,
+        HasOptionalOperations = HasOptionalOperations,
+        Check = Check,
+        Mutant = DeliberateBugs.Activate(Mutant, Suite),
+        Laws = Law is "" or AnyLaw ? [] : [Law],
+    };
+
+    /// <summary>Reads the text of a schedule file of any format.</summary>
+    /// <exception cref="ScheduleFormatException">The text is something else. The message says why.</exception>
+    public static Schedule Read(string text) => ScheduleDocument.Read(text);
+
+    /// <summary>Creates the schedule of some choices without running them. It has no hash and no order.</summary>
+    public static Schedule Of(Setup setup, IReadOnlyList<Choice> choices, ulong seed, string strategy) => new()
+    {
+        Suite = setup.Suite,
+        Scope = setup.Workload is null ? setup.Scope : "",
+        Members = setup.Workload is null ? setup.Members : [],
+        Workload = setup.Workload,
+        HasOptionalOperations = setup.HasOptionalOperations,
+        Check = setup.Check,
+        Mutant = setup.Mutant.Name ?? "",
+        Choices = choices,
+        Hash = 0,
+        Law = AnyLaw,
+        Seed = seed,
+        Strategy = strategy,
+    };
+
+    /// <summary>Creates the schedule that replays an execution.</summary>
+    /// <exception cref="NotDeterministicException">The failure of the execution does not replay.</exception>
+    public static Schedule Of(SuiteRun run, ulong seed, string strategy)
+    {
+        var law = (run.Failure ?? run.Findings.ElementAtOrDefault(0))?.Law ?? "";
+        var schedule = Of(run.Setup, run.ScheduleChoices, seed, strategy) with { Law = law };
+
+        // The workload is no longer generated from choices, so the hash differs from the hash of the run.
+        var recorder = new EventRecorder(new ReplayChooser(schedule.Choices, isStrict: false));
+        var again = schedule.Setup.Run(recorder);
+        var divergence = ReplayChooser.FindDivergence(schedule.Choices, again.Choices);
+        if (divergence is not null || (again.Failure?.Law ?? "") != law)
         {
-            throw new ScheduleFormatException("It has no workload: it is not of Vigil's own simulation.");
+            throw new NotDeterministicException(seed, divergence ?? $"the failure does not replay ({run.Failure})");
         }
 
-        var (law, strategy, seed, hash, setup, choices, order) = ScheduleFile.Read<WorkloadSetup>(text);
-        return setup.Workload.Clients.Count == 0
-            ? throw new ScheduleFormatException("Its workload has no clients.")
-            : new Schedule
-            {
-                Workload = setup.Workload,
-                Choices = choices,
-                Mutant = setup.Mutant,
-                Hash = hash,
-                Law = law,
-                Seed = seed,
-                Strategy = strategy,
-                Build = setup.Build,
-                Order = order,
-            };
+        return schedule with { Hash = again.Hash, Order = recorder.Order, Build = ThisBuild };
     }
 
     /// <summary>Returns the text of a schedule file.</summary>
-    public string Write() => ScheduleFile.Write(new RecordedExecution<WorkloadSetup>(
-        Law, Strategy, Seed, Hash, new WorkloadSetup(Mutant, Workload, Build), Choices, Order));
+    public string Write() => ScheduleDocument.Write(this);
 
-    /// <summary>Replays the execution.</summary>
-    /// <param name="isStrict">True to stop where this build's choices differ from the recorded ones.</param>
-    /// <param name="log">Records the messages on the network; null for none.</param>
-    /// <exception cref="ReplayDivergedException">A strict replay diverged because the build differs.</exception>
+    /// <summary>Runs the recorded choices once. <see cref="ReplayResult"/> also gives a verdict.</summary>
     /// <exception cref="InvalidOperationException">This build does not have the mutant.</exception>
-    public ExecutionReport Run(bool isStrict, MessageLog? log = null)
-    {
-        return Run(new ReplayChooser(Choices, isStrict), log);
-    }
+    public SuiteRun Run(bool keepsTrace = false) => Setup.Run(new SiteChooser(Choices), new RunOptions(keepsTrace));
 
-    /// <summary>Runs the workload with other choices.</summary>
-    /// <exception cref="InvalidOperationException">This build does not have the mutant.</exception>
-    internal ExecutionReport Run(IChooser chooser, MessageLog? log = null)
-    {
-        var mutants = ActiveMutant.FindAny(Mutant)
-            ?? throw new InvalidOperationException($"This build has no mutant {Mutant}.");
-        return Execution.Run(Workload, new ChoiceStream(chooser), mutants, log);
-    }
-
-    /// <summary>Creates a schedule that replays an execution.</summary>
-    public static Schedule Of(ExecutionReport report, string mutant, ulong seed, string strategy)
-    {
-        var choices = report.ScheduleChoices;
-        var schedule = new Schedule
-        {
-            Workload = report.Workload,
-            Choices = choices,
-            Mutant = mutant,
-            Hash = 0,
-            Law = report.Holds ? "" : report.Violations[0].Law.Name,
-            Seed = seed,
-            Strategy = strategy,
-        };
-
-        // The workload is not drawn from choices any more, so the hash differs from the report's.
-        var recorder = new EventRecorder(new ReplayChooser(choices, isStrict: true));
-        var hash = schedule.Run(recorder).Hash;
-        return schedule with { Hash = hash, Order = recorder.Order, Build = ThisBuild };
-    }
-
-    /// <summary>Creates the schedule of another execution with the same mutant, seed and strategy.</summary>
-    internal Schedule As(ExecutionReport report) => Of(report, Mutant, Seed, Strategy);
+    /// <summary>Creates the schedule of another execution with the same origin.</summary>
+    public Schedule As(SuiteRun run) => Of(run, Seed, Strategy) with { Test = Test };
 
     private static string Fingerprint()
     {
@@ -129,6 +142,4 @@ internal sealed record Schedule
 
         return $"{hash:x16}";
     }
-
-    private sealed record WorkloadSetup(string Mutant, Workload Workload, string Build = "");
 }

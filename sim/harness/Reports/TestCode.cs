@@ -16,6 +16,7 @@ internal static class TestCode
         return $$"""
             using Vigil.Sim.Engine.Choices;
             using Vigil.Sim.Harness.Reports;
+            using Vigil.Sim.Harness.Suites;
             using Vigil.Sim.Harness.Workloads;
             using Vigil.Sim.Harness.Workloads.Faults;
             using Xunit;
@@ -28,6 +29,10 @@ internal static class TestCode
                 {
                     var schedule = new Schedule
                     {
+                        Suite = SuiteCatalog.{{schedule.Suite}},
+                        Scope = {{CSharpLiteral.Write(schedule.Scope, 12)}},
+                        Members = {{CSharpLiteral.Write(schedule.Members, 12)}},
+                        HasOptionalOperations = {{CSharpLiteral.Write(schedule.HasOptionalOperations, 12)}},
                         Workload = {{CSharpLiteral.Write(schedule.Workload, 12)}},
                         Choices = Choice.ParseAll({{CSharpLiteral.Write(choices, 16)}}),
                         Order = new EventOrder(

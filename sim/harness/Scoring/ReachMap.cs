@@ -6,30 +6,30 @@ using Vigil.Sim.Harness.Suites;
 namespace Vigil.Sim.Harness.Scoring;
 
 /// <summary>Records which seeds reach which mutants. Only those seeds can detect them.</summary>
-/// <param name="Seeds">By setup and mutant, the first seeds that reach it, in ascending order.</param>
-/// <param name="Runs">The number of seeds run for each setup, starting with seed 1.</param>
+/// <param name="Seeds">By suite and mutant, the first seeds that reach it, in ascending order.</param>
+/// <param name="Runs">The number of seeds run for each suite, starting with seed 1.</param>
 internal sealed record ReachMap(
-    SortedDictionary<Setup, SortedDictionary<int, List<ulong>>> Seeds, SortedDictionary<Setup, int> Runs)
+    OrderedDictionary<string, SortedDictionary<int, List<ulong>>> Seeds, OrderedDictionary<string, int> Runs)
 {
     /// <summary>
-    /// The maximum number of seeds to keep per setup and mutant. A mutant reached this often will be reached by
+    /// The maximum number of seeds to keep per suite and mutant. A mutant reached this often will be reached by
     /// further seeds too.
     /// </summary>
     public const int MaxSeeds = 64;
 
-    /// <summary>The seeds that reach a mutant in a setup; empty for none.</summary>
-    public IReadOnlyList<ulong> Of(Setup setup, int mutant) =>
-        Seeds.TryGetValue(setup, out var mutants) && mutants.TryGetValue(mutant, out var seeds) ? seeds : [];
+    /// <summary>The seeds that reach a mutant in a suite; empty for none.</summary>
+    public IReadOnlyList<ulong> Of(Suite suite, int mutant) =>
+        Seeds.TryGetValue(suite.Name, out var mutants) && mutants.TryGetValue(mutant, out var seeds) ? seeds : [];
 
-    /// <summary>Runs seeds of a setup without a mutant and records which mutants they reach.</summary>
+    /// <summary>Runs seeds of a suite without a mutant and records which mutants they reach.</summary>
     /// <param name="mutants">The switch.</param>
     /// <param name="last">The highest number of a mutant.</param>
-    /// <param name="setup">The setup to run.</param>
+    /// <param name="suite">The suite to run.</param>
     /// <param name="count">The number of seeds.</param>
     /// <param name="onRun">Called after each run.</param>
     /// <exception cref="InvalidOperationException">A law was broken without a mutant.</exception>
     public static SortedDictionary<int, List<ulong>> Explore(
-        MutantSwitch mutants, int last, Setup setup, int count, Action onRun)
+        MutantSwitch mutants, int last, Suite suite, int count, Action onRun)
     {
         var seeds = new SortedDictionary<int, List<ulong>>();
         var reached = new bool[last + 1];
@@ -40,11 +40,11 @@ internal sealed record ReachMap(
             for (ulong seed = 1; seed <= (ulong)count; seed++)
             {
                 Array.Clear(reached);
-                var run = SuiteRun.Of(setup, new RandomWalk(seed));
-                if (run.Laws.Count > 0)
+                var run = Setup.Widest(suite).Run(new RandomWalk(seed));
+                if (run.Failure is { } failure)
                 {
                     throw new InvalidOperationException(
-                        $"Without any mutant, seed {seed} of {setup} broke {run.Laws[0]}: {run.Message}");
+                        $"Without any mutant, seed {seed} of {suite} broke {failure}");
                 }
 
                 Note(seeds, reached, seed);

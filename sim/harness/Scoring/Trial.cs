@@ -15,7 +15,7 @@ internal readonly record struct TrialBudget(int Executions, TimeSpan Cpu, TimeSp
 /// <summary>Runs executions with a mutant until a law is broken or the budget is spent.</summary>
 /// <remarks>
 /// The first half uses random walks, on seeds that reach the mutant as long as there are any; the second half uses
-/// the portfolio. The next turn goes to the setup that has used the least of the budget, so that expensive setups
+/// the portfolio. The next turn goes to the suite that has used the least of the budget, so that expensive suites
 /// don't keep cheap ones from running thousands of executions.
 /// </remarks>
 internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget budget, Func<TimeSpan> cpu)
@@ -60,8 +60,8 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
 
     private (TrialResult Result, SuiteRun? Run) Try(int id, string key, Action onRun)
     {
-        var setups = Enum.GetValues<Setup>().Where(setup => reach.Of(setup, id).Count > 0).ToList();
-        if (setups.Count == 0)
+        var suites = SuiteCatalog.All.Where(suite => reach.Of(suite, id).Count > 0).ToList();
+        if (suites.Count == 0)
         {
             return (new TrialResult(id, key, Verdict.NotReached, [], null, null, null, 0, 0, 0), null);
         }
@@ -71,15 +71,16 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
         mutants.Active = id;
         try
         {
-            foreach (var (setup, strategy, chooser, seed, search) in Attempts(id, setups, begin))
+            foreach (var (suite, strategy, chooser, seed, search) in Attempts(id, suites, begin))
             {
                 onRun();
                 executions++;
-                var run = SuiteRun.Of(setup, chooser);
-                if (run.Laws.Count > 0)
+                var run = Setup.Widest(suite).Run(chooser);
+                if (run.Failure is { } failure)
                 {
+                    string[] laws = [.. run.Findings.Select(static finding => finding.Law).Distinct()];
                     var result = new TrialResult(
-                        id, key, Verdict.Killed, run.Laws, run.Message, setup, strategy.ToString(), seed, executions,
+                        id, key, Verdict.Killed, laws, $"{failure}", suite.Name, $"{strategy}", seed, executions,
                         (cpu() - begin).TotalSeconds);
                     return (result, run);
                 }
@@ -97,19 +98,11 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
         return (survived, null);
     }
 
-    /// <summary>How many executions of the budget one of a setup takes. Measured time would differ by run.</summary>
-    private static int CostOf(Setup setup) => setup switch
+    private IEnumerable<(Suite Suite, Strategy Strategy, IChooser Chooser, ulong Seed, ISearch? Search)> Attempts(
+        int id, List<Suite> suites, TimeSpan begin)
     {
-        Setup.Server or Setup.Raft or Setup.Storage or Setup.Client or Setup.Requests or Setup.Store => 1,
-        Setup.Locks or Setup.Recipes or Setup.Users or Setup.Freshness => 2,
-        _ => 4,
-    };
-
-    private IEnumerable<(Setup Setup, Strategy Strategy, IChooser Chooser, ulong Seed, ISearch? Search)> Attempts(
-        int id, List<Setup> setups, TimeSpan begin)
-    {
-        var next = setups.ToDictionary(setup => setup, _ => 0);
-        var searches = setups.ToDictionary(setup => setup, _ => Searches.Create(Strategy.Portfolio));
+        var next = suites.ToDictionary(suite => suite, _ => 0);
+        var searches = suites.ToDictionary(suite => suite, _ => Searches.Create(Strategy.Portfolio));
         for (var spent = 0L; ;)
         {
             var share = Math.Max((double)spent / budget.Executions, (cpu() - begin) / budget.Cpu);
@@ -118,13 +111,13 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
                 yield break;
             }
 
-            var setup = setups.MinBy(one => (long)next[one] * CostOf(one));
-            var (seeds, place) = (reach.Of(setup, id), next[setup]++);
+            var suite = suites.OrderBy(candidate => (long)next[candidate] * candidate.Cost).First();
+            var (seeds, place) = (reach.Of(suite, id), next[suite]++);
             var seed = place < seeds.Count ? seeds[place] : FreshSeeds + (ulong)place;
-            spent += CostOf(setup);
+            spent += suite.Cost;
             yield return share < 0.5
-                ? (setup, Strategy.Random, new RandomWalk(seed), seed, null)
-                : (setup, Strategy.Portfolio, searches[setup].Begin(seed), seed, searches[setup]);
+                ? (suite, Strategy.Random, new RandomWalk(seed), seed, null)
+                : (suite, Strategy.Portfolio, searches[suite].Begin(seed), seed, searches[suite]);
         }
     }
 }

@@ -22,7 +22,7 @@ internal enum Verdict
 /// <param name="Verdict">The result.</param>
 /// <param name="Laws">The laws that the detecting execution broke; empty for none.</param>
 /// <param name="Message">What happened instead of the first law's guarantee; null when no law was broken.</param>
-/// <param name="Setup">The setup that detected it; null for none.</param>
+/// <param name="Setup">The name of the suite that detected it; null for none.</param>
 /// <param name="Strategy">The strategy that detected it; null for none.</param>
 /// <param name="Seed">The seed of the detecting execution; 0 for none.</param>
 /// <param name="Executions">The number of executions.</param>
@@ -33,7 +33,7 @@ internal sealed record TrialResult(
     Verdict Verdict,
     IReadOnlyList<string> Laws,
     string? Message,
-    Setup? Setup,
+    string? Setup,
     string? Strategy,
     ulong Seed,
     int Executions,

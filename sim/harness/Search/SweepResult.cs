@@ -1,6 +1,7 @@
 using Vigil.Sim.Coyote;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Search.Sweeps;
+using Vigil.Sim.Harness.Suites;
 
 namespace Vigil.Sim.Harness.Search;
 
@@ -8,7 +9,7 @@ namespace Vigil.Sim.Harness.Search;
 internal sealed class SweepResult : SweepTotals
 {
     /// <summary>The first execution that broke a law; null when all held.</summary>
-    public ExecutionReport? Failure { get; set; }
+    public SuiteRun? Failure { get; set; }
 
     /// <summary>The seed of that execution.</summary>
     public ulong FailureSeed { get; set; }
@@ -24,4 +25,14 @@ internal sealed class SweepResult : SweepTotals
 
     /// <summary>The number of choices.</summary>
     public long Choices => Counts.Choices;
+
+    /// <summary>Adds an execution, unless it has no workload or ended with an exception.</summary>
+    public void Add(SuiteRun run)
+    {
+        if (run.Report is ExecutionReport report)
+        {
+            Add(report, failure: null);
+            Work = Work.Plus(report);
+        }
+    }
 }

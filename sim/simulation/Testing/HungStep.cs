@@ -10,6 +10,9 @@ namespace Vigil.Sim.Testing;
 /// <param name="Limit">The real time for which it has run.</param>
 internal sealed record HungStep(Scheduler Scheduler, ulong? Seed, TimeSpan Limit)
 {
+    /// <summary>What was running, as its caller announced it to the watchdog; null if unknown.</summary>
+    public object? Subject { get; init; }
+
     /// <summary>The choices made so far.</summary>
     public IReadOnlyList<Choice> ChoicesSoFar()
     {

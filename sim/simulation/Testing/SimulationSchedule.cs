@@ -64,7 +64,7 @@ public sealed record SimulationSchedule
     public static SimulationSchedule Read(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        if (ScheduleFile.HasWorkload(text))
+        if (ScheduleFile.IsOfSuite(text))
         {
             throw new ScheduleFormatException("It is of Vigil's own simulation, not of a test: use vigil-sim replay.");
         }

@@ -13,6 +13,9 @@ internal sealed class TraceRecorder
     /// <summary>The beginning of the names of methods whose messages are left out; null for none.</summary>
     public string? OmittedMethods { get; set; }
 
+    /// <summary>Formats the payload of a message; null to use the ToString method of the message's type.</summary>
+    public Func<MessageRecord, string>? FormatPayload { get; init; }
+
     public void Add(string who, string text) => _added.Add(Line(Messages.Here(), who, text));
 
     /// <summary>The recorded events, in order.</summary>
@@ -42,7 +45,7 @@ internal sealed class TraceRecorder
     private bool IsShown(MessageRecord message) =>
         OmittedMethods is null || !message.Method.StartsWith(OmittedMethods, StringComparison.Ordinal);
 
-    private static string Words(MessageRecord message, SimNetwork network)
+    private string Words(MessageRecord message, SimNetwork network)
     {
         var name = message.Method[(message.Method.LastIndexOf('/') + 1)..];
         var frame = message.Frame;
@@ -53,6 +56,8 @@ internal sealed class TraceRecorder
             FrameKind.Reset => $"{name} is canceled",
             FrameKind.Trailers when frame.Status.StatusCode != StatusCode.OK =>
                 $"{name} fails: {frame.Status.StatusCode}, {frame.Status.Detail}",
+            FrameKind.Trailers when FormatPayload is not null && frame.Payload.Length == 0 => $"{name} is done",
+            _ when FormatPayload is { } format => $"{name} {(message.IsRequest ? "" : "answers ")}{format(message)}",
             FrameKind.Trailers when network.ServerOf(message.From)?.WordsOf(message.Method) is { } words =>
                 frame.Payload.Length == 0 ? $"{name} is done" : $"{name} answers {words.Response(frame.Payload)}",
             FrameKind.Message when network.ServerOf(message.To)?.WordsOf(message.Method) is { } words =>

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Vigil.Cli;
 using Vigil.Samples.Locks;
-using Vigil.Sim.Cli;
+using Vigil.Sim.Cli.Entry;
 using Vigil.Sim.Harness.Search.Guided;
 using Vigil.Sim.Testing;
 using Vigil.Tests.Impl.Cli;

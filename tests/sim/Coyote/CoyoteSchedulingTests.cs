@@ -140,8 +140,7 @@ public sealed class CoyoteSchedulingTests
     {
         var options = new SweepOptions { Strategy = Strategy.CoyoteQLearning, Executions = 20 };
         var here = "";
-        Sweep.LoopOf(options, TimeProvider.System).Run(
-            (chooser, _, _) => Sweep.Execute(chooser, options, default),
+        new SuiteSearch(Sweep.SetupOf(options), Sweep.LoopOf(options, TimeProvider.System)).RunWhile(
             (report, seed) => (here += $"0x{seed:x} 0x{report.Hash:x16}\n").Length > 0);
         Assert.Equal(here, SimProcessRun.Run("run", "--hash", "-n", "20", "--strategy", "CoyoteQLearning").Output);
     }

@@ -17,9 +17,10 @@ public sealed class BugHeaderTests
     [InlineData("Search: Server\nLaws: Unique,\n  Unike", "4: There is no 'Unike'")]
     [InlineData("Search: Server\nScope: Pauses\nLaws: Unique", "4: There is no 'Pauses'")]
     [InlineData("Search: Server\nLaws: Unique\nLaws: Atomic", "5: Laws occurs twice")]
-    [InlineData("Search: Locks\nLaws: Unique", "4: There is no 'Laws'")]
-    [InlineData("Search: Locks\n\nSearch: Locks", "5: The bug already has a search")]
-    [InlineData("Search: Locks\n\nEtcd: 1", "5: Etcd may occur once, after a search of Server")]
+    [InlineData("Search: Locks", "3: This paragraph has no Laws")]
+    [InlineData("Search: Locks\nLaws: Recovered", "4: There is no 'Recovered'")]
+    [InlineData("Search: Locks\nLaws: Held\n\nSearch: Locks\nLaws: Held", "6: The bug already has a search")]
+    [InlineData("Search: Locks\nLaws: Held\n\nEtcd: 1", "6: Etcd may occur once, after a search of Server")]
     public void An_invalid_header_is_refused_with_its_file_and_line(string fields, string error) => Assert.StartsWith(
         $"Bug.patch:{error}",
         Assert.Throws<FormatException>(() => BugHeader.Parse("Bug.patch", $"What is wrong.\n\n{fields}\n")).Message,

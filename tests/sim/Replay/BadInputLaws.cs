@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Vigil.Tests.Support;
 using Xunit;
@@ -19,9 +20,9 @@ public sealed class BadInputLaws
         { "[1, 2]", "not a schedule file" },
         { """{"kind": "vigil-schedule", "format": 99}""", "Use the build that wrote it" },
         { """{"kind": "vigil-schedule", "format": 1}""", "something is missing" },
-        { """{"kind": "vigil-schedule", "format": "2"}""", "Its format is \"2\", and this build reads 1 to 3" },
-        { """{"kind": "vigil-schedule", "format": null}""", "Its format is null, and this build reads 1 to 3" },
-        { """{"kind": "vigil-schedule"}""", "Its format is missing, and this build reads 1 to 3" },
+        { """{"kind": "vigil-schedule", "format": "2"}""", "Its format is \"2\", and this build reads 1 to 4" },
+        { """{"kind": "vigil-schedule", "format": null}""", "Its format is null, and this build reads 1 to 4" },
+        { """{"kind": "vigil-schedule"}""", "Its format is missing, and this build reads 1 to 4" },
     };
 
     [Theory]
@@ -114,6 +115,8 @@ public sealed class BadInputLaws
     [Theory]
     [InlineData("run", "--seed", "xyz")]
     [InlineData("run", "--mutant", "NoSuchMutant")]
+    [InlineData("run", "--suite", "Moon")]
+    [InlineData("run", "--scope", "Moon")]
     [InlineData("run", "--executions", "0")]
     [InlineData("run", "--strategy", "Magic")]
     [InlineData("run", "--no-such-flag", "1")]
@@ -155,7 +158,7 @@ public sealed class BadInputLaws
 
     private static Schedule SomeSchedule()
     {
-        var report = Sweep.Execute(new Vigil.Sim.Engine.Choices.RandomWalk(5), new SweepOptions(), default);
-        return Schedule.Of(report, "", 5, nameof(Strategy.Random));
+        var report = new Setup(SuiteCatalog.Server).Run(new Vigil.Sim.Engine.Choices.RandomWalk(5));
+        return Schedule.Of(report, 5, nameof(Strategy.Random));
     }
 }

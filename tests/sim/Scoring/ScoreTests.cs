@@ -1,6 +1,7 @@
 using Vigil.Sim.Cli.Score;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Scoring;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -56,10 +57,10 @@ public sealed class ScoreTests : IDisposable
     public void The_reachability_map_is_valid_only_for_its_sources()
     {
         var map = new ReachMap(
-            new() { [Setup.Raft] = new() { [4] = [1, 2] } }, new() { [Setup.Raft] = 3 });
+            new() { ["Raft"] = new() { [4] = [1, 2] } }, new() { ["Raft"] = 3 });
         _folder.WriteReach(map);
-        Assert.Equal([1UL, 2UL], _folder.ReadReach()?.Of(Setup.Raft, 4));
-        Assert.Empty(_folder.ReadReach()?.Of(Setup.Server, 4) ?? [9]);
+        Assert.Equal([1UL, 2UL], _folder.ReadReach()?.Of(SuiteCatalog.Raft, 4));
+        Assert.Empty(_folder.ReadReach()?.Of(SuiteCatalog.Server, 4) ?? [9]);
         File.WriteAllText(_folder.Catalog, ScoreFolder.Text(_mutants[..4]));
         Assert.Null(_folder.ReadReach());
     }
@@ -123,5 +124,5 @@ public sealed class ScoreTests : IDisposable
     }
 
     private static TrialResult Result(int id, Verdict verdict) => new(
-        id, "", verdict, verdict == Verdict.Killed ? ["Ordered"] : [], null, Setup.Server, "Random", 1, 1, 0.1);
+        id, "", verdict, verdict == Verdict.Killed ? ["Ordered"] : [], null, "Server", "Random", 1, 1, 0.1);
 }

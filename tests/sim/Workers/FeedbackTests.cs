@@ -120,7 +120,7 @@ public sealed class FeedbackTests
                 search,
                 options.Executions,
                 SeedOf,
-                (place, chooser) => Sweep.Execute(chooser, options, default, SeedOf(place), place),
+                (_, chooser) => Sweep.SetupOf(options).Run(chooser),
                 static report => report.Choices).Select(static report => report.Hash),
         ];
 

@@ -1,6 +1,7 @@
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Hosting;
@@ -42,28 +43,23 @@ public sealed class SweepWorkerTests
     /// <summary>Compares one worker with two, with a deliberate bug or without.</summary>
     internal static void CheckRaft(string mutant, Strategy strategy)
     {
-        var found = RaftMutantCase.Find(mutant);
-        var options = new RaftSweepOptions
-        {
-            Executions = found is null ? 200 : 3_000,
-            Strategy = strategy,
-            Scope = found?.Scope(3) ?? new RaftScope(),
-            Law = found?.Law,
-        };
-        var (alone, progressAlone) = Run(OneWorker.Instance);
-        var (many, progressOfMany) = Run(ThreadWorkers.Of(2));
-        Assert.Equal(found is null, alone.Failure is null);
-        Assert.Equal(alone.Failure?.Hash, many.Failure?.Hash);
-        Assert.Equal(alone.Coverage, many.Coverage);
-        Assert.Equal(progressAlone, progressOfMany);
-        Assert.Equal(
-            alone with { Failure = null, Coverage = [], Elapsed = default },
-            many with { Failure = null, Coverage = [], Elapsed = default });
+        var found = DeliberateBugs.CaseOf(mutant, SuiteCatalog.Raft);
+        var alone = Run(OneWorker.Instance);
+        Assert.Equal(alone, Run(ThreadWorkers.Of(2)));
 
-        (RaftSweepResult Result, List<int> Progress) Run(IWorkers workers)
+        List<ulong> Run(IWorkers workers)
         {
-            var progress = new List<int>();
-            return (RaftSweep.Run(options, TimeProvider.System, progress.Add, workers), progress);
+            var (hashes, progress) = (new List<ulong>(), new List<int>());
+            var loop = new SearchLoop(strategy, 1, found is null ? 200 : 3_000, TimeProvider.System)
+            {
+                Workers = workers,
+                OnProgress = progress.Add,
+            };
+            var search = new SuiteSearch(found?.Setup ?? new Setup(SuiteCatalog.Raft), loop);
+            var result = search.Run(run => hashes.Add(run.Hash));
+            Assert.Equal(found is null, result.Failure is null);
+            Assert.Equal(Enumerable.Range(1, result.Executions), progress);
+            return hashes;
         }
     }
 
@@ -111,7 +107,7 @@ public sealed class SweepWorkerTests
             + $"{result.Behaviours.Seen}/{result.Behaviours.Singletons}/{result.Behaviours.Doubletons} "
             + $"{result.Situations.Seen}/{result.Situations.Singletons}/{result.Situations.Doubletons} "
             + (result.Failure is { } failure
-                ? $"0x{result.FailureSeed:x} 0x{failure.Hash:x16} {failure.Violations[0]}"
+                ? $"0x{result.FailureSeed:x} 0x{failure.Hash:x16} {failure.Failure}"
                 : "held");
     }
 }

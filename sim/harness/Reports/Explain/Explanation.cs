@@ -4,6 +4,8 @@ using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Explain;
 
 namespace Vigil.Sim.Harness.Reports.Explain;
@@ -18,6 +20,8 @@ internal static class Explanation
     /// </summary>
     private const int MaxReadable = 300;
 
+    private const int MaxViolations = 5;
+
     /// <summary>Replays a schedule, and creates the data of its page.</summary>
     /// <param name="schedule">The schedule, which must fit this build.</param>
     /// <param name="command">The command that replays it.</param>
@@ -25,22 +29,41 @@ internal static class Explanation
     /// <param name="onProgress">Called during that search, as in <see cref="CauseRanking"/>; null for none.</param>
     public static PageData Of(Schedule schedule, string command, bool ranksCauses, Action<int, int>? onProgress = null)
     {
-        var log = new MessageLog();
-        var report = schedule.Run(isStrict: true, log);
-        var keys = new KeySpace(report.History, report.Order);
-        var moments = Timeline.Of(report, log, keys);
-        var cause = ranksCauses && !report.Holds ? RankCauses(schedule, onProgress) : null;
-        var target = CausalPast.Target(moments, report);
-        var kept = Keep(moments, target);
-        var momentOf = MomentsOf(kept);
-        return new PageData
+        var run = schedule.Run(keepsTrace: true);
+        var cause = ranksCauses && !run.Holds ? RankCauses(schedule, onProgress) : null;
+        var page = run is { Report: ExecutionReport report, Messages: { } log }
+            ? OfHistory(schedule, report, log, cause)
+            : OfEvents(run, cause);
+        var failureFirst = run.Findings.OrderBy(finding => !run.Setup.Counts(finding.Law));
+        return page with
         {
-            Violations = [.. report.Violations.GroupBy(v => (v.Law.Name, v.Message)).Take(5).Select(ToPage)],
+            Violations = [.. failureFirst.CountBy(static finding => finding).Take(MaxViolations).Select(ToPage)],
             Command = command,
             Seed = $"0x{schedule.Seed:x}",
             Strategy = schedule.Strategy,
             Mutant = schedule.Mutant,
             Hash = $"0x{schedule.Hash:x16}",
+        };
+    }
+
+    private static PageData OfEvents(SuiteRun run, CauseReport? cause)
+    {
+        var events = run.Holds ? [.. run.Events, new TraceLine(At: null, "", "All laws held.")] : run.Events;
+        return TestPage.Of(events, run.Failure?.ToString(), run.Choices, cause) with
+        {
+            Test = $"The suite {run.Setup.Suite}",
+        };
+    }
+
+    private static PageData OfHistory(Schedule schedule, ExecutionReport report, MessageLog log, CauseReport? cause)
+    {
+        var keys = new KeySpace(report.History, report.Order);
+        var moments = Timeline.Of(report, log, keys);
+        var target = CausalPast.Target(moments, report);
+        var kept = Keep(moments, target);
+        var momentOf = MomentsOf(kept);
+        return new PageData
+        {
             Choices = schedule.Choices.Count,
             Lanes = LanesOf(report.History, kept, ServerNames.First(report.Workload.World)),
             Keys = keys.All,
@@ -64,7 +87,7 @@ internal static class Explanation
     /// <summary>Ranks the choices of a schedule that breaks a law.</summary>
     public static CauseReport RankCauses(Schedule schedule, Action<int, int>? onProgress = null) => new CauseRanking(
         schedule.Choices,
-        chooser => schedule.Run(chooser).Violations.Any(violation => violation.Law.Name == schedule.Law),
+        chooser => schedule.Setup.Run(chooser).Failure is not null,
         schedule.Seed,
         onProgress).Rank();
 
@@ -107,11 +130,8 @@ internal static class Explanation
         return momentOf;
     }
 
-    private static PageViolation ToPage(IGrouping<(string, string), Violation> alike)
-    {
-        var violation = alike.First();
-        return new PageViolation(violation.Law.Name, violation.Law.Guarantee, violation.Message, alike.Count());
-    }
+    private static PageViolation ToPage(KeyValuePair<Finding, int> counted) =>
+        new(counted.Key.Law, counted.Key.Guarantee, counted.Key.Message, counted.Value);
 
     /// <summary>Places the servers in the middle, so that arrows cross as few lanes as possible.</summary>
     private static IReadOnlyList<PageLane> LanesOf(

@@ -1,5 +1,6 @@
 using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites;
 
 namespace Vigil.Sim.Harness.Search.Guided;
 
@@ -19,7 +20,7 @@ internal sealed class BranchCoverage
     private const int Few = 10;
 
     private readonly int[] _counts = new int[Branches.All.Count];
-    private readonly Dictionary<Setup, OfSuite> _suites = [];
+    private readonly Dictionary<Suite, OfSuite> _suites = [];
 
     /// <summary>The inputs that were the first to reach a branch, with all that they reached.</summary>
     private readonly List<(Input Input, int[] Branches)> _first = [];
@@ -59,12 +60,12 @@ internal sealed class BranchCoverage
     /// Picks a branch that a suite has reached, the rarer the likelier, and returns the last input that reached it with
     /// new pending work, or with fewer choices; null if there is none.
     /// </summary>
-    /// <param name="setup">The suite.</param>
+    /// <param name="searched">The suite.</param>
     /// <param name="below">Draws a number below a bound.</param>
     /// <param name="needsPoint">Whether only branches count that were reached at a point.</param>
-    public Parent? PickParent(Setup setup, Func<int, int> below, bool needsPoint)
+    public Parent? PickParent(Suite searched, Func<int, int> below, bool needsPoint)
     {
-        if (!_suites.TryGetValue(setup, out var suite))
+        if (!_suites.TryGetValue(searched, out var suite))
         {
             return null;
         }

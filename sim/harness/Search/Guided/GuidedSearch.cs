@@ -1,6 +1,7 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Strategies;
 
@@ -17,16 +18,8 @@ internal sealed class GuidedSearch(IReadOnlyList<Input> corpus) : ISearch
     private const int SeedsMax = 9_999;
 
     /// <summary>How often each suite is run. The sweeps of clusters then take about a fifth of the time.</summary>
-    private static readonly Setup[] Suites =
-    [
-        .. new (Setup Suite, int Share)[]
-        {
-            (Setup.Server, 150), (Setup.Clusters, 20), (Setup.Raft, 160), (Setup.Storage, 220), (Setup.Client, 50),
-            (Setup.Auth, 3), (Setup.Locks, 4), (Setup.Recipes, 14), (Setup.RangeStreams, 1), (Setup.Operators, 3),
-            (Setup.Requests, 30), (Setup.Store, 130), (Setup.Procedures, 16), (Setup.Users, 12), (Setup.Limits, 2),
-            (Setup.Embedded, 40), (Setup.Freshness, 12),
-        }.SelectMany(static one => Enumerable.Repeat(one.Suite, one.Share)),
-    ];
+    private static readonly Suite[] Suites =
+        [.. SuiteCatalog.All.SelectMany(static suite => Enumerable.Repeat(suite, suite.GuidedShare))];
 
     private readonly List<InputChooser> _ended = [];
     private int _begun;

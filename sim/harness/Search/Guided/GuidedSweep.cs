@@ -13,7 +13,7 @@ namespace Vigil.Sim.Harness.Search.Guided;
 /// <param name="Elapsed">How long it took.</param>
 /// <param name="Failure">The last execution, if it broke a law.</param>
 internal sealed record GuidedResult(
-    SortedDictionary<Setup, int> Executions, TimeSpan Elapsed, (Input Input, SuiteRun Run)? Failure);
+    Dictionary<Suite, int> Executions, TimeSpan Elapsed, (Input Input, SuiteRun Run)? Failure);
 
 /// <summary>Runs a guided search until a law is broken or the budget is spent.</summary>
 internal static class GuidedSweep
@@ -30,23 +30,23 @@ internal static class GuidedSweep
     /// <param name="search">The search, which has not begun. Its coverage is complete afterwards.</param>
     /// <param name="loop">The first seed, the limits and the workers.</param>
     /// <param name="mutant">The deliberate bug to switch on.</param>
-    public static GuidedResult Run(GuidedSearch search, SearchLoop loop, ActiveMutant mutant)
+    public static GuidedResult Run(GuidedSearch search, SearchLoop loop, string mutant)
     {
-        var executions = new SortedDictionary<Setup, int>();
+        var executions = new Dictionary<Suite, int>();
         (Input, SuiteRun)? failure = null;
         var elapsed = (loop with { Search = search }).Run(
             (chooser, _, _) => Execute((InputChooser)chooser, mutant),
             (ended, _) =>
             {
                 executions[ended.Input.Suite] = executions.GetValueOrDefault(ended.Input.Suite) + 1;
-                failure = ended.Run.Laws.Count > 0 ? (ended.Input, ended.Run) : null;
+                failure = ended.Run.Holds ? null : (ended.Input, ended.Run);
                 return failure is null;
             });
         search.EndRound();
         return new GuidedResult(executions, elapsed, failure);
     }
 
-    private static Ended Execute(InputChooser chooser, ActiveMutant mutant) => new(chooser.Input, chooser.Run(mutant));
+    private static Ended Execute(InputChooser chooser, string mutant) => new(chooser.Input, chooser.Run(mutant));
 
     private sealed record Ended(Input Input, SuiteRun Run) : IExecution
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites;
 
 namespace Vigil.Sim.Harness.Search.Guided;
 
@@ -46,7 +47,7 @@ internal sealed record Edit(string Site, int From, int Count, int Seed)
 /// <param name="Suite">The suite that is run.</param>
 /// <param name="Seed">The seed of all streams.</param>
 /// <param name="Edits">The changes of the streams; a later one takes precedence.</param>
-internal sealed record Input(Setup Suite, ulong Seed, IReadOnlyList<Edit> Edits)
+internal sealed record Input(Suite Suite, ulong Seed, IReadOnlyList<Edit> Edits)
 {
     /// <summary>Reads a corpus: an input on each line. Empty lines and comments with # are left out.</summary>
     /// <exception cref="FormatException">A line is something else. The message names it.</exception>
@@ -67,9 +68,9 @@ internal sealed record Input(Setup Suite, ulong Seed, IReadOnlyList<Edit> Edits)
         var words = line.Split(',');
         Edit[] edits = [.. words.Skip(2).Select(ParseEdit).OfType<Edit>()];
         return edits.Length == words.Length - 2
-            && Enum.GetNames<Setup>().Contains(words[0])
+            && SuiteCatalog.Find(words[0]) is { } suite
             && Seeds.TryParse(words[1], out var seed)
-                ? new Input(Enum.Parse<Setup>(words[0]), seed, edits)
+                ? new Input(suite, seed, edits)
                 : null;
     }
 

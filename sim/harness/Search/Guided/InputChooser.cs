@@ -2,6 +2,7 @@ using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Suites;
 
 namespace Vigil.Sim.Harness.Search.Guided;
@@ -25,11 +26,12 @@ internal sealed class InputChooser(Input input) : IChooser
     public int Choices => _sites.Sum(static site => site.Value.Count);
 
     /// <summary>Runs its execution on this thread, and records what that reaches.</summary>
-    public SuiteRun Run(ActiveMutant mutant)
+    public SuiteRun Run(string mutant)
     {
         SuiteRun? run = null;
         var steps = 1 << RandomWalk.At(input.Seed, input.Edits.Count, StepBits);
-        Reached = Branches.Record(() => run = SuiteRun.Of(input.Suite, this, mutant), steps);
+        var setup = Setup.Widest(input.Suite) with { Mutant = DeliberateBugs.Activate(mutant, input.Suite) };
+        Reached = Branches.Record(() => run = setup.Run(this), steps);
         return run ?? throw Invariant.Unreachable("The execution did not run.");
     }
 

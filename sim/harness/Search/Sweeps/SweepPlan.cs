@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
@@ -24,10 +25,8 @@ public sealed record SweepPlan(
     /// <summary>The candidate cluster sizes; empty for a single in-memory server.</summary>
     public IReadOnlyList<int> Members { get; init; } = [];
 
-    /// <summary>The limits for the workloads that are drawn.</summary>
-    internal WorkloadScope Scope => Command.Scope;
-
-    private SeedCommand Command => new(Strategy, Mutant, Members);
+    /// <summary>What the executions run.</summary>
+    internal Setup Setup => DeliberateBugs.SetupFor(Mutant, Members);
 
     /// <summary>The number of executions after which a strategy that learns restarts from scratch.</summary>
     public const int LearningBlock = 100;
@@ -42,7 +41,7 @@ public sealed record SweepPlan(
     /// <param name="program">The command that runs the simulator.</param>
     /// <param name="seed">The seed of the execution.</param>
     internal string CommandFor(string program, ulong seed) =>
-        Command.For(program, seed, unchecked(seed - ((seed - FirstSeed) % (ulong)Block)));
+        SeedCommand.For(program, Setup, Strategy, seed, unchecked(seed - ((seed - FirstSeed) % (ulong)Block)));
 
     /// <summary>Describes how this sweep differs from another; null when they are equal.</summary>
     public string? DifferenceFrom(SweepPlan other)

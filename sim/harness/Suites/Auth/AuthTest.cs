@@ -83,7 +83,7 @@ internal sealed class AuthTest
         });
         await _cluster.CheckAtRestAsync(leases: 1);
         await Task.WhenAll(callers.Zip(
-            actions, static (caller, action) => caller.Process.Spawn("healed", () => RepeatAsync(action, 4))));
+            actions, (caller, action) => caller.Process.Spawn("healed", () => RepeatAsync(action, 4))));
         await _cluster.CheckAtRestAsync(leases: 1);
     }
 
@@ -135,9 +135,9 @@ internal sealed class AuthTest
         }
     }
 
-    private static async Task RepeatAsync(Func<Task> action, int times)
+    private async Task RepeatAsync(Func<Task> action, int times)
     {
-        for (; times > 0; times--)
+        foreach (var _ in _world.Repeat("request", times))
         {
             await action();
         }

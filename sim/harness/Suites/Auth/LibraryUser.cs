@@ -33,7 +33,7 @@ internal sealed class LibraryUser(SimWorld world, VigilCluster cluster, MachineP
         using var stop = new CancellationTokenSource();
         var watching = process.Spawn("watch", () => WatchAsync(client, stop.Token));
         var written = new List<long>();
-        for (; times > 0; times--)
+        foreach (var index in world.Repeat("write", times))
         {
             await Task.Delay(AuthTokenClock.Ttl * (world.Choose("rests", 8) == 7 ? 1.5 : 0.001), process.Clock);
             await client.KeepLeaseAliveAsync(AuthRequests.Lease, CancellationToken.None).AnyAsync();

@@ -21,6 +21,9 @@ namespace Vigil.Sim.Harness.Suites.Auth;
 /// </summary>
 internal sealed class UserTest
 {
+    /// <summary>The law that every user has exactly the permissions of that moment.</summary>
+    public const string Authorized = nameof(Authorized);
+
     private const string Root = ModeledUsers.Root;
 
     /// <summary>The header that names the verified certificate of a caller.</summary>
@@ -109,13 +112,13 @@ internal sealed class UserTest
             .. all.SelectMany(one => Enumerable.Repeat(one.Act, one.Weight * _draw.OneOf("weight", Weights))),
         ];
         await StartAsync();
-        foreach (var name in Names.Where(_ => _draw.Chance("exists", 95)))
+        foreach (var name in Names.Where(_ => _world.Runs("user") && _draw.Chance("exists", 95)))
         {
             await ManageAsync(Operator, new AuthRoleAddRequest { Name = name });
             await AddUserAsync(name);
         }
 
-        for (var left = _draw.OneOf("requests", Lengths); left > 0; left--)
+        foreach (var _ in _world.Repeat("request", _draw.OneOf("requests", Lengths)))
         {
             await (!_model.IsEnabled && _draw.Chance("enables", 30)
                 ? ManageAsync(Operator, new AuthEnableRequest())
@@ -312,7 +315,7 @@ internal sealed class UserTest
         if (verdict != expected)
         {
             _world.Fail(
-                SuiteRun.Authorized,
+                Authorized,
                 $"{caller} requested {request}, which is {expected}, but was refused with "
                 + $"{refusal?.Status.ToString() ?? "nothing"}");
         }

@@ -30,7 +30,7 @@ internal sealed class CallUser(
     /// <summary>Makes the given number of calls.</summary>
     public async Task RunAsync(int calls)
     {
-        for (var i = 0; i < calls; i++)
+        foreach (var index in process.Scheduler.Repeat($"call of user {number}", calls))
         {
             switch (below("call", 6))
             {

@@ -52,7 +52,10 @@ internal sealed class ClientTest
         _kind = (ResponseFaultKind)Below("trouble", 4);
         _kind = _kind == ResponseFaultKind.OneSilent && count == 1 ? ResponseFaultKind.Any : _kind;
         var latency = TimeSpan.FromMilliseconds(_kind == ResponseFaultKind.None ? 0 : 20 * Below("latency", 2));
-        _network = new SimNetwork(world.Scheduler, new LinkOptions { WindowBytes = window, LatencyMin = latency });
+        _network = new SimNetwork(world.Scheduler, new LinkOptions { WindowBytes = window, LatencyMin = latency })
+        {
+            Log = world.Network.Log,
+        };
         _process = world.Scheduler.NewProcess("client");
         _process.OnFailure = (name, failure) => world.Threw("client", name, failure);
         _servers = new FakeServers(count, world.Scheduler, _network, Below);
@@ -122,7 +125,7 @@ internal sealed class ClientTest
             _ = _process.Spawn("calls", () => join.RunAsync(() => user.RunAsync(1 + Below("calls", 8))));
         }
 
-        for (var watches = users == 0 ? 1 + Below("watches", 3) : Below("watches", 3); watches > 0; watches--)
+        foreach (var index in _world.Repeat("watch", Below("watches", 3) + (users == 0 ? 1 : 0)))
         {
             var user = new WatchUser(client, _process, _servers, options.FragmentedBytesMax, Below, Fail);
             _watches.Add(user);
@@ -233,7 +236,7 @@ internal sealed class ClientTest
 
     private int Below(string site, int bound) => _world.Choose(site, bound);
 
-    private void Fail(Law law, string what) => Fail($"{law.Name}: {what}");
+    private void Fail(Law law, string what) => _world.Fail(law.Name, what);
 
     private void Fail(string what) => _world.Break(Broken.Of(what));
 }

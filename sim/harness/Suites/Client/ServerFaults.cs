@@ -20,8 +20,9 @@ internal sealed class ServerFaults(
         servers.ResponseFaults.Odds =
             kind is ResponseFaultKind.Refusals or ResponseFaultKind.Any ? 2 + below("odds", 8) : 0;
         var events = below("events", 16);
-        for (var left = events; left > 0; left--)
+        foreach (var index in driver.Scheduler.Repeat("event", events))
         {
+            var left = events - index;
             await Task.Delay(TimeSpan.FromMilliseconds(below("pause", 20) * 50), driver.Clock);
             if (kind == ResponseFaultKind.OneSilent && left == 1 + (events / 2))
             {

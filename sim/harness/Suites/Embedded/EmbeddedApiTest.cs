@@ -49,7 +49,7 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
     private async Task UseAsync(VigilStore store, EmbeddedApp app)
     {
         Func<VigilStore, string, string, Task>[] actions = [PutAsync, PutAsync, SwapAsync, DeleteAsync, LeaseAsync];
-        for (var calls = 1 + random.Below("calls", 8); calls > 0; calls--)
+        foreach (var _ in world.Repeat("call", 1 + random.Below("calls", 8)))
         {
             await random.OneOf("call", actions)(store, random.OneOf("key", Keys), random.OneOf("text", Texts));
             await CheckContentsAsync(store);

@@ -26,9 +26,9 @@ internal static class EmbeddedTest
         await execution.RunAsync();
         if (execution.Check(broken: null) is { Violations: [var first, ..] } report)
         {
-            foreach (var line in HistoryTrace.Write(report))
+            foreach (var line in HistoryTrace.Lines(report))
             {
-                world.Note(line);
+                world.Log(line.Who, line.What);
             }
 
             world.Fail(first.Law.Name, first.Message);
@@ -53,6 +53,9 @@ internal static class EmbeddedTest
             WaitsMs = options.ThinksMs * random.Below("waits", 6),
             Overlaps = random.Chance("while opening", 25),
         });
-        return workload with { World = options, Faults = [.. faults] };
+        List<FaultStep> generated = [.. faults];
+        var scripts = workload.Clients.Select(
+            client => new ClientScript([.. client.Steps.Where(_ => world.Runs("step"))]));
+        return new Workload(options, [.. scripts], generated.FindAll(_ => world.Runs("fault")));
     }
 }

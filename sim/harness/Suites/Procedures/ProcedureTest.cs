@@ -104,7 +104,7 @@ internal sealed class ProcedureTest
             .. all.SelectMany(one => Enumerable.Repeat(one.Steps, one.Weight * _draw.OneOf("weight", Weights))),
         ];
         await RunAsync(new Procedure(static () => Task.CompletedTask, MayElect: true));
-        for (var left = _draw.OneOf("procedures", Lengths); left > 0; left--)
+        foreach (var _ in _cluster.World.Repeat("procedure", _draw.OneOf("procedures", Lengths)))
         {
             var isAway = _cluster.Members.Exists(static one => one.AbsentSince is not null);
             foreach (var step in isAway && _draw.Chance("returns", 25) ? [back] : _draw.OneOf("procedure", drawn))

@@ -3,13 +3,14 @@ using Vigil.Raft;
 using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Clusters;
 
 namespace Vigil.Sim.Harness.Suites.Raft;
 
 /// <summary>The state that the parts of a <see cref="RaftWorld"/> share, and the source of their choices.</summary>
 internal sealed class RaftCluster : IEntropy
 {
-    private readonly List<string> _trace = [];
+    private readonly List<RaftEvent> _trace = [];
     private RandomWalk? _chance;
 
     /// <param name="choices">Makes all decisions.</param>
@@ -20,7 +21,7 @@ internal sealed class RaftCluster : IEntropy
         Choices = choices;
         Scope = scope;
         Network = new RaftNetwork(laneOf);
-        Oracle = new RaftOracle(() => Steps, law => Log($"BROKEN  {law}"));
+        Oracle = new RaftOracle(() => Steps, law => Log($"BROKEN  {law}", law));
         MessageBudget = new MessageBudget(what => Oracle.Broken(RaftLaw.Thrift, what));
         Settings = RaftSettings.Draw(choices, scope.Focus);
     }
@@ -49,7 +50,10 @@ internal sealed class RaftCluster : IEntropy
     public bool IsOver { get; private set; }
 
     /// <summary>The events, line by line, if the scope records them.</summary>
-    public IReadOnlyList<string> Trace => _trace;
+    public IReadOnlyList<RaftEvent> Trace => _trace;
+
+    /// <summary>The node whose step is running; null between steps.</summary>
+    public string? Running { get; set; }
 
     public IEnumerable<RaftMember> Up => Members.Where(member => member.Node is not null);
 
@@ -81,17 +85,17 @@ internal sealed class RaftCluster : IEntropy
         }
         catch (Exception failure) when (failure is not ReplayDivergedException)
         {
-            Oracle.Broken(RaftLaw.InvariantHeld, $"n{member.Id}: {failure.Message}");
+            Oracle.Broken(RaftLaw.InvariantHeld, $"n{member.Id}: {ExceptionText.Of(failure)}");
             Log($"  n{member.Id} fails: {failure.Message}");
             IsOver = true;
         }
     }
 
-    public void Log([InterpolatedStringHandlerArgument("")] ref RaftLine line)
+    public void Log([InterpolatedStringHandlerArgument("")] ref RaftLine line, RaftLaw? violated = null)
     {
         if (Scope.KeepsTrace)
         {
-            _trace.Add(line.ToStringAndClear());
+            _trace.Add(new RaftEvent(Running ?? "outside", line.ToStringAndClear(), Choices.Made.Count, violated));
         }
     }
 

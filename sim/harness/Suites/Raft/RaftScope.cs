@@ -13,9 +13,6 @@ internal sealed record RaftScope
     /// <summary>The number of initial members; at least 1.</summary>
     public int Members { get; init; } = 3;
 
-    /// <summary>The deliberate bug of the nodes; empty for none.</summary>
-    public string Mutant { get; init; } = "";
-
     /// <summary>How reads confirm leadership.</summary>
     public ReadMode ReadMode { get; init; }
 

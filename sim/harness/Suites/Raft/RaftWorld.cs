@@ -3,6 +3,7 @@ using Vigil.Raft;
 using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Harness.Suites.Raft;
 
@@ -74,7 +75,21 @@ internal sealed class RaftWorld
     }
 
     /// <summary>Runs the execution until its end or the first fatal violation.</summary>
-    public RaftReport Run()
+    public RaftReport Run(ulong? seed)
+    {
+        var isRunning = true;
+        Watchdog.Watch(_lanes, seed, () => isRunning ? _cluster.Steps : null);
+        try
+        {
+            return RunRounds();
+        }
+        finally
+        {
+            isRunning = false;
+        }
+    }
+
+    private RaftReport RunRounds()
     {
         if (_cluster.Settings.WarmStart)
         {
@@ -84,9 +99,9 @@ internal sealed class RaftWorld
             _cluster.IsCalm = false;
         }
 
-        for (var round = 1; round <= _cluster.Settings.Rounds && !_cluster.IsOver; round++)
+        foreach (var round in _lanes.Repeat("round", _cluster.Settings.Rounds).TakeWhile(_ => !_cluster.IsOver))
         {
-            _cluster.Log($"round {round}");
+            _cluster.Log($"round {round + 1}");
             BeginRound();
             while (!_cluster.IsOver && _cluster.Steps < StepsMax && TakeStep())
             {
@@ -175,7 +190,9 @@ internal sealed class RaftWorld
 
         var step = _enabled[_cluster.Choices.NextStep(CollectionsMarshal.AsSpan(_enabled))];
         _cluster.Steps++;
+        _cluster.Running = step.Lane.Process.Name;
         step.Run();
+        _cluster.Running = null;
         _touched.Clear();
         _touched.Add(step.Footprint);
         _cluster.Choices.Taken(step, _touched);

@@ -29,7 +29,7 @@ internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRec
         var range = KeySelector.Prefix(worker.Shared("c/"));
         await using var cache = await worker.RepeatAsync(() => OpenAsync(worker, range));
         var last = 0L;
-        for (var left = 2 + world.Choose("reads", 5); left > 0; left--)
+        foreach (var _ in world.Repeat("read", 2 + world.Choose("reads", 5)))
         {
             // Random faults rarely cut a worker off long enough for the history that it needs to be compacted.
             var isCutOff = world.Choose("cut off", 2) == 1;
@@ -81,8 +81,10 @@ internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRec
 
     private async Task WriteAsync(RecipeWorker worker)
     {
-        for (var left = 3 + world.Choose("writes", 8); left > 0; left--)
+        var writes = 3 + world.Choose("writes", 8);
+        foreach (var index in world.Repeat("write", writes))
         {
+            var left = writes - index;
             var key = worker.Shared($"c/{world.Choose("key", MaxKeys)}");
             var deleted = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "deletes all", 50)
                 ? KeySelector.Prefix(worker.Shared("c/"))

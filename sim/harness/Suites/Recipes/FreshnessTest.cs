@@ -176,7 +176,7 @@ internal sealed class FreshnessTest
         }
 
         var kind = ConsumerKind.Cache;
-        for (var left = 1 + _random.Below("consumers", 4); left > 0; left--)
+        foreach (var _ in _world.Repeat("consumer", 1 + _random.Below("consumers", 4)))
         {
             kind = _random.Chance("another kind", 75) ? (ConsumerKind)_random.Below("kind", (int)lastKind + 1) : kind;
             var session = await Session.OpenAsync(reader, Sessions, CancellationToken.None);

@@ -49,7 +49,7 @@ internal static class RecipeTest
     private static async Task DisconnectAsync(SimWorld world, VigilCluster cluster, MachineProcess worker)
     {
         var second = TimeSpan.FromSeconds(1);
-        for (var times = world.Choose("disconnects", 4); times > 0; times--)
+        foreach (var _ in world.Repeat("disconnect", world.Choose("disconnects", 4)))
         {
             await worker.Delay(world.Choose("connected for", 6) * second);
             if (world.Choose("slow", 2) == 1)

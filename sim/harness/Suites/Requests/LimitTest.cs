@@ -87,7 +87,7 @@ internal sealed class LimitTest
 
     private async Task RunAsync()
     {
-        for (var round = 0; round < Rounds; round++)
+        foreach (var _ in _world.Repeat("round", Rounds))
         {
             await RestAsync();
             var limit = _draw.OneOf("limit", _limits);

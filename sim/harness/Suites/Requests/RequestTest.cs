@@ -129,7 +129,7 @@ internal sealed class RequestTest
         ];
         await StartAsync();
         var (library, ticks) = (_more.OneOf("library", Percents), _more.OneOf("ticks", Percents) / 4);
-        for (var left = _draw.OneOf("requests", Lengths); left > 0; left--)
+        foreach (var _ in _world.Repeat("request", _draw.OneOf("requests", Lengths)))
         {
             if (_servers is ClusterHost && _more.Chance("waits", ticks))
             {
@@ -149,7 +149,7 @@ internal sealed class RequestTest
             await CheckCostsAsync(cluster);
         }
 
-        for (var left = _draw.Chance("other services", 15) ? 30 : 0; left > 0; left--)
+        foreach (var _ in _world.Repeat("call", _draw.Chance("other services", 15) ? 30 : 0))
         {
             await CallAsync(_draw.OneOf("method", Unmodeled));
         }

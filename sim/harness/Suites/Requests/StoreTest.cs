@@ -76,7 +76,7 @@ internal sealed class StoreTest
     {
         using var timers = _timers =
             _draw.Chance("has timers", 25) ? new StoreTimers(_world, _draw, _store, () => Now, Change) : null;
-        for (var left = _draw.OneOf("calls", Lengths); left > 0; left--)
+        foreach (var _ in _world.Repeat("call", _draw.OneOf("calls", Lengths)))
         {
             _draw.OneOf("call", _acts)();
             BufferCheck.Check(_store, [.. _streams.Select(static stream => stream.Stream)], Fail);
@@ -196,7 +196,7 @@ internal sealed class StoreTest
         _world.Log("store", "falls behind a copy");
         _store = new WatchableStore(follower.ReadSnapshot().ValueOrThrow(), follower.Options);
         _interrupted ??= new RangeRequest(Model.KeyRange.All);
-        for (var left = Below("ahead", 5); left > 0; left--)
+        foreach (var _ in _world.Repeat("write", Below("ahead", 5)))
         {
             _draw.OneOf<Action>("write", [Put, Put, Txn, Delete, Compact, Lease])();
         }
@@ -292,7 +292,8 @@ internal sealed class StoreTest
 
     private void Interrupt()
     {
-        for (var left = _draw.Chance("switch", _switchPercent) ? 1 + Below("others", 6) : 0; left > 0; left--)
+        var others = _draw.Chance("switch", _switchPercent) ? 1 + Below("others", 6) : 0;
+        foreach (var _ in _world.Repeat("interruption", others))
         {
             _draw.OneOf("call", _acts)();
         }

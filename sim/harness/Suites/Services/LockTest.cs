@@ -36,7 +36,7 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
     private async Task WorkAsync(MachineProcess process)
     {
         var grant = new LeaseGrantRequest { TTL = (long)Ownership.Ttl.TotalSeconds };
-        for (var times = 1 + world.Choose("times", 3); times > 0; times--)
+        foreach (var _ in world.Repeat("claim", 1 + world.Choose("times", 3)))
         {
             var caller = new RetryingCaller(world, cluster, process) { Until = cluster.Now + Ownership.Ttl };
             var lease = await caller.CallAsync(

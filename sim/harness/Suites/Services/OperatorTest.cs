@@ -49,7 +49,7 @@ internal sealed class OperatorTest(SimWorld world, VigilCluster cluster)
     private async Task WorkAsync(MachineProcess process)
     {
         var members = cluster.Connect(process);
-        for (var times = 4 + world.Choose("times", 20); times > 0; times--)
+        foreach (var _ in world.Repeat("change", 4 + world.Choose("times", 20)))
         {
             // Whole seconds, so that operators often act at the same time.
             await process.Delay(TimeSpan.FromSeconds(world.Choose("rest", 2)));

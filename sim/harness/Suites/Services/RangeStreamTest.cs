@@ -26,7 +26,7 @@ internal static class RangeStreamTest
         await cluster.RunClientsAsync(3, async (process, _) =>
         {
             var caller = new RetryingCaller(world, cluster, process);
-            for (var times = 2 + world.Choose("times", 4); times > 0; times--)
+            foreach (var round in world.Repeat("round", 2 + world.Choose("times", 4)))
             {
                 var (write, read) = (DrawWrite(world), DrawRead(world));
                 await caller.CallAsync((member, to) => new KV.KVClient(member).TxnAsync(write, to).ResponseAsync);

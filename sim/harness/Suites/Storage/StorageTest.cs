@@ -45,7 +45,7 @@ internal sealed class StorageTest
     public static async Task RunAsync(SimWorld world)
     {
         var test = new StorageTest(world);
-        for (var lives = 2 + test.Below("lives", MaxLives - 1); lives > 0; lives--)
+        foreach (var _ in world.Repeat("life", 2 + test.Below("lives", MaxLives - 1)))
         {
             await test.LiveAsync(1 + test.Below("steps", 160));
         }
@@ -125,6 +125,7 @@ internal sealed class StorageTest
             if (steps-- == 0 || main.IsCompleted || !process.IsAlive)
             {
                 _world.Scheduler.OnStep = null;
+                _world.Log(process.Name, main.IsCompleted ? "exits" : "FAULT is killed");
                 process.Kill();
                 ended.SetResult();
             }
@@ -155,7 +156,11 @@ internal sealed class StorageTest
             return;
         }
 
-        var user = new StorageUser(store, process, _image, _truth, Below) { IsSplit = isSmall };
+        var user = new StorageUser(store, process, _image, _truth, Below)
+        {
+            IsSplit = isSmall,
+            Log = text => _world.Log(process.Name, text),
+        };
         await user.RunAsync(Below("operations", 14));
     }
 

@@ -18,12 +18,15 @@ internal sealed class StorageUser(
     /// <summary>Whether an append takes several writes, of which a crash may keep only the first.</summary>
     public bool IsSplit { get; init; }
 
+    /// <summary>Adds a line to the trace. The text is only created if the trace is recorded.</summary>
+    public required Action<Func<string>> Log { get; init; }
+
     public async Task RunAsync(int operations)
     {
         _room.Appending([.. truth.Now.Entries.Where(entry => entry.Index > truth.Saved)]);
         _room.Appended();
         _room.Check();
-        for (var i = 0; i < operations; i++)
+        foreach (var index in process.Scheduler.Repeat("operation", operations))
         {
             // Deletions and replacements are short, and are the most vulnerable to a kill.
             var operation = below("operation", 16);
@@ -84,6 +87,7 @@ internal sealed class StorageUser(
         }
 
         truth.Try(now.Append(hard, entries));
+        Log(() => $"appends [{string.Join(", ", entries)}] {hard}{(sync ? ", and syncs" : "")}");
         _room.Appending(entries);
         try
         {
@@ -108,6 +112,7 @@ internal sealed class StorageUser(
     {
         var keepFrom = below("keep", 2) == 0 ? truth.Now.Last + 1 : 1 + below("from", (int)truth.Now.Last + 2);
         var isSaving = !_saving.IsCompleted;
+        Log(() => $"compacts the WAL below index {keepFrom}");
         await store.CompactAsync(keepFrom);
         if (!isSaving)
         {
@@ -136,6 +141,7 @@ internal sealed class StorageUser(
     private async Task SaveAsync(Snapshot snapshot)
     {
         var begun = _room.Begin();
+        Log(() => $"saves a snapshot at index {snapshot.Index}");
         await store.SaveSnapshotAsync(snapshot);
         truth.Save(snapshot.Index);
         _room.Saved(begun);
@@ -169,6 +175,7 @@ internal sealed class StorageUser(
         var snapshot = truth.NewSnapshot(index, term, below("bytes", 1200));
         var hard = new HardState(term, (ulong)below("vote", 4), index);
         truth.Try(now.Install(snapshot, hard));
+        Log(() => $"installs a snapshot at index {index}, term {term}");
         await store.InstallSnapshotAsync(snapshot, hard);
         truth.Settle();
         truth.Floor = index;

@@ -29,4 +29,7 @@ public enum ChoiceKind
     /// seed's execution unchanged.
     /// </summary>
     Addition = 6,
+
+    /// <summary>Whether an operation of a test runs (1) or is skipped (0). Only shrinking adds these choices.</summary>
+    Operation = 7,
 }

@@ -8,6 +8,9 @@ internal sealed class ChoiceStream(IChooser chooser)
 {
     private readonly List<Choice> _made = new(256);
 
+    /// <summary>Makes the choices.</summary>
+    public IChooser Chooser => chooser;
+
     /// <summary>The choices so far, in order.</summary>
     public IReadOnlyList<Choice> Made => _made;
 
@@ -20,6 +23,11 @@ internal sealed class ChoiceStream(IChooser chooser)
     /// <summary>Called after the chooser was notified of a step; null for nothing.</summary>
     public Action? OnTaken { get; set; }
 
+    /// <summary>
+    /// Returns the name of the running process. If it is set, operations can be removed: see <see cref="Operations"/>.
+    /// </summary>
+    public Func<string>? Owner { get; set; }
+
     /// <inheritdoc cref="IChooser.Processes"/>
     public IProcessScheduler? Processes => chooser.Processes;
 
@@ -31,8 +39,23 @@ internal sealed class ChoiceStream(IChooser chooser)
     public int Next(ChoiceKind kind, string site, int bound)
     {
         Invariant.Holds(bound >= 1, "There is at least one answer.");
-        return bound == 1 || IsFrozen ? 0 : Keep(kind, site, bound, chooser.Choose(kind, site, bound));
+        if (bound == 1 || IsFrozen)
+        {
+            return 0;
+        }
+
+        if (Owner is { } owner && kind is ChoiceKind.Workload or ChoiceKind.Addition or ChoiceKind.Operation)
+        {
+            site = Operations.SiteOf(owner(), site);
+        }
+
+        return Keep(kind, site, bound, chooser.Choose(kind, site, bound));
     }
+
+    /// <summary>Starts an operation that shrinking may remove.</summary>
+    /// <param name="name">The name that all operations of the same loop share.</param>
+    /// <returns>False if the caller must skip the operation.</returns>
+    public bool BeginOperation(string name) => Owner is null || Next(ChoiceKind.Operation, $"{name}?", 2) == 1;
 
     /// <summary>Chooses the next step, by its index.</summary>
     public int NextStep(ReadOnlySpan<Step> enabled) =>

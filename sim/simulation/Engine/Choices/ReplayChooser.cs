@@ -13,6 +13,25 @@ internal sealed class ReplayChooser(IReadOnlyList<Choice> recorded, bool isStric
     /// <summary>The number of recorded choices that were repeated.</summary>
     public int Used => Math.Min(_next, recorded.Count);
 
+    /// <summary>Describes the first choice that differs from a recording; null if there is none.</summary>
+    public static string? FindDivergence(IReadOnlyList<Choice> recorded, IReadOnlyList<Choice> made)
+    {
+        var strict = new ReplayChooser(recorded, isStrict: true);
+        try
+        {
+            foreach (var choice in made)
+            {
+                strict.Choose(choice.Kind, choice.Site, choice.Bound);
+            }
+
+            return null;
+        }
+        catch (ReplayDivergedException diverged)
+        {
+            return diverged.Message;
+        }
+    }
+
     /// <inheritdoc/>
     public int Choose(ChoiceKind kind, string site, int bound)
     {

@@ -40,6 +40,39 @@ internal static class ChoiceTable
         return choices;
     }
 
+    /// <summary>The values of each site as <see cref="RunLengths"/>, without trailing zeros.</summary>
+    public static OrderedDictionary<string, string?> WriteValues(IReadOnlyList<Choice> choices)
+    {
+        var bySite = new OrderedDictionary<string, string?>(StringComparer.Ordinal);
+        foreach (var site in choices.GroupBy(static choice => choice.Site))
+        {
+            var values = site.Select(static choice => choice.Value).ToList();
+            var length = values.FindLastIndex(static value => value > 0) + 1;
+            if (length > 0)
+            {
+                bySite.Add($"{site.First().Kind}:{site.Key}", RunLengths.Write(values[..length]));
+            }
+        }
+
+        return bySite;
+    }
+
+    /// <summary>Reads the output of <see cref="WriteValues"/>. The choices are grouped by site.</summary>
+    /// <exception cref="ScheduleFormatException">The text has another format.</exception>
+    public static List<Choice> ReadValues(OrderedDictionary<string, string?> bySite)
+    {
+        var choices = new List<Choice>();
+        foreach (var (name, text) in bySite)
+        {
+            var (kind, site) = ToSite(name);
+            var values = (text is null ? null : RunLengths.Read(text))
+                ?? throw new ScheduleFormatException($"The values of its site '{name}' are not a list of numbers.");
+            choices.AddRange(values.Select(value => new Choice(kind, site, int.MaxValue, value)));
+        }
+
+        return choices;
+    }
+
     /// <summary>Reads an order of events: its labels, and their indexes as <see cref="RunLengths"/>.</summary>
     /// <exception cref="ScheduleFormatException">The text has another format.</exception>
     public static EventOrder ReadOrder(IReadOnlyList<string> labels, string order)

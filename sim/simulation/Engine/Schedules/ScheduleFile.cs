@@ -20,13 +20,28 @@ internal sealed record RecordedExecution<TSetup>(
     ulong Hash,
     TSetup Setup,
     IReadOnlyList<Choice> Choices,
-    EventOrder Order);
+    EventOrder Order)
+{
+    /// <summary>The format of the file.</summary>
+    public int Format { get; init; } = ScheduleFile.TestFormat;
+
+    /// <summary>
+    /// Whether the file has only the values of each site, as <see cref="SiteChooser"/> needs them. It has no bounds and
+    /// no order of events. This requires <see cref="ScheduleFile.SuiteFormat"/>.
+    /// </summary>
+    public bool IsCompact { get; init; }
+}
 
 /// <summary>Writes and reads schedule files: JSON that later builds can still interpret.</summary>
 internal static class ScheduleFile
 {
+    /// <summary>The format of the schedules of users' tests.</summary>
+    public const int TestFormat = 3;
+
+    /// <summary>The format of the schedules of Vigil's own suites, and the latest format.</summary>
+    public const int SuiteFormat = 4;
+
     private const string Kind = "vigil-simulation";
-    private const int Format = 3;
 
     /// <summary>The kind that the schedules of workloads had before format 3.</summary>
     private const string FormerKind = "vigil-schedule";
@@ -36,7 +51,7 @@ internal static class ScheduleFile
         ["kind", "format", "message", "strategy", "seed", "hash", "sites", "choices", "events", "order"];
 
     /// <summary>What is missing, null or unknown in a file is refused.</summary>
-    private static readonly JsonSerializerOptions Options = new()
+    public static readonly JsonSerializerOptions Options = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         WriteIndented = true,
@@ -52,10 +67,11 @@ internal static class ScheduleFile
     /// <summary>Returns the text of a file.</summary>
     public static string Write<TSetup>(RecordedExecution<TSetup> recorded)
     {
-        var (sites, choices) = ChoiceTable.Write(recorded.Choices);
+        var (sites, choices) = ChoiceTable.Write(recorded.IsCompact ? [] : recorded.Choices);
+        var order = recorded.IsCompact ? EventOrder.Unknown : recorded.Order;
         var document = new Document<TSetup>(
             Kind,
-            Format,
+            recorded.Format,
             recorded.Message,
             recorded.Strategy,
             $"0x{recorded.Seed:x}",
@@ -64,8 +80,9 @@ internal static class ScheduleFile
             sites,
             choices)
         {
-            Events = recorded.Order.Labels,
-            Order = RunLengths.Write(recorded.Order.Steps),
+            Events = order.Labels,
+            Order = RunLengths.Write(order.Steps),
+            Values = recorded.IsCompact ? ChoiceTable.WriteValues(recorded.Choices) : null,
         };
         return JsonSerializer.Serialize(document, Options) + "\n";
     }
@@ -83,18 +100,20 @@ internal static class ScheduleFile
                 ChoiceTable.ReadNumber(document.Seed, "seed"),
                 ChoiceTable.ReadNumber(document.Hash, "hash"),
                 document.Setup,
-                ChoiceTable.Read(document.Sites, document.Choices),
-                ChoiceTable.ReadOrder(document.Events, document.Order));
+                document.Values is { } values
+                    ? ChoiceTable.ReadValues(values)
+                    : ChoiceTable.Read(document.Sites, document.Choices),
+                ChoiceTable.ReadOrder(document.Events, document.Order))
+            {
+                Format = document.Format,
+                IsCompact = document.Values is not null,
+            };
     }
 
-    /// <summary>Whether a schedule is of a workload of Vigil's own simulation, and not of a test.</summary>
+    /// <summary>Whether a schedule belongs to one of Vigil's own suites, and not to a user's test.</summary>
     /// <exception cref="ScheduleFormatException">The text is not a schedule. The message says why.</exception>
-    public static bool HasWorkload(string text) => HasInSetup(text, "workload");
-
-    /// <summary>Whether the setup of a schedule has a value of some name.</summary>
-    /// <exception cref="ScheduleFormatException">The text is not a schedule. The message says why.</exception>
-    public static bool HasInSetup(string text, string name) =>
-        Refusing(() => Parse(text))["setup"] is JsonObject setup && setup.ContainsKey(name);
+    public static bool IsOfSuite(string text) => Refusing(() => Parse(text))["setup"] is JsonObject setup
+        && (setup.ContainsKey("suite") || setup.ContainsKey("workload") || setup.ContainsKey("search"));
 
     private static T Refusing<T>(Func<T> read)
     {
@@ -123,15 +142,15 @@ internal static class ScheduleFile
         if (!root.TryGetPropertyValue("format", out var given)
             || given is not JsonValue value
             || !value.TryGetValue(out int format)
-            || format is < 1 or > Format)
+            || format is < 1 or > SuiteFormat)
         {
             var found = root.ContainsKey("format") ? given?.ToJsonString() ?? "null" : "missing";
             throw new ScheduleFormatException(
-                $"Its format is {found}, and this build reads 1 to {Format}. Use the build that wrote it.");
+                $"Its format is {found}, and this build reads 1 to {SuiteFormat}. Use the build that wrote it.");
         }
 
         return HasNullItem(root) ? throw new ScheduleFormatException("One of its lists contains null.")
-            : format < Format ? Upgrade(root)
+            : format < TestFormat ? Upgrade(root)
             : root;
     }
 
@@ -171,5 +190,8 @@ internal static class ScheduleFile
         public IReadOnlyList<string> Events { get; init; } = [];
 
         public string Order { get; init; } = "";
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public OrderedDictionary<string, string?>? Values { get; init; }
     }
 }

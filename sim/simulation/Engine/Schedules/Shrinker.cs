@@ -24,6 +24,9 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
     /// <summary>The number of choices up to which there are enough executions to try each choice by itself.</summary>
     private const int MaxShort = 200;
 
+    /// <summary>The number of executions that look for the end of the part of a schedule that matters.</summary>
+    private const int ScheduleBisections = 5;
+
     /// <summary>
     /// The number of schedules to try for each simpler input, by pass. Most inputs that still fail do so with one of
     /// the first, and executions get cheaper with every part removed.
@@ -54,6 +57,7 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
         {
             foreach (var schedules in SchedulesEach)
             {
+                ZeroSchedule();
                 Repeat(() => SimplifyInput(inputs, schedules));
             }
 
@@ -64,7 +68,20 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
             return _smallest;
         }
 
-        Repeat(ZeroSites);
+        if (_smallest.Choices.Any(Operations.Runs))
+        {
+            Repeat(() =>
+            {
+                ZeroSchedule();
+                RemoveOperations();
+                ZeroSites();
+            });
+        }
+        else if (_smallest.Choices.Count > MaxShort)
+        {
+            Repeat(ZeroSites);
+        }
+
         for (var (walk, walks) = (1, _left / FreshShare); walk <= walks; walk++)
         {
             IsSmaller(new SimpleWalk([], (ulong)walk));
@@ -121,20 +138,63 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
         }
     }
 
-    /// <summary>
-    /// In a long execution, sets all choices of a site to 0, such as all latencies; then each single choice of the
-    /// workload and the faults.
-    /// </summary>
-    private void ZeroSites()
+    /// <summary>Sets the choices of steps and latencies to 0: all choices, or else the last choices.</summary>
+    private void ZeroSchedule()
     {
-        if (_smallest.Choices is not { Count: > MaxShort } choices)
+        ChoiceKind[] both = [ChoiceKind.Step, ChoiceKind.Latency];
+        if (!_smallest.Choices.Any(choice => choice.Value > 0 && both.Contains(choice.Kind)) || ZeroFrom(0, both))
         {
             return;
         }
 
-        foreach (var site in choices.Where(static one => one.Value > 0).Select(static one => one.Site).Distinct())
+        Array.ForEach(both, kind => ZeroFrom(0, kind));
+        var (tooFew, enough) = (0, _smallest.Choices.Count);
+        for (var i = 0; i < ScheduleBisections; i++)
         {
-            IsSmaller(new SiteChooser(_smallest.Choices.Where(choice => choice.Site != site)));
+            var kept = (tooFew + enough) / 2;
+            (tooFew, enough) = ZeroFrom(kept, both) ? (tooFew, kept) : (kept, enough);
+        }
+
+        bool ZeroFrom(int start, params ChoiceKind[] kinds) => IsSmaller(
+            new SiteChooser(_smallest.Choices.Where((choice, i) => i < start || !kinds.Contains(choice.Kind))));
+    }
+
+    /// <summary>Removes runs of operations from each loop. Long runs and late runs are tried first.</summary>
+    private void RemoveOperations()
+    {
+        foreach (var loop in _smallest.Choices.Where(Operations.Runs).Select(static choice => choice.Site).Distinct())
+        {
+            for (var length = CountIn(loop); length > 0; length = length == 1 ? 0 : (length + 1) / 2)
+            {
+                for (var end = CountIn(loop); end > 0 && _left > 0; end = Math.Min(end - length, CountIn(loop)))
+                {
+                    var first = Math.Max(0, end - length);
+                    var withoutValues = Operations.Skip(_smallest.Choices, loop, first, end - first, dropsValues: true);
+                    var hasValues = withoutValues.Count < _smallest.Choices.Count;
+                    if (!IsSmaller(new SiteChooser(withoutValues)) && hasValues && length == 1)
+                    {
+                        IsSmaller(
+                            new SiteChooser(Operations.Skip(_smallest.Choices, loop, first, 1, dropsValues: false)));
+                    }
+                }
+            }
+        }
+
+        int CountIn(string loop) => _smallest.Choices.Count(choice => Operations.Runs(choice) && choice.Site == loop);
+    }
+
+    /// <summary>
+    /// Sets all choices of a site to 0, such as all latencies; then each single choice of the workload and the faults.
+    /// </summary>
+    private void ZeroSites()
+    {
+        var changed = _smallest.Choices.Where(static choice => choice.Value > 0);
+        foreach (var site in changed.Select(static choice => choice.Site).Distinct())
+        {
+            if (_left > 0 && _smallest.Choices.Any(choice => choice.Site == site && choice.Value > 0))
+            {
+                IsSmaller(new SiteChooser(_smallest.Choices.Where(choice => choice.Site != site)));
+            }
         }
 
         for (var place = 0; place < _smallest.Choices.Count && _left > 0; place++)

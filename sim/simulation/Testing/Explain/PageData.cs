@@ -15,22 +15,22 @@ internal sealed record PageData
     public string Test { get; init; } = "";
 
     /// <summary>The broken laws, in order of occurrence; empty when all held.</summary>
-    public required IReadOnlyList<PageViolation> Violations { get; init; }
+    public IReadOnlyList<PageViolation> Violations { get; init; } = [];
 
     /// <summary>The command that replays the execution; empty when there is none.</summary>
-    public required string Command { get; init; }
+    public string Command { get; init; } = "";
 
     /// <summary>The seed of the original execution, before shrinking.</summary>
-    public required string Seed { get; init; }
+    public string Seed { get; init; } = "";
 
     /// <summary>The strategy that made the choices.</summary>
-    public required string Strategy { get; init; }
+    public string Strategy { get; init; } = "";
 
     /// <summary>The mutant that was active; empty for none.</summary>
     public string Mutant { get; init; } = "";
 
     /// <summary>The hash of the execution.</summary>
-    public required string Hash { get; init; }
+    public string Hash { get; init; } = "";
 
     /// <summary>The number of choices.</summary>
     public required int Choices { get; init; }

@@ -1,3 +1,4 @@
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
 
 namespace Vigil.Sim.Testing.Explain;
@@ -8,20 +9,35 @@ internal static class TestPage
     /// <summary>Creates the data of a page.</summary>
     /// <param name="failure">The failure. Of a long story, the end is shown.</param>
     /// <param name="cause">The ranking of causes; null for none.</param>
-    public static PageData Of(SimulationFailure failure, CauseReport? cause = null)
+    public static PageData Of(SimulationFailure failure, CauseReport? cause = null) =>
+        Of(failure.Lines, failure.Message, failure.Schedule.Choices, cause) with
+        {
+            Test = failure.Schedule.Test.Length > 0 ? failure.Schedule.Test : "The test",
+            Command = failure.Commands is [var first, ..] ? first : "",
+            Seed = $"0x{failure.Seed:x}",
+            Strategy = failure.Schedule.Strategy,
+            Hash = $"0x{failure.Schedule.Hash:x16}",
+        };
+
+    /// <summary>Creates the data of a page from a trace, without the command, seed, strategy and hash.</summary>
+    /// <param name="lines">The trace. Its last line is the result.</param>
+    /// <param name="message">The failure; null if the execution passed.</param>
+    /// <param name="choices">The choices of the execution.</param>
+    /// <param name="cause">The ranking of causes; null for none.</param>
+    public static PageData Of(
+        IReadOnlyList<TraceLine> lines, string? message, IReadOnlyList<Choice> choices, CauseReport? cause)
     {
-        var all = failure.Lines.SkipLast(1).Index().SelectMany(static one => MomentsOf(one.Item, one.Index))
+        var all = lines.SkipLast(1).Index().SelectMany(static one => MomentsOf(one.Item, one.Index))
             .OrderBy(static one => one.Order).Select(static one => one.Moment).ToList();
-        var schedule = failure.Schedule;
         all.Add(new Moment
         {
             Kind = MomentKind.Note,
             Lane = "",
-            Text = failure.Message,
-            Seq = failure.Lines.Count - 1,
-            Ms = failure.Lines[^1].At?.TotalMilliseconds ?? 0,
-            Choices = schedule.Choices.Count,
-            IsBroken = true,
+            Text = message ?? lines[^1].What,
+            Seq = lines.Count - 1,
+            Ms = lines[^1].At?.TotalMilliseconds ?? 0,
+            Choices = choices.Count,
+            IsBroken = message is not null,
         });
 
         // The failure and a count of omitted steps belong to nobody, and stay in the lane of the line before them.
@@ -41,13 +57,8 @@ internal static class TestPage
         ];
         return new PageData
         {
-            Test = schedule.Test.Length > 0 ? schedule.Test : "The test",
-            Violations = [new PageViolation("", "", failure.Message, 1)],
-            Command = failure.Commands is [var first, ..] ? first : "",
-            Seed = $"0x{failure.Seed:x}",
-            Strategy = schedule.Strategy,
-            Hash = $"0x{schedule.Hash:x16}",
-            Choices = schedule.Choices.Count,
+            Violations = message is null ? [] : [new PageViolation("", "", message, 1)],
+            Choices = choices.Count,
             Lanes = [.. moments.Select(static one => one.Lane).Distinct().Select(static one => new PageLane(one, one))],
             Moments = moments,
             LeftOut = all.Count - moments.Length,
@@ -55,9 +66,9 @@ internal static class TestPage
             Story =
             [
                 .. moments.GroupBy(static moment => (int)moment.Seq).OrderBy(static line => line.Key)
-                    .Select(line => ToPage(failure.Lines[line.Key], line.Key + 1, line.Last())),
+                    .Select(line => ToPage(lines[line.Key], line.Key + 1, line.Last())),
             ],
-            Cause = cause?.ToPage("The test fails", schedule.Choices, moments),
+            Cause = cause?.ToPage("The test fails", choices, moments),
         };
     }
 

@@ -19,6 +19,9 @@ internal sealed class Watchdog
 
     private static int s_excused;
 
+    [ThreadStatic]
+    private static object? s_subject;
+
     /// <summary>The latest execution of each thread.</summary>
     private readonly ConcurrentDictionary<int, Watched> _watched = new();
 
@@ -29,7 +32,21 @@ internal sealed class Watchdog
     /// <param name="scheduler">The scheduler of the execution.</param>
     /// <param name="seed">Its seed; null if no seed determines it.</param>
     public static void Watch(Scheduler scheduler, ulong? seed) =>
-        Current.Value?._watched[Environment.CurrentManagedThreadId] = new Watched(scheduler, seed);
+        Watch(scheduler, seed, () => scheduler.Current is null ? null : scheduler.Steps);
+
+    /// <summary>Watches an execution that runs its steps itself.</summary>
+    /// <param name="scheduler">The scheduler that holds the choices of the execution.</param>
+    /// <param name="seed">Its seed; null if no seed determines it.</param>
+    /// <param name="runningStep">Returns the number of the running step; null if no step is running.</param>
+    public static void Watch(Scheduler scheduler, ulong? seed, Func<int?> runningStep)
+    {
+        var watched = new Watched(scheduler, seed, runningStep, s_subject);
+        Current.Value?._watched[Environment.CurrentManagedThreadId] = watched;
+        s_subject = null;
+    }
+
+    /// <summary>Sets the <see cref="HungStep.Subject"/> of the next execution on this thread.</summary>
+    public static void Announce(object subject) => s_subject = subject;
 
     /// <summary>Runs the simulator's own work inside a step. The time that it takes does not count.</summary>
     public static T Excuse<T>(Func<T> work)
@@ -88,20 +105,20 @@ internal sealed class Watchdog
         return null;
     }
 
-    private sealed class Watched(Scheduler scheduler, ulong? seed)
+    private sealed class Watched(Scheduler scheduler, ulong? seed, Func<int?> runningStep, object? subject)
     {
-        private int _steps = -1;
+        private int? _step;
         private int _unchanged;
 
-        public HungStep ToStep(TimeSpan limit) => new(scheduler, seed, limit);
+        public HungStep ToStep(TimeSpan limit) => new(scheduler, seed, limit) { Subject = subject };
 
         /// <summary>Returns the number of successive checks that found the same step running.</summary>
         public int Observe()
         {
-            var steps = scheduler.Steps;
-            var isSame = steps == _steps && scheduler.Current is not null && Volatile.Read(ref s_excused) == 0;
+            var step = runningStep();
+            var isSame = step is not null && step == _step && Volatile.Read(ref s_excused) == 0;
             _unchanged = isSame ? _unchanged + 1 : 0;
-            _steps = steps;
+            _step = step;
             return _unchanged;
         }
     }

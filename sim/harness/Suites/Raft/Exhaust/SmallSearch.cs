@@ -17,12 +17,12 @@ internal static class SmallSearch
     /// </param>
     public static SmallResult States(
         SmallScope scope,
-        RaftMutantCase? mutant = null,
+        string? mutant = null,
         long maxStates = long.MaxValue,
         Action<long>? onState = null,
         bool reduces = true)
     {
-        using var bug = new ActiveMutant(mutant?.Name).SwitchOn();
+        using var bug = new ActiveMutant(mutant).SwitchOn();
         var before = 0L;
         return Each(scope, script =>
         {
@@ -43,11 +43,11 @@ internal static class SmallSearch
     /// <param name="onExecution">Called after each execution with the number so far; null for none.</param>
     public static SmallResult Executions(
         SmallScope scope,
-        RaftMutantCase? mutant = null,
+        string? mutant = null,
         int maxExecutions = int.MaxValue,
         Action<long>? onExecution = null)
     {
-        using var bug = new ActiveMutant(mutant?.Name).SwitchOn();
+        using var bug = new ActiveMutant(mutant).SwitchOn();
         var before = 0L;
         return Each(scope, script =>
         {

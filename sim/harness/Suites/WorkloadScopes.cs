@@ -3,14 +3,17 @@ using Vigil.Sim.Harness.Suites.Recipes;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 
-namespace Vigil.Sim.Harness.Mutation;
+namespace Vigil.Sim.Harness.Suites;
 
 /// <summary>
-/// The scopes that the header of a deliberate bug can name; the empty name is the default. No scope is narrower than
+/// The named scopes of the suites Server and Clusters; the empty name is the default. No scope is narrower than
 /// what an engineer would configure to test that area: the kinds and durations of faults, small snapshots, many leases.
 /// </summary>
-internal static class MutantScopes
+internal static class WorkloadScopes
 {
+    /// <summary>The scope in which rare features are frequent. The coverage-guided search uses it.</summary>
+    public const string Dense = nameof(Dense);
+
     private static readonly WorkloadScope LongScripts = new() { StepsMax = 30 };
 
     /// <summary>The scopes of one server.</summary>
@@ -18,6 +21,7 @@ internal static class MutantScopes
     {
         [""] = new(),
         ["AutoCompaction"] = LongScripts with { Added = new() { AutoCompaction = 100 } },
+        [Dense] = new() { Added = AdditionShares.Dense },
         ["Hashes"] = LongScripts with { Faults = FaultOptions.None, Added = new() { Hashes = 100 } },
         ["LongScripts"] = LongScripts,
         ["ManyLeases"] = new() { LivesPercent = 60 },
@@ -35,6 +39,7 @@ internal static class MutantScopes
     {
         [""] = WorkloadScope.Clusters,
         ["CrashesOfOneMember"] = Under(100, 500, 1, FaultKind.PowerCut, FaultKind.Restart, FaultKind.SlowDisk),
+        [Dense] = WorkloadScope.OfCluster(3, 1, 5, 2) with { Added = AdditionShares.Dense },
         ["ForcedClusters"] = WorkloadScope.OfCluster(3) with { Added = new() { ForcedClusters = 100 } },
         ["FrozenLeaders"] = Under(100, 8_000, FaultKind.LeaderMove, FaultKind.FrozenDisk) with { LivesPercent = 90 },
         ["HangingDisks"] = Under(70, 20_000, FaultKind.HangingDisk),
@@ -65,33 +70,6 @@ internal static class MutantScopes
         ["SnapshotsAndSlowDisks"] =
             WithSnapshots(Under(40, 20_000, FaultKind.SlowDisk, FaultKind.FrozenDisk, FaultKind.PeerPartition)),
     };
-
-    /// <summary>The scopes of Raft alone: the initial members, 0 for any; and the focus, null for any.</summary>
-    /// <remarks>
-    /// Some bugs need one member: in larger clusters a leader's own disk is always faster than the others' responses.
-    /// </remarks>
-    public static IReadOnlyDictionary<string, (int Members, RaftFocus? Focus)> OfRaft { get; } =
-        new Dictionary<string, (int, RaftFocus?)>(
-            Enum.GetValues<RaftFocus>().Select(static focus => KeyValuePair.Create($"{focus}", (0, (RaftFocus?)focus))))
-        {
-            [""] = (0, null),
-            ["OneMember"] = (1, null),
-            ["MembersFromOne"] = (1, RaftFocus.Members),
-        };
-
-    /// <summary>The names of the scopes of a search, without the default.</summary>
-    public static IReadOnlyList<string> NamesOf(Setup setup)
-    {
-        var names = setup switch
-        {
-            Setup.Server => OfServer.Keys,
-            Setup.Clusters => OfClusters.Keys,
-            Setup.Raft => OfRaft.Keys,
-            Setup.Recipes => Enum.GetNames<RecipeKind>(),
-            _ => [],
-        };
-        return [.. names.Where(static name => name.Length > 0).Order(StringComparer.Ordinal)];
-    }
 
     /// <summary>
     /// Makes members snapshot often and keep few log entries, so that a lagging follower is sent a snapshot.

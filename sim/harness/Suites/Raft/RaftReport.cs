@@ -23,27 +23,15 @@ internal sealed record RaftReport(
     int Steps,
     int Elections,
     int HealingTicks,
-    IReadOnlyList<string> Trace) : IExecution
+    IReadOnlyList<RaftEvent> Trace) : IExecution
 {
     /// <summary>The steps, each of which is a line of the trace; then the choices other than 0.</summary>
     public (int, int) Size => (Steps, Choices.Count(static choice => choice.Value > 0));
-
-    /// <summary>Whether the given law, or any law, was broken.</summary>
-    public bool Breaks(RaftLaw? law = null) =>
-        law is null ? Violations.Count > 0 : Violations.Any(violation => violation.Law == law);
 }
 
-/// <summary>Runs a cluster of Raft nodes from the first message to convergence.</summary>
-internal static class RaftExecution
-{
-    /// <summary>
-    /// Runs an execution. The result is a pure function of the build, the scope and the chooser's answers.
-    /// </summary>
-    /// <param name="choices">Makes all decisions.</param>
-    /// <param name="scope">The size and settings of the cluster.</param>
-    public static RaftReport Run(ChoiceStream choices, RaftScope scope)
-    {
-        using var bug = new ActiveMutant(scope.Mutant).SwitchOn();
-        return new RaftWorld(choices, scope).Run();
-    }
-}
+/// <summary>A line of the trace.</summary>
+/// <param name="Process">The node whose step it belongs to.</param>
+/// <param name="Text">What happened.</param>
+/// <param name="Choices">The number of choices before it.</param>
+/// <param name="Violated">The law whose violation it reports; null for other lines.</param>
+internal sealed record RaftEvent(string Process, string Text, int Choices, RaftLaw? Violated);

@@ -1,6 +1,6 @@
 using System.CommandLine;
 
-namespace Vigil.Sim.Cli;
+namespace Vigil.Sim.Cli.Entry;
 
 /// <summary>Adds examples to the help of commands.</summary>
 internal static class Examples
@@ -35,7 +35,7 @@ internal static class Examples
         ["mutants"] =
         [
             "mutants --seeds 3", "mutants --mutant SplitRevision --strategy Random Pct3 Pos",
-            "mutants --seeds 1 --shrink",
+            "mutants --seeds 1 --shrink", "mutants --refresh sim/mutants/schedules",
         ],
         ["raft"] =
             ["raft", "raft -n 100000 --members 5 --strategy Pct3", "raft --mutants -n 1000", "raft --mutant VoteTwice"],
@@ -52,6 +52,7 @@ internal static class Examples
             "run MyTests.dll", "run MyTests.dll --filter Cache --seconds 300 --junit results.xml",
             "run MyTests.dll --faults pause,clock,http", "run MyTests.dll --filter Stock --exhaust -n 20000",
             "run", "run --members 3", "run -n 100000 --seed 0x2a --strategy Portfolio", "run --mutant RepeatAfterSync",
+            "run --suite Store", "run --suite Recipes --scope Mutex -n 100",
             "run --guided -n 1000000 --seconds 600 --keep corpus.txt",
         ],
         ["test"] =

@@ -1,5 +1,6 @@
 using Spectre.Console;
 using Vigil.Sim.Cli;
+using Vigil.Sim.Cli.Entry;
 using Vigil.Sim.Cli.Mutation;
 
 if (BuildWithBugs.IsNeededFor(args))

@@ -11,7 +11,7 @@ using Vigil.Sim.Cli.Sweeps;
 using Vigil.Sim.Cli.Tests;
 using Vigil.Sim.Engine.Determinism;
 
-namespace Vigil.Sim.Cli;
+namespace Vigil.Sim.Cli.Entry;
 
 /// <summary>The root command.</summary>
 internal static class SimCommand

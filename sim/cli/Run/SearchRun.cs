@@ -1,0 +1,143 @@
+using System.CommandLine;
+using System.Globalization;
+using Vigil.Sim.Cli.Sweeps;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Strategies;
+
+namespace Vigil.Sim.Cli.Run;
+
+/// <summary>Runs searches one after another, and prints the first failure or a summary.</summary>
+/// <param name="parsed">The command line.</param>
+/// <param name="searches">The searches; at least one.</param>
+/// <param name="isVerbose">Whether the summary has tables of the coverage.</param>
+internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> searches, bool isVerbose)
+{
+    private readonly SweepResult _sweep = new();
+    private readonly RaftTotals _raft = new();
+    private readonly List<(SuiteSearch Search, SearchResult Result)> _done = [];
+
+    private int Executions => _done.Sum(static part => part.Result.Executions);
+
+    /// <summary>Saves, shrinks and prints the failure of a search.</summary>
+    /// <param name="search">The search.</param>
+    /// <param name="failure">The failing execution.</param>
+    /// <param name="seed">Its seed.</param>
+    /// <param name="execution">Its number, from 1.</param>
+    /// <returns>The exit code.</returns>
+    public static int Report(SuiteSearch search, SuiteRun failure, ulong seed, int execution)
+    {
+        Console.Write(search.Report(failure, seed, FailureFiles.PipelineFor(execution)).Report);
+        return ExitCodes.Broken;
+    }
+
+    /// <summary>Runs the searches.</summary>
+    /// <returns>The exit code.</returns>
+    public int Run()
+    {
+        var cpuBefore = Environment.CpuUsage.TotalTime;
+        foreach (var search in searches)
+        {
+            var exitCode = HangReport.Watch(parsed, () => Run(search), search);
+            if (exitCode != ExitCodes.Held)
+            {
+                return exitCode;
+            }
+        }
+
+        PrintSummary(Environment.CpuUsage.TotalTime - cpuBefore);
+        return ExitCodes.Held;
+    }
+
+    private static string DescribePart(SuiteSearch search, SearchResult result)
+    {
+        var system = search.Setup.Members is [var members] ? $"{members} members" : "one server";
+        var workload = search.Setup.Scope == ReconnectGenerator.Scope ? "reconnecting watches" : "all features";
+        var scheduler = result.Coyote is null ? "Vigil's scheduler" : "Coyote";
+        return string.Create(
+            CultureInfo.InvariantCulture, $"  {result.Executions,7:n0}  {system}, {workload}, under {scheduler}");
+    }
+
+    private int Run(SuiteSearch search)
+    {
+        var before = Executions;
+        var result = Progress.Show(searches.Sum(static part => part.Loop.Executions), onProgress =>
+        {
+            var loop = search.Loop with { OnProgress = done => onProgress(before + done, 0) };
+            return (search with { Loop = loop }).Run(Add);
+        });
+        _done.Add((search, result));
+        _sweep.Elapsed += result.Elapsed;
+        if (result.Failure is not { } failure)
+        {
+            return ExitCodes.Held;
+        }
+
+        PrintCoyote();
+        return Report(search, failure, result.Seed, Executions);
+    }
+
+    private void Add(SuiteRun run)
+    {
+        _sweep.Add(run);
+        _raft.Add(run);
+    }
+
+    private void PrintSummary(TimeSpan cpu)
+    {
+        var (setup, loop) = searches[0];
+        var subject = "";
+        switch (setup.Suite)
+        {
+            case WorkloadSuite:
+                PrintSweep(loop.Strategy, cpu);
+                break;
+            case RaftSuite:
+                RaftTables.Print(_raft, Executions, _sweep.Elapsed);
+                subject = $" of {RaftSuite.MembersOf(setup)} nodes";
+                break;
+            default:
+                subject = $" of the suite {setup.Suite}";
+                break;
+        }
+
+        PrintCoyote();
+        var strategies = string.Join(" and ", searches.Select(static search => search.Loop.Strategy).Distinct());
+        var repeated = _done.Where(static part => part.Search.CheckEvery > 0)
+            .Sum(static part => 1 + ((part.Result.Executions - 1) / part.Search.CheckEvery));
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"All laws held in {Executions:n0} executions{subject} ({strategies}, from seed 0x{loop.Seed:x}), "
+            + $"{_sweep.Elapsed.TotalSeconds:n1} s. {repeated:n0} were run twice, with the same result."));
+    }
+
+    private void PrintSweep(Strategy strategy, TimeSpan cpu)
+    {
+        if (_done.Count > 1)
+        {
+            Console.WriteLine("Executions:");
+            _done.ForEach(static part => Console.WriteLine(DescribePart(part.Search, part.Result)));
+        }
+
+        Console.Write(WorkSummary.Write(_sweep));
+        var stop = _sweep.ToStop(strategy);
+        if (isVerbose)
+        {
+            SweepTables.Print(_sweep.Counts, _sweep.Coverage, _sweep.Elapsed, cpu, SweepTables.NothingBroken);
+            StopTable.Print(stop, _sweep.Elapsed, strategy);
+        }
+        else
+        {
+            StopTable.PrintChance(stop);
+        }
+    }
+
+    private void PrintCoyote()
+    {
+        foreach (var line in _done.SelectMany(static part => part.Result.Coyote?.Lines ?? []))
+        {
+            Console.WriteLine($"Coyote: {line}");
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using System.Collections;
+using System.Globalization;
+using System.Text;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
+using Vigil.Sim.Engine.Network;
+
+namespace Vigil.Sim.Harness.Checks;
+
+/// <summary>Formats etcd's messages for reports. Their own ToString method prints keys and values in base64.</summary>
+internal static class MessageFormat
+{
+    private const int MaxBytes = 48;
+
+    /// <summary>The number of items of a list that a trace shows. The message of a violation shows all items.</summary>
+    private const int MaxTracedItems = 4;
+
+    private static readonly Dictionary<string, MethodDescriptor> Methods =
+        new[] { Api.KV.Descriptor.File, Api.Lock.Descriptor.File, Api.Election.Descriptor.File }.Distinct()
+            .SelectMany(static file => file.Services)
+            .SelectMany(static service => service.Methods)
+            .ToDictionary(static method => $"/{method.Service.FullName}/{method.Name}");
+
+    /// <summary>Formats the fields that are set, with keys and values as text.</summary>
+    public static string ToText(this IMessage? message) => Format(message, isBrief: false);
+
+    /// <summary>Formats a list of messages.</summary>
+    public static string ToText(this IEnumerable<IMessage> messages) => Format(messages.ToList(), isBrief: false);
+
+    /// <summary>Briefly formats the payload of a recorded request or response.</summary>
+    public static string OfPayload(MessageRecord message)
+    {
+        var payload = message.Frame.Payload;
+        if (!Methods.TryGetValue(message.Method, out var method))
+        {
+            return $"{payload.Length} bytes";
+        }
+
+        try
+        {
+            var type = message.IsRequest ? method.InputType : method.OutputType;
+            return Format(type.Parser.ParseFrom(payload), isBrief: true);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return $"{payload.Length} malformed bytes";
+        }
+    }
+
+    private static string Format(object? value, bool isBrief) => value switch
+    {
+        null => "nothing",
+        ByteString bytes => Quote(bytes.Span),
+        string text => Quote(Encoding.UTF8.GetBytes(text)),
+        bool flag => flag ? "true" : "false",
+        IMessage message => $"{{{string.Join(", ", FormatFields(message, isBrief))}}}",
+        IList list => FormatList(list, isBrief),
+        _ => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "",
+    };
+
+    private static IEnumerable<string> FormatFields(IMessage message, bool isBrief)
+    {
+        var empty = message.Descriptor.Parser.ParseFrom(ByteString.Empty);
+        foreach (var field in message.Descriptor.Fields.InFieldNumberOrder())
+        {
+            var value = field.Accessor.GetValue(message);
+            if (isBrief && value is Api.ResponseHeader header)
+            {
+                yield return $"revision: {header.Revision}";
+            }
+            else if (!Equals(value, field.Accessor.GetValue(empty)))
+            {
+                yield return $"{field.Name}: {Format(value, isBrief)}";
+            }
+        }
+    }
+
+    private static string FormatList(IList list, bool isBrief)
+    {
+        var shown = isBrief ? Math.Min(list.Count, MaxTracedItems) : list.Count;
+        var items = string.Join(", ", list.Cast<object>().Take(shown).Select(item => Format(item, isBrief)));
+        return shown == list.Count ? $"[{items}]" : $"[{items}, and {list.Count - shown} more]";
+    }
+
+    private static string Quote(ReadOnlySpan<byte> bytes)
+    {
+        var text = Model.Blob.Wrap(bytes[..Math.Min(bytes.Length, MaxBytes)].ToArray());
+        return bytes.Length <= MaxBytes ? $"\"{text}\"" : $"\"{text}…\" ({bytes.Length} bytes)";
+    }
+}

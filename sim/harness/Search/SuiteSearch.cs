@@ -1,0 +1,80 @@
+using Vigil.Sim.Coyote;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Determinism;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Strategies;
+
+namespace Vigil.Sim.Harness.Search;
+
+/// <summary>The result of a <see cref="SuiteSearch"/>.</summary>
+/// <param name="Executions">The number of executions, including the failing execution.</param>
+/// <param name="Elapsed">The real time that the search took.</param>
+/// <param name="Failure">The last execution, if it failed.</param>
+/// <param name="Seed">The seed of the last execution.</param>
+/// <param name="Coyote">Coyote's statistics; null if Vigil's own scheduler ran the search.</param>
+internal sealed record SearchResult(
+    int Executions, TimeSpan Elapsed, SuiteRun? Failure, ulong Seed, CoyoteReport? Coyote);
+
+/// <summary>Searches any suite with any strategy.</summary>
+/// <param name="Setup">What to run.</param>
+/// <param name="Loop">The strategy, the first seed, the limits and the workers.</param>
+internal sealed record SuiteSearch(Setup Setup, SearchLoop Loop)
+{
+    /// <summary>The usual value of <see cref="CheckEvery"/>.</summary>
+    public const int DefaultCheckEvery = 50;
+
+    /// <summary>The interval at which executions are repeated to check determinism; 0 for never.</summary>
+    public int CheckEvery { get; init; } = DefaultCheckEvery;
+
+    /// <summary>The index of the first execution, if this search is a part of a longer search.</summary>
+    public long Offset { get; init; }
+
+    /// <summary>Runs executions until the first failure, or until a limit is reached.</summary>
+    /// <param name="onRun">Receives each execution, in order; null for no callback.</param>
+    /// <exception cref="NotDeterministicException">The same choices produced two different executions.</exception>
+    public SearchResult Run(Action<SuiteRun>? onRun = null) => RunWhile((run, _) =>
+    {
+        onRun?.Invoke(run);
+        return run.Failure is null;
+    });
+
+    /// <summary>Runs executions until a callback returns false, or until a limit is reached.</summary>
+    /// <param name="continues">Receives each execution with its seed, in order.</param>
+    /// <exception cref="NotDeterministicException">The same choices produced two different executions.</exception>
+    public SearchResult RunWhile(Func<SuiteRun, ulong, bool> continues)
+    {
+        var executions = 0;
+        var lastSeed = Loop.Seed;
+        SuiteRun? failure = null;
+        CoyoteReport? coyote = null;
+        var loop = Loop with { Engine = CoyoteSearch.For(Loop.Strategy, report => coyote = report) };
+        var elapsed = loop.Run(Execute, (run, seed) =>
+        {
+            executions++;
+            lastSeed = seed;
+            failure = run.Failure is null ? null : run;
+            return continues(run, seed);
+        });
+        return new SearchResult(executions, elapsed, failure, lastSeed, coyote);
+    }
+
+    /// <summary>The command that reproduces the execution of a seed; null if no options select this setup.</summary>
+    public string? CommandFor(string program, ulong seed) => Setup is { Limits: null, Workload: null }
+        ? SeedCommand.For(program, Setup, Loop.Strategy, seed, Loop.Seed)
+        : null;
+
+    /// <summary>Saves, shrinks and describes the failure of this search.</summary>
+    public SavedFailure Report(SuiteRun failure, ulong seed, FailurePipeline pipeline) =>
+        pipeline.Run(failure, Schedule.Of(failure, seed, $"{Loop.Strategy}"), CommandFor(pipeline.Program, seed));
+
+    private SuiteRun Execute(IChooser chooser, ulong seed, int index)
+    {
+        var isChecked = CheckEvery > 0 && (Offset + index) % CheckEvery == 0;
+        var run = Setup.Run(chooser, new RunOptions(ChecksDeterminism: isChecked, Seed: seed));
+        return chooser is PctChooser pct && run.Report is ExecutionReport report
+            ? run with { Report = report with { Pct = pct.ShareOf(report.Lanes) } }
+            : run;
+    }
+}

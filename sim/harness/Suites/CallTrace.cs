@@ -1,0 +1,53 @@
+using Grpc.Core;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Harness.Suites;
+
+/// <summary>Condenses the events of a test into the lines of its printed trace.</summary>
+internal static class CallTrace
+{
+    /// <summary>
+    /// Omits the frames that only open or close a call. A request shares its line with a response that directly
+    /// follows it.
+    /// </summary>
+    /// <param name="events">The events. If there is a failure, it is the last event.</param>
+    /// <param name="failure">The failure; null if the test passed.</param>
+    public static List<(string Text, bool IsMarked)> Of(IReadOnlyList<TraceLine> events, Finding? failure)
+    {
+        var lines = new List<TraceLine>();
+        foreach (var line in events.SkipLast(failure is null ? 0 : 1).Where(static line => !IsFraming(line)))
+        {
+            if (lines is [.., { Message.Record: { IsRequest: true } request } previous]
+                && line.Message?.Record is { IsRequest: false } response
+                && response.Call == request.Call)
+            {
+                lines[^1] = previous with { What = $"{previous.What} … {line.What}", Message = line.Message };
+            }
+            else
+            {
+                lines.Add(line);
+            }
+        }
+
+        var trace = new List<(string, bool)>();
+        for (var start = 0; start < lines.Count;)
+        {
+            var first = lines[start];
+            var times = lines.Skip(start).TakeWhile(line => line.Who == first.Who && line.What == first.What).Count();
+            trace.Add((times == 1 ? $"{first}" : $"{first} ({times} times)", false));
+            start += times;
+        }
+
+        if (failure is not null)
+        {
+            trace.Add(($"{TraceLine.OfBreak(events[^1].At, failure.Law)}", true));
+        }
+
+        return trace;
+    }
+
+    private static bool IsFraming(TraceLine line) => line.Message?.Record is { IsLost: false, Frame: var frame }
+        && frame is { Kind: FrameKind.Headers or FrameKind.HalfClose }
+            or { Kind: FrameKind.Trailers, Status.StatusCode: StatusCode.OK, Payload.Length: 0 };
+}

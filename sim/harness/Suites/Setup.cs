@@ -1,0 +1,67 @@
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Determinism;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Testing.Hosting;
+
+namespace Vigil.Sim.Harness.Suites;
+
+/// <summary>Everything that determines an execution and its verdict, except for the choices.</summary>
+/// <param name="Suite">The suite.</param>
+internal sealed record Setup(Suite Suite)
+{
+    /// <summary>One of <see cref="Suite.Scopes"/>; empty for the default.</summary>
+    public string Scope { get; init; } = "";
+
+    /// <summary>The candidate cluster sizes; empty for the sizes of the scope.</summary>
+    public IReadOnlyList<int> Members { get; init; } = [];
+
+    /// <summary>Whether clients and faults have the pace of production.</summary>
+    public bool IsSlow { get; init; }
+
+    /// <summary>The seeded bug.</summary>
+    public ActiveMutant Mutant { get; init; }
+
+    /// <summary>Limits for generated workloads that no scope has; null to use <see cref="Scope"/>.</summary>
+    public WorkloadScope? Limits { get; init; }
+
+    /// <summary>The input of a <see cref="WorkloadSuite"/>; null to generate it from the choices.</summary>
+    public Workload? Workload { get; init; }
+
+    /// <summary>Whether a choice decides if each operation runs: see <see cref="Operations"/>.</summary>
+    public bool HasOptionalOperations { get; init; }
+
+    /// <summary>A property's own check, in addition to the laws of the suite; null for none.</summary>
+    public HistoryCheck? Check { get; init; }
+
+    /// <summary>The laws whose violation counts as a failure; empty for all laws.</summary>
+    public IReadOnlyList<string> Laws { get; init; } = [];
+
+    /// <summary>The setup in which a suite reaches the most code.</summary>
+    public static Setup Widest(Suite suite) => new(suite) { Scope = suite.WidestScope };
+
+    /// <summary>Runs one execution.</summary>
+    /// <exception cref="InvalidOperationException">This build does not have the seeded bug.</exception>
+    /// <exception cref="NotDeterministicException">The execution was run twice, with different results.</exception>
+    public SuiteRun Run(IChooser chooser, RunOptions options = default)
+    {
+        using var bug = Mutant.SwitchOn();
+        Watchdog.Announce(new RunningSetup(this, chooser));
+        return Suite.Run(this, chooser, options);
+    }
+
+    /// <summary>Whether a violation of a law counts as a failure.</summary>
+    public bool Counts(string law) => Laws.Count == 0 || Laws.Contains(law);
+}
+
+/// <summary>The subject of a step that hangs.</summary>
+/// <param name="Setup">What is running.</param>
+/// <param name="Chooser">Makes its choices.</param>
+/// <param name="WorkloadChoices">See <see cref="SuiteRun.WorkloadChoices"/>.</param>
+internal sealed record RunningSetup(Setup Setup, IChooser Chooser, int WorkloadChoices = 0);
+
+/// <summary>A check that a property applies to the history of each execution.</summary>
+/// <param name="Name">Its name, which reports show in place of a law.</param>
+/// <param name="Run">Describes each violation in a history.</param>
+internal sealed record HistoryCheck(string Name, Func<ExecutionHistory, IEnumerable<string>> Run);

@@ -1,0 +1,104 @@
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Determinism;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Testing.Hosting;
+
+namespace Vigil.Sim.Harness.Suites;
+
+/// <summary>A suite whose input is a <see cref="Workload"/>, and whose history the oracle checks.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Limits">The limits of the general workload generator in each scope.</param>
+internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, WorkloadScope> Limits) : Suite(Name)
+{
+    /// <summary>The scopes that have their own generator.</summary>
+    public IReadOnlyDictionary<string, Func<ChoiceStream, Workload>> Generators { get; init; } =
+        new Dictionary<string, Func<ChoiceStream, Workload>>();
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<string> Laws => [.. Law.All.Select(static law => law.Name)];
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<string> Scopes =>
+        [.. Limits.Keys.Concat(Generators.Keys).Except([""]).Order(StringComparer.Ordinal)];
+
+    /// <inheritdoc/>
+    public override string WidestScope => WorkloadScopes.Dense;
+
+    /// <inheritdoc/>
+    public override int ShrinkExecutions => 20_000;
+
+    /// <inheritdoc/>
+    public override string? RejectMembers(IReadOnlyList<int> members) =>
+        members.Count > 0 && Limits[""].Members.Count == 0 ? $"the suite {Name} has no clusters." : null;
+
+    /// <inheritdoc/>
+    public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options) => options.ChecksDeterminism
+        ? DeterminismCheck.Run((choices, steps) => Run(setup, choices, options, steps), chooser, options.Seed ?? 0)
+        : Run(setup, new ChoiceStream(chooser), options, steps: null);
+
+    private SuiteRun Run(Setup setup, ChoiceStream choices, RunOptions options, StepTrace? steps)
+    {
+        var workload = setup.Workload ?? Generate(setup, choices);
+        var workloadChoices = choices.Made.Count;
+        var log = options.KeepsTrace ? new MessageLog() : null;
+        setup = setup with { Workload = workload };
+        Watchdog.Announce(new RunningSetup(setup, choices.Chooser, workloadChoices));
+        SuiteRun run;
+        try
+        {
+            run = Check(setup, Execution.Run(workload, choices, setup.Mutant, log, steps, options.Seed), log);
+        }
+        catch (Exception thrown) when (SuiteRun.IsFailure(thrown))
+        {
+            run = SuiteRun.Crashed(setup, choices, thrown);
+        }
+
+        return run with { WorkloadChoices = workloadChoices, Steps = workload.Size };
+    }
+
+    private Workload Generate(Setup setup, ChoiceStream choices)
+    {
+        if (Generators.TryGetValue(setup.Scope, out var generate))
+        {
+            return generate(choices);
+        }
+
+        var limits = setup.Limits ?? Limits[setup.Scope];
+        limits = setup.Members.Count > 0 ? limits with { Members = setup.Members } : limits;
+        return WorkloadGenerator.Draw(choices, setup.IsSlow ? limits.Slowly() : limits);
+    }
+
+    private static SuiteRun Check(Setup setup, ExecutionReport report, MessageLog? log)
+    {
+        if (!report.Holds)
+        {
+            // The page explains the first violation.
+            var countedFirst = report.Violations.OrderBy(violation => !setup.Counts(violation.Law.Name));
+            report = report with { Violations = [.. countedFirst] };
+        }
+
+        var ofProperty = setup.Check is { } check
+            ? check.Run(report.History).Select(message => new Finding(check.Name, message))
+            : [];
+        var ofLaws = report.Violations.Select(
+            static violation => new Finding(violation.Law.Name, violation.Message, violation.Law.Guarantee));
+        return new SuiteRun(setup, report.Choices, report.Hash, [.. ofProperty, .. ofLaws])
+        {
+            Report = report,
+            Messages = log,
+            Trace = log is null ? [] : TraceOf(report),
+        };
+    }
+
+    /// <summary>An execution continues after a check has failed, but the later lines would hide the cause.</summary>
+    private static List<(string, bool)> TraceOf(ExecutionReport report)
+    {
+        var lines = HistoryTrace.Lines(report);
+        var failedEarly = report.History.Notes.Any(static note => note.IsViolation);
+        var count = failedEarly ? lines.Last(static line => line.IsMarked).Number : lines.Count;
+        return [.. lines.Take(count).Select(static line => ($"{line.Who,-9} {line.What}", line.IsMarked))];
+    }
+}

@@ -1,0 +1,80 @@
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Mutants;
+
+/// <summary>Stored schedules can fail as regression tests, stay small, and can be read in all formats.</summary>
+public sealed class StoredScheduleTests
+{
+    private const int MaxTotalBytes = 2_000_000;
+
+    private static readonly string OfMutants = Path.Combine(Repository.Root, "sim", "mutants", "schedules");
+    private static readonly string OfReleases = Path.Combine(Repository.Root, "tests", "mutants", "Released");
+
+    public static TheoryData<string> Released =>
+    [
+        .. Directory.GetFiles(OfReleases, "*.json", SearchOption.AllDirectories)
+            .Select(static path => Path.GetRelativePath(OfReleases, path)),
+    ];
+
+    private static Schedule Duplicate =>
+        Schedule.Read(File.ReadAllText(Path.Combine(OfMutants, "RepeatAfterSync.schedule.json")));
+
+    [Fact]
+    public void A_schedule_that_no_longer_shows_its_bug_is_a_problem() => Assert.StartsWith(
+        "It no longer violates Unique",
+        StoredSchedule.FindProblem(Duplicate with { Mutant = "VoteTwice" }),
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void A_schedule_that_violates_another_law_is_a_problem() =>
+        Assert.NotNull(StoredSchedule.FindProblem(Duplicate with { Law = "LeaseEnds" }));
+
+    [Fact]
+    public void A_schedule_that_also_fails_with_the_bug_off_is_a_problem() => Assert.StartsWith(
+        "It also fails with the bug off",
+        StoredSchedule.FindProblem(Duplicate with { Check = new("Never", _ => ["It always fails."]) }),
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void A_passing_schedule_that_no_longer_fits_is_a_problem() => Assert.StartsWith(
+        "It no longer fits", StoredSchedule.FindProblem(Duplicate with { Mutant = "" }), StringComparison.Ordinal);
+
+    [Fact]
+    public void Refreshing_repairs_a_schedule_that_no_longer_shows_its_bug()
+    {
+        using var folder = new TemporaryFolder();
+        var path = Path.Combine(folder.Path, "stale.schedule.json");
+        var stale = Duplicate with { Workload = new Workload(new WorldOptions(), [new ClientScript([])], []) };
+        File.WriteAllText(path, stale.Write());
+        Assert.NotNull(StoredSchedule.FindProblem(stale));
+        Assert.Equal(ExitCodes.Held, ScheduleRefresh.Run(folder.Path));
+        Assert.Null(StoredSchedule.FindProblem(Schedule.Read(File.ReadAllText(path))));
+    }
+
+    [Fact]
+    public void All_stored_schedules_take_less_than_two_megabytes()
+    {
+        var files = new[] { OfMutants, OfReleases, CorpusTests.Folder }
+            .SelectMany(static folder => new DirectoryInfo(folder).GetFiles("*", SearchOption.AllDirectories));
+        Assert.InRange(files.Sum(static file => file.Length), 1, MaxTotalBytes);
+    }
+
+    [Theory]
+    [MemberData(nameof(Released))]
+    public void A_schedule_of_a_released_build_reproduces_its_failure(string name)
+    {
+        var replay = ReplayResult.Of(Schedule.Read(File.ReadAllText(Path.Combine(OfReleases, name))));
+        Assert.NotEqual(ReplayResultKind.Gone, replay.Kind);
+        Assert.Equal(ReplayResultKind.Exact, ReplayResult.Of(Schedule.Read(replay.Schedule.Write())).Kind);
+    }
+
+    /// <summary>Fails unless a stored schedule is a valid regression test.</summary>
+    internal static void AssertValid(Schedule schedule, string folder)
+    {
+        if (StoredSchedule.FindProblem(schedule) is { } problem)
+        {
+            Assert.Fail($"{problem}\nTo record it again: dotnet run --project sim -- mutants --refresh {folder}");
+        }
+    }
+}
