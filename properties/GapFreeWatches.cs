@@ -132,7 +132,8 @@ public sealed class GapFreeWatches
                 {
                     if (revision != next)
                     {
-                        yield return $"{watch} delivered revision {revision} instead of {next}.";
+                        var problem = revision > next ? "has a gap" : "repeats itself";
+                        yield return $"{watch} {problem}: it delivered revision {revision} instead of {next}.";
                     }
 
                     next = revision + 1;
@@ -141,7 +142,7 @@ public sealed class GapFreeWatches
 
             if (next <= history.FinalRevision)
             {
-                yield return $"{watch} never delivered revision {next}.";
+                yield return $"{watch} has a gap: it never delivered revision {next}.";
             }
         }
     }

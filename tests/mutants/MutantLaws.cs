@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
 using Vigil.Tests.Support;
 using Xunit;

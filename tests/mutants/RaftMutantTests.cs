@@ -1,6 +1,9 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Strategies;
 using Xunit;
 
 namespace Vigil.Tests.Mutants;

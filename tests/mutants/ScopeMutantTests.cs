@@ -1,4 +1,5 @@
 using Vigil.Seams;
+using Vigil.Sim.Cli.Exhaust;
 using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Suites;

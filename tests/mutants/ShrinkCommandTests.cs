@@ -2,6 +2,7 @@ using System.Globalization;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Vigil.Tests.Support;
 using Xunit;

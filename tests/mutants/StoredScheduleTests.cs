@@ -1,3 +1,8 @@
+using Vigil.Sim.Cli;
+using Vigil.Sim.Cli.Mutation;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -3,8 +3,10 @@ using System.Runtime.Loader;
 using Vigil.Sim.FsCheck;
 using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Testing.Hosting;
 using Xunit.Sdk;
+
 using PropertyResult = (string Output, string? Failure, object[] FailingInput);
 
 namespace Vigil.Tests.Support;
@@ -82,7 +84,7 @@ internal sealed class PropertyRun(SeededRun seeded)
         };
         var run = new PropertyRun(seeded) { Bug = bug, ExpectedCheck = expectedCheck };
         Running.Value = run;
-        using var switchedOn = new ActiveMutant(bug).SwitchOn();
+        using var switchedOn = DeliberateBugs.Activate(bug, SuiteCatalog.Server).SwitchOn();
         var (output, failure) = await seeded.RunAsync(arguments, log ?? new TestOutputHelper());
         return (output + run.DescribeTotals(), failure, seeded.FailingInput);
     }

@@ -12,6 +12,9 @@ namespace Vigil.Sim.Harness.Reports;
 /// <summary>Converts between a <see cref="Schedule"/> and its file.</summary>
 internal static class ScheduleDocument
 {
+    /// <summary>The first format that describes all suites in the same way.</summary>
+    private const int FormatWithSuites = 4;
+
     /// <summary>Before format 4, only a property's own check saved a schedule without a law.</summary>
     private const string UnknownProperty = "dotnet test properties";
 
@@ -37,7 +40,6 @@ internal static class ScheduleDocument
         return ScheduleFile.Write(new RecordedExecution<JsonNode?>(
             schedule.Law, schedule.Strategy, schedule.Seed, schedule.Hash, node, schedule.Choices, schedule.Order)
         {
-            Format = ScheduleFile.SuiteFormat,
             IsCompact = schedule.IsCompact,
         });
     }
@@ -70,7 +72,7 @@ internal static class ScheduleDocument
             Strategy = recorded.Strategy,
             Order = recorded.Order,
         };
-        return recorded.Format < ScheduleFile.SuiteFormat ? Upgrade(schedule, setup) : schedule;
+        return recorded.Format < FormatWithSuites ? Upgrade(schedule, setup) : schedule;
     }
 
     private static Suite ReadSuite(StoredSetup setup)

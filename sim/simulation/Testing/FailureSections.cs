@@ -34,13 +34,16 @@ internal static class FailureSections
     /// <summary>The numbered lines of a trace, followed by an empty line.</summary>
     /// <param name="lines">The lines. Those that show the failure are marked, and never left out.</param>
     /// <param name="maxLines">The length above which the middle is left out: the end leads to the failure.</param>
-    public static string Trace(IReadOnlyList<(string Text, bool IsMarked)> lines, int maxLines = 120)
+    /// <param name="isDeciding">Selects further lines that are never left out, by index; null for none.</param>
+    public static string Trace(
+        IReadOnlyList<(string Text, bool IsMarked)> lines, int maxLines = 120, Func<int, bool>? isDeciding = null)
     {
         var text = new StringBuilder("story\n");
         var leftOut = 0;
         foreach (var (i, (line, isMarked)) in lines.Index())
         {
-            if (!isMarked && i >= FirstLines && i < FirstLines + lines.Count - maxLines)
+            var isInMiddle = i >= FirstLines && i < FirstLines + lines.Count - maxLines;
+            if (isInMiddle && !isMarked && isDeciding?.Invoke(i) != true)
             {
                 leftOut++;
                 continue;

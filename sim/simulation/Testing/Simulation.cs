@@ -159,7 +159,8 @@ public static class Simulation
     }
 
     /// <summary>
-    /// Replays a schedule: choice by choice, or, if the service has changed since, by matching events by name.
+    /// Replays a schedule choice by choice. If the service has changed, up to 2,000 similar and random executions
+    /// search for the same failure.
     /// </summary>
     /// <param name="schedule">A recorded schedule, such as <see cref="SimulationFailure.Schedule"/>.</param>
     /// <param name="test">The test.</param>
@@ -168,7 +169,7 @@ public static class Simulation
         ArgumentNullException.ThrowIfNull(schedule);
         ArgumentNullException.ThrowIfNull(test);
         SimulationReplay? replay = null;
-        var hung = Watchdog.Run(new SimulationOptions().StepTimeMax, () => replay = ReplayHere(schedule, test));
+        var hung = Watchdog.Run(new SimulationOptions().StepTimeMax, () => replay = TestFailures.Replay(schedule, test));
         return hung is null
             ? replay ?? throw Invariant.Unreachable("The search ended without a result.")
             : new SimulationReplay(
@@ -177,19 +178,5 @@ public static class Simulation
                 schedule.Hash,
                 TestFailures.Unfinished(
                     schedule with { Choices = hung.ChoicesSoFar(), Message = hung.Describe() }, execution: 0));
-    }
-
-    private static SimulationReplay ReplayHere(SimulationSchedule schedule, Func<SimWorld, Task> test)
-    {
-        var exact = schedule.Run(test, new ReplayChooser(schedule.Choices, isStrict: true));
-        var isExact = exact.Divergence is null && exact.Hash == schedule.Hash;
-        var report = isExact
-            ? exact
-            : schedule.Run(test, new EventChooser(schedule.Order, schedule.Choices, deviation: null));
-        return new SimulationReplay(
-            isExact,
-            exact.Divergence?.Message,
-            report.Hash,
-            report.Broken is null ? null : TestFailures.Describe(report, report, schedule, test, execution: 0));
     }
 }

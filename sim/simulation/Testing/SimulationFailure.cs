@@ -57,11 +57,12 @@ public sealed record SimulationFailure
     {
         var changed = Schedule.Choices.Count(static choice => choice.Value > 0);
         var shrunk = $"from {ChoicesFound} choices to {Schedule.Choices.Count}; {changed} differ from the default";
+        var lines = Lines.Select((line, index) => ($"{line}", IsMarked: index == Lines.Count - 1));
         return Head([Message], Seed, Schedule.Strategy)
             + Section("input", Schedule.Input?.Text ?? "")
             + Section("unstable", IsDeterministic ? "" : Unstable)
             + Section("shrunk", HasUnseededInput ? "" : shrunk)
-            + Trace([.. Lines.Select((line, i) => ($"{line}", i == Lines.Count - 1))])
+            + Trace([.. lines], isDeciding: index => Lines[index].IsOfSearch)
             + Section("page", PagePath)
             + Section("replay", Again)
             + BySeed(string.Join('\n', Commands.Skip(1)));

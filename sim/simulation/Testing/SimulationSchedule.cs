@@ -40,6 +40,9 @@ public sealed record SimulationSchedule
     /// <summary>The generated input that the schedule belongs to; null unless the test is a seeded property.</summary>
     internal PropertyInput? Input { get; init; }
 
+    /// <summary>The <see cref="Broken.Key"/> of the failure; empty if unknown, as before format 4.</summary>
+    internal string Check { get; init; } = "";
+
     /// <summary>The behavior of the network.</summary>
     public required LinkOptions Link { get; init; }
 
@@ -52,7 +55,7 @@ public sealed record SimulationSchedule
     /// <summary>Writes the schedule as JSON, for <see cref="Read"/>.</summary>
     public string Write()
     {
-        var setup = new TestSetup(Link, StepsMax, StepsAtOneTimeMax, Test, Place, Input);
+        var setup = new TestSetup(Link, StepsMax, StepsAtOneTimeMax, Test, Check, Place, Input);
         return ScheduleFile.Write(
             new RecordedExecution<TestSetup>(Message, Strategy, Seed, Hash, setup, Choices, Order));
     }
@@ -79,6 +82,7 @@ public sealed record SimulationSchedule
             Strategy = strategy,
             Message = message,
             Test = setup.Test,
+            Check = setup.Check,
             Place = setup.Place,
             Input = setup.Input,
             Link = setup.Link,
@@ -86,6 +90,10 @@ public sealed record SimulationSchedule
             StepsAtOneTimeMax = setup.StepsAtOneTimeMax,
         };
     }
+
+    /// <summary>Whether an execution fails the recorded check, or any check if that is unknown.</summary>
+    internal bool IsReproducedBy(TestReport? report) =>
+        report is { Broken.Key: var key, Divergence: null } && (Check.Length == 0 || key == Check);
 
     /// <summary>Runs a test with the network and limits of this schedule, and any chooser.</summary>
     internal TestReport Run(
@@ -97,6 +105,7 @@ public sealed record SimulationSchedule
         int StepsMax,
         int StepsAtOneTimeMax = StepsAtOneTimeDefault,
         string Test = "",
+        string Check = "",
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] TestPlace? Place = null,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] PropertyInput? Input = null);
 }

@@ -58,6 +58,30 @@ internal static class TestFailures
         }
     }
 
+    /// <summary>Replays a schedule on this thread, by <see cref="ReplayRule"/>.</summary>
+    public static SimulationReplay Replay(SimulationSchedule schedule, Func<SimWorld, Task> test)
+    {
+        var strict = schedule.Run(test, new ReplayChooser(schedule.Choices, isStrict: true));
+        var fits = strict.Divergence is null && strict.Hash == schedule.Hash;
+        var nearest = fits
+            ? strict
+            : schedule.Run(test, new EventChooser(schedule.Order, schedule.Choices, deviation: null));
+
+        // With controlled threads, the caller continues the search with choosers that preempt threads.
+        var searches = schedule.Message.Length > 0 && Scheduler.Threads is null;
+        var settles = schedule.Check.StartsWith(Broken.Unobserved, StringComparison.Ordinal);
+        var affordable = settles ? MaxSettled : MaxRepeats(nearest, schedule);
+        var count = searches ? Math.Min(ReplayRule.MaxAttempts, affordable) : 0;
+        var attempts = ReplayRule.Attempts(schedule.Choices, schedule.Order, count)
+            .Select(chooser => schedule.Run(test, chooser, trace: null, settles));
+        var (kind, report, _) = ReplayRule.Apply(nearest, fits, attempts, schedule.IsReproducedBy);
+        return new SimulationReplay(
+            IsExact: fits && kind != ReplayResultKind.Refound,
+            strict.Divergence?.Message,
+            report.Hash,
+            report.Broken is null ? null : Describe(report, report, schedule, test, execution: 0));
+    }
+
     /// <summary>Finds the choice that decides a failure.</summary>
     /// <param name="schedule">The failure.</param>
     /// <param name="test">The test.</param>
@@ -81,11 +105,11 @@ internal static class TestFailures
     }
 
     /// <summary>Describes a failing execution without running it again, and so without a trace.</summary>
-    public static SimulationFailure Unshrunk(TestReport found, ulong seed, SimulationOptions options, int execution) =>
-        Unfinished(Origin(found.Choices, found.Hash, seed, options, found.Broken?.Message ?? ""), execution) with
-        {
-            Report = found,
-        };
+    public static SimulationFailure Unshrunk(TestReport found, ulong seed, SimulationOptions options, int execution)
+    {
+        var schedule = Origin(found.Choices, found.Hash, seed, options, found.Broken?.Message ?? "");
+        return Unfinished(schedule with { Check = found.Broken?.Key ?? "" }, execution) with { Report = found };
+    }
 
     /// <summary>Describes an execution with a step that does not end. It can't be shrunk, and has no trace.</summary>
     public static SimulationFailure Unfinished(
@@ -145,8 +169,14 @@ internal static class TestFailures
             Hash = found.Hash,
             Execution = execution,
             ChoicesFound = found.Choices.Count,
-            Schedule =
-                origin with { Choices = report.Choices, Order = recorder.Order, Hash = report.Hash, Message = message },
+            Schedule = origin with
+            {
+                Choices = report.Choices,
+                Order = recorder.Order,
+                Hash = report.Hash,
+                Message = message,
+                Check = report.Broken?.Key ?? "",
+            },
 
             // An execution that does not repeat may end anywhere, even before its first line.
             Lines = again.Broken is null ? [.. again.Trace, TraceLine.OfBreak(null, message)] : again.Trace,

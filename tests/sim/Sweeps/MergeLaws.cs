@@ -102,7 +102,7 @@ public sealed partial class MergeLaws
         foreach (var shard in merge.Order(Enumerable.Range(1, count).Select(index => new Shard(index, count))))
         {
             var part = new ShardResult(plan, shard, new SweepTotals());
-            ShardSweep.Run(part, (_, _, _) => { }, () => true, CancellationToken.None);
+            ShardSweep.Run(part, SweepScratch.Unsaved, () => true, CancellationToken.None);
             merge.Add(SweepFile.Read(SweepFile.Write(part)));
         }
 

@@ -25,7 +25,7 @@ public sealed class SweepRefusals : IDisposable
         foreach (var shard in new[] { new Shard(1, 2), new Shard(2, 2) })
         {
             var part = new ShardResult(plan, shard, new SweepTotals());
-            ShardSweep.Run(part, (_, _, _) => { }, () => true, CancellationToken.None);
+            ShardSweep.Run(part, SweepScratch.Unsaved, () => true, CancellationToken.None);
             File.WriteAllBytes(_scratch.PathOf(shard.FileName), SweepFile.Write(part));
         }
     }

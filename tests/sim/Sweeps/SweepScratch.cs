@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Vigil.Sim.Harness.Reports;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -8,6 +9,9 @@ namespace Vigil.Tests.Sim.Sweeps;
 internal sealed partial class SweepScratch : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("sweep");
+
+    /// <summary>A pipeline that writes no files.</summary>
+    public static FailurePipeline Unsaved { get; } = new("vigil-sim", static (name, _) => name, static _ => { });
 
     public string Folder => Path.Combine(_folder.FullName, "parts");
 

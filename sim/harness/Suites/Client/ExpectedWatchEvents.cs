@@ -106,7 +106,7 @@ internal sealed class ExpectedWatchEvents(
     {
         if (servers.History.Read(_wanted, _next == 0 ? _begun + 1 : _next).Any())
         {
-            fail($"a watch of {_wanted} has got nothing from {_next} on; {servers.History.Revision} is the newest");
+            fail($"a watch of {_wanted} has a gap: it lacks the events of {_next} to {servers.History.Revision}");
         }
 
         if (_askedAt > 0)
@@ -195,7 +195,7 @@ internal sealed class ExpectedWatchEvents(
 
         if (_next > 0 && servers.History.Read(_wanted, _next, revision).Any())
         {
-            fail($"a watch was told that it has all up to {revision}, and lacks some from {_next} on");
+            fail($"a watch has a gap from revision {_next}, but got progress at {revision}");
         }
 
         _next = revision + 1;

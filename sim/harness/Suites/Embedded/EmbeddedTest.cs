@@ -22,7 +22,7 @@ internal static class EmbeddedTest
             return;
         }
 
-        var execution = new EmbeddedExecution(world, Generate(world, random, embedding), log: null);
+        var execution = new EmbeddedExecution(world, Generate(world, random, embedding), world.Network.Log);
         await execution.RunAsync();
         if (execution.Check(broken: null) is { Violations: [var first, ..] } report)
         {

@@ -196,7 +196,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     /// <param name="adapted">The failure under the adapted schedule; null for none.</param>
     private SimulationFailure? SearchNearby(SimulationSchedule schedule, SimulationFailure? adapted)
     {
-        if (IsSame(adapted?.Report))
+        if (schedule.IsReproducedBy(adapted?.Report))
         {
             return adapted;
         }
@@ -205,16 +205,18 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
         var options = Limits;
         var isOver = FailureAnalysis.After(MaxNearbyTime);
         SimulationFailure? found = null;
-        Watchdog.Run(options.StepTimeMax, () => found = Enumerable.Range(0, MaxNearby).TakeWhile(_ => !isOver())
-            .Select(IChooser (i) => i == 0 ? new SiteChooser(schedule.Choices) : new PausingChooser((ulong)i))
-            .Select(chooser => schedule.Run(RunAsync, chooser))
-            .FirstOrDefault(IsSame) is { } report
-            ? TestFailures.Shrink(report, schedule.Seed, options, RunAsync, execution: 0, isOver)
-            : null);
+        Watchdog.Run(options.StepTimeMax, () =>
+        {
+            var bySite = schedule.Run(RunAsync, new SiteChooser(schedule.Choices));
+            var attempts = Enumerable.Range(1, MaxNearby - 1).TakeWhile(_ => !isOver())
+                .Select(seed => schedule.Run(RunAsync, new PausingChooser((ulong)seed)));
+            var replay = ReplayRule.Apply(bySite, hasRecordedHash: false, attempts, schedule.IsReproducedBy);
+            if (replay.Kind != ReplayResultKind.Gone)
+            {
+                found = TestFailures.Shrink(replay.Execution, schedule.Seed, options, RunAsync, execution: 0, isOver);
+            }
+        });
         return found ?? (adapted is null ? null : Simulation.Replay(schedule, RunAsync).Failure);
-
-        bool IsSame(TestReport? report) => report?.Broken is { } broken
-            && FailureReport.MessageOf(broken).Split(':')[0] == schedule.Message.Split(':')[0];
     }
 
     /// <summary>

@@ -22,12 +22,12 @@ internal sealed record RecordedExecution<TSetup>(
     IReadOnlyList<Choice> Choices,
     EventOrder Order)
 {
-    /// <summary>The format of the file.</summary>
-    public int Format { get; init; } = ScheduleFile.TestFormat;
+    /// <summary>The format of the file that it was read from.</summary>
+    public int Format { get; init; } = ScheduleFile.Format;
 
     /// <summary>
     /// Whether the file has only the values of each site, as <see cref="SiteChooser"/> needs them. It has no bounds and
-    /// no order of events. This requires <see cref="ScheduleFile.SuiteFormat"/>.
+    /// no order of events.
     /// </summary>
     public bool IsCompact { get; init; }
 }
@@ -35,11 +35,11 @@ internal sealed record RecordedExecution<TSetup>(
 /// <summary>Writes and reads schedule files: JSON that later builds can still interpret.</summary>
 internal static class ScheduleFile
 {
-    /// <summary>The format of the schedules of users' tests.</summary>
-    public const int TestFormat = 3;
+    /// <summary>The format that this build writes.</summary>
+    public const int Format = 4;
 
-    /// <summary>The format of the schedules of Vigil's own suites, and the latest format.</summary>
-    public const int SuiteFormat = 4;
+    /// <summary>The first format that has a <c>setup</c>.</summary>
+    private const int FormatWithSetup = 3;
 
     private const string Kind = "vigil-simulation";
 
@@ -71,7 +71,7 @@ internal static class ScheduleFile
         var order = recorded.IsCompact ? EventOrder.Unknown : recorded.Order;
         var document = new Document<TSetup>(
             Kind,
-            recorded.Format,
+            Format,
             recorded.Message,
             recorded.Strategy,
             $"0x{recorded.Seed:x}",
@@ -142,15 +142,15 @@ internal static class ScheduleFile
         if (!root.TryGetPropertyValue("format", out var given)
             || given is not JsonValue value
             || !value.TryGetValue(out int format)
-            || format is < 1 or > SuiteFormat)
+            || format is < 1 or > Format)
         {
             var found = root.ContainsKey("format") ? given?.ToJsonString() ?? "null" : "missing";
             throw new ScheduleFormatException(
-                $"Its format is {found}, and this build reads 1 to {SuiteFormat}. Use the build that wrote it.");
+                $"Its format is {found}, and this build reads 1 to {Format}. Use the build that wrote it.");
         }
 
         return HasNullItem(root) ? throw new ScheduleFormatException("One of its lists contains null.")
-            : format < TestFormat ? Upgrade(root)
+            : format < FormatWithSetup ? Upgrade(root)
             : root;
     }
 
