@@ -44,7 +44,9 @@ internal sealed class AnswerCheck(string name, LocalMember member, StrongBox<lon
                     break;
                 case (LeaseTimeToLiveRequest { Keys: true }, LeaseTimeToLiveResponse keys)
                     when keys.Header.Revision < writtenBefore:
-                    fail(Law.Reported, $"{name} lists a lease's keys without the put at {writtenBefore}: {keys}.");
+                    fail(
+                        Law.Reported,
+                        $"{name} lists a lease's keys without the put at {writtenBefore}: {keys.ToText()}.");
                     break;
                 case (CompactionRequest { Physical: true } compaction, CompactionResponse):
                     CheckFreed(compaction.Revision);

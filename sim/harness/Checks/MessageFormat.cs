@@ -10,7 +10,7 @@ namespace Vigil.Sim.Harness.Checks;
 /// <summary>Formats etcd's messages for reports. Their own ToString method prints keys and values in base64.</summary>
 internal static class MessageFormat
 {
-    private const int MaxBytes = 48;
+    private const int MaxTracedBytes = 48;
 
     /// <summary>The number of items of a list that a trace shows. The message of a violation shows all items.</summary>
     private const int MaxTracedItems = 4;
@@ -50,8 +50,8 @@ internal static class MessageFormat
     private static string Format(object? value, bool isBrief) => value switch
     {
         null => "nothing",
-        ByteString bytes => Quote(bytes.Span),
-        string text => Quote(Encoding.UTF8.GetBytes(text)),
+        ByteString bytes => Quote(bytes.Span, isBrief),
+        string text => Quote(Encoding.UTF8.GetBytes(text), isBrief),
         bool flag => flag ? "true" : "false",
         IMessage message => $"{{{string.Join(", ", FormatFields(message, isBrief))}}}",
         IList list => FormatList(list, isBrief),
@@ -82,9 +82,10 @@ internal static class MessageFormat
         return shown == list.Count ? $"[{items}]" : $"[{items}, and {list.Count - shown} more]";
     }
 
-    private static string Quote(ReadOnlySpan<byte> bytes)
+    private static string Quote(ReadOnlySpan<byte> bytes, bool isBrief)
     {
-        var text = Model.Blob.Wrap(bytes[..Math.Min(bytes.Length, MaxBytes)].ToArray());
-        return bytes.Length <= MaxBytes ? $"\"{text}\"" : $"\"{text}…\" ({bytes.Length} bytes)";
+        var shown = isBrief ? Math.Min(bytes.Length, MaxTracedBytes) : bytes.Length;
+        var text = Core.Bytes.Copy(bytes[..shown]).ToEscapedString();
+        return shown == bytes.Length ? $"\"{text}\"" : $"\"{text}…\" ({bytes.Length} bytes)";
     }
 }

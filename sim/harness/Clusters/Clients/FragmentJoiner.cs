@@ -1,3 +1,4 @@
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Sim.Harness.Clusters.Clients;
@@ -54,7 +55,7 @@ internal sealed class FragmentJoiner(bool isWanted, int? maxBytes, Action<Law, s
     {
         if (part.WatchId != before.WatchId || part.Created || part.Canceled || part.Events.Count == 0)
         {
-            Fail($"a fragment of watch {before.WatchId} is followed by {part}");
+            Fail($"a fragment of watch {before.WatchId} is followed by {part.ToText()}");
             return;
         }
 

@@ -254,7 +254,7 @@ internal sealed class SimClient
                 pace?.Renewed(renewal.TTL);
                 if (isLast)
                 {
-                    _fail(Law.LeaseEnds, $"Lease {lease} is still renewed after it ended: {renewal}.");
+                    _fail(Law.LeaseEnds, $"Lease {lease} is still renewed after it ended: {renewal.ToText()}.");
                 }
 
                 isLast = renewal.TTL <= 0;

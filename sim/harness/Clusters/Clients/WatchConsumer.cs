@@ -1,5 +1,6 @@
 using Vigil.Api;
 using Vigil.Client;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Workloads;
@@ -286,7 +287,9 @@ internal sealed class WatchConsumer(
         _hasReportedCreation |= response.Created;
         if (isFirst && options.SnapshotFirst && response.Snapshot is null)
         {
-            fail(Law.StateRebuilt, $"{_record} should have started with a snapshot, but started with {response}.");
+            fail(
+                Law.StateRebuilt,
+                $"{_record} should have started with a snapshot, but started with {response.ToText()}.");
         }
 
         if (response.Snapshot is not null && !options.Resync && !options.SnapshotFirst)

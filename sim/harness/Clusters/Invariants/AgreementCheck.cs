@@ -2,6 +2,7 @@ using System.Collections;
 using System.Globalization;
 using System.Reflection;
 using Google.Protobuf;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Servers;
 
@@ -34,7 +35,7 @@ internal static class AgreementCheck
             }
             else if (!member.HasRetired)
             {
-                fail(Law.Convergence, $"{member.Name} does not serve, though all faults were healed.");
+                fail(Law.Convergence, $"{member.Name} does not serve at the end of the execution.");
             }
         }
 
@@ -44,7 +45,7 @@ internal static class AgreementCheck
         {
             if (reference.Member.Node is { } leader && leader.Membership.IsRemoved(member.Identity.MemberId))
             {
-                fail(Law.Convergence, $"{member.Name} was removed and still serves, though all faults were healed.");
+                fail(Law.Convergence, $"{member.Name} was removed and still serves at the end of the execution.");
             }
             else if (compacts && applied == newest - 1)
             {
@@ -56,7 +57,7 @@ internal static class AgreementCheck
                 fail(
                     Law.Convergence,
                     $"{member.Name} has applied {applied} entries and {reference.Member.Name} {newest}, though "
-                    + $"all faults were healed. {member.Name}: {member.Node?.Describe()}. {reference.Member.Name}: "
+                    + $"the cluster is idle. {member.Name}: {member.Node?.Describe()}. {reference.Member.Name}: "
                     + $"{reference.Member.Node?.Describe()}.");
             }
             else if (state.Zip(reference.State).FirstOrDefault(static pair => pair.First != pair.Second)
@@ -92,7 +93,7 @@ internal static class AgreementCheck
         if (listed is not null
             && (listed.Name != member.Name || !listed.ClientURLs.SequenceEqual(member.Identity.ClientUrls)))
         {
-            fail(Law.Reported, $"{member.Name} is listed as {listed}, though all faults were healed.");
+            fail(Law.Reported, $"{member.Name} is listed as {listed.ToText()} at the end of the execution.");
         }
     }
 
@@ -101,7 +102,7 @@ internal static class AgreementCheck
         // A member's own proposals may still be under way; leftovers are checked when it stops.
         if (stats is not { LeaderChanges: > 0, EntriesSkipped: 0 })
         {
-            fail(Law.Reported, $"{name} counts {stats}, though all faults were healed.");
+            fail(Law.Reported, $"{name} counts {stats} at the end of the execution.");
         }
     }
 

@@ -7,6 +7,7 @@ using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Server.Hosting.Gateway;
 using Vigil.Server.Mapping;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Servers;
 
@@ -95,7 +96,7 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
                 .NextAsync(isAlone: true, CancellationToken.None);
             if (!request.Equals(read))
             {
-                fail(Law.Compatible, $"The gateway reads {json} as {read}.");
+                fail(Law.Compatible, $"The gateway reads {json} as {read.ToText()}.");
             }
         }
         catch (RpcException refusal)
@@ -122,7 +123,7 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
         var json = Encoding.UTF8.GetString(JsonFormat.Build(writer => JsonFormat.Write(writer, response)).Span);
         if (!response.Equals(JsonParser.Default.Parse(json, response.Descriptor)))
         {
-            fail(Law.Compatible, $"The gateway writes {response} as {json}.");
+            fail(Law.Compatible, $"The gateway writes {response.ToText()} as {json}.");
         }
     }
 

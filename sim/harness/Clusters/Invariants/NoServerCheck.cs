@@ -2,6 +2,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters.Clients;
 
 namespace Vigil.Sim.Harness.Clusters.Invariants;
@@ -60,7 +61,7 @@ internal sealed class NoServerCheck(
         {
             await foreach (var renewal in client.KeepLeaseAliveAsync(1, enough.Token))
             {
-                fail($"a lease was renewed, and there is no server: {renewal}");
+                fail($"a lease was renewed, and there is no server: {renewal.ToText()}");
             }
         }
         catch (OperationCanceledException) when (enough.IsCancellationRequested)

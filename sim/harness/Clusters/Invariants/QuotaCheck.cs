@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vigil.Core;
 using Vigil.Server;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Servers;
 
@@ -103,7 +104,7 @@ internal sealed class QuotaCheck(
                 if (answer is Api.AlarmResponse response && !response.Alarms.SequenceEqual(expected)
                     && !response.Alarms.SequenceEqual(alarms.List(request.Alarm)))
                 {
-                    fail(Law.QuotaKept, $"{name} has {DescribeAlarms()}, but answered {response}.");
+                    fail(Law.QuotaKept, $"{name} has {DescribeAlarms()}, but answered {response.ToText()}.");
                 }
             };
         }
@@ -126,7 +127,7 @@ internal sealed class QuotaCheck(
             var isAlone = !isDisputed && truth.Open == 0 && truth.Requests == requests;
             if (isAlone && alarm.Alarm != Api.AlarmType.None && alarms.IsRaised(alarm.MemberID, alarm.Alarm) != isRaise)
             {
-                fail(Law.QuotaKept, $"{name} confirmed {request}, but has {DescribeAlarms()}.");
+                fail(Law.QuotaKept, $"{name} confirmed {request.ToText()}, but has {DescribeAlarms()}.");
             }
         };
     }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Sim.Harness.Clusters.Probes;
@@ -58,7 +59,7 @@ internal sealed class QuotaProbe(long quotaBytes, TimeProvider clock, Action<Law
                 await Task.Delay(PollInterval, clock);
             }
 
-            fail(Law.QuotaKept, $"A write was refused for its size, but the alarm {expected} was not raised.");
+            fail(Law.QuotaKept, $"A write was refused for its size, but the alarm {expected.ToText()} was not raised.");
         }
 
         async Task<ICollection<AlarmMember>?> ListAsync(CallInvoker to, AlarmType type) => (await calls.AnswerAsync(

@@ -26,7 +26,7 @@ internal sealed class MemberNotes(ulong id, Action<Func<string>> note, ExpiryChe
         expiries.OnApplied(entry, content, result);
         if (content.Proposal?.Leases is { } times)
         {
-            note(() => $"applies a checkpoint of leases at entry {entry.Index}: {times}");
+            note(() => $"applies a checkpoint of leases at entry {entry.Index}: {times.ToText()}");
         }
     }
 

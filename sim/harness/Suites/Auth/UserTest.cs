@@ -6,6 +6,7 @@ using Vigil.Api;
 using Vigil.Server;
 using Vigil.Server.Auth;
 using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Suites.Requests;
@@ -168,7 +169,7 @@ internal sealed class UserTest
         var refusal = await CallAsync(caller, async to => answer = await _server.CallAsync(method, request, to));
         if (verdict != AuthVerdict.Allowed)
         {
-            Check(caller, $"{method.Name} {request}", verdict, refusal);
+            Check(caller, $"{method.Name} {request.ToText()}", verdict, refusal);
             return;
         }
 
@@ -186,8 +187,11 @@ internal sealed class UserTest
         var expected = _model.Apply(request) ?? method.OutputType.Parser.ParseFrom(ByteString.Empty);
         if (expected is EtcdError error ? refusal is null || !error.Is(refusal) : !expected.Equals(answer))
         {
-            var said = refusal?.Status ?? (object?)answer;
-            Fail(Law.Compatible, $"{method.Name} {request} was answered with {said}, and by the model with {expected}");
+            var said = refusal?.Status.ToString() ?? answer.ToText();
+            var modeled = (expected as IMessage)?.ToText() ?? expected;
+            Fail(
+                Law.Compatible,
+                $"{method.Name} {request.ToText()} was answered with {said}, and by the model with {modeled}");
         }
     }
 
@@ -239,7 +243,7 @@ internal sealed class UserTest
         if (verdict != AuthVerdict.Allowed || isQuestion)
         {
             var refusal = await CallAsync(caller, to => _server.CallAsync(method, request, to));
-            Check(caller, $"{method.Name} {request}", verdict, refusal);
+            Check(caller, $"{method.Name} {request.ToText()}", verdict, refusal);
         }
     }
 
@@ -259,7 +263,7 @@ internal sealed class UserTest
         if ((kept.Enabled, kept.Revision) != (right.Enabled, right.Revision) || !kept.Roles.Equals(right.Roles)
             || !users.SequenceEqual(right.Users.Select(static one => one.User)))
         {
-            Fail(Law.Reported, $"a backup has the users {kept}, and its member {right}");
+            Fail(Law.Reported, $"a backup has the users {kept.ToText()}, and its member {right.ToText()}");
         }
     }
 

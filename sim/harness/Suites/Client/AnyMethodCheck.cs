@@ -8,6 +8,7 @@ using Vigil.Client;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
 
 namespace Vigil.Sim.Harness.Suites.Client;
 
@@ -54,7 +55,7 @@ internal sealed class AnyMethodCheck(SimProcess process, VigilClientOptions opti
         }
         else if (arguments.SelectMany(static one => one.Fields).Except(FieldsOf(request)).Any())
         {
-            fail($"{method.Name} left an argument out of {request}");
+            fail($"{method.Name} left an argument out of {request.ToText()}");
         }
     }
 

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters.Clients;
 
 namespace Vigil.Sim.Harness.Suites.Client;
@@ -173,7 +174,7 @@ internal sealed class CallUser(
     {
         if (answer.ID != lease || answer.TTL <= before)
         {
-            fail($"a renewal of lease {lease}, which had {before} s, was answered with {answer}");
+            fail($"a renewal of lease {lease}, which had {before} s, was answered with {answer.ToText()}");
         }
     }
 }

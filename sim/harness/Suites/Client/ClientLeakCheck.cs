@@ -1,5 +1,6 @@
 using Vigil.Client;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
 
 namespace Vigil.Sim.Harness.Suites.Client;
 
@@ -42,7 +43,7 @@ internal sealed class ClientLeakCheck(
         {
             await foreach (var response in client.WatchAsync(ClientWatchOptions.For("a"), enough.Token))
             {
-                fail($"a stopped server sent {response}");
+                fail($"a stopped server sent {response.ToText()}");
             }
         });
         await Task.Delay(TimeSpan.FromMilliseconds(100 * below("patience", 10)), driver.Clock);

@@ -1,6 +1,7 @@
 using Vigil.Client;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Harness.Clusters.Invariants;
@@ -217,7 +218,7 @@ internal sealed class ClientTest
         {
             await foreach (var response in client.WatchAsync(ClientWatchOptions.For("a"), enough.Token))
             {
-                Fail($"a watch got {response}, though nothing had changed");
+                Fail($"a watch got {response.ToText()}, though nothing had changed");
             }
         });
         await Task.Delay(Soon, _world.Clock);

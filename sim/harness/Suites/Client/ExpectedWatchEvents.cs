@@ -1,5 +1,6 @@
 using Vigil.Api;
 using Vigil.Client;
+using Vigil.Sim.Harness.Checks;
 
 namespace Vigil.Sim.Harness.Suites.Client;
 
@@ -70,7 +71,7 @@ internal sealed class ExpectedWatchEvents(
     {
         if (response.Fragment || servers.Watches.BytesOf(response) > maxSplitBytes)
         {
-            fail($"a watch whose fragments may come to {maxSplitBytes} bytes got {response}");
+            fail($"a watch whose fragments may come to {maxSplitBytes} bytes got {response.ToText()}");
         }
 
         var isFirst = _isFirst && !response.Created;
@@ -89,7 +90,7 @@ internal sealed class ExpectedWatchEvents(
         }
         else if (isFirst && options.SnapshotFirst)
         {
-            fail($"a watch was to begin with the range as it is, and began with {response}");
+            fail($"a watch was to begin with the range as it is, and began with {response.ToText()}");
         }
         else if (response.Events.Count == 0)
         {
@@ -106,7 +107,7 @@ internal sealed class ExpectedWatchEvents(
     {
         if (servers.History.Read(_wanted, _next == 0 ? _begun + 1 : _next).Any())
         {
-            fail($"a watch of {_wanted} has a gap: it lacks the events of {_next} to {servers.History.Revision}");
+            fail($"a watch of {_wanted.ToText()} has a gap: it lacks the events of {_next} to {servers.History.Revision}");
         }
 
         if (_askedAt > 0)
@@ -159,7 +160,7 @@ internal sealed class ExpectedWatchEvents(
         var revision = range.Header.Revision;
         if (!isOwed || !range.Kvs.SequenceEqual(servers.History.Read(_wanted.Key, _wanted.RangeEnd, revision)))
         {
-            fail($"a watch of {_wanted} got {range} in place of history");
+            fail($"a watch of {_wanted.ToText()} got {range.ToText()} in place of history");
         }
 
         _next = revision + 1;
@@ -173,7 +174,7 @@ internal sealed class ExpectedWatchEvents(
         if (response.Events.Count != (newest is null || options.NoPut ? 0 : 1)
             || response.Events.Any(change => change.Kv.ModRevision != newest))
         {
-            fail($"a watch was to begin with the newest pair, of {newest}, and began with {response}");
+            fail($"a watch was to begin with the newest pair, of {newest}, and began with {response.ToText()}");
         }
 
         _next = revision + 1;
@@ -207,7 +208,8 @@ internal sealed class ExpectedWatchEvents(
         var owed = servers.History.Read(_wanted, _next == 0 ? first : _next, last);
         if (first <= (_next == 0 ? _begun : 0) || !owed.SequenceEqual(response.Events))
         {
-            fail($"a watch of {_wanted} that has got all below {_next} got {response}");
+            var gap = owed.Except(response.Events).Any() ? "has a gap: it " : "";
+            fail($"a watch of {_wanted.ToText()} {gap}expected revision {_next} next, and got {response.ToText()}");
         }
 
         _first = _first == 0 ? first : _first;

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Sim.Harness.Suites.Procedures;
@@ -51,7 +52,7 @@ internal sealed class ModeledContent(ModeledCluster cluster)
         if (cluster.Voters.TrueForAll(static one => one.IsPresent))
         {
             var range = await client.GetAsync(KeySelector.Prefix("k"), CancellationToken.None);
-            cluster.Require(IsRight(range), Law.LinearizableRevisions, $"a client reads {range}");
+            cluster.Require(IsRight(range), Law.LinearizableRevisions, $"a client reads {range.ToText()}");
         }
     }
 

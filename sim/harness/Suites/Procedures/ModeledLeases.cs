@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Vigil.Api;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Sim.Harness.Suites.Procedures;
@@ -201,7 +202,7 @@ internal sealed class ModeledLeases(ModeledCluster cluster)
             cluster.Require(
                 found.GrantedTTL == lease.Ttl.TotalSeconds && found.Keys.SequenceEqual([lease.Key]),
                 Law.Reported,
-                $"lease {lease.Id} is reported as {found}");
+                $"lease {lease.Id} is reported as {found.ToText()}");
 
             // The election time-out that a leader adds is not passed on to the next one.
             lease.Earliest = Max(lease.Earliest, Min(earliest, lease.Since + lease.Ttl));

@@ -3,6 +3,7 @@ using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Caching;
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Testing;
 
@@ -143,5 +144,5 @@ internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRec
         }
     }
 
-    private static string Text(IEnumerable<KeyValue> kvs) => string.Join(", ", kvs.Select(kv => $"{kv}"));
+    private static string Text(IEnumerable<KeyValue> kvs) => kvs.ToText();
 }

@@ -1,5 +1,6 @@
 using Vigil.Client;
 using Vigil.Model;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
@@ -64,10 +65,11 @@ internal sealed class LibraryWatch : IDisposable
         var isCompacted = _start == long.MaxValue;
         if (!_expected.SequenceEqual(_received) || (_creations != (_options.CreatedNotify ? 1 : 0) && !isCompacted))
         {
+            var gap = _received.Count < _expected.Count ? "has a gap: it " : "";
             _world.Fail(
                 Law.Compatible.Name,
-                $"a watch of {_wanted} with {_options} got {_creations} creations and [{string.Join("; ", _received)}],"
-                + $" and the model has [{string.Join("; ", _expected)}]");
+                $"a watch of {_wanted.ToText()} with {_options} {gap}got {_creations} creations and "
+                + $"[{string.Join("; ", _received)}], and the model has [{string.Join("; ", _expected)}]");
         }
 
         _expected.Clear();

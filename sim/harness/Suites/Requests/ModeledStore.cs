@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vigil.Model;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Testing;
@@ -41,7 +42,7 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
             | range.MaxCreateRevision) != 0)
         {
             var end = (await Task.WhenAny(JoinAsync())).Exception?.InnerException as RpcException;
-            Compare($"{range} in parts", [end?.StatusCode], [StatusCode.Unimplemented]);
+            Compare($"{range.ToText()} in parts", [end?.StatusCode], [StatusCode.Unimplemented]);
         }
 
         (range.SortOrder, range.SortTarget) = (default, default);
@@ -148,9 +149,12 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
         var isInTime = seconds == 0
             ? answer.TTL == -1
             : answer.TTL <= seconds + 2 && answer.TTL >= seconds - 1 - (world.Scheduler.Now - at).TotalSeconds;
-        Compare($"{find}, with {answer.TTL} s", [(answer.ID, answer.GrantedTTL, isInTime)], [(find.ID, seconds, true)]);
         Compare(
-            $"{find}",
+            $"{find.ToText()}, with {answer.TTL} s",
+            [(answer.ID, answer.GrantedTTL, isInTime)],
+            [(find.ID, seconds, true)]);
+        Compare(
+            find.ToText(),
             answer.Keys.Select(ModelMapping.FromApi).Order(),
             State.Live(KeyRange.All).Where(kv => find.Keys && seconds > 0 && kv.Lease == find.ID).Select(kv => kv.Key));
     }

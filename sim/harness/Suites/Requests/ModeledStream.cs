@@ -97,9 +97,10 @@ internal sealed class ModeledStream : IDisposable
     {
         if (!InOrder(_expected).SequenceEqual(InOrder(_received)))
         {
+            var gap = _received.Count < _expected.Count ? "has a gap: it " : "";
             _world.Fail(
                 Law.Compatible.Name,
-                $"a watch stream got [{string.Join("; ", InOrder(_received))}], and the model has "
+                $"a watch stream {gap}got [{string.Join("; ", InOrder(_received))}], and the model has "
                 + $"[{string.Join("; ", InOrder(_expected))}]");
         }
 

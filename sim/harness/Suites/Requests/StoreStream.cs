@@ -1,6 +1,7 @@
 using Vigil.Core;
 using Vigil.Model;
 using Vigil.Server.Mapping;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Testing;
@@ -37,7 +38,7 @@ internal sealed class StoreStream(
     {
         if (_stream.Create(request.ToStore()) is { } id)
         {
-            world.Log(name, () => $"creates watch {id}: {request}");
+            world.Log(name, () => $"creates watch {id}: {request.ToText()}");
             var start = request.StartRevision == 0 ? model().Revision + 1 : request.StartRevision;
             _watches.Add(id, new Watch(request) { Next = start });
         }
@@ -95,7 +96,9 @@ internal sealed class StoreStream(
         Require(_waiting.IsCompleted || _asked.Count == 0, Law.ProgressNotified, -1, "waits for progress in vain");
         foreach (var (id, watch) in _watches.Where(_ => !_waiting.IsCompleted))
         {
-            Require(!watch.IsCanceled && !Owed(watch, long.MaxValue).Any(), Law.Convergence, id, "waits in vain");
+            Require(!watch.IsCanceled, Law.Convergence, id, "never receives its cancellation");
+            var missing = Owed(watch, long.MaxValue).FirstOrDefault()?.Revision;
+            Require(missing is null, Law.Convergence, id, $"has a gap: it never receives revision {missing}");
         }
     }
 
@@ -162,7 +165,7 @@ internal sealed class StoreStream(
             watch.IsCreated && owed.Count == events.Length && !owed.Zip(events, IsEqual).Contains(false),
             Law.Reliable,
             id,
-            $"gets other events up to {last} than the model has");
+            $"{(events.Length < owed.Count ? "has a gap" : "gets wrong events")} up to revision {last}");
         var isUpToDate = _stream.HistoryTurns == _historyTurnsWhenIdle;
         var lacksPrevious = watch.Request.PrevKv
             && owed.Zip(events).Any(static pair => pair.First.PrevKv is not null && pair.Second.PrevKv is null);

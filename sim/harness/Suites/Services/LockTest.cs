@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Testing;
 
@@ -80,7 +81,7 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
         await Task.WhenAny(observer.ResponseStream.MoveNext(), process.Delay(TimeSpan.FromSeconds(3)));
         if (observer.ResponseStream.Current.Kv.Lease != next)
         {
-            world.Fail("Observed", $"there is a new leader, but an observer sees {observer.ResponseStream.Current.Kv}");
+            world.Fail("Observed", $"there is a new leader, but an observer sees {observer.ResponseStream.Current.Kv.ToText()}");
         }
 
         await leases.LeaseRevokeAsync(new() { ID = next });
@@ -123,7 +124,7 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
                 && await CallAsync((service, to) => service.CampaignAsync(new() { Name = Name, Lease = lease }, to))
                     is { } again && !again.Leader.Equals(won.Leader))
             {
-                world.Fail("Fenced", $"{won.Leader} campaigned again, and is now {again.Leader}");
+                world.Fail("Fenced", $"{won.Leader.ToText()} campaigned again, and is now {again.Leader.ToText()}");
             }
 
             await caller.CallAsync((member, to) => ProclaimAsync(new(member), won.Leader, caller.Until, to));
@@ -155,7 +156,7 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
         if (cluster.Now < until
             && (seen.Value != leader.Key || (read.Kv.Key, read.Kv.CreateRevision, read.Kv.Lease) != expected))
         {
-            world.Fail("Observed", $"{leader} has published its key, but an observer sees {seen}, a reader {read.Kv}");
+            world.Fail("Observed", $"{leader.ToText()} has published its key, but an observer sees {seen.ToText()}, a reader {read.Kv.ToText()}");
         }
 
         return read;

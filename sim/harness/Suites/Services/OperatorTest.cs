@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Testing;
@@ -119,12 +120,12 @@ internal sealed class OperatorTest(SimWorld world, VigilCluster cluster)
         if (list.FirstOrDefault(one => one.ID == id) is { } listed
             && (listed.IsLearner, listed.Name) != (expected?.IsLearner, expected?.Name))
         {
-            world.Fail(Law.Reported.Name, $"a change was answered with {listed} instead of {expected}");
+            world.Fail(Law.Reported.Name, $"a change was answered with {listed.ToText()} instead of {expected.ToText()}");
         }
 
         if (list.SelectMany(static one => one.PeerURLs).CountBy(static url => url).Any(static url => url.Value > 1))
         {
-            world.Fail(Law.Reported.Name, $"two members have the same peer URL: {string.Join(", ", list)}");
+            world.Fail(Law.Reported.Name, $"two members have the same peer URL: {list.ToText()}");
         }
     }
 

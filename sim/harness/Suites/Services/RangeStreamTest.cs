@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Testing;
 
@@ -74,7 +75,7 @@ internal static class RangeStreamTest
         var whole = await kv.RangeAsync(new RangeRequest(request) { Revision = revision }, options);
         if ((joined.Count, joined.More) != (whole.Count, whole.More) || !joined.Kvs.Equals(whole.Kvs))
         {
-            world.Fail("SameRange", $"{request} was streamed as {joined}, but the range at {revision} is {whole}");
+            world.Fail("SameRange", $"{request.ToText()} was streamed as {joined.ToText()}, but the range at {revision} is {whole.ToText()}");
         }
 
         if (parts > 1)
