@@ -61,7 +61,7 @@ internal static class ScheduleRefresh
     {
         var hasMutant = stored.Mutant.Length > 0;
         var replay = ReplayResult.Of(stored, hasMutant ? ReplayAttempts : 0);
-        if (Environment.GetEnvironmentVariable("FORCE") is null && replay.Fits && StoredSchedule.FindProblem(stored) is null)
+        if (replay.Fits && StoredSchedule.FindProblem(stored) is null)
         {
             return null;
         }
@@ -70,7 +70,7 @@ internal static class ScheduleRefresh
         if (hasMutant)
         {
             var found = replay.Kind == ReplayResultKind.Gone ? Search(stored) : replay.Schedule;
-            var shrinker = FailureShrinker.Within(found.Choices.Count(c => c.Value > 0) < 300 ? 0 : ShrinkExecutions) with { NeedsMutant = true };
+            var shrinker = FailureShrinker.Within(ShrinkExecutions) with { NeedsMutant = true };
             recorded = found.As(shrinker.Shrink(found.Run()).Smallest);
         }
         else

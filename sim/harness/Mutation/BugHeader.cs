@@ -54,12 +54,12 @@ internal sealed record BugHeader(
         var suiteName = fields[0].OneOf(fields[0].Value, SuiteCatalog.Names);
         var suite = SuiteCatalog.All.First(known => known.Name == suiteName);
         Allow(fields, suite is TestSuite ? ["Search", "Scope", "Laws"] : ["Search", "Scope", "Option", "Laws"]);
-        var laws = Optional(fields, "Laws");
+        var laws = Required(fields, "Laws");
         return new MutantCase(name, suite)
         {
             Scope = Optional(fields, "Scope") is { } scope ? scope.OneOf(scope.Value, suite.Scopes) : "",
             Option = Optional(fields, "Option")?.As<BugOption>() ?? BugOption.None,
-            Laws = laws is null ? [] : [.. laws.Items.Select(law => laws.OneOf(law, suite.Laws))],
+            Laws = [.. laws.Items.Select(law => laws.OneOf(law, suite.Laws))],
         };
     }
 
