@@ -1,7 +1,10 @@
+using Vigil.Properties.Support;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads.Faults;
+using Vigil.Sim.Strategies;
 using Vigil.Tests.Support;
 using Xunit;
 

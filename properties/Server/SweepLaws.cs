@@ -1,6 +1,7 @@
 using Vigil.Properties.Support;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Xunit;
 using Xunit.Abstractions;

@@ -1,3 +1,10 @@
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Strategies;
+using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
 using Vigil.Tests.Support;
 using Xunit;
 using Xunit.Abstractions;

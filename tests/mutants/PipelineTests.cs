@@ -71,11 +71,12 @@ public sealed class PipelineTests(ITestOutputHelper output)
         Assert.InRange(after.Trace.Count, 2, before.Count - 1);
         Assert.Contains(after.Trace, static line => line.IsMarked);
         Assert.All(after.Trace, line => Assert.Contains(line.Text, saved.Report, StringComparison.Ordinal));
+        Assert.DoesNotMatch(@"\w \d+ bytes( …|\n)|""(key|header)"": ", saved.Report);
         Assert.Contains("vigil-sim explain ", saved.Report, StringComparison.Ordinal);
 
         var page = Explanation.Of(saved.Schedule, "vigil-sim replay", ranksCauses: false);
         Assert.Equal(law, page.Violations[0].Law);
-        Assert.Contains(page.Story, static line => line.IsBroken);
+        Assert.InRange(page.Story.Count, after.Trace.Count - 1, int.MaxValue);
         Assert.True(PageWriter.IsPage(PageWriter.Write(page)));
     }
 

@@ -15,11 +15,15 @@ internal static class MessageFormat
     /// <summary>The number of items of a list that a trace shows. The message of a violation shows all items.</summary>
     private const int MaxTracedItems = 4;
 
-    private static readonly Dictionary<string, MethodDescriptor> Methods =
-        new[] { Api.KV.Descriptor.File, Api.Lock.Descriptor.File, Api.Election.Descriptor.File }.Distinct()
-            .SelectMany(static file => file.Services)
-            .SelectMany(static service => service.Methods)
-            .ToDictionary(static method => $"/{method.Service.FullName}/{method.Name}");
+    private static readonly ServiceDescriptor[] Services =
+    [
+        Api.KV.Descriptor, Api.Watch.Descriptor, Api.Lease.Descriptor, Api.Cluster.Descriptor,
+        Api.Maintenance.Descriptor, Api.Auth.Descriptor, Api.Lock.Descriptor, Api.Election.Descriptor,
+    ];
+
+    private static readonly Dictionary<string, MethodDescriptor> Methods = Services
+        .SelectMany(static service => service.Methods)
+        .ToDictionary(static method => $"/{method.Service.FullName}/{method.Name}");
 
     /// <summary>Formats the fields that are set, with keys and values as text.</summary>
     public static string ToText(this IMessage? message) => Format(message, isBrief: false);

@@ -7,6 +7,8 @@ namespace Vigil.Sim.Harness.Suites;
 /// <summary>Condenses the events of a test into the lines of its printed trace.</summary>
 internal static class CallTrace
 {
+    private static readonly TimeSpan ShortLatency = TimeSpan.FromMilliseconds(1);
+
     /// <summary>
     /// Omits the frames that only open or close a call. A request shares its line with a response that directly
     /// follows it.
@@ -16,7 +18,8 @@ internal static class CallTrace
     public static List<(string Text, bool IsMarked)> Of(IReadOnlyList<TraceLine> events, Finding? failure)
     {
         var lines = new List<TraceLine>();
-        foreach (var line in events.SkipLast(failure is null ? 0 : 1).Where(static line => !IsFraming(line)))
+        var shown = events.SkipLast(failure is null ? 0 : 1).Where(static line => !IsFraming(line));
+        foreach (var line in shown.Select(WithoutShortLatency))
         {
             if (lines is [.., { Message.Record: { IsRequest: true } request } previous]
                 && line.Message?.Record is { IsRequest: false } response
@@ -46,6 +49,13 @@ internal static class CallTrace
 
         return trace;
     }
+
+    /// <summary>Omits the time at which a message was sent, unless the message was delayed.</summary>
+    private static TraceLine WithoutShortLatency(TraceLine line) =>
+        line.Message is ({ IsLost: false, Ended: { } ended } message, var words)
+        && ended.At - message.Sent.At <= ShortLatency
+            ? line with { What = words }
+            : line;
 
     private static bool IsFraming(TraceLine line) => line.Message?.Record is { IsLost: false, Frame: var frame }
         && frame is { Kind: FrameKind.Headers or FrameKind.HalfClose }

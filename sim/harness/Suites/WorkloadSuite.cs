@@ -85,20 +85,22 @@ internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, Wo
             : [];
         var ofLaws = report.Violations.Select(
             static violation => new Finding(violation.Law.Name, violation.Message, violation.Law.Guarantee));
-        return new SuiteRun(setup, report.Choices, report.Hash, [.. ofProperty, .. ofLaws])
-        {
-            Report = report,
-            Messages = log,
-            Trace = log is null ? [] : TraceOf(report),
-        };
+        var run = new SuiteRun(setup, report.Choices, report.Hash, [.. ofProperty, .. ofLaws]) { Report = report };
+        return log is null ? run : run with { Messages = log, Trace = TraceOf(report, run.Failure) };
     }
 
     /// <summary>An execution continues after a check has failed, but the later lines would hide the cause.</summary>
-    private static List<(string, bool)> TraceOf(ExecutionReport report)
+    private static List<(string, bool)> TraceOf(ExecutionReport report, Finding? failure)
     {
         var lines = HistoryTrace.Lines(report);
         var failedEarly = report.History.Notes.Any(static note => note.IsViolation);
         var count = failedEarly ? lines.Last(static line => line.IsMarked).Number : lines.Count;
-        return [.. lines.Take(count).Select(static line => ($"{line.Who,-9} {line.What}", line.IsMarked))];
+        var trace = lines.Take(count).Select(static line => ($"{line.Who,-9} {line.What}", line.IsMarked)).ToList();
+        if (failure is not null && !trace.Exists(static line => line.IsMarked))
+        {
+            trace.Add(($"{"check",-9} {failure.Law} fails at the end of the execution", true));
+        }
+
+        return trace;
     }
 }

@@ -169,7 +169,8 @@ public static class Simulation
         ArgumentNullException.ThrowIfNull(schedule);
         ArgumentNullException.ThrowIfNull(test);
         SimulationReplay? replay = null;
-        var hung = Watchdog.Run(new SimulationOptions().StepTimeMax, () => replay = TestFailures.Replay(schedule, test));
+        var limit = new SimulationOptions().StepTimeMax;
+        var hung = Watchdog.Run(limit, () => replay = TestFailures.Replay(schedule, test));
         return hung is null
             ? replay ?? throw Invariant.Unreachable("The search ended without a result.")
             : new SimulationReplay(

@@ -20,8 +20,8 @@ public sealed record SimulationOptions
 
     /// <summary>The number of executions that run at once, each on its own thread. From 1 to 512.</summary>
     /// <remarks>
-    /// The result is the same for every number. With more than one, executions must not share mutable state. Coyote's
-    /// strategies, and those that need the result of each execution for the next, run one at a time.
+    /// The result is the same for every number. With more than one, executions must not share mutable state.
+    /// Strategies that need the result of each execution for the next run one at a time.
     /// </remarks>
     public int Workers { get; init; } = 1;
 

@@ -17,10 +17,12 @@ public sealed class PrintedLineTests : IDisposable
         _there.Delete(recursive: true);
     }
 
-    [Fact]
-    public void A_failure_leaves_one_file_and_both_lines_tell_the_same_story()
+    [Theory]
+    [InlineData("run --mutant RepeatAfterSync")]
+    [InlineData("run --suite Storage --mutant SkipSync")]
+    public void A_failure_leaves_one_file_and_both_lines_tell_the_same_story(string line)
     {
-        var (code, output, _) = Run(_here, Simulator("run --mutant RepeatAfterSync"));
+        var (code, output, _) = Run(_here, Simulator(line));
         Assert.Equal(1, code);
         var file = Assert.Single(_here.GetFiles("*", SearchOption.AllDirectories));
         Assert.Equal(file.FullName, After("saved", output));
@@ -29,6 +31,10 @@ public sealed class PrintedLineTests : IDisposable
             var (codeAgain, again, _) = Run(_there, After(heading, output));
             Assert.Equal((1, Story(output)), (codeAgain, Story(again)));
         }
+
+        var (pageCode, explained, _) = Run(_there, After("page", output));
+        Assert.Equal(1, pageCode);
+        Assert.Contains(Assert.Single(_here.GetFiles("*.html", SearchOption.AllDirectories)).FullName, explained);
 
         static string Story(string text) => text.Split("story\n")[1].Split("\n\n")[0];
     }

@@ -103,6 +103,19 @@ public sealed class BadInputLaws
         Assert.DoesNotContain("   at ", errors, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("replay")]
+    [InlineData("shrink")]
+    [InlineData("explain")]
+    [Trait("Category", "Slow")]
+    public void A_failure_of_a_propertys_own_check_is_not_reported_as_passing(string command)
+    {
+        using var file = TemporaryFile.With((SomeSchedule() with { Law = "MyCheck", Test = "dotnet test X" }).Write());
+        var (exitCode, output, errors) = SimProcessRun.Run(command, file.Path);
+        Assert.Equal((3, ""), (exitCode, output));
+        Assert.Matches("(?s)the check MyCheck.*\ndotnet test X", errors);
+    }
+
     [Fact]
     public void A_schedule_with_an_unknown_mutant_is_refused()
     {

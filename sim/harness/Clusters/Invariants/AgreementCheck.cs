@@ -81,7 +81,7 @@ internal static class AgreementCheck
         if (!conf.Voters.Order().SequenceEqual(voters.Order())
             || !conf.Learners.Order().SequenceEqual(learners.Order()))
         {
-            fail(Law.MembersAgree, $"{name} has {conf} in Raft, but lists {string.Join(" ", node.Members)}.");
+            fail(Law.MembersAgree, $"{name} has {conf} in Raft, but lists {node.Members.ToText()}.");
         }
     }
 

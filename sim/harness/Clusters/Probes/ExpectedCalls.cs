@@ -1,5 +1,7 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Sim.Harness.Clusters.Probes;
@@ -127,5 +129,10 @@ internal sealed class ExpectedCalls(
         }
     }
 
-    private static string Word(object end) => end is RpcException failure ? $"{failure.Status}" : $"{end}";
+    private static string Word(object end) => end switch
+    {
+        RpcException failure => $"{failure.Status}",
+        IMessage response => response.ToText(),
+        _ => $"{end}",
+    };
 }

@@ -107,7 +107,9 @@ internal sealed class ExpectedWatchEvents(
     {
         if (servers.History.Read(_wanted, _next == 0 ? _begun + 1 : _next).Any())
         {
-            fail($"a watch of {_wanted.ToText()} has a gap: it lacks the events of {_next} to {servers.History.Revision}");
+            fail(
+                $"a watch of {_wanted.ToText()} has a gap: it lacks the events of {_next} "
+                + $"to {servers.History.Revision}");
         }
 
         if (_askedAt > 0)

@@ -134,7 +134,7 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
         await writing;
         Writes += renewals.Count;
         Compare(
-            $"the renewals {string.Join(", ", renewals)}",
+            $"the renewals {renewals.ToText()}",
             answers,
             renewals.Select(one => (one.ID, Leases.GetValueOrDefault(one.ID).Seconds, State.Revision)));
     }

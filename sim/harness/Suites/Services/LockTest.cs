@@ -81,7 +81,9 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
         await Task.WhenAny(observer.ResponseStream.MoveNext(), process.Delay(TimeSpan.FromSeconds(3)));
         if (observer.ResponseStream.Current.Kv.Lease != next)
         {
-            world.Fail("Observed", $"there is a new leader, but an observer sees {observer.ResponseStream.Current.Kv.ToText()}");
+            world.Fail(
+                "Observed",
+                $"there is a new leader, but an observer sees {observer.ResponseStream.Current.Kv.ToText()}");
         }
 
         await leases.LeaseRevokeAsync(new() { ID = next });
@@ -156,7 +158,10 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
         if (cluster.Now < until
             && (seen.Value != leader.Key || (read.Kv.Key, read.Kv.CreateRevision, read.Kv.Lease) != expected))
         {
-            world.Fail("Observed", $"{leader.ToText()} has published its key, but an observer sees {seen.ToText()}, a reader {read.Kv.ToText()}");
+            world.Fail(
+                "Observed",
+                $"{leader.ToText()} "
+                + $"has published its key, but an observer sees {seen.ToText()}, a reader {read.Kv.ToText()}");
         }
 
         return read;

@@ -120,7 +120,9 @@ internal sealed class OperatorTest(SimWorld world, VigilCluster cluster)
         if (list.FirstOrDefault(one => one.ID == id) is { } listed
             && (listed.IsLearner, listed.Name) != (expected?.IsLearner, expected?.Name))
         {
-            world.Fail(Law.Reported.Name, $"a change was answered with {listed.ToText()} instead of {expected.ToText()}");
+            world.Fail(
+                Law.Reported.Name,
+                $"a change was answered with {listed.ToText()} instead of {expected.ToText()}");
         }
 
         if (list.SelectMany(static one => one.PeerURLs).CountBy(static url => url).Any(static url => url.Value > 1))

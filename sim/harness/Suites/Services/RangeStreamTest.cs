@@ -75,7 +75,10 @@ internal static class RangeStreamTest
         var whole = await kv.RangeAsync(new RangeRequest(request) { Revision = revision }, options);
         if ((joined.Count, joined.More) != (whole.Count, whole.More) || !joined.Kvs.Equals(whole.Kvs))
         {
-            world.Fail("SameRange", $"{request.ToText()} was streamed as {joined.ToText()}, but the range at {revision} is {whole.ToText()}");
+            world.Fail(
+                "SameRange",
+                $"{request.ToText()} was streamed as {joined.ToText()}, but the range at {revision} "
+                + $"is {whole.ToText()}");
         }
 
         if (parts > 1)
