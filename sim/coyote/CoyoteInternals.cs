@@ -1,17 +1,62 @@
 using System.Reflection;
 using Microsoft.Coyote;
 using Microsoft.Coyote.Runtime;
+using Microsoft.Coyote.SystematicTesting;
 
 namespace Vigil.Sim.Coyote;
 
-/// <summary>The settings for which Coyote 1.7.11 has no public member.</summary>
+/// <summary>The settings and operations for which Coyote 1.7.11 has no public member.</summary>
 internal static class CoyoteInternals
 {
+    private const BindingFlags AnyMember =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
+
     private static readonly FieldInfo ImplicitHashing =
         Field(nameof(Configuration), "IsImplicitProgramStateHashingEnabled");
 
     private static readonly FieldInfo ExecutingOperation = Field("Runtime.CoyoteRuntime", "ExecutingOperation");
     private static readonly FieldInfo SyncEvent = Field("Runtime.ControlledOperation", "SyncEvent");
+    private static readonly FieldInfo Trace = Field("Runtime.OperationScheduler", "Trace");
+    private static readonly MethodInfo Clear = Member<MethodInfo>(Trace.FieldType, "Clear");
+    private static readonly FieldInfo TestMethod = Member<FieldInfo>(typeof(TestingEngine), "TestMethodInfo");
+    private static readonly MethodInfo RunNext = Member<MethodInfo>(typeof(TestingEngine), "RunNextIteration");
+    private static readonly PropertyInfo Scheduler = Member<PropertyInfo>(typeof(TestingEngine), "Scheduler");
+    private static readonly PropertyInfo Strategy = Member<PropertyInfo>(Scheduler.PropertyType, "Strategy");
+    private static readonly PropertyInfo Generator = Member<PropertyInfo>(Scheduler.PropertyType, "ValueGenerator");
+    private static readonly PropertyInfo Seed = Member<PropertyInfo>(Generator.PropertyType, "Seed");
+
+    private static readonly FieldInfo[] Lengths =
+    [
+        Field("Testing.Interleaving.PrioritizationStrategy", "NumPriorityChangePoints"),
+        Field("Testing.Interleaving.DelayBoundingStrategy", "NumDelayPoints"),
+    ];
+
+    /// <summary>Runs one iteration with a seed, and waits for its end.</summary>
+    /// <remarks><see cref="TestingEngine.Run"/> would block a thread of the pool in addition to the caller.</remarks>
+    public static void RunIteration(TestingEngine engine, uint iteration, uint seed)
+    {
+        Seed.SetValue(Generator.GetValue(Scheduler.GetValue(engine)), seed);
+        object?[] arguments = [TestMethod.GetValue(engine), iteration];
+        RunNext.Invoke(engine, BindingFlags.DoNotWrapExceptions, binder: null, arguments, culture: null);
+    }
+
+    /// <summary>Returns the <see cref="CoyoteIteration.Length"/> of the last iteration.</summary>
+    public static int GetLength(TestingEngine engine)
+    {
+        var strategy = StrategyOf(engine);
+        return LengthField(strategy)?.GetValue(strategy) is int length ? length : 0;
+    }
+
+    /// <summary>Makes the strategy plan its next iteration as if the last one had the given length.</summary>
+    public static void SetLength(TestingEngine engine, int length)
+    {
+        var strategy = StrategyOf(engine);
+        LengthField(strategy)?.SetValue(strategy, length);
+    }
+
+    /// <summary>Discards the decisions of the current iteration, which Coyote would format and keep as text.</summary>
+    public static void ClearTrace(TestingEngine engine) =>
+        Clear.Invoke(Trace.GetValue(Scheduler.GetValue(engine)), parameters: null);
 
     /// <summary>Turns off Coyote's own state for Q-learning.</summary>
     /// <remarks>It includes hash codes of strings, so a seed would not repeat its search in another process.</remarks>
@@ -26,8 +71,17 @@ internal static class CoyoteInternals
     public static void WaitWithoutSpinning() =>
         SyncEvent.SetValue(ExecutingOperation.GetValue(null), new ManualResetEventSlim(false, spinCount: 0));
 
+    private static object? StrategyOf(TestingEngine engine) => Strategy.GetValue(Scheduler.GetValue(engine));
+
+    private static FieldInfo? LengthField(object? strategy) =>
+        Array.Find(Lengths, length => length.DeclaringType == strategy?.GetType());
+
     private static FieldInfo Field(string type, string name) =>
-        typeof(Operation).Assembly.GetType($"Microsoft.Coyote.{type}")
-            ?.GetField(name, BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static)
-        ?? throw new MissingFieldException($"This version of Coyote has no field {type}.{name}. Use Coyote 1.7.11.");
+        Member<FieldInfo>(typeof(Operation).Assembly.GetType($"Microsoft.Coyote.{type}"), name);
+
+    private static T Member<T>(Type? type, string name)
+        where T : MemberInfo =>
+        type?.GetMember(name, AnyMember) is [T member]
+            ? member
+            : throw new MissingMemberException($"This version of Coyote has no member {name}. Use Coyote 1.7.11.");
 }

@@ -11,13 +11,13 @@ internal sealed record CoyoteReport(int Operations, int MaxConcurrency, int Grou
 {
     private static readonly string[] Statistics = ["Controlled ", "Degree of ", "Number of scheduling decisions"];
 
-    /// <summary>Reads the report of an engine that has run.</summary>
-    public static CoyoteReport Of(TestingEngine engine) => new(
-        engine.TestReport.TotalControlledOperations,
-        engine.TestReport.MaxConcurrencyDegree,
-        engine.TestReport.TotalOperationGroupingDegree,
+    /// <summary>Reads the merged reports of the iterations of a search.</summary>
+    public static CoyoteReport Of(TestReport report) => new(
+        report.TotalControlledOperations,
+        report.MaxConcurrencyDegree,
+        report.TotalOperationGroupingDegree,
         [
-            .. engine.GetReport().Split('\n').Select(static line => line.TrimStart('.').Trim())
+            .. report.GetText(report.Configuration).Split('\n', StringSplitOptions.TrimEntries)
                 .Where(static line => Statistics.Any(start => line.StartsWith(start, StringComparison.Ordinal))),
         ]);
 }

@@ -4,9 +4,11 @@ using Vigil.Sim.Engine.Schedules;
 namespace Vigil.Sim.Strategies;
 
 /// <summary>Runs the executions of a search whose strategy is not one of <see cref="Searches"/>.</summary>
-/// <param name="loop">The strategy, the first seed and the maximum number of executions.</param>
-/// <param name="run">Runs one execution with its chooser and its seed; false ends the search.</param>
-internal delegate void SearchEngine(SearchLoop loop, Func<IChooser, ulong, bool> run);
+/// <param name="loop">The strategy, the first seed, the maximum number of executions and the workers.</param>
+/// <param name="execute">Runs an execution by its chooser and its index. Called from several threads at once.</param>
+/// <param name="add">Takes each execution, in order and one at a time; false ends the search.</param>
+internal delegate void SearchEngine(
+    SearchLoop loop, Func<IChooser, int, IExecution> execute, Predicate<IExecution> add);
 
 /// <summary>The loop of every search: of a test, of Vigil's clusters, and of Raft alone.</summary>
 /// <param name="Strategy">Makes the choices.</param>
@@ -24,7 +26,7 @@ internal sealed record SearchLoop(Strategy Strategy, ulong Seed, int Executions,
     /// <summary>Makes the choices instead of <see cref="Strategy"/>; null for none.</summary>
     public ISearch? Search { get; init; }
 
-    /// <summary>Runs the executions instead of <see cref="Workers"/>; null for none.</summary>
+    /// <summary>Provides the choosers of a strategy that is not Vigil's own; null for none.</summary>
     public SearchEngine? Engine { get; init; }
 
     /// <summary>Called after each execution with the number so far; null for no callback.</summary>
@@ -35,7 +37,8 @@ internal sealed record SearchLoop(Strategy Strategy, ulong Seed, int Executions,
 
     /// <summary>Runs executions until a limit is reached, or until <paramref name="add"/> returns false.</summary>
     /// <param name="execute">
-    /// Runs an execution by its chooser, its seed and its index from 0. Called from several threads at once.
+    /// Runs an execution by its chooser, its seed and its index from 0. With several workers, it is called from
+    /// several threads at once, and some of its results may be discarded.
     /// </param>
     /// <param name="add">Takes each execution with its seed, in order and one at a time.</param>
     /// <returns>How long it took.</returns>
@@ -51,7 +54,10 @@ internal sealed record SearchLoop(Strategy Strategy, ulong Seed, int Executions,
 
         if (Engine is { } engine)
         {
-            engine(this, (chooser, seed) => Add(execute(chooser, seed, done), seed));
+            engine(
+                this,
+                (chooser, place) => execute(chooser, SeedOf(place), place),
+                execution => Add((T)execution, SeedOf(done)));
             return Clock.GetElapsedTime(start);
         }
 
@@ -80,5 +86,6 @@ internal sealed record SearchLoop(Strategy Strategy, ulong Seed, int Executions,
         }
     }
 
-    private ulong SeedOf(int place) => unchecked(Seed + (ulong)place);
+    /// <summary>Returns the seed of the execution with an index from 0.</summary>
+    public ulong SeedOf(int place) => unchecked(Seed + (ulong)place);
 }
