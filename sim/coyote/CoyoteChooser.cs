@@ -3,7 +3,6 @@ using Microsoft.Coyote.Runtime;
 using Microsoft.Coyote.Specifications;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
-using CoyoteTask = Microsoft.Coyote.Rewriting.Types.Threading.Tasks.Task;
 
 namespace Vigil.Sim.Coyote;
 
@@ -57,8 +56,10 @@ internal sealed class CoyoteChooser(ICoyoteRuntime runtime, ulong seed, bool lea
             Specification.RegisterStateHashingFunction(HashState);
         }
 
+        var threads = new List<OperationThread>();
         FindReady();
         Operation.PauseUntil(() => _running.Count == 0);
+        threads.ForEach(static thread => thread.Release());
         _failure?.Throw();
 
         void FindReady()
@@ -69,34 +70,50 @@ internal sealed class CoyoteChooser(ICoyoteRuntime runtime, ulong seed, bool lea
                 foreach (var step in scheduler.Candidates)
                 {
                     _ready.Add(step.Lane.Process);
-                    Start(step.Lane.Process);
+                    if (!_running.Contains(step.Lane.Process))
+                    {
+                        Start(step.Lane.Process);
+                    }
                 }
             }
         }
 
         void Start(SimProcess process)
         {
-            if (_running.Contains(process))
-            {
-                return;
-            }
-
             _running.Add(process);
 
-            // The context of the execution may only arrive on the new thread once that is known to belong to it.
-            using var flow = ExecutionContext.SuppressFlow();
-            SchedulingPoint.Suppress();
+            // Each operation gets a group of its own. In one group, PCT and delay bounding would choose at random.
+            var operation = Operation.CreateNext() ?? throw new InvalidOperationException("Coyote is not running.");
+            CoyoteInternals.WaitWithoutSpinning(operation);
+            Operation.Start(operation);
 
-            // Unlike work that is posted to Coyote's synchronization context, a task gets a group of its own. In one
-            // group, PCT and delay bounding would choose at random.
-            _ = CoyoteTask.Run(
-                () => scheduler.OnThread(() => ExecutionContext.Run(context, _ => TakeSteps(process), null)));
-            SchedulingPoint.Resume();
+            // The context of the execution may only arrive on the thread once that is known to belong to it.
+            threads.Add(OperationThread.Start(() => scheduler.OnThread(RunInContext)));
+
+            void RunInContext() => ExecutionContext.Run(context, _ => RunOperation(operation, process), null);
+        }
+
+        void RunOperation(ulong operation, SimProcess process)
+        {
+            try
+            {
+                Operation.OnStarted(operation);
+                TakeSteps(process);
+                Operation.OnCompleted();
+                Operation.ScheduleNext();
+            }
+            catch (ThreadInterruptedException)
+            {
+                // Coyote has abandoned the iteration, and its engine reports why.
+            }
+            finally
+            {
+                CoyoteInternals.DetachThread();
+            }
         }
 
         void TakeSteps(SimProcess process)
         {
-            CoyoteInternals.WaitWithoutSpinning();
             Func<bool> isEnabled = () => _ready.Count == 0 || !process.IsAlive || _ready.Contains(process);
             for (Operation.PauseUntil(isEnabled); _ready.Contains(process); Operation.PauseUntil(isEnabled))
             {

@@ -44,7 +44,7 @@ internal sealed class CoyoteEngine : IDisposable
         {
             try
             {
-                CoyoteInternals.WaitWithoutSpinning();
+                CoyoteInternals.WaitWithoutSpinning(operation: 0);
                 execution = execute(new CoyoteChooser(runtime, seed, learns: _strategy == Strategy.CoyoteQLearning));
             }
             catch (Exception failure) when (failure is not ThreadInterruptedException)

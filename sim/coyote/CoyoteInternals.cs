@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Reflection;
 using Microsoft.Coyote;
 using Microsoft.Coyote.Runtime;
@@ -14,7 +15,9 @@ internal static class CoyoteInternals
     private static readonly FieldInfo ImplicitHashing =
         Field(nameof(Configuration), "IsImplicitProgramStateHashingEnabled");
 
-    private static readonly FieldInfo ExecutingOperation = Field("Runtime.CoyoteRuntime", "ExecutingOperation");
+    private static readonly FieldInfo Runtime = Field("Runtime.CoyoteRuntime", "ThreadLocalRuntime");
+    private static readonly FieldInfo Operations = Field("Runtime.CoyoteRuntime", "OperationMap");
+    private static readonly MethodInfo Detach = Member<MethodInfo>(Runtime.FieldType, "CleanCurrentExecutionContext");
     private static readonly FieldInfo SyncEvent = Field("Runtime.ControlledOperation", "SyncEvent");
     private static readonly FieldInfo Trace = Field("Runtime.OperationScheduler", "Trace");
     private static readonly MethodInfo Clear = Member<MethodInfo>(Trace.FieldType, "Clear");
@@ -63,13 +66,19 @@ internal static class CoyoteInternals
     public static void DisableImplicitStateHashing(Configuration configuration) =>
         ImplicitHashing.SetValue(configuration, false);
 
-    /// <summary>Makes the calling operation sleep at once when it is paused.</summary>
+    /// <summary>Makes the calling operation, or one that has not started, sleep at once when it is paused.</summary>
     /// <remarks>
     /// By default it spins and yields first, and each yield on a busy machine gives a whole time slice away. The event
     /// can be replaced here, since only the operation that runs sets the events of others.
     /// </remarks>
-    public static void WaitWithoutSpinning() =>
-        SyncEvent.SetValue(ExecutingOperation.GetValue(null), new ManualResetEventSlim(false, spinCount: 0));
+    public static void WaitWithoutSpinning(ulong operation)
+    {
+        var operations = (IDictionary?)Operations.GetValue(Runtime.GetValue(null));
+        SyncEvent.SetValue(operations?[operation], new ManualResetEventSlim(false, spinCount: 0));
+    }
+
+    /// <summary>Makes the calling thread forget its operation and its iteration, so that it can be reused.</summary>
+    public static void DetachThread() => Detach.Invoke(null, parameters: null);
 
     private static object? StrategyOf(TestingEngine engine) => Strategy.GetValue(Scheduler.GetValue(engine));
 
