@@ -22,8 +22,11 @@ internal sealed class LeaseTimeCheck(
     /// <summary>Checks the members once for each virtual time.</summary>
     public void AfterStep(Lane lane)
     {
-        foreach (var member in cluster.Members)
+        // An enumerator would be allocated for every step.
+        var members = cluster.Members;
+        for (var i = 0; i < members.Count; i++)
         {
+            var member = members[i];
             if (member.Process == lane.Process && member.Node is { } stepped)
             {
                 _applied = Math.Max(_applied, stepped.Counted.Applied);
@@ -36,7 +39,7 @@ internal sealed class LeaseTimeCheck(
         }
 
         _checked = scheduler.Now;
-        foreach (var member in cluster.Members)
+        foreach (var member in members)
         {
             // A leader applies all committed entries before it goes by them.
             if (member.Node is { LeaseCheckpoints.IsEmpty: false } node && node.Counted.Applied >= _applied)

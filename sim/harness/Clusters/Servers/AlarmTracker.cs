@@ -51,10 +51,16 @@ internal sealed class AlarmTracker(Action<Law, string> fail)
     /// <param name="name">The member's name.</param>
     /// <param name="index">The member's applied log index.</param>
     /// <param name="alarms">The alarms that it reports.</param>
-    public void Observe(string name, long index, IEnumerable<Api.AlarmMember> alarms)
+    public void Observe(string name, long index, IReadOnlyList<Api.AlarmMember> alarms)
     {
         if (index <= _index && _index >= 0)
         {
+            return;
+        }
+
+        if (alarms.Count == 0 && _newest.Count == 0)
+        {
+            _index = index;
             return;
         }
 

@@ -83,6 +83,23 @@ internal sealed class ClusterHost : IServers
     public IEnumerable<WatchableStore> Stores =>
         _members.Where(member => member.IsRunning).Select(member => member.Store).OfType<WatchableStore>();
 
+    public long EvictedTotal
+    {
+        get
+        {
+            var total = 0L;
+            foreach (var member in _members)
+            {
+                if (member is { IsRunning: true, Store: { } store })
+                {
+                    total += store.EvictedTotal;
+                }
+            }
+
+            return total;
+        }
+    }
+
     public IEnumerable<MemberAssembly> Assemblies =>
         _members.Select(member => member.Assembly).OfType<MemberAssembly>();
 

@@ -12,7 +12,7 @@ internal sealed class EvictionNotes(IServers servers, HistoryRecorder history)
     public void AfterStep(Lane lane)
     {
         var before = _evicted;
-        _evicted = servers.Stores.Sum(static store => store.EvictedTotal);
+        _evicted = servers.EvictedTotal;
         if (_evicted > before)
         {
             history.Note(lane.Process.Name, static () => "releases the buffer of a watcher, which falls behind");

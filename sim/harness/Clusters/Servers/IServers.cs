@@ -16,6 +16,9 @@ internal interface IServers
     /// <summary>The stores of the running servers.</summary>
     IEnumerable<WatchableStore> Stores { get; }
 
+    /// <summary>The number of watcher buffers that <see cref="Stores"/> have evicted. Read after every step.</summary>
+    long EvictedTotal { get; }
+
     /// <summary>The servers that are running and have read their disks.</summary>
     IEnumerable<MemberAssembly> Assemblies { get; }
 

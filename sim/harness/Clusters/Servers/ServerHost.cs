@@ -77,6 +77,8 @@ internal sealed class ServerHost : IServers
 
     public IEnumerable<WatchableStore> Stores => [Store];
 
+    public long EvictedTotal => Store.EvictedTotal;
+
     public IEnumerable<MemberAssembly> Assemblies => _assembly is null ? [] : [_assembly];
 
     public StoreStats Totals => Store.ReadStats().After(_before);
