@@ -46,6 +46,15 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
         }
     }
 
+    /// <summary>Whether the manifest names every open file. It must not name a file twice.</summary>
+    public bool AreAllNamed(Manifest latest)
+    {
+        lock (_gate)
+        {
+            return latest.Segments.Count(state => _files.ContainsKey(state.Segment.Number)) == _files.Count;
+        }
+    }
+
     /// <summary>The numbers of the files that the manifest does not name, and that are not retired yet.</summary>
     public HashSet<long> FindUnnamed(Manifest latest)
     {

@@ -75,6 +75,11 @@ internal sealed class Alarms
     {
         lock (_gate)
         {
+            if (_raised.Count == 0)
+            {
+                return [];
+            }
+
             return
             [
                 .. _raised
@@ -118,7 +123,7 @@ internal sealed class Alarms
     {
         lock (_gate)
         {
-            return _raised.Any(alarm => alarm.Type == type);
+            return _raised.Count > 0 && _raised.Any(alarm => alarm.Type == type);
         }
     }
 }

@@ -141,7 +141,7 @@ internal sealed class SnapshotSaver(
     /// <remarks>Values that watchers need are loaded first, so that a stalled watcher never keeps a file.</remarks>
     public void DeleteUnused()
     {
-        if (_isLoading)
+        if (_isLoading || storage.Values.AreAllNamed(Manifest))
         {
             return;
         }
