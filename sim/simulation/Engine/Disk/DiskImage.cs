@@ -19,8 +19,8 @@ namespace Vigil.Sim.Engine.Disk;
 /// </remarks>
 internal sealed class DiskImage
 {
-    private readonly SortedDictionary<string, DiskNode> _names = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, DiskNode> _durableNames = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DiskNode> _names = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DiskNode> _durableNames = new(StringComparer.Ordinal);
     private readonly List<NameChange> _changes = [];
     private readonly List<TaskCompletionSource> _freezes = [];
 
@@ -51,7 +51,7 @@ internal sealed class DiskImage
     public bool IsFrozen => _freezes.Count > 0;
 
     /// <summary>The names of the files, in ordinal order, as processes see them.</summary>
-    public IReadOnlyList<string> Names => [.. _names.Keys];
+    public IReadOnlyList<string> Names => [.. _names.Keys.Order(StringComparer.Ordinal)];
 
     /// <summary>The total size of all files, in bytes.</summary>
     public long UsedBytes => _names.Values.Sum(node => (long)node.Length);
@@ -134,7 +134,8 @@ internal sealed class DiskImage
     public void Crash(ChoiceStream choices)
     {
         CrashNames(choices);
-        foreach (var node in _durableNames.Values.Distinct())
+        var files = _durableNames.OrderBy(static file => file.Key, StringComparer.Ordinal);
+        foreach (var node in files.Select(static file => file.Value).Distinct())
         {
             CrashFile(choices, node);
         }
@@ -272,7 +273,7 @@ internal sealed class DiskImage
     /// <summary>A creation, without an old name, a renaming, or a deletion, without a new name.</summary>
     private sealed record NameChange(string? From, string? To, DiskNode Node)
     {
-        public void ApplyTo(SortedDictionary<string, DiskNode> names)
+        public void ApplyTo(Dictionary<string, DiskNode> names)
         {
             if (From is not null && names.TryGetValue(From, out var there) && there == Node)
             {

@@ -20,7 +20,7 @@ internal sealed class SimDisk : IDisk
 
     private readonly SimProcess _process;
     private readonly DiskImage _image;
-    private readonly SortedDictionary<string, int> _open = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _open = new(StringComparer.Ordinal);
     private readonly int _resource;
 
     /// <summary>Gives a process a disk.</summary>
@@ -199,7 +199,7 @@ internal sealed class SimDisk : IDisk
 
     internal void Write(DiskNode node, string name, long offset, ReadOnlySpan<byte> bytes)
     {
-        var room = Math.Max(0, (_image.Faults.CapacityBytes ?? long.MaxValue) - _image.UsedBytes);
+        var room = _image.Faults.CapacityBytes is { } limit ? Math.Max(0, limit - _image.UsedBytes) : long.MaxValue;
         var growth = Math.Max(0, offset + bytes.Length - node.Length);
         var refusal = Refusal($"{name} can't be written", _image.Faults.FailWritePercent);
         if (refusal is null && growth <= room)

@@ -8,10 +8,10 @@ namespace Vigil.Sim.Engine.Network;
 /// network.Listen(server);</c></example>
 internal sealed class SimServer : ServiceBinderBase
 {
-    private readonly SortedDictionary<string, Func<Exchange, Task>> _methods = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Func<Exchange, Task>> _methods = new(StringComparer.Ordinal);
 
     /// <summary>Formats the requests and responses of each method, with the messages' own ToString.</summary>
-    private readonly SortedDictionary<string, (Func<byte[], string?> Request, Func<byte[], string?> Response)> _words =
+    private readonly Dictionary<string, (Func<byte[], string?> Request, Func<byte[], string?> Response)> _words =
         new(StringComparer.Ordinal);
 
     private readonly List<OpenCall> _open = [];
@@ -61,23 +61,7 @@ internal sealed class SimServer : ServiceBinderBase
     {
         if (handler is not null)
         {
-            Add(method, async call =>
-            {
-                var request = await call.ReadOneAsync();
-                var onAnswered = OnCalled?.Invoke(method.FullName, request);
-                try
-                {
-                    var answer = await AnswerAsync(
-                        method.FullName, handler(request, call.Context), call.Context.CancellationToken);
-                    onAnswered?.Invoke(answer);
-                    return answer;
-                }
-                catch (RpcException refusal)
-                {
-                    onAnswered?.Invoke(refusal);
-                    throw;
-                }
-            });
+            Add(method, call => AnswerAsync(method.FullName, handler, call));
         }
     }
 
@@ -87,7 +71,7 @@ internal sealed class SimServer : ServiceBinderBase
     {
         if (handler is not null)
         {
-            Add(method, async call => await handler(call.Reader, call.Context));
+            Add(method, async call => (await handler(call.Reader, call.Context), Status.DefaultSuccess));
         }
     }
 
@@ -100,7 +84,7 @@ internal sealed class SimServer : ServiceBinderBase
             Add(method, async call =>
             {
                 await handler(await call.ReadOneAsync(), call.Writer, call.Context);
-                return null;
+                return (null, Status.DefaultSuccess);
             });
         }
     }
@@ -114,7 +98,7 @@ internal sealed class SimServer : ServiceBinderBase
             Add(method, async call =>
             {
                 await handler(call.Reader, call.Writer, call.Context);
-                return null;
+                return (null, Status.DefaultSuccess);
             });
         }
     }
@@ -138,32 +122,64 @@ internal sealed class SimServer : ServiceBinderBase
         _ = Process.Spawn(exchange.Method, () => handler(exchange));
     }
 
-    private async Task<T> AnswerAsync<T>(string method, Task<T> answer, CancellationToken left)
+    /// <summary>Runs a unary call. A refusal is returned as a status, because rethrowing it is expensive.</summary>
+    private async Task<(TResponse?, Status)> AnswerAsync<TRequest, TResponse>(
+        string method, UnaryServerMethod<TRequest, TResponse> handler, Grpc.ServerCall<TRequest, TResponse> call)
+        where TRequest : class
+        where TResponse : class
+    {
+        var request = await call.ReadOneAsync();
+        var onAnswered = OnCalled?.Invoke(method, request);
+        try
+        {
+            var answer = handler(request, call.Context);
+            await MeasureAsync(method, answer, call.Context.CancellationToken);
+            if (answer.Exception?.InnerException is RpcException refusal)
+            {
+                return Refuse(refusal);
+            }
+
+            var response = await answer;
+            onAnswered?.Invoke(response);
+            return (response, Status.DefaultSuccess);
+        }
+        catch (RpcException refusal)
+        {
+            return Refuse(refusal);
+        }
+
+        (TResponse?, Status) Refuse(RpcException refusal)
+        {
+            onAnswered?.Invoke(refusal);
+            return (null, refusal.Status);
+        }
+    }
+
+    /// <summary>Waits until a unary call has ended, successfully or not, and reports its duration.</summary>
+    private async Task MeasureAsync(string method, Task answer, CancellationToken left)
     {
         var call = new OpenCall(method, Process.Clock.GetTimestamp(), Process.Disturbances);
         _open.Add(call);
         long? leftAt = null;
         using var leaving = left.UnsafeRegister(_ => leftAt = Process.Clock.GetTimestamp(), null);
-        try
+#pragma warning disable RS0030 // These options keep the continuation in its lane.
+        await answer.ConfigureAwait(
+            ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+#pragma warning restore RS0030
+        _open.Remove(call);
+        if (call.Disturbances == Process.Disturbances)
         {
-            return await answer;
-        }
-        finally
-        {
-            _open.Remove(call);
-            if (call.Disturbances == Process.Disturbances)
+            OnAnswered?.Invoke(method, Process.Clock.GetElapsedTime(call.Begin));
+            if (leftAt is { } at)
             {
-                OnAnswered?.Invoke(method, Process.Clock.GetElapsedTime(call.Begin));
-                if (leftAt is { } at)
-                {
-                    OnLeft?.Invoke(method, Process.Clock.GetElapsedTime(at));
-                }
+                OnLeft?.Invoke(method, Process.Clock.GetElapsedTime(at));
             }
         }
     }
 
     private void Add<TRequest, TResponse>(
-        Method<TRequest, TResponse> method, Func<Grpc.ServerCall<TRequest, TResponse>, Task<TResponse?>> handler)
+        Method<TRequest, TResponse> method,
+        Func<Grpc.ServerCall<TRequest, TResponse>, Task<(TResponse? Response, Status Status)>> handler)
         where TRequest : class
         where TResponse : class
     {
@@ -173,12 +189,13 @@ internal sealed class SimServer : ServiceBinderBase
             payload => Grpc.Codec.Decode(method.ResponseMarshaller, payload).ToString()));
         _methods.Add(method.FullName, async exchange =>
         {
-            var status = Status.DefaultSuccess;
+            Status status;
             byte[] payload = [];
             try
             {
                 var call = new Grpc.ServerCall<TRequest, TResponse>(method, exchange);
-                if (await handler(call) is { } response)
+                (var response, status) = await handler(call);
+                if (response is not null)
                 {
                     payload = Grpc.Codec.Encode(method.ResponseMarshaller, response);
                 }
