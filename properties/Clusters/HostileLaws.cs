@@ -1,11 +1,8 @@
 using Vigil.Properties.Support;
 using Vigil.Sim.Harness.Mutation;
-using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Strategies;
-using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Properties.Clusters;

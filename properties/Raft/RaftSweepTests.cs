@@ -1,10 +1,8 @@
 using Vigil.Properties.Support;
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Strategies;
-using Vigil.Tests.Support;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,8 +1,5 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Vigil.Sim.Coyote;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;

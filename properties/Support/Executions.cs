@@ -8,7 +8,6 @@ using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Reports.Explain;
 using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Explain;
 using Vigil.Tests.Support;
 using static Vigil.Sim.Testing.FailureSections;

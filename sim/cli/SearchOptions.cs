@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Hosting;

@@ -1,9 +1,6 @@
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Xunit;
 

@@ -3,7 +3,6 @@ using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Tests.Support;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Vigil.Tests.Mutants;
 

@@ -1,5 +1,3 @@
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Reports.Explain;
 using Vigil.Sim.Harness.Search;

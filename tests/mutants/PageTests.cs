@@ -1,9 +1,6 @@
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Network;
-using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Reports.Explain;
-using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Explain;

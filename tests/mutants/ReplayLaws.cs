@@ -1,7 +1,5 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;

@@ -1,7 +1,6 @@
 using Vigil.Seams;
 using Vigil.Sim.Cli.Exhaust;
 using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Harness.Suites.Raft.Exhaust;

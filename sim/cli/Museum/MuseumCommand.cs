@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Vigil.Sim.Cli.Mutation;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Mutation.Etcd;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;

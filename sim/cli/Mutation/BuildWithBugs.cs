@@ -1,7 +1,6 @@
 using System.Runtime.Loader;
 using System.Text.RegularExpressions;
 using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
 
 namespace Vigil.Sim.Cli.Mutation;
 

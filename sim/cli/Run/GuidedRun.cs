@@ -1,8 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Clusters;
-using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search.Guided;
 using Vigil.Sim.Harness.Suites;

@@ -1,10 +1,8 @@
 using System.CommandLine;
 using Vigil.Sim.Cli.Mutation;
-using Vigil.Sim.Cli.Sweeps;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli.Run;

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Vigil.Cli;
 using Vigil.Sim.Cli.Tests;
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;

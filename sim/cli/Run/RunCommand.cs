@@ -1,9 +1,6 @@
 using System.CommandLine;
-using System.Globalization;
 using Vigil.Cli;
-using Vigil.Sim.Cli.Sweeps;
 using Vigil.Sim.Cli.Tests;
-using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
 

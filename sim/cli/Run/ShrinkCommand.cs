@@ -1,8 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 
 namespace Vigil.Sim.Cli.Run;

@@ -1,5 +1,3 @@
-using Vigil.Seams;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Scoring;
 using Vigil.Sim.Harness.Suites;
 

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Scoring;
 using Vigil.Sim.Harness.Suites;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Vigil.Seams.Hosting;
-using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search.Sweeps;
 
 namespace Vigil.Sim.Cli.Sweeps;

@@ -1,4 +1,3 @@
-using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Search.Sweeps;
 

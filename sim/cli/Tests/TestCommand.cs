@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Cli;
-using Vigil.Sim.Cli.Run;
 using Vigil.Sim.Control;
 using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Control.Workers;

@@ -1,6 +1,5 @@
 using System.Reflection;
 using Vigil.Seams;
-using Vigil.Sim.Harness.Mutation;
 
 namespace Vigil.Sim.Harness.Instrumentation;
 

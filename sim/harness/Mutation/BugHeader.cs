@@ -1,9 +1,7 @@
 using System.Globalization;
-using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Mutation.Etcd;
 using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Suites.Raft;
 
 namespace Vigil.Sim.Harness.Mutation;
 

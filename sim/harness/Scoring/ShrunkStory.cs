@@ -1,9 +1,7 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Harness.Scoring;

@@ -1,6 +1,5 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 

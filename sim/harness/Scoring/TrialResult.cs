@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Vigil.Sim.Harness.Mutation;
 
 namespace Vigil.Sim.Harness.Scoring;
 

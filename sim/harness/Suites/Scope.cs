@@ -1,7 +1,6 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 

@@ -1,5 +1,3 @@
-using Vigil.Sim.Harness.Suites.Raft;
-using Vigil.Sim.Harness.Suites.Recipes;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 

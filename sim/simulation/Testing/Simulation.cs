@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Vigil.Seams;
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Hosting;

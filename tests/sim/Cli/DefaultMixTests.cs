@@ -1,3 +1,8 @@
+using Vigil.Sim.Cli.Run;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Search;
+using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Strategies;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Cli;

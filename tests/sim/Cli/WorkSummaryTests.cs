@@ -1,6 +1,5 @@
 using Vigil.Sim.Cli.Run;
 using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Xunit;
 

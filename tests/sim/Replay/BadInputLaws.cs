@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Harness.Reports;
-using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 using Vigil.Tests.Support;

@@ -4,7 +4,6 @@ using Microsoft.CodeAnalysis.CSharp;
 using Vigil.Seams;
 using Vigil.Sim.Cli.Score;
 using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Mutation;
 using Xunit;
 

@@ -1,5 +1,4 @@
 using Vigil.Sim.Cli.Score;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Scoring;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Tests.Support;

@@ -1,6 +1,5 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Search;
-using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Hosting;

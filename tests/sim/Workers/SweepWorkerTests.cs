@@ -2,7 +2,6 @@ using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Hosting;
 using Vigil.Tests.Support;

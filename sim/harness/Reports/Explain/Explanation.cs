@@ -1,7 +1,6 @@
 using Vigil.Model;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Suites;

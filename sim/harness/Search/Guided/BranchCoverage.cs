@@ -1,5 +1,4 @@
 using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Suites;
 
 namespace Vigil.Sim.Harness.Search.Guided;

@@ -1,6 +1,5 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
-using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Workloads.Faults;
 using Vigil.Sim.Strategies;

@@ -2,7 +2,6 @@ using System.Globalization;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Suites;
-using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Harness.Search.Sweeps;

@@ -1,6 +1,5 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Schedules;
-using Vigil.Sim.Harness.Instrumentation;
 
 namespace Vigil.Sim.Harness.Suites.Raft;
 

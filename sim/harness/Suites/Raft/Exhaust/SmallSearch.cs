@@ -1,5 +1,4 @@
 using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Harness.Mutation;
 
 namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
 
