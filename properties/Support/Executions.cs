@@ -89,7 +89,10 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
 
         var replay = needsTest ? property.Command : FailureText.CommandFor($"{saved.Path}", Repository.Simulator);
         var page = PageWriter.Write(Explanation.Of(saved.Schedule, replay, ranksCauses: false));
-        return string.Concat(FailureText.Violations(saved.Run).Select(static text => Section("BROKEN", text)))
+
+        // The message of the test already starts with the label of the case.
+        var violations = FailureText.Violations(saved.Run).Except([$"{found.Finding}"]);
+        return string.Concat(violations.Select(static text => Section("BROKEN", text)))
             + Section("shrunk", $"from {property.FirstFailure?.Size} steps to {test.Workload.Size}")
             + FailureText.Details(saved.Schedule)
             + Section("page", LawAsserts.Save($"{property.Name}.html", page))

@@ -48,6 +48,15 @@ public sealed class GuidedSearchTests : IDisposable
     }
 
     [Fact]
+    public void A_finding_names_its_input_and_the_lines_of_instrumented_code()
+    {
+        var corpus = Write(string.Concat(Enumerable.Range(1, 100).Select(seed => $"Client,{seed}\n")));
+        var (_, output, _) = Run("run", "--guided", "--mutant", "MistakeCancel", "--corpus", corpus, "-n", "100");
+        Assert.Matches(@"\(Requests\.cs:\d+\)", output);
+        Assert.Matches(@"\ninput +Client,0x\w+", output);
+    }
+
+    [Fact]
     public void A_corpus_with_something_else_in_it_is_refused()
     {
         var (code, _, errors) = Run("run", "--guided", "--corpus", Write("# mine\r\nServer,0x1\r\nServers,0x1\r\n"));

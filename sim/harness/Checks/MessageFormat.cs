@@ -28,6 +28,9 @@ internal static class MessageFormat
     /// <summary>Formats the fields that are set, with keys and values as text.</summary>
     public static string ToText(this IMessage? message) => Format(message, isBrief: false);
 
+    /// <summary>Formats a value that may be a message or a byte string.</summary>
+    public static string Of(object? value) => Format(value, isBrief: false);
+
     /// <summary>Formats a list of messages.</summary>
     public static string ToText(this IEnumerable<IMessage> messages) => Format(messages.ToList(), isBrief: false);
 

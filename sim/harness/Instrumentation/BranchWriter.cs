@@ -4,6 +4,7 @@ using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 using dnlib.DotNet.Pdb;
 using dnlib.DotNet.Writer;
+using Vigil.Sim.Control.Races;
 
 namespace Vigil.Sim.Harness.Instrumentation;
 
@@ -37,6 +38,7 @@ internal sealed partial class BranchWriter
         var first = _branches.Count;
         foreach (var method in module.GetTypes().SelectMany(static type => type.Methods))
         {
+            SharedUseWriter.LeaveOutConstants(method.Body?.PdbMethod?.Scope);
             if (FileOf(method) is { } file && IsSimulated(file.Replace('/', '.')) != IsOfHosting)
             {
                 Instrument(method, file, reach);

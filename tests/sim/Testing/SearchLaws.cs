@@ -76,7 +76,8 @@ public sealed class SearchLaws
     {
         Assert.Throws<ArgumentException>(
             () => Simulation.Search(new SimulationOptions { Strategy = Strategy.CoyoteRandom }, Broken.RunAsync));
-        Assert.Throws<ArgumentException>(() => CoyoteSimulation.Search(new SimulationOptions(), Broken.RunAsync));
+        Assert.Throws<ArgumentException>(
+            () => CoyoteSimulation.Search(new SimulationOptions { Strategy = Strategy.Pct3 }, Broken.RunAsync));
     }
 
     [Fact]
@@ -144,7 +145,7 @@ public sealed class SearchLaws
     {
         var failure = Simulation.Search(new SimulationOptions { ShrinkExecutionsMax = 0 }, Broken.RunAsync).Failure;
         Assert.NotNull(failure);
-        var later = failure.Schedule.Write().Replace("\"format\": 3", "\"format\": 9", StringComparison.Ordinal);
+        var later = failure.Schedule.Write().Replace("\"format\": 4", "\"format\": 9", StringComparison.Ordinal);
         var refused = Assert.Throws<ScheduleFormatException>(() => SimulationSchedule.Read(later));
         Assert.Contains("format is 9", refused.Message, StringComparison.Ordinal);
     }

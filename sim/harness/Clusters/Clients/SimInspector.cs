@@ -202,7 +202,7 @@ internal sealed class SimInspector(
     {
         if (!isSo)
         {
-            fail(Law.Reported, $"A server sent an impossible {answer.GetType().Name}: {answer}.");
+            fail(Law.Reported, $"A server sent an impossible {answer.GetType().Name}: {MessageFormat.Of(answer)}.");
         }
     }
 }

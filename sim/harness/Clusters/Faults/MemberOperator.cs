@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Servers;
 
@@ -176,7 +177,8 @@ internal sealed class MemberOperator(ClusterHost cluster, SimNetwork network, Si
     {
         if (!isSo)
         {
-            cluster.ReportWrongMemberList($"A membership change was answered with {answer}, which does not show it.");
+            cluster.ReportWrongMemberList(
+                $"A membership change was answered with {MessageFormat.Of(answer)}, which does not show it.");
         }
     }
 }

@@ -165,6 +165,5 @@ internal sealed class QuotaCheck(
 
     private bool Has(Api.AlarmType type) => alarms.List(type).Count > 0;
 
-    private string DescribeAlarms() =>
-        $"the alarms [{string.Join(", ", alarms.List(Api.AlarmType.None).Select(alarm => alarm.ToString()))}]";
+    private string DescribeAlarms() => $"the alarms {alarms.List(Api.AlarmType.None).ToText()}";
 }

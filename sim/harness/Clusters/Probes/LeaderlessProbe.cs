@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters.Servers;
 
 namespace Vigil.Sim.Harness.Clusters.Probes;
@@ -95,7 +96,7 @@ internal sealed class LeaderlessProbe : IDisposable
         {
             if (await pending is var end and not RpcException)
             {
-                calls.Fail($"was partitioned from the others, but answered {end}");
+                calls.Fail($"was partitioned from the others, but answered {MessageFormat.Of(end)}");
             }
         }
     }

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Model;
+using Vigil.Sim.Harness.Checks;
 
 namespace Vigil.Sim.Harness.Suites.Auth;
 
@@ -24,7 +25,7 @@ internal sealed record AuthRequest(string Text, AuthNeeds Needs, Func<CallInvoke
         var (reads, writes) = (new List<KeyRange>(), new List<KeyRange>());
         Add(op, reads, writes, keysOf ?? (static _ => [Leased]));
         var needs = new AuthNeeds(reads, writes) { IsOfLease = writes.Contains(Leased) };
-        return new AuthRequest(op.ToString(), needs, async (server, options) =>
+        return new AuthRequest(op.ToText(), needs, async (server, options) =>
         {
             var kv = new KV.KVClient(server);
             _ = op.RequestCase switch
@@ -40,7 +41,7 @@ internal sealed record AuthRequest(string Text, AuthNeeds Needs, Func<CallInvoke
 
     /// <summary>Creates a watch. A refusal arrives in its first response.</summary>
     public static AuthRequest OfWatch(Api.KeyValue first, ByteString end) => new(
-        $"watch of {first.Key.ToStringUtf8()} to {end.ToStringUtf8()}",
+        $"watch of {MessageFormat.Of(first.Key)} to {MessageFormat.Of(end)}",
         new AuthNeeds([Range(first.Key, end)], []) { IsWatch = true },
         async (server, options) =>
         {

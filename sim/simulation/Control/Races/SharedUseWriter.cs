@@ -93,7 +93,7 @@ internal sealed class SharedUseWriter
     /// Removes the constants from the symbols: only debuggers need them, and those of enums from other assemblies
     /// can't be written.
     /// </summary>
-    private static void LeaveOutConstants(PdbScope? scope)
+    public static void LeaveOutConstants(PdbScope? scope)
     {
         scope?.Constants.Clear();
         foreach (var inner in scope?.Scopes ?? [])
