@@ -14,9 +14,7 @@ public sealed class CorpusTests
 {
     public static TheoryData<string> Schedules => [.. Names];
 
-    /// <summary>The findings in real code, as opposed to seeded bugs that a search must find.</summary>
-    public static TheoryData<string> Fixed =>
-        [.. Names.Where(static name => !DeliberateBugs.CasesOf(name.Split('.')[0]).Any())];
+    public static TheoryData<string> Fixed => [.. Names.Where(IsPastFinding)];
 
     internal static string Folder => Path.Combine(Repository.Root, "properties", "Corpus", "schedules");
 
@@ -36,6 +34,9 @@ public sealed class CorpusTests
     [MemberData(nameof(Fixed))]
     [Trait("Category", "Long")]
     public void Past_bugs_stay_fixed_in_other_orders(string name) => AssertGone(name, ReplayRule.MaxAttempts);
+
+    /// <summary>Whether a file has a finding in real code, and not a seeded bug that a search must find.</summary>
+    internal static bool IsPastFinding(string name) => !DeliberateBugs.CasesOf(name.Split('.')[0]).Any();
 
     private static Schedule Read(string name) => Schedule.Read(File.ReadAllText(Path.Combine(Folder, name)));
 

@@ -12,12 +12,13 @@ namespace Vigil.Tests.Mutants;
 [Trait("Category", "Long")]
 public sealed class ReplayResultTests
 {
+    /// <summary>The seeded bugs of the corpus. A past finding may be too rare to survive a damaged order.</summary>
     private static readonly IReadOnlyList<Schedule> Recorded =
     [
         .. Directory.GetFiles(Path.Combine(Repository.Root, "properties", "Corpus", "schedules"))
             .Order(StringComparer.Ordinal)
+            .Where(path => !CorpusTests.IsPastFinding(Path.GetFileName(path)))
             .Select(path => Schedule.Read(File.ReadAllText(path)))
-            .Where(schedule => schedule.Mutant.Length > 0)
             .Select(schedule => ReplayResult.Of(schedule).Schedule)
             .Where(schedule => schedule.Choices.Any(choice => choice.Kind == ChoiceKind.Step)),
     ];
