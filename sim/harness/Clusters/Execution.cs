@@ -77,24 +77,7 @@ internal sealed class Execution
         {
             OnRecorded = log is null ? null : log.Recorded,
         };
-        _servers = workload.World.Members == 0
-            ? new ServerHost(
-                _scheduler,
-                _network,
-                new WatchableStore(workload.World.ToStoreOptions()),
-                Failed,
-                workload.World.ToServerLimits(),
-                Fail,
-                workload.World.ServerDrift,
-                RecordedCompactionPolicy.FactoryFor(workload.World, _history, Fail),
-                workload.World.UsesGateway)
-            : new ClusterHost(
-                _scheduler, _network, workload.World, ClusterPlan.Of(workload.World, mutants, Failed, Fail) with
-                {
-                    MayLackMemory = workload.Faults.Any(static fault => fault.Kind == FaultKind.LowMemory),
-                    OnNote = _history.Note,
-                    NewCompaction = RecordedCompactionPolicy.FactoryFor(workload.World, _history, Fail),
-                });
+        _servers = ServerFactory.Start(world, workload, mutants, _history, Failed, Fail);
         for (var i = 0; i < workload.Clients.Count; i++)
         {
             _clients.Add(NewClient(i, workload.Clients[i]));
@@ -402,46 +385,18 @@ internal sealed class Execution
             SpawnAll("stop", client => client.StopWatchesAsync()), _times.Healing, "the end of the watches");
         (_servers as ServerHost)?.Stop();
         await RestAsync(PhaseTimes.CalmAlone);
-        LeakCheck.CheckStores(_servers.Stores, Fail);
-        LeakCheck.CheckLeases(_servers, Fail);
-        await RetentionCheck.CheckAsync(_servers, _driver.Clock, Fail);
-        foreach (var (name, store) in _servers.Stores.Select((store, place) => ($"server {place + 1}", store)))
-        {
-            RecordedCompactionPolicy.CheckCompactedRevisions(_workload.World, store, Fail);
-            HashCheck.Note(name, store, _history);
-        }
-
-        foreach (var store in _servers.Stores)
-        {
-            MemoryCheck.Check(store, hasRested: _servers is ServerHost { WasKilled: false }, Fail);
-        }
-
+        var checks = new FinalChecks(_workload.World, _servers, _history, _driver, Fail);
+        await checks.CheckStoresAsync();
         if (_servers is ClusterHost cluster)
         {
-            await EndClusterAsync(cluster);
+            await checks.CheckAndStopAsync(
+                cluster, member => WithinAsync(member.StopAsync(), _times.Healing, $"the stop of {member.Name}"));
+
+            // The connections are closed by now; this gives the other ends time to notice.
+            await Task.Delay(_times.Healing, _driver.Clock);
         }
 
-        MemoryCheck.Check(_servers.Totals, _workload.World.BuffersBytesMax, Fail);
-        LeakCheck.CheckProcesses(_clients.Select(client => client.Process).Concat(_servers.Processes), Fail);
-    }
-
-    /// <summary>Checks that the members agree, then stops them one after the other.</summary>
-    private async Task EndClusterAsync(ClusterHost cluster)
-    {
-        await RecordedCompactionPolicy.CheckRestAsync(_workload.World, cluster, _driver.Clock, Fail);
-        var compacts = _workload.World is not { KeepsMs: 0, KeepsRevisions: 0 };
-        AgreementCheck.Check(cluster, compacts, Fail);
-        LeakCheck.CheckMembers(cluster, compacts || _workload.World.Tuning.HasFlag(Tuning.CorruptCheck), Fail);
-        await DirectoryCheck.CheckSpaceAsync(cluster, _driver.Clock, Fail);
-        foreach (var member in cluster.Members.Where(member => member.IsRunning))
-        {
-            await WithinAsync(member.StopAsync(), _times.Healing, $"the stop of {member.Name}");
-            await DirectoryCheck.NoteSnapshotAsync(member, _driver, _history);
-            await DirectoryCheck.CheckDumpAsync(member, _driver, Fail);
-        }
-
-        // The connections are closed by now; this gives the other ends time to notice.
-        await Task.Delay(_times.Healing, _driver.Clock);
+        checks.CheckProcesses(_clients.Select(client => client.Process));
     }
 
     private Task SpawnAll(string name, Func<SimClient, Task> body)

@@ -1,0 +1,60 @@
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Invariants;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Workloads;
+
+namespace Vigil.Sim.Harness.Clusters;
+
+/// <summary>Checks the servers at the end of an execution, when all watches are stopped.</summary>
+/// <param name="world">The settings of the servers.</param>
+/// <param name="servers">The servers.</param>
+/// <param name="history">Receives hashes and snapshots for the oracle.</param>
+/// <param name="driver">The process that runs the checks.</param>
+/// <param name="fail">Reports a violation.</param>
+internal sealed class FinalChecks(
+    WorldOptions world, IServers servers, HistoryRecorder history, SimProcess driver, Action<Law, string> fail)
+{
+    /// <summary>Checks the stores for leaks, retention and memory use.</summary>
+    public async Task CheckStoresAsync()
+    {
+        LeakCheck.CheckStores(servers.Stores, fail);
+        LeakCheck.CheckLeases(servers, fail);
+        await RetentionCheck.CheckAsync(servers, driver.Clock, fail);
+        foreach (var (index, store) in servers.Stores.Index())
+        {
+            RecordedCompactionPolicy.CheckCompactedRevisions(world, store, fail);
+            HashCheck.Note($"server {index + 1}", store, history);
+        }
+
+        foreach (var store in servers.Stores)
+        {
+            MemoryCheck.Check(store, hasRested: servers is ServerHost { WasKilled: false }, fail);
+        }
+    }
+
+    /// <summary>Checks that the members agree. Then stops each member and checks its data directory.</summary>
+    public async Task CheckAndStopAsync(ClusterHost cluster, Func<MemberHost, Task> stop)
+    {
+        await RecordedCompactionPolicy.CheckRestAsync(world, cluster, driver.Clock, fail);
+        var compacts = world is not { KeepsMs: 0, KeepsRevisions: 0 };
+        AgreementCheck.Check(cluster, compacts, fail);
+        LeakCheck.CheckMembers(cluster, compacts || world.Tuning.HasFlag(Tuning.CorruptCheck), fail);
+        await DirectoryCheck.CheckSpaceAsync(cluster, driver.Clock, fail);
+        foreach (var member in cluster.Members.Where(static member => member.IsRunning))
+        {
+            await stop(member);
+            await DirectoryCheck.NoteSnapshotAsync(member, driver, history);
+            await DirectoryCheck.CheckDumpAsync(member, driver, fail);
+        }
+    }
+
+    /// <summary>Checks the peak buffer size, and that no task or timer is left in any process.</summary>
+    public void CheckProcesses(IEnumerable<SimProcess> clients)
+    {
+        MemoryCheck.Check(servers.Totals, world.BuffersBytesMax, fail);
+        LeakCheck.CheckProcesses(clients.Concat(servers.Processes), fail);
+    }
+}
