@@ -17,6 +17,13 @@ public sealed class NodeMutantTests
         new NodeTests().CheckEarlierAnswer(isConfirmed: true);
     }
 
+    [Fact]
+    public void An_empty_member_list_after_a_join_is_caught()
+    {
+        using var bug = ActiveMutant.SwitchOn("JoinedListsNobody");
+        Assert.Equal(0, NodeTests.CountMembersAfterJoin());
+    }
+
     [Theory]
     [InlineData("HashAnyHistory")]
     [InlineData("BelieveAnybody")]

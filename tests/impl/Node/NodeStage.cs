@@ -30,7 +30,8 @@ internal sealed class NodeStage
     /// <param name="voters">The number of initial members, including the node.</param>
     /// <param name="secret">The members' shared peer secret; null for none.</param>
     /// <param name="snapshotAfterEntries">As <see cref="NodeOptions.SnapshotAfterEntries"/>.</param>
-    public NodeStage(int voters, PeerSecret? secret = null, long? snapshotAfterEntries = null)
+    /// <param name="joins">Whether the node joins an existing cluster with an empty log.</param>
+    public NodeStage(int voters, PeerSecret? secret = null, long? snapshotAfterEntries = null, bool joins = false)
     {
         var network = new SimNetwork(_scheduler, new LinkOptions());
         var founders = Enumerable.Range(0, voters)
@@ -52,7 +53,11 @@ internal sealed class NodeStage
             PeerUrls = founders[0].PeerUrls,
             ClientUrls = [],
         };
-        _host = new MemberHost(_scheduler, network, plan, identity, founding, hosts: [], new MachineProfile(0, 0));
+        var listed = founders.Select(
+            founder => new Api.Member { ID = founding.IdOf(founder), PeerURLs = { founder.PeerUrls } });
+        _host = joins
+            ? new MemberHost(_scheduler, network, plan, identity, founding: null, [.. listed], new MachineProfile(0, 0))
+            : new MemberHost(_scheduler, network, plan, identity, founding, hosts: [], new MachineProfile(0, 0));
         Peers = [.. founders.Skip(1).Select(founder => new StagedPeer(founding.IdOf(founder), identity.MemberId))];
         for (var i = 0; i < Peers.Count; i++)
         {

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Raft;
+using Vigil.Server;
 using Vigil.Server.Node.Machine;
 using Xunit;
 
@@ -241,6 +242,16 @@ public sealed class NodeTests
     /// </summary>
     [Fact]
     public void A_read_is_not_confirmed_by_an_answer_from_before_a_restart() => CheckEarlierAnswer(isConfirmed: false);
+
+    [Fact]
+    public void A_member_that_has_just_joined_lists_its_configured_peers() => Assert.Equal(3, CountMembersAfterJoin());
+
+    internal static int CountMembersAfterJoin()
+    {
+        var stage = new NodeStage(voters: 3, joins: true);
+        stage.Run(() => stage.SleepAsync(100));
+        return ((ICluster)stage.Node).Members.Count;
+    }
 
     internal void CheckEarlierAnswer(bool isConfirmed)
     {
