@@ -1,8 +1,6 @@
-using System.Collections;
-using System.Reflection;
-using System.Runtime.CompilerServices;
 using FsCheck;
 using Microsoft.FSharp.Collections;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.FsCheck;
 
@@ -10,58 +8,8 @@ namespace Vigil.Sim.FsCheck;
 /// <remarks>FsCheck truncates long collections, and prints only the type name of a collection in a record.</remarks>
 internal static class InputText
 {
-    /// <summary>Formats a value with its elements and public data, unless its type has a custom ToString.</summary>
-    public static string Of(object? value) => Format(value, []);
+    private static readonly ValueText Text = new(static value => Runner.argumentsToString(ListModule.Singleton(value)));
 
-    private static string Format(object? value, object?[] parents)
-    {
-        if (parents.Contains(value, ReferenceEqualityComparer.Instance))
-        {
-            return "(cycle)";
-        }
-
-        return value switch
-        {
-            null => "null",
-            byte number => $"{number}",
-            ITuple tuple => $"({Join(Enumerable.Range(0, tuple.Length).Select(i => tuple[i]))})",
-            _ when HasCustomText(value.GetType()) => FormatWithFsCheck(value),
-            IEnumerable items when IsCollection(items) => $"[{Join(items.Cast<object?>())}]",
-            _ when DataOf(value).ToList() is [_, ..] data =>
-                $"{value.GetType().Name} {{ {string.Join(", ", data.Select(FormatMember))} }}",
-            _ => FormatWithFsCheck(value),
-        };
-
-        string FormatChild(object? child) => Format(child, [.. parents, value]);
-
-        string FormatMember((string Name, object? Value) member) => $"{member.Name} = {FormatChild(member.Value)}";
-
-        string Join(IEnumerable<object?> items) => string.Join(", ", items.Select(FormatChild));
-    }
-
-    private static string FormatWithFsCheck(object value) => Runner.argumentsToString(ListModule.Singleton(value));
-
-    private static bool HasCustomText(Type type) =>
-        type.GetMethod(nameof(ToString), Type.EmptyTypes) is { } method
-        && method.DeclaringType != typeof(object)
-        && method.DeclaringType != typeof(ValueType)
-        && !IsGenerated(method);
-
-    // Other sequences may be infinite.
-    private static bool IsCollection(IEnumerable items) => items is ICollection || items.GetType().GetInterfaces()
-        .Any(static type => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReadOnlyCollection<>));
-
-    /// <summary>Reads the public auto-properties and fields, which runs none of the type's own code.</summary>
-    private static IEnumerable<(string Name, object? Value)> DataOf(object value)
-    {
-        const BindingFlags Public = BindingFlags.Public | BindingFlags.Instance;
-        var properties = value.GetType().GetProperties(Public)
-            .Where(static property => property.GetMethod is { } getter && IsGenerated(getter))
-            .Select(property => (property.Name, property.GetValue(value)));
-        var fields = value.GetType().GetFields(Public).Select(field => (field.Name, field.GetValue(value)));
-        return properties.Concat(fields);
-    }
-
-    private static bool IsGenerated(MethodInfo method) =>
-        method.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false);
+    /// <inheritdoc cref="ValueText.Of"/>
+    public static string Of(object? value) => Text.Of(value);
 }

@@ -48,12 +48,7 @@ internal static class RunCommand
         {
             RunTests.Assembly, Executions, SearchOptions.Seconds, SearchOptions.Seed, By, SearchOptions.Workers,
         };
-        Option[] ofTests =
-        [
-            RunTests.Filter, RunTests.Output, RunTests.JUnit, RunTests.ShrinkSeconds, RunTests.NoEscalation,
-            RunTests.Locks, RunTests.Races, RunTests.RacesIn, RunTests.Faults, RunTests.ResetStatics,
-            RunTests.Exhaust, RunTests.Schedule, RunTests.Determinism, RunTests.Settings,
-        ];
+        Option[] ofTests = [RunTests.Filter, RunTests.Output, RunTests.JUnit, .. RunTests.OfSearch, RunTests.Settings];
         Option[] ofVigil =
         [
             .. SetupOptions.All, GuidedRun.Guided, GuidedRun.Corpus, GuidedRun.Keep, CheckEvery, HangReport.StepSeconds,

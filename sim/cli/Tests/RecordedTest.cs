@@ -59,6 +59,14 @@ internal static class RecordedTest
                         : TestSettings.PasteSchedule(Path.GetFullPath(path), schedule.Test)));
             }
 
+            if (!File.Exists(place.Assembly))
+            {
+                return SearchOptions.ReportError(
+                    $"{path} was recorded with {place.Assembly}, which does not exist here. Replay it with your own "
+                    + $"build: `{ThisProgram.Name} test --schedule {Shell.Quote(path)}` in the test project, or "
+                    + $"`{ThisProgram.Name} run <tests.dll> --schedule {Shell.Quote(path)}`.");
+            }
+
             Termination.Defer(RunTests.StopTime);
             var tests = await ControlledTests.OpenAsync(
                 place.Assembly, static step => Console.Error.WriteLine(step + " …"), lists: false, stop: stop);

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Vigil.Sim.Control;
+using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Framework;
 using Vigil.Sim.Strategies;
@@ -28,7 +30,7 @@ internal static class RunTests
 
     public static readonly Option<string> Settings = new("--settings")
     {
-        Description = "A .runsettings file, whose environment variables and parameters the tests get.",
+        Description = "A .runsettings file, for its test filter, environment variables and parameters.",
         HelpName = "file",
     };
 
@@ -102,6 +104,10 @@ internal static class RunTests
             + "executions of each test were equal.",
     };
 
+    /// <summary>The options that say how tests are searched. The commands run and test accept all of them.</summary>
+    public static IReadOnlyList<Option> OfSearch { get; } =
+        [ShrinkSeconds, NoEscalation, Locks, Races, RacesIn, Faults, ResetStatics, Exhaust, Schedule, Determinism];
+
     /// <summary>Refuses options that have no effect together.</summary>
     /// <param name="command">The command.</param>
     /// <param name="executions">The option for the number of executions.</param>
@@ -133,22 +139,8 @@ internal static class RunTests
             return ExitCodes.Unusable;
         }
 
-        return await OpenAsync(assembly, parsed, async (tests, chosen) =>
-        {
-            tests.RacesIn = parsed.GetValue(RacesIn) ?? [];
-            if (parsed.GetValue(Schedule) is { Length: > 0 } file)
-            {
-                return await ReplayAsync(tests, file, stop);
-            }
-
-            if (parsed.GetValue(Determinism))
-            {
-                return await DeterminismTable.PrintAsync(chosen, name => tests.CompareAsync(name, options, stop));
-            }
-
-            var run = new TestRun(parsed, options) { Exhausts = parsed.GetValue(Exhaust) };
-            return await run.RunAsync([(tests, chosen)], stop);
-        }, stop);
+        return await OpenAsync(
+            assembly, parsed, (tests, chosen) => new TestRun(parsed, options).RunAsync([(tests, chosen)], stop), stop);
     }
 
     /// <summary>Repeats some executions of the one test that the filter names.</summary>
@@ -214,7 +206,8 @@ internal static class RunTests
             var chosen = Select(tests, filter);
             return chosen.Count > 0 ? await then(tests, chosen) : SearchOptions.ReportError(tests.Names.Count == 0
                 ? $"{assembly} has no tests of {TestFrameworks.Names} that are not skipped."
-                : $"none of the {tests.Names.Count} tests in {assembly} has '{filter}' in its name.");
+                : $"none of the {tests.Names.Count} tests in {assembly} has '{filter}' in its name"
+                    + (tests.Settings is null ? "." : " and is selected by the run settings."));
         });
     }
 
@@ -239,8 +232,35 @@ internal static class RunTests
         }
     }
 
+    /// <summary>Returns the tests that the run settings select, and warns of settings without an effect.</summary>
+    /// <exception cref="ControlledTestException">The filter of the settings is invalid.</exception>
+    public static IEnumerable<ListedTest> SelectBySettings(ControlledTests tests)
+    {
+        KnownRaces.Read(tests.AssemblyPath, Warn);
+        var settings = RunSettings.Read(tests.Settings);
+        if (settings.Ignored.Count > 0)
+        {
+            Warn($"{tests.Settings}: the search ignores {string.Join(", ", settings.Ignored)}.");
+        }
+
+        try
+        {
+            return tests.Tests.Where(TestFilter.Parse(settings.Filter, $"{tests.Settings}: TestCaseFilter"));
+        }
+        catch (FormatException failure)
+        {
+            throw new ControlledTestException(failure.Message);
+        }
+    }
+
+    /// <summary>Prints a warning.</summary>
+    public static void Warn(string message) => Console.Error.WriteLine($"warning: {message}");
+
     private static List<string> Select(ControlledTests tests, string filter) =>
-        [.. tests.Names.Where(name => name.Contains(filter, StringComparison.OrdinalIgnoreCase))];
+    [
+        .. SelectBySettings(tests).Select(static test => test.Name)
+            .Where(name => name.Contains(TestAssembly.OnOneLine(filter), StringComparison.OrdinalIgnoreCase)),
+    ];
 
     /// <summary>Reads the options of the search; null, after an error message, when one is invalid.</summary>
     public static ScheduleOptions? ReadOptions(ParseResult parsed, ulong seed, int? count, Strategy strategy)
@@ -291,13 +311,5 @@ internal static class RunTests
         SearchOptions.ReportError(
             $"--faults: '{text}' must be a list of pause, clock, http, socket, cancel and dispose, with commas.");
         return null;
-    }
-
-    private static async Task<int> ReplayAsync(ControlledTests tests, string file, CancellationToken stop)
-    {
-        var schedule = SimulationSchedule.Read(await File.ReadAllTextAsync(file, stop));
-        return schedule.Place is { } place && tests.Names.Any(name => name.Split('(')[0] == place.Name.Split('(')[0])
-            ? await RecordedTest.RunAsync(tests, place, schedule, ReplayMode.Plain, RecordedTest.Print, stop)
-            : SearchOptions.ReportError($"{file} is of the test '{schedule.Test}', which is not in that assembly.");
     }
 }

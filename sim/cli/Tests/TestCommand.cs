@@ -4,6 +4,7 @@ using Vigil.Cli;
 using Vigil.Sim.Control;
 using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli.Tests;
 
@@ -59,6 +60,12 @@ internal static class TestCommand
         Description = "Also fail the run if a test is not searched or incomplete.",
     };
 
+    private static readonly Option<Strategy> By = new("--strategy")
+    {
+        Description = $"The order in which threads run: {string.Join(", ", Searches.All)}.",
+        HelpName = "strategy",
+    };
+
     public static Command Create()
     {
         var command = new Command(
@@ -68,9 +75,18 @@ internal static class TestCommand
         };
         Add("Tests", Configuration, Framework, NoBuild, RunTests.Settings, Filter, Shard);
         Add(
-            "Search", Executions, SearchOptions.Seconds, TotalSeconds, SearchOptions.Seed,
-            SearchOptions.Workers, RunTests.ShrinkSeconds, RunTests.Faults, RunTests.Races, RunTests.ResetStatics);
+            "Search",
+            [
+                Executions, SearchOptions.Seconds, TotalSeconds, SearchOptions.Seed, By, SearchOptions.Workers,
+                .. RunTests.OfSearch,
+            ]);
         Add("Results", KnownFailures, Strict, RunTests.Output, RunTests.JUnit);
+        RunTests.AddRules(command, Executions, SearchOptions.Seed, By);
+        command.Excludes(
+            RunTests.Schedule, "has no effect with --schedule.", Filter, Shard, TotalSeconds, KnownFailures, Strict);
+        command.Excludes(
+            RunTests.Determinism, "has no effect with --determinism.", TotalSeconds, KnownFailures, Strict);
+        command.Excludes(RunTests.Exhaust, "can't be combined with --exhaust.", TotalSeconds);
         command.SetAction((parsed, stop) => RunTests.ReportErrorsAsync(() => RunAsync(parsed, stop)));
         return command;
 
@@ -84,7 +100,7 @@ internal static class TestCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken stop)
     {
         if (SearchOptions.ReadSeed(parsed) is not { } seed || SearchOptions.ReadWorkers(parsed) is null
-            || RunTests.ReadOptions(parsed, seed, parsed.GetValue(Executions), default) is not { } options)
+            || RunTests.ReadOptions(parsed, seed, parsed.GetValue(Executions), parsed.GetValue(By)) is not { } options)
         {
             return ExitCodes.Unusable;
         }
@@ -104,7 +120,7 @@ internal static class TestCommand
             return SearchOptions.ReportError(failure.Message);
         }
 
-        var baseline = Baseline.Read(parsed.GetValue(KnownFailures));
+        var knownFailures = parsed.GetValue(KnownFailures) is { } file ? ListFile.Read(file).ToList() : [];
         var projects = new TestProjects(parsed.GetValue(Configuration), parsed.GetValue(Framework));
         List<(ControlledTests Tests, List<string> Names)> suites = [];
         var (listed, selected) = (0, 0);
@@ -113,7 +129,7 @@ internal static class TestCommand
             var settings = parsed.GetValue(RunTests.Settings) ?? built.Settings;
             var tests = await RunTests.OpenAsync(built.Path, settings, stop);
             listed += tests.Tests.Count;
-            var mine = tests.Tests.Where(test => selects(test) && selected++ % shards == shard - 1);
+            var mine = RunTests.SelectBySettings(tests).Where(test => selects(test) && selected++ % shards == shard - 1);
             suites.Add((tests, [.. mine.Select(static test => test.Name)]));
         }
 
@@ -121,7 +137,15 @@ internal static class TestCommand
         {
             return SearchOptions.ReportError(listed == 0
                 ? $"there are no tests of {TestFrameworks.Names} that are not skipped."
+                : suites.Exists(static suite => RunSettings.Read(suite.Tests.Settings).Filter.Length > 0)
+                ? $"--filter and the TestCaseFilter of the run settings select none of the {listed} tests."
                 : $"--filter selects none of the {listed} tests.");
+        }
+
+        var baseline = new Baseline(knownFailures, suites.SelectMany(static suite => suite.Tests.Names));
+        foreach (var warning in baseline.Warnings)
+        {
+            RunTests.Warn(warning);
         }
 
         var run = new TestRun(parsed, options)

@@ -12,21 +12,24 @@ internal sealed partial class TestFilter
     private const int MaxDepth = 100;
 
     private readonly string _text;
+    private readonly string _source;
     private int _place;
     private int _depth;
 
-    private TestFilter(string text) => _text = text;
+    private TestFilter(string text, string source) => (_text, _source) = (text, source);
 
     /// <summary>Returns the function that says whether a filter selects a test. An empty one selects all.</summary>
+    /// <param name="text">The filter.</param>
+    /// <param name="source">Where the filter was given, for error messages.</param>
     /// <exception cref="FormatException">The filter is invalid; the message says where.</exception>
-    public static Func<ListedTest, bool> Parse(string text)
+    public static Func<ListedTest, bool> Parse(string text, string source = "--filter")
     {
         if (string.IsNullOrWhiteSpace(text))
         {
             return static _ => true;
         }
 
-        var filter = new TestFilter(text);
+        var filter = new TestFilter(text, source);
         var selects = filter.ReadAny();
         return filter._place == text.Length ? selects : throw filter.Expected("& or |");
     }
@@ -106,5 +109,5 @@ internal sealed partial class TestFilter
     }
 
     private FormatException Expected(string what) => new(
-        $"--filter: {what} is expected at character {_place + 1} of '{_text}'. In a name, write \\ before ()&|=!~.");
+        $"{_source}: {what} is expected at character {_place + 1} of '{_text}'. In a name, write \\ before ()&|=!~.");
 }

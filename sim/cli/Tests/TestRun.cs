@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vigil.Sim.Control;
 using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Cli.Tests;
 
@@ -9,39 +10,63 @@ namespace Vigil.Sim.Cli.Tests;
 /// <param name="options">The options of each search.</param>
 internal sealed class TestRun(ParseResult parsed, ScheduleOptions options)
 {
-    private long _begin;
-    private int _left;
+    private TimeShares? _shares;
 
     /// <summary>The failures that are known.</summary>
-    public Baseline Baseline { get; init; } = Baseline.Read(path: null);
+    public Baseline Baseline { get; init; } = new([], []);
 
     /// <summary>Whether a test that is not searched or incomplete fails the run.</summary>
     public bool IsStrict { get; init; }
-
-    /// <summary>Whether all schedules of each test are run.</summary>
-    public bool Exhausts { get; init; }
 
     /// <summary>The time for all searches; null for no limit.</summary>
     public TimeSpan? Time { get; init; }
 
     private int Workers => parsed.GetValue(SearchOptions.Workers);
 
-    /// <summary>Searches one assembly after the other.</summary>
+    /// <summary>Searches the tests, or does what <c>--schedule</c> or <c>--determinism</c> asks for.</summary>
     /// <returns>The exit code.</returns>
     public async Task<int> RunAsync(
+        IReadOnlyList<(ControlledTests Tests, List<string> Names)> suites, CancellationToken stop)
+    {
+        foreach (var (tests, _) in suites)
+        {
+            tests.RacesIn = parsed.GetValue(RunTests.RacesIn) ?? [];
+        }
+
+        if (parsed.GetValue(RunTests.Schedule) is { Length: > 0 } file)
+        {
+            return await ReplayAsync(suites.Select(static suite => suite.Tests), file, stop);
+        }
+
+        if (!parsed.GetValue(RunTests.Determinism))
+        {
+            return await SearchAllAsync(suites, stop);
+        }
+
+        var worst = ExitCodes.Held;
+        foreach (var (tests, names) in suites.Where(static suite => suite.Names.Count > 0))
+        {
+            var exitCode = await DeterminismTable.PrintAsync(names, name => tests.CompareAsync(name, options, stop));
+            worst = Math.Max(worst, exitCode);
+        }
+
+        return worst;
+    }
+
+    private async Task<int> SearchAllAsync(
         IReadOnlyList<(ControlledTests Tests, List<string> Names)> suites, CancellationToken stop)
     {
         // The file is created first, so that a path that can't be written is refused before the search.
         await using var junit = parsed.GetValue(RunTests.JUnit) is { } path ? File.Create(path) : null;
         var isJson = parsed.GetValue(RunTests.Output) == TestsFormat.Json;
         Func<TestVerdict, string> format = isJson ? TestsText.AsJson : TestsText.AsText;
-        var count = _left = suites.Sum(static suite => suite.Names.Count);
-        _begin = TimeProvider.System.GetTimestamp();
+        var count = suites.Sum(static suite => suite.Names.Count);
+        _shares = Time is { } total ? new TimeShares(total, count, Workers, TimeProvider.System) : null;
         List<(string Name, IReadOnlyList<TestVerdict> Verdicts)> results = [];
         foreach (var (tests, names) in suites)
         {
             var verdicts = await TestQueue.RunAsync(
-                names,
+                InOrder(names),
                 Workers,
                 (name, onProgress) => SearchAsync(tests, name, onProgress, stop),
                 verdict => format(Baseline.Apply(verdict)),
@@ -67,15 +92,47 @@ internal sealed class TestRun(ParseResult parsed, ScheduleOptions options)
         return TestVerdict.ExitCodeOf(all, count, IsStrict);
     }
 
-    /// <summary>A test gets an equal share of the time that is left: what one does not use goes to others.</summary>
-    private Task<ControlledResult> SearchAsync(
+    /// <summary>With a time limit, the seed selects the first test, so that other seeds reach other tests.</summary>
+    private List<string> InOrder(List<string> names)
+    {
+        var first = Time is null || names.Count == 0 ? 0 : (int)(unchecked(options.Seed - 1) % (ulong)names.Count);
+        return [.. names[first..], .. names[..first]];
+    }
+
+    private async Task<ControlledResult> SearchAsync(
         ControlledTests tests, string name, Action<WorkerProgress> onProgress, CancellationToken stop)
     {
-        var rounds = 1 + (Interlocked.Decrement(ref _left) / Workers);
-        var share = (Time - TimeProvider.System.GetElapsedTime(_begin)) / rounds;
-        return share <= TimeSpan.Zero
-            ? Task.FromResult(new ControlledResult(name, 0, 0) { Untried = "it had not begun" })
-            : Exhausts ? tests.ExhaustAsync(name, options, onProgress, stop)
-            : tests.SearchAsync(name, options with { TimeLeft = share }, onProgress, stop);
+        if (parsed.GetValue(RunTests.Exhaust))
+        {
+            return await tests.ExhaustAsync(name, options, onProgress, stop);
+        }
+
+        if (_shares is null)
+        {
+            return await tests.SearchAsync(name, options, onProgress, stop);
+        }
+
+        if (_shares.Take() is not { } share)
+        {
+            return new ControlledResult(name, 0, 0) { Untried = "it had not begun" };
+        }
+
+        var begin = TimeProvider.System.GetTimestamp();
+        var shrinkTime = share < options.ShrinkTime ? share : options.ShrinkTime;
+        var limited = options with { TimeLeft = share, ShrinkTime = shrinkTime };
+        var result = await tests.SearchAsync(name, limited, onProgress, stop);
+        _shares.Report(share, TimeProvider.System.GetElapsedTime(begin));
+        return result;
+    }
+
+    private static async Task<int> ReplayAsync(
+        IEnumerable<ControlledTests> assemblies, string file, CancellationToken stop)
+    {
+        var schedule = SimulationSchedule.Read(await File.ReadAllTextAsync(file, stop));
+        var method = schedule.Place?.Name.Split('(')[0];
+        var tests = assemblies.FirstOrDefault(tests => tests.Names.Any(name => name.Split('(')[0] == method));
+        return schedule.Place is { } place && tests is not null
+            ? await RecordedTest.RunAsync(tests, place, schedule, ReplayMode.Plain, RecordedTest.Print, stop)
+            : SearchOptions.ReportError($"{file} is of the test '{schedule.Test}', which is not in that assembly.");
     }
 }

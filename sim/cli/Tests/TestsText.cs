@@ -110,7 +110,7 @@ internal static class TestsText
     {
         null => verdict.Result.Explored,
         { IsComplete: true } => "all schedules were run, except equivalent ones; not weak memory, time, random "
-            + "numbers, the choice of a pool thread, or switches inside packages",
+            + "numbers, the choice of a pool thread, or switches inside .NET and packages",
         _ => "not all schedules were run: increase -n",
     };
 }

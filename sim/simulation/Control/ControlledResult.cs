@@ -74,6 +74,9 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
 /// <param name="Doubt">Null when a fresh process had the same execution, otherwise how it differed.</param>
 internal sealed record ControlledFailure(WorkerFailure Found, string? Doubt)
 {
+    /// <summary>How a test that always fails ends without the simulation; null if that was not tried.</summary>
+    public string? Diagnosis { get; init; }
+
     /// <summary>What went wrong.</summary>
     public string Message => Found.Message;
 
@@ -97,6 +100,7 @@ internal sealed record ControlledFailure(WorkerFailure Found, string? Doubt)
                     + "field or a file. ResetsStatics, or --reset-statics, resets static fields each time."
                 : Found.FailsAlways ? "the test fails under every schedule that was tried"
                 : "the failure is the same in a new process")
+        + Section("plain run", Diagnosis ?? "")
         + Section("page", page)
         + (Section("replay", replay) + BySeed(bySeed)).TrimEnd();
 }

@@ -299,9 +299,17 @@ internal sealed class ControlledTests
                 : null);
         }
 
+        var diagnosis = failure.CanBeDiagnosed && !answer.PassesOnlyOnce
+            ? await Diagnosis.OfAsync(_worker, request, failure, stop)
+            : null;
+        if (diagnosis is { IsLimit: true })
+        {
+            return (result with { NotSearched = diagnosis.Text, Races = [] }, answer, null);
+        }
+
         var replay = RequestFor(request.Test, SimulationSchedule.Read(failure.Schedule));
         replay = replay with { SearchesNearby = replay.Escalates && failure.NeedsItsSchedule };
-        var again = (await _worker.RunAsync(replay, null, stop)).Failure;
+        var again = diagnosis == Diagnosis.FailsAnyway ? failure : (await _worker.RunAsync(replay, null, stop)).Failure;
         var differs = again is null ? "the test passed"
             : again.Hash != failure.Hash && again.Message != failure.Message
                 ? $"the execution differed, and failed with: {FirstLine(again.Message).TrimEnd('.')}"
@@ -310,7 +318,7 @@ internal sealed class ControlledTests
         return (
             result with
             {
-                Failure = new ControlledFailure(failure, differs),
+                Failure = new ControlledFailure(failure, differs) { Diagnosis = diagnosis?.Text },
                 BuiltFor = built < Environment.Version.Major ? built : null,
             },
             answer,

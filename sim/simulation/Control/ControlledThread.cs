@@ -1,3 +1,4 @@
+using Vigil.Sim.Control.Races;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control;
@@ -73,6 +74,12 @@ internal sealed class ControlledThread(string name)
 
     /// <summary>The object from which it has last taken the address of a field or an element; null for none.</summary>
     public object? Addressed { get; set; }
+
+    /// <summary>The collection that it last began to enumerate; null for none.</summary>
+    public object? Enumerated { get; set; }
+
+    /// <summary>The copy of a concurrent dictionary that its last access may have started; null for none.</summary>
+    public DictionaryCopy? Copy { get; set; }
 
     /// <summary>The database command that it is running; empty if its text is not needed, and null for none.</summary>
     public string? Command { get; set; }

@@ -65,6 +65,12 @@ internal sealed class ControlledThreads : IThreads
     /// <summary>The faults of the current execution; null before the first.</summary>
     public static FaultInjector? Faults { get; private set; }
 
+    /// <summary>Controls the current or last execution for a generated scenario; null before the first.</summary>
+    public static ScenarioControl? Scenario { get; private set; }
+
+    /// <summary>The generated scenario during which the last traced execution ended; empty for none.</summary>
+    public static string TracedScenario { get; private set; } = "";
+
     /// <summary>The machines of the current execution; null if its plan has none.</summary>
     public static MachineHost? Machines { get; private set; }
 
@@ -138,6 +144,7 @@ internal sealed class ControlledThreads : IThreads
         var threads = new ThreadScheduler(scheduler, plan, faults, observer, end, maxSteps);
         var chance = new Chance(scheduler.Choices, plan.HasUniqueGuids);
         _threads = threads;
+        Scenario = new ScenarioControl(threads, plan);
         var switches = new SwitchPoints(threads, chance, plan, stop);
         var sockets = new Lazy<SocketCalls>(() => new SocketCalls(threads, faults), isThreadSafe: false);
         Machines = threads.Machines =
@@ -155,6 +162,10 @@ internal sealed class ControlledThreads : IThreads
             Controller.Current = Machines is null ? null : Controller.Current;
             _threads = null;
             Waiting = threads.Waiting;
+            if (trace is not null)
+            {
+                TracedScenario = Scenario.Inputs.Last?.Describe() ?? "";
+            }
         }
     }
 

@@ -61,6 +61,12 @@ internal sealed record ExecutionPlan
     /// <summary>Called when several steps could run, unless all are the test framework's.</summary>
     public Action? OnConcurrency { get; init; }
 
+    /// <summary>Called with each of the <see cref="SimulationLimits"/> that the execution meets.</summary>
+    public Action<string>? OnLimit { get; init; }
+
+    /// <summary>The choices that determine generated inputs; empty for random inputs.</summary>
+    public IReadOnlyList<Choice> Inputs { get; init; } = [];
+
     /// <summary>Called with each data race; true ends the execution with it. Null to ignore races.</summary>
     public Func<DataRace, bool>? IsFailure { get; init; }
 
@@ -81,6 +87,7 @@ internal sealed record ExecutionPlan
             DelaysAnswers = sites.Contains(DelayedAnswer.Site),
             MovesWork = sites.Contains(ThreadScheduler.WorkerSite),
             Faults = FaultInjector.In(choices),
+            Inputs = GeneratedInputs.In(choices),
             StallSteps = choices.Where(static choice => choice.Site == FaultInjector.StallSite)
                 .Select(static choice => choice.Bound - 1).FirstOrDefault(),
         };

@@ -114,9 +114,19 @@ internal sealed class Hooks(
 
     public override int EnteringLock(object monitor)
     {
-        if (monitor is Lock && IsControlled(out var me))
+        if (!IsControlled(out var me))
+        {
+            return Passes;
+        }
+
+        if (monitor is Lock)
         {
             me.Entering = monitor;
+        }
+
+        if (me.Copy?.BeforeLock(monitor) is { } copy)
+        {
+            Using(owner: null, copy);
         }
 
         return switches.AreAtLocks ? BeforeLock(monitor) : Passes;

@@ -49,6 +49,16 @@ internal interface IStepObserver
     {
     }
 
+    /// <summary>Called when a logical thread of a generated scenario starts an action.</summary>
+    void Acting(int thread, object action)
+    {
+    }
+
+    /// <summary>Called when the clock was advanced to a timer although work was ready.</summary>
+    void ClockJumped(TimeSpan distance)
+    {
+    }
+
     /// <summary>Called on the thread of the current step when it waits, yields or is paused.</summary>
     void Stopping(Wakeup wakeup)
     {

@@ -68,13 +68,14 @@ internal sealed class PoolWork
     /// worker runs which item is not decided here, so an item also counts as the caller's own if the worker that
     /// queued it has since finished its item.
     /// </remarks>
-    public int TryPop(ControlledThread me, object item) =>
-        me.Items > 0 && _queued.TryGetValue(item, out var queued) && (queued.By == me || queued.IsDone)
-        && _scheduler.Scheduler.Has(item)
-        && _scheduler.Scheduler.Choices.Next(ChoiceKind.Step, "inline", 2) == 1
-        && _scheduler.Scheduler.TryTake(item)
-            ? 1
-            : 0;
+    public int TryPop(ControlledThread me, object item)
+    {
+        _scheduler.NoteReadyWork();
+        var scheduler = _scheduler.Scheduler;
+        var isOwn = me.Items > 0 && _queued.TryGetValue(item, out var queued) && (queued.By == me || queued.IsDone);
+        var runsInline = isOwn && scheduler.Has(item) && scheduler.Choices.Next(ChoiceKind.Step, "inline", 2) == 1;
+        return runsInline && scheduler.TryTake(item) ? 1 : 0;
+    }
 
     /// <summary>Sets the time at which a timer queue is processed; a later call replaces an earlier one.</summary>
     public int SetTimer(object queue, uint milliseconds)

@@ -94,6 +94,11 @@ internal static class Program
             };
         }
 
+        if (request.Omission == Omission.Scheduler)
+        {
+            return PlainRun.Run(load().Find(request.Test));
+        }
+
         ControlledThreads.Install();
         var test = load().Find(request.Test);
         ControlledThreads.OnExecution = () =>
@@ -106,7 +111,9 @@ internal static class Program
             }
         };
         var searched = new SearchedTest(request, () => test, tell);
-        return schedule is null ? searched.Search() : searched.Replay(schedule);
+        return request.Omission == Omission.Instrumentation ? searched.RunOnce()
+            : schedule is null ? searched.Search()
+            : searched.Replay(schedule);
     }
 
     /// <summary>Returns a function that loads the tests, with the instrumentation that a request needs.</summary>
@@ -131,8 +138,10 @@ internal static class Program
         return () => new TestAssembly(
             new TestLoadContext(request.Assembly, copies, IsInstrumented, lasting), request.Parameters);
 
+        bool IsInstrumented(string name) => request.Omission == Omission.None && IsSearched(name);
+
         // Machines start ASP.NET Core too often to do without its precompiled code.
-        bool IsInstrumented(string name) =>
+        bool IsSearched(string name) =>
             named.Contains(name)
             || (request.Escalates && (name == own || !TestFrameworks.Contain(name))
                 && (!request.HasMachines || File.Exists(Path.Combine(folder, $"{name}.dll"))));

@@ -77,7 +77,7 @@ internal sealed class SwitchPoints
     public void BeforeLock(ControlledThread me, object monitor)
     {
         (var isAnnounced, me.IsAtLock) = (me.IsAtLock, false);
-        if (TypeInitializers.IsRunning(me)
+        if (TypeInitializers.IsRunning(me) || _scheduler.IsSequential
             || !(_plan.IsInstrumented
                 ? isAnnounced && _locks++ < MaxLocks
                 : UserStack.EntersLockOfTest(new StackTrace(fNeedFileInfo: false))))
@@ -110,22 +110,31 @@ internal sealed class SwitchPoints
             return;
         }
 
-        if (_plan.HasMachines && !use.IsOwn && !use.IsCommand && !_plan.Fields)
+        if (_scheduler.IsSequential || (_plan.HasMachines && !use.IsOwn && !use.IsCommand && !_plan.Fields))
         {
             Count(me, use);
             return;
         }
 
         var what = use.Name;
-        me.IsAtLock = use.IsLock;
-        if (use.IsThroughInterface)
+        (me.IsAtLock, me.Copy) = (use.IsLock, null);
+        if (use.Member == LibraryCalls.GetEnumerator)
         {
-            if (SharedCollections.Resolve(use, owner) is not { } known)
+            me.Enumerated = owner;
+        }
+
+        if (use.IsUnresolved)
+        {
+            var target = use.Member == LibraryCalls.MoveNext ? me.Enumerated : owner;
+            if (LibraryObjects.Resolve(use, target) is not { } resolved)
             {
                 return;
             }
 
-            (use, what) = (known, known.Name);
+            // Direct calls of concurrent collections do not report their object either.
+            (use, what) = (resolved.Use, resolved.Use.Name);
+            owner = use.IsOfConcurrentCollection ? null : resolved.Owner;
+            me.Copy = DictionaryCopy.Of(resolved.Owner, use);
         }
         else if (use.IsCommand)
         {
@@ -150,6 +159,12 @@ internal sealed class SwitchPoints
             owner ??= me.Addressed;
         }
 
+        if (_plan.OnLimit is { } onLimit && SimulationLimits.Of(use) is { } limit)
+        {
+            onLimit(limit);
+        }
+
+        _scheduler.NoteReadyWork();
         _stop?.BreakIfDue();
         Count(me, use);
         _races.Check(owner, use);
@@ -202,14 +217,20 @@ internal sealed class SwitchPoints
         _scheduler.Observer?.Pausing(use);
         _scheduler.Yield(
             me,
-            $"{what} is {use.Verb} in {use.Where}",
+            $"{what} is {use.Verb} in {use.Location}",
             lane => _scheduler.Footprints.Before(lane, touched, part, use.MayWrite));
         _races.Remove(stopped);
     }
 
     private void Count(ControlledThread me, SharedUse use)
     {
-        var polls = use.Kind is UseKind.Call or UseKind.AtomicRead;
+        if (use.IsUnresolved || use.IsOpaque || use.Member == LibraryCalls.MoveNext)
+        {
+            return;
+        }
+
+        var isLibraryCall = use.Member.Length > 0 && !use.IsOfConcurrentCollection;
+        var polls = use.Kind is UseKind.Call or UseKind.AtomicRead && !isLibraryCall;
         Count(me, polls && use == _lastPoll ? UsesPerPoll : 1);
         _lastPoll = polls ? use : _lastPoll;
     }

@@ -56,6 +56,12 @@ internal sealed record TestSearch(ScheduleOptions Options)
             .Value;
     }
 
+    /// <summary>Searches a method on its own request; returns null if the method is not a test.</summary>
+    public static async Task<TestOutcome?> RunUnmarkedAsync(Type type, string method) =>
+        !IsRunning && RowsOf(await OpenAsync(type.Assembly.Location, lists: true), $"{type.FullName}.{method}").Any()
+            ? await RunMarkedAsync(type, method, CancellationToken.None)
+            : null;
+
     /// <summary>
     /// Searches a method before its ordinary run, for <c>[assembly: Simulated]</c>. If it can't be searched, that run
     /// decides.
@@ -86,13 +92,15 @@ internal sealed record TestSearch(ScheduleOptions Options)
             _ => options,
         });
 
+    private static IEnumerable<string> RowsOf(ControlledTests tests, string method) => tests.Names.Where(name =>
+        name.StartsWith(method, StringComparison.Ordinal) && name[method.Length..] is "" or ['(' or ' ', ..]);
+
     private async Task<TestOutcome> RunAsync(Type type, string method, CancellationToken stop)
     {
         var tests = await OpenAsync(type.Assembly.Location, lists: true);
         var fullName = $"{type.FullName}.{method}";
         List<TestOutcome> outcomes = [];
-        foreach (var name in tests.Names.Where(name =>
-            name.StartsWith(fullName, StringComparison.Ordinal) && name[fullName.Length..] is "" or ['(' or ' ', ..]))
+        foreach (var name in RowsOf(tests, fullName))
         {
             outcomes.Add(await RunAsync(tests, name, name, stop));
         }

@@ -24,18 +24,6 @@ internal sealed class ThreadScheduler(
     /// <summary>How long a thread may take to unwind after the execution has ended.</summary>
     private static readonly TimeSpan UnwindTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>
-    /// After this many yields without other progress, time advances, because that must be what the threads are
-    /// waiting for.
-    /// </summary>
-    private const int MaxYields = 1000;
-
-    /// <summary>
-    /// After this many steps at one time, time advances although there is more to do, as it would in .NET: a loop of
-    /// <c>await Task.Yield()</c> may be waiting for a timer.
-    /// </summary>
-    private const int StepsAtOneTimeMax = 10_000;
-
     /// <summary>The time that a thread takes to spin or compute between two calls of <see cref="Spin"/>.</summary>
     private static readonly TimeSpan SpinTime = TimeSpan.FromMilliseconds(1);
 
@@ -49,7 +37,7 @@ internal sealed class ThreadScheduler(
     private List<object> _awaitedLocks = [];
     private ExceptionDispatchInfo? _failure;
     private bool _isConcurrent;
-    private int _yields;
+    private long _checkedPosts;
 
     /// <summary>The number of steps that have done more than to spin.</summary>
     private int _progress;
@@ -82,6 +70,24 @@ internal sealed class ThreadScheduler(
 
     /// <summary>Whether another thread could run, if the one that has the turn let it.</summary>
     public bool HasOthers => scheduler.HasEnabled || _blocked.Exist;
+
+    /// <summary>Whether steps run in a fixed order, without preemption.</summary>
+    public bool IsSequential => scheduler.Choices.IsSuspended;
+
+    /// <summary>Lets a test wait until no other work can run.</summary>
+    public IdleWaits Idle => field ??= new IdleWaits(scheduler, Pool);
+
+    private BusyClock Busy => field ??= new BusyClock(scheduler, OnClockJump);
+
+    /// <summary>Called during a step. Queued work makes a test concurrent, even if it later runs inline.</summary>
+    public void NoteReadyWork()
+    {
+        if (scheduler.HasEnabled && _checkedPosts != scheduler.Posted && !scheduler.Choices.IsFrozen)
+        {
+            _checkedPosts = scheduler.Posted;
+            NoteConcurrency();
+        }
+    }
 
     /// <summary>Runs the execution to its end, on other threads than the caller's.</summary>
     /// <exception cref="UncontrolledException">A thread did not end with the execution.</exception>
@@ -120,7 +126,7 @@ internal sealed class ThreadScheduler(
         object? next = null)
     {
         ThrowIfOver();
-        _yields = 0;
+        Busy.Yields = 0;
         ThrowIf(me.IsInterrupted, me);
         var lane = scheduler.Current ?? throw new InvalidOperationException("A thread waited outside a step.");
         var wakeup = new Wakeup(me, lane, what, Footprints.Before(lane, next));
@@ -185,7 +191,7 @@ internal sealed class ThreadScheduler(
         if (scheduler.Current is { } lane)
         {
             var isYield = next is null;
-            _yields += isYield ? 1 : 0;
+            Busy.Yields += isYield ? 1 : 0;
             var wakeup = new Wakeup(me, lane, what, next?.Invoke(lane) ?? Footprints.Before(lane))
             {
                 IsYield = isYield,
@@ -205,7 +211,7 @@ internal sealed class ThreadScheduler(
     {
         if (HasOthers || scheduler.HasTimers)
         {
-            if (scheduler.AllEnabled(IsYield))
+            if (scheduler.AllEnabled(BusyClock.IsYield))
             {
                 scheduler.StandStill(SpinTime);
             }
@@ -274,7 +280,21 @@ internal sealed class ThreadScheduler(
     public void Fail(Exception failure) =>
         _failure ??= scheduler.Choices.IsFrozen ? null : ExceptionDispatchInfo.Capture(failure);
 
-    private static bool IsYield(Step step) => step.State is Wakeup { IsYield: true };
+    private void NoteConcurrency()
+    {
+        if (!_isConcurrent && plan.OnConcurrency is { } tell
+            && !scheduler.AllEnabled(static step => WorkCode.IsOfTestFramework(step.State)))
+        {
+            _isConcurrent = true;
+            tell();
+        }
+    }
+
+    private void OnClockJump(TimeSpan distance)
+    {
+        plan.OnLimit?.Invoke(SimulationLimits.ClockJump);
+        observer?.ClockJumped(distance);
+    }
 
     private static void ThrowIf(bool isInterrupted, ControlledThread me)
     {
@@ -320,20 +340,15 @@ internal sealed class ThreadScheduler(
 
         faults.BeforeStep();
         _blocked.WakeUnblocked();
-        if ((_yields >= MaxYields && scheduler.LetTimePass(IsYield))
-            || (scheduler.StepsAtOneTime >= StepsAtOneTimeMax && scheduler.LetTimePass(static _ => true)))
+        Idle.BeforeStep(Busy.OnlyYields);
+        Busy.Advance();
+        var limit = maxSteps + Idle.SequentialSteps;
+        if (_failure is null && !_blocked.IsOverdue() && (scheduler.CanStep(end, limit)
+            || (!end.IsCompleted && _blocked.WaitForUncontrolledThreads() && scheduler.CanStep(end, limit))))
         {
-            _yields = 0;
-        }
-
-        if (_failure is null && !_blocked.IsOverdue() && (scheduler.CanStep(end, maxSteps)
-            || (!end.IsCompleted && _blocked.WaitForUncontrolledThreads() && scheduler.CanStep(end, maxSteps))))
-        {
-            if (!_isConcurrent && plan.OnConcurrency is { } tell && scheduler.Candidates.Length > 1
-                && !scheduler.AllEnabled(static step => WorkCode.IsOfTestFramework(step.State)))
+            if (scheduler.Candidates.Length > 1)
             {
-                _isConcurrent = true;
-                tell();
+                NoteConcurrency();
             }
 
             scheduler.Begin();
@@ -476,7 +491,7 @@ internal sealed class ThreadScheduler(
         me.IsInside = false;
         me.IsIdle = false;
         me.IsInterrupted = false;
-        _yields = 0;
+        Busy.Yields = 0;
         try
         {
             step.Run();

@@ -127,6 +127,11 @@ internal sealed class Threads(ThreadScheduler scheduler)
         var owner = start?.DeclaringType?.Assembly.GetName().Name ?? "";
         if (UncontrolledAssemblies.Contains(owner))
         {
+            if (owner != HookedMethods.Sockets)
+            {
+                ControlledThreads.Plan.OnLimit?.Invoke(SimulationLimits.FileWatcher);
+            }
+
             _uncontrolled.Add(thread, owner);
             return Controller.Passes;
         }

@@ -47,8 +47,16 @@ internal sealed class OutsideWriter(Importer importer)
                     first--;
                 }
 
+                // No instruction may follow a tail call. Without its report, later steps touch more than they do.
+                var isTailCall = all.Take(first..place).Any(static prefix => prefix.OpCode.Code == Code.Tailcall);
+
                 SharedUseWriter.Insert(all, first, [Number(what), OpCodes.Call.ToInstruction(writer._leaving)]);
                 place += 2;
+                if (isTailCall)
+                {
+                    return place;
+                }
+
                 all.Insert(++place, Number(what));
                 all.Insert(++place, OpCodes.Call.ToInstruction(writer._returned));
             }
@@ -117,7 +125,7 @@ internal sealed class OutsideWriter(Importer importer)
                     : OfAddress(place, above);
             }
 
-            if (SharedFields.Find(field) is not { } known)
+            if (!IsSeen(field.DeclaringType) || SharedFields.Find(field) is not { } known)
             {
                 // The public static fields of .NET never change.
                 return code == Code.Ldsfld && !IsSeen(field.DeclaringType) ? Outside.Nothing : Outside.Anything;

@@ -21,4 +21,8 @@ internal static class CodeName
         // An async method inside another one has both names in brackets.
         return $"{type.Name.String.Split('`')[0]}.{(name.StartsWith('<') ? name.TrimStart('<').Split('>')[0] : name)}";
     }
+
+    /// <summary>Replaces an F# closure in a location: <c>g@281.Invoke (A.fs:281)</c> becomes <c>A.fs:281</c>.</summary>
+    public static string WithoutClosure(string location) =>
+        location.Split(" (") is [var method, [.. var line, ')']] && method.Contains('@') ? line : location;
 }

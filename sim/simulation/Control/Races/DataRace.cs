@@ -12,9 +12,10 @@ internal sealed record DataRace(SharedUse One, SharedUse Other)
 
     /// <summary>
     /// True when the race can corrupt a collection, or what is read from it. A package may read one on purpose while it
-    /// is written, and check the result later.
+    /// is written, and check the result later. Packages also share a <see cref="Random"/> on purpose.
     /// </summary>
-    public bool Corrupts => One.IsOfContents && Other.IsOfContents && (IsOwn || One.Kind == Other.Kind);
+    public bool Corrupts => One.IsOfContents && Other.IsOfContents && !(One.IsOfSlot && Other.IsOfSlot)
+        && (IsOwn || (One.Kind == Other.Kind && One.What != typeof(Random).FullName));
 
     /// <summary>The field and the two methods, by which the race can be listed as harmless.</summary>
     public IEnumerable<string> Names => [One.Name, One.Where.Split(" (")[0], Other.Where.Split(" (")[0]];
@@ -26,7 +27,7 @@ internal sealed record DataRace(SharedUse One, SharedUse Other)
         var (first, second) = order < 0 ? (One, Other) : (Other, One);
         return order == 0
             ? $"{first}, by two threads at once"
-            : $"{first}, while it is {second.Verb} in {second.Where}";
+            : $"{first}, while it is {second.Verb} in {second.Location}";
     }
 }
 

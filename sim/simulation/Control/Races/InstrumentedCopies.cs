@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using dnlib.DotNet.Writer;
 using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Tests;
 
 namespace Vigil.Sim.Control.Races;
 
@@ -20,6 +21,8 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
     private const string Mark = "vigil-sim";
 
     private readonly Dictionary<string, string> _loaded = new(StringComparer.Ordinal);
+
+    private ReferenceResolver References => field ??= new ReferenceResolver([folder, .. TestLoadContext.Frameworks]);
 
     /// <summary>
     /// The path of an assembly's copy; that of the assembly, with a note, if it can't be instrumented.
@@ -67,7 +70,7 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
         if (!File.Exists($"{path}.il"))
         {
             var (assembly, symbols, uses) =
-                SharedUseWriter.Rewrite(file.FullName, first, $"{stem}.pdb", owner, tellsAll);
+                SharedUseWriter.Rewrite(file.FullName, first, $"{stem}.pdb", owner, tellsAll, References);
             (string, byte[])[] files = [("uses", SharedUses.Write(uses)), ("pdb", symbols), ("il", assembly)];
             try
             {

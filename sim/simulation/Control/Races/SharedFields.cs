@@ -6,11 +6,46 @@ namespace Vigil.Sim.Control.Races;
 /// <summary>Decides which fields threads may share, and how an instruction uses them.</summary>
 internal static class SharedFields
 {
+    /// <summary>F#'s reference cell. Its callers report its accesses, so that reports show their lines.</summary>
+    public const string ReferenceCell = "Microsoft.FSharp.Core.FSharpRef`1";
+
     /// <summary>
-    /// The field that an instruction refers to, also in a generic class; null if it is in another assembly.
+    /// The field that an instruction refers to, also in a generic class; null if its assembly is missing.
     /// </summary>
     public static FieldDef? Find(IField named) =>
-        named as FieldDef ?? (named.DeclaringType.ScopeType as TypeDef)?.FindField(named.Name);
+        named as FieldDef ?? named.DeclaringType.ScopeType?.ResolveTypeDef()?.FindField(named.Name);
+
+    /// <summary>The field of an F# reference cell that a call reads or writes; null for any other call.</summary>
+    public static FieldDef? OfReferenceCell(IMethod called) =>
+        called.Name.String is "get_Value" or "set_Value" or "get_contents" or "set_contents"
+        && called.DeclaringType.ScopeType is { FullName: ReferenceCell } cell
+            ? cell.ResolveTypeDef()?.Fields.FirstOrDefault()
+            : null;
+
+    /// <summary>
+    /// The fields that are not declared read-only, but that only constructors can write. F# emits most fields so.
+    /// </summary>
+    public static HashSet<FieldDef> EffectivelyReadOnly(ModuleDef module)
+    {
+        var fields = module.GetTypes().SelectMany(static type => type.Fields)
+            .Where(static field => !field.IsStatic)
+            .Where(static field => field.IsPrivate || field.IsAssembly || field.DeclaringType.IsNestedAssembly)
+            .ToHashSet();
+        foreach (var method in module.GetTypes().SelectMany(static type => type.Methods))
+        {
+            foreach (var instruction in method.Body?.Instructions ?? [])
+            {
+                if (instruction is { OpCode.Code: Code.Stfld or Code.Ldflda, Operand: IField named }
+                    && Find(named) is { } field
+                    && !(method.IsConstructor && method.DeclaringType == field.DeclaringType))
+                {
+                    fields.Remove(field);
+                }
+            }
+        }
+
+        return fields;
+    }
 
     /// <summary>
     /// False for fields that are written only once or belong to a single thread, for fields of structs, and for uses
@@ -22,7 +57,8 @@ internal static class SharedFields
         // Compiler-generated fields that hold a lambda or its object.
         && !field.Name.StartsWith("<>")
         && !field.IsLiteral
-        && !field.DeclaringType.IsValueType
+        && !field.HasFieldRVA
+        && (field.IsStatic || !field.DeclaringType.IsValueType)
         && field.CustomAttributes.All(static one => one.TypeFullName != typeof(ThreadStaticAttribute).FullName)
         && !(method.IsConstructor && method.DeclaringType == field.DeclaringType)
         && !IsOfStateMachine(field.DeclaringType);

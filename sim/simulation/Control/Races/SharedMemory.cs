@@ -47,10 +47,10 @@ internal static class SharedMemory
             : where => new(what, name, kind, where);
     }
 
-    /// <summary>The types of the values on the stack above an array.</summary>
-    public static List<TypeSig> Above(Instruction instruction, ICorLibTypes types) => instruction.OpCode.Code switch
+    /// <summary>The types of the values on the stack above an array; null if they are unknown.</summary>
+    public static List<TypeSig>? Above(Instruction instruction, ICorLibTypes types) => instruction.OpCode.Code switch
     {
-        Code.Stelem => [types.IntPtr, ((ITypeDefOrRef)instruction.Operand).ToTypeSig()],
+        Code.Stelem => SignatureTypes.Of((ITypeDefOrRef)instruction.Operand) is { } item ? [types.IntPtr, item] : null,
         Code.Stelem_I => [types.IntPtr, types.IntPtr],
         Code.Stelem_I1 or Code.Stelem_I2 or Code.Stelem_I4 => [types.IntPtr, types.Int32],
         Code.Stelem_I8 => [types.IntPtr, types.Int64],

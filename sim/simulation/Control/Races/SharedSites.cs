@@ -8,6 +8,12 @@ internal sealed class SharedSites
     private readonly Dictionary<string, SharedSite> _bySite = new(StringComparer.Ordinal);
     private readonly List<SharedSite> _all = [];
     private readonly HashSet<SharedUse> _uses = [];
+    private readonly HashSet<SharedUse> _candidates = [];
+
+    /// <summary>
+    /// The accesses that ran while other work was ready. A conflict may show only if a thread is preempted there.
+    /// </summary>
+    public IEnumerable<SharedUse> Candidates => _candidates.Where(use => !_uses.Contains(use));
 
     /// <summary>The places, in the order in which they were found.</summary>
     public IReadOnlyList<SharedSite> All => _all;
@@ -27,6 +33,9 @@ internal sealed class SharedSites
 
         return site;
     }
+
+    /// <summary>Adds an access to <see cref="Candidates"/>.</summary>
+    public void AddCandidate(SharedUse use) => _candidates.Add(use);
 
     /// <summary>Adds both places of a race.</summary>
     public void AddRace(DataRace race) => Add(race.One).HasRaced = Add(race.Other).HasRaced = true;

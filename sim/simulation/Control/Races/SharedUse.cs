@@ -79,7 +79,13 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
     public string Where => where;
 
     /// <summary>True for the items of a collection, which a race can corrupt or lose; false for their number.</summary>
-    public bool IsOfContents { get; init; }
+    public bool IsOfContents => Member.Length > 0 && LibraryTypes.TouchesContents(Member);
+
+    /// <summary>Whether it reads or replaces a single item of a list, which leaves the other items intact.</summary>
+    public bool IsOfSlot => what == LibraryTypes.List && Member is "get_Item" or "set_Item";
+
+    /// <summary>The member that is called on an object of the base library; empty for any other access.</summary>
+    public string Member { get; init; } = "";
 
     /// <summary>Whether it enters a lock.</summary>
     public bool IsLock { get; } = name == ThreadSafeCalls.Lock;
@@ -87,8 +93,17 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
     /// <summary>Whether it may run a database command.</summary>
     public bool IsCommand { get; } = what == DatabaseCalls.What;
 
-    /// <summary>Whether it calls a collection through an interface.</summary>
-    public bool IsThroughInterface { get; } = what == SharedCollections.Unknown;
+    /// <summary>Whether the access depends on the run-time type of its object.</summary>
+    public bool IsUnresolved { get; } = what == LibraryCalls.Unresolved;
+
+    /// <summary>Whether it calls the base library, and the state that the call touches is unknown.</summary>
+    public bool IsOpaque { get; } = what == LibraryCalls.Opaque;
+
+    /// <summary>Whether it accesses a concurrent collection through an interface or as an argument.</summary>
+    public bool IsOfConcurrentCollection { get; } = LibraryObjects.IsConcurrent(what);
+
+    /// <summary><see cref="Where"/> for reports, without the generated name of an F# closure.</summary>
+    public string Location => CodeName.WithoutClosure(where);
 
     /// <summary>Whose code it is in.</summary>
     public CodeOwner Owner { get; init; }
@@ -103,9 +118,8 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
     public int Number { get; init; }
 
     /// <summary>The site of the choice whether to pause here. It is the same in every process.</summary>
-    public string Site => field ??= string.Create(
-        CultureInfo.InvariantCulture,
-        $"{SitePrefix}{$"{what} {this}".Aggregate(0UL, static (hash, letter) => StepId.Mix(hash, letter)) >> 16:x12}");
+    /// <remarks>Saved schedules contain it, so the hashed text must not change.</remarks>
+    public string Site => field ??= SiteOf($"{what} {name} is {Verb} in {where}");
 
     /// <summary>False when it only reads.</summary>
     public bool MayWrite => kind is not (UseKind.Read or UseKind.AtomicRead or UseKind.MemoryRead);
@@ -141,5 +155,11 @@ internal sealed class SharedUse(string what, string name, UseKind kind, string w
     public override bool Equals(object? obj) => ReferenceEquals(this, obj);
 
     /// <inheritdoc/>
-    public override string ToString() => $"{name} is {Verb} in {where}";
+    public override string ToString() => $"{name} is {Verb} in {Location}";
+
+    private static string SiteOf(string text)
+    {
+        var hash = text.Aggregate(0UL, static (hash, letter) => StepId.Mix(hash, letter));
+        return string.Create(CultureInfo.InvariantCulture, $"{SitePrefix}{hash >> 16:x12}");
+    }
 }

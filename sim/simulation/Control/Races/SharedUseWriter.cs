@@ -25,6 +25,7 @@ internal sealed class SharedUseWriter
     private readonly IMethod _sync;
     private readonly CodeOwner _owner;
     private readonly OutsideWriter? _outside;
+    private readonly HashSet<FieldDef> _readOnly;
     private readonly int _first;
     private readonly List<SharedUse> _uses = [];
 
@@ -39,6 +40,7 @@ internal sealed class SharedUseWriter
         _typeOf = importer.Import(typeof(Type).GetMethod(nameof(Type.GetTypeFromHandle)));
         _outside = tellsAll ? new OutsideWriter(importer) : null;
         (_first, _owner) = (first, owner);
+        _readOnly = module.Name == "FSharp.Core.dll" ? SharedFields.EffectivelyReadOnly(module) : [];
 
         IMethod Import(string name) => importer.Import(typeof(SharedAccess).GetMethod(name));
     }
@@ -49,12 +51,13 @@ internal sealed class SharedUseWriter
     /// <param name="symbolsName">The name of the file that its symbols will be in.</param>
     /// <param name="owner">Whose code it is.</param>
     /// <param name="tellsAll">True to also report operations that don't report what they touch.</param>
+    /// <param name="references">Opens the assemblies that it references.</param>
     /// <returns>The instrumented assembly, its symbols unless it contains them or has none, and its uses.</returns>
     /// <exception cref="NotSupportedException">The assembly contains native code.</exception>
     public static (byte[] Assembly, byte[] Symbols, IReadOnlyList<SharedUse> Uses) Rewrite(
-        string path, int first, string symbolsName, CodeOwner owner, bool tellsAll)
+        string path, int first, string symbolsName, CodeOwner owner, bool tellsAll, ReferenceResolver references)
     {
-        using var module = ModuleDefMD.Load(path, new ModuleCreationOptions { TryToLoadPdbFromDisk = true });
+        using var module = ModuleDefMD.Load(path, references.Context);
         var isPrecompiled = module.Metadata.ImageCor20Header.ManagedNativeHeader.Size > 0;
         if (!module.IsILOnly && !isPrecompiled)
         {
@@ -62,7 +65,8 @@ internal sealed class SharedUseWriter
         }
 
         var writer = new SharedUseWriter(module, first, owner, tellsAll);
-        var methods = module.GetTypes().SelectMany(static type => type.Methods);
+        var methods = module.GetTypes().Where(static type => type.FullName != SharedFields.ReferenceCell)
+            .SelectMany(static type => type.Methods);
         foreach (var method in methods.Where(static one => one.HasBody))
         {
             writer.Rewrite(method);
@@ -113,7 +117,8 @@ internal sealed class SharedUseWriter
         var where = CodeName.Of(method.DeclaringType, method.Name);
         var line = "";
         var outside = _outside?.Of(method);
-        var memory = MemoryUses(method);
+        var finder = new AccessFinder(method, _owner, _readOnly);
+        List<Local> spare = [];
         var all = body.Instructions;
         for (var i = 0; i < all.Count; i++)
         {
@@ -121,16 +126,16 @@ internal sealed class SharedUseWriter
             line = SourceLines.Of(instruction) is { } known ? $" ({known})" : line;
             var creates = _owner == CodeOwner.Tests && Creates(instruction, all.ElementAtOrDefault(i + 1));
 
-            // A prefix instruction belongs to the one after it.
-            var prefix = i > 0 && all[i - 1].OpCode.OpCodeType == OpCodeType.Prefix ? all[i - 1].OpCode.Code : Code.Nop;
-            var (before, use, isTold) = Report(method, instruction, prefix, memory, where + line);
-            var answer = use is { IsCommand: true } && prefix != Code.Tailcall
+            var prefixes = PrefixesOf(all, i);
+            var accesses = finder.Of(instruction, prefixes, where + line);
+            var isTold = accesses is [{ Use.IsExact: true }];
+            var answer = accesses is [{ Use.IsCommand: true }] && !prefixes.Contains(Code.Tailcall)
                 ? ((IMethod)instruction.Operand).MethodSig.RetType
                 : null;
-            if (before.Count > 0)
+            if (accesses.Count > 0)
             {
-                var back = prefix == Code.Nop ? 0 : 1;
-                i = Insert(all, i - back, before) + back;
+                var reports = accesses.SelectMany(access => Report(body, spare, instruction, access)).ToList();
+                i = Insert(all, i - prefixes.Length, reports) + prefixes.Length;
             }
 
             i = outside?.Write(i, isTold) ?? i;
@@ -152,12 +157,16 @@ internal sealed class SharedUseWriter
         body.OptimizeBranches();
     }
 
-    /// <summary>The uses of other memory than fields. In packages there are too many of them.</summary>
-    private Dictionary<Instruction, Func<string, SharedUse>?> MemoryUses(MethodDef method)
+    /// <summary>The prefixes of the instruction at an index.</summary>
+    private static Code[] PrefixesOf(IList<Instruction> all, int index)
     {
-        var addresses = _owner >= CodeOwner.Project ? new Addresses(method) : null;
-        return addresses is null ? [] : method.Body.Instructions.Index()
-            .ToDictionary(static one => one.Item, one => SharedMemory.Use(method, addresses, one.Index));
+        Code[] prefixes = [];
+        for (var i = index - 1; i >= 0 && all[i].OpCode.OpCodeType == OpCodeType.Prefix; i--)
+        {
+            prefixes = [.. prefixes, all[i].OpCode.Code];
+        }
+
+        return prefixes;
     }
 
     /// <summary>Whether an instruction creates an object that the next one puts into a variable or a field.</summary>
@@ -169,36 +178,6 @@ internal sealed class SharedUseWriter
         && ((next.Operand as Local)?.Type ?? (next.Operand as IField)?.FieldSig.Type)
             is ClassSig or GenericInstSig { GenericType: ClassSig };
 
-    /// <summary>The instructions that report what an instruction is about to use; none if it uses nothing.</summary>
-    /// <returns>Them, the use, and whether that is all that the instruction touches.</returns>
-    private (List<Instruction> Before, SharedUse? Use, bool IsTold) Report(
-        MethodDef method,
-        Instruction instruction,
-        Code prefix,
-        Dictionary<Instruction, Func<string, SharedUse>?> memory,
-        string where)
-    {
-        var ofMemory = memory.GetValueOrDefault(instruction)?.Invoke(where);
-        if (ofMemory?.What == SharedMemory.Element)
-        {
-            var above = SharedMemory.Above(instruction, method.Module.CorLibTypes);
-            return (Calls(method, instruction, above, ofMemory), ofMemory, false);
-        }
-
-        if ((ofMemory ?? ThreadSafeCalls.Use(instruction, where)) is { } call)
-        {
-            return ([OpCodes.Ldnull.ToInstruction(), NumberOf(call), OpCodes.Call.ToInstruction(_before)], call, false);
-        }
-
-        // With that prefix, the owner on the stack is an address.
-        return prefix != Code.Constrained
-            && (DatabaseCalls.Use(instruction, method, where)
-                ?? UseOf(instruction, method, prefix == Code.Volatile, where)) is { } use
-            && ArgumentsOf(instruction) is { } arguments
-            ? (Calls(method, instruction, arguments, use), use, use.IsExact && !use.IsThroughInterface)
-            : ([], null, false);
-    }
-
     private Instruction NumberOf(SharedUse use)
     {
         _uses.Add(use);
@@ -207,47 +186,38 @@ internal sealed class SharedUseWriter
             : throw new NotSupportedException($"It uses fields in more than {SharedUses.MaxCount} places.");
     }
 
-    private static SharedUse? UseOf(Instruction instruction, MethodDef method, bool isVolatile, string where) =>
-        instruction.Operand switch
+    /// <summary>Pops the arguments, reports the access with its object, and pushes the arguments again.</summary>
+    /// <param name="body">The body that contains the instruction.</param>
+    /// <param name="spare">The variables that earlier accesses have added to the body.</param>
+    /// <param name="instruction">The instruction.</param>
+    /// <param name="access">Its access.</param>
+    private List<Instruction> Report(CilBody body, List<Local> spare, Instruction instruction, Access access)
+    {
+        List<Local> arguments = [];
+        foreach (var type in access.Above ?? [])
         {
-            IField { IsField: true } operand when SharedFields.Find(operand) is { } field
-                && SharedFields.MayBeShared(field, method) => SharedFields.Use(
-                    instruction.OpCode.Code, field, isVolatile, where),
-            IMethod { IsMethod: true } called when instruction.OpCode.Code is Code.Call or Code.Callvirt =>
-                SharedCollections.Use(called, where),
-            _ => null,
-        };
+            var local = spare.Find(old => !arguments.Contains(old) && default(SigComparer).Equals(old.Type, type));
+            if (local is null)
+            {
+                spare.Add(local = body.Variables.Add(new Local(type)));
+            }
 
-    /// <summary>The types of the values on the stack above the owner; null if they can't be determined.</summary>
-    private static List<TypeSig>? ArgumentsOf(Instruction instruction) => instruction.Operand switch
-    {
-        IField field when instruction.OpCode.Code == Code.Stfld =>
-            SignatureTypes.Of([field.FieldSig.Type], field.DeclaringType),
-        IMethod { IsMethod: true } called when called.MethodSig.GenParamCount == 0 =>
-            SignatureTypes.Of(called.MethodSig.Params, called.DeclaringType),
-        IMethod { IsMethod: true } => null,
-        _ => [],
-    };
-
-    /// <summary>Pops the arguments, reports the use with its owner, and pushes the arguments again.</summary>
-    private List<Instruction> Calls(
-        MethodDef method, Instruction instruction, List<TypeSig> arguments, SharedUse use)
-    {
-        var room = arguments.ConvertAll(type => method.Body.Variables.Add(new Local(type)));
-        var isStatic = instruction.OpCode.Code is Code.Ldsfld or Code.Ldsflda or Code.Stsfld;
+            arguments.Add(local);
+        }
 
         // A generic class has separate static fields for each list of type arguments.
-        Instruction[] owner = !isStatic ? [OpCodes.Dup.ToInstruction()]
-            : instruction.Operand is IField { DeclaringType: TypeSpec type }
-                ? [OpCodes.Ldtoken.ToInstruction(type), OpCodes.Call.ToInstruction(_typeOf)]
+        var isStatic = instruction.OpCode.Code is Code.Ldsfld or Code.Ldsflda or Code.Stsfld;
+        Instruction[] owner = access.Above is not null ? [OpCodes.Dup.ToInstruction()]
+            : isStatic && instruction.Operand is IField { DeclaringType: TypeSpec generic }
+                ? [OpCodes.Ldtoken.ToInstruction(generic), OpCodes.Call.ToInstruction(_typeOf)]
             : [OpCodes.Ldnull.ToInstruction()];
         return
         [
-            .. room.AsEnumerable().Reverse().Select(static one => OpCodes.Stloc.ToInstruction(one)),
+            .. Enumerable.Reverse(arguments).Select(static local => OpCodes.Stloc.ToInstruction(local)),
             .. owner,
-            NumberOf(use),
+            NumberOf(access.Use),
             OpCodes.Call.ToInstruction(_before),
-            .. room.Select(static one => OpCodes.Ldloc.ToInstruction(one)),
+            .. arguments.Select(static local => OpCodes.Ldloc.ToInstruction(local)),
         ];
     }
 

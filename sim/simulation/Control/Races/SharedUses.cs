@@ -57,7 +57,7 @@ internal static class SharedUses
                 writer.Write(use.Name);
                 writer.Write((byte)use.Kind);
                 writer.Write(use.Where);
-                writer.Write(use.IsOfContents);
+                writer.Write(use.Member);
             }
         }
 
@@ -77,7 +77,7 @@ internal static class SharedUses
             var what = reader.ReadString();
             uses[i] = new SharedUse(what, reader.ReadString(), (UseKind)reader.ReadByte(), reader.ReadString())
             {
-                IsOfContents = reader.ReadBoolean(),
+                Member = reader.ReadString(),
                 Owner = owner,
                 Number = NumberOf(what),
             };

@@ -26,6 +26,7 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
     private readonly Dictionary<StepId, int> _numbers = [];
     private readonly List<(int Cause, long Sequence, Lane Lane)> _steps = [];
     private readonly Dictionary<int, Latest> _latest = [];
+    private SharedUse? _previous;
     private TimeSpan _now;
 
     /// <inheritdoc/>
@@ -36,7 +37,7 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
             _latest.Clear();
         }
 
-        _now = scheduler.Now;
+        (_now, _previous) = (scheduler.Now, null);
         _numbers[step.Id] = _steps.Count;
         _steps.Add((_numbers.GetValueOrDefault(step.Cause, -1), step.Sequence, step.Lane));
     }
@@ -44,6 +45,23 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
     /// <inheritdoc/>
     public void Using(object? owner, SharedUse use, string what)
     {
+        if (scheduler.HasEnabled && use.Owner != CodeOwner.Infrastructure)
+        {
+            sites.AddCandidate(use);
+        }
+
+        (var previous, _previous) = (_previous, use);
+        if (use.IsOpaque)
+        {
+            // A write may publish state that this call has yet to produce.
+            if (previous is { MayWrite: true, IsOpaque: false } && sites.Contains(previous))
+            {
+                sites.Add(use);
+            }
+
+            return;
+        }
+
         if (!_latest.TryGetValue(use.Number, out var latest))
         {
             _latest.Add(use.Number, latest = new Latest());

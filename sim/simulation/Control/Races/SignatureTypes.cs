@@ -7,23 +7,35 @@ internal static class SignatureTypes
 {
     /// <summary>Replaces type parameters with the type arguments that the user has given.</summary>
     /// <param name="types">The types as the member declares them.</param>
-    /// <param name="declaring">The declaring type, as the user names it.</param>
+    /// <param name="member">The member, as the user names it.</param>
     /// <returns>Null if a type is built from type parameters in an unsupported way.</returns>
-    public static List<TypeSig>? Of(IEnumerable<TypeSig> types, ITypeDefOrRef declaring)
+    public static List<TypeSig>? Of(IEnumerable<TypeSig> types, IMemberRef member)
     {
-        var arguments = declaring.TryGetGenericInstSig()?.GenericArguments;
-        var seen = types.Select(type => Of(type, arguments)).ToList();
-        return seen.Contains(null) ? null : seen.OfType<TypeSig>().ToList();
+        var ofType = member.DeclaringType.TryGetGenericInstSig()?.GenericArguments;
+        var ofMethod = (member as MethodSpec)?.GenericInstMethodSig.GenericArguments;
+        return SubstituteAll(types);
+
+        List<TypeSig>? SubstituteAll(IEnumerable<TypeSig> declared)
+        {
+            var substituted = declared.Select(Substitute).ToList();
+            return substituted.Contains(null) ? null : [.. substituted.OfType<TypeSig>()];
+        }
+
+        TypeSig? Substitute(TypeSig type) => type switch
+        {
+            ModifierSig modified => Substitute(modified.Next),
+            { ContainsGenericParameter: false } => type,
+            GenericVar parameter => ofType?[(int)parameter.Number] ?? type,
+            GenericMVar parameter => ofMethod?[(int)parameter.Number],
+            ByRefSig when Substitute(type.Next) is { } target => new ByRefSig(target),
+            SZArraySig when Substitute(type.Next) is { } element => new SZArraySig(element),
+            GenericInstSig generic when SubstituteAll(generic.GenericArguments) is { } arguments =>
+                new GenericInstSig(generic.GenericType, arguments),
+            _ => null,
+        };
     }
 
-    private static TypeSig? Of(TypeSig type, IList<TypeSig>? arguments) => type switch
-    {
-        _ when arguments is null || !type.ContainsGenericParameter => type,
-        GenericVar parameter => arguments[(int)parameter.Number],
-        ByRefSig reference => Of(reference.Next, arguments) is { } next ? new ByRefSig(next) : null,
-        SZArraySig array => Of(array.Next, arguments) is { } next ? new SZArraySig(next) : null,
-        GenericInstSig generic when generic.GenericArguments.Select(one => Of(one, arguments)).ToList() is var inner
-            && !inner.Contains(null) => new GenericInstSig(generic.GenericType, inner.OfType<TypeSig>().ToList()),
-        _ => null,
-    };
+    /// <summary>The signature of a type; null if it is unknown whether the type is a class or a struct.</summary>
+    public static TypeSig? Of(ITypeDefOrRef type) =>
+        type is TypeRef reference && reference.Resolve() is null ? null : type.ToTypeSig();
 }

@@ -16,7 +16,7 @@ internal static class ThreadSafeCalls
     public const string Cache = "cache";
 
     /// <summary>All other calls count as using one object, since theirs is not known.</summary>
-    private const string What = "calls";
+    public const string What = "calls";
 
     /// <summary>The beginnings of the full names of the types.</summary>
     private static readonly string[] Types =
@@ -68,7 +68,6 @@ internal static class ThreadSafeCalls
         };
         return name is null ? null : new SharedUse(What, name, UseKind.Call, where);
 
-        string Name() =>
-            $"{type[(type.LastIndexOf('.') + 1)..].Split('`')[0]}.{method[(method.IndexOf('_') + 1)..]}";
+        string Name() => LibraryCalls.CallName(type, method);
     }
 }

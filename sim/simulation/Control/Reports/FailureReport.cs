@@ -46,9 +46,10 @@ internal static class FailureReport
         };
         var (stack, output) = (StackTraces.Of(exception), TestOutput.Text.TrimEnd());
         var page = TestPage.Of(failure with { Schedule = schedule, Message = message }, cause);
-        var details = $"{message}\n{stack}".TrimEnd() + (output.Length > 0 ? $"\n\noutput:\n{output}" : "");
+        var details = $"{message}\n{stack}\n{ControlledThreads.TracedScenario}".TrimEnd()
+            + (output.Length > 0 ? $"\n\noutput:\n{output}" : "");
         var text = Section(isRace ? "RACE" : "BROKEN", $"{message}\n{stack}") + Section("output", EndOf(output))
-            + Story(failure, deciding);
+            + Section("scenario", ControlledThreads.TracedScenario) + Story(failure, deciding);
         return new WorkerFailure(message, failure.Seed, failure.FollowsFromSeed, text, schedule.Write(), schedule.Hash)
         {
             StackTrace = stack,

@@ -36,12 +36,13 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
     private int _repeats;
     private int _steps;
     private bool _hasBegun;
+    private bool _hasJumped;
 
     /// <summary>Whether work has moved since the last line: the new thread also runs the steps that follow.</summary>
     private bool _hasMoved;
 
     /// <summary>What runs after the test has ended has no part in its result.</summary>
-    private bool Tells => _steps is >= 0 and <= StepsMax;
+    private bool Tells => _steps is >= 0 and <= StepsMax && !scheduler.Choices.IsSuspended;
 
     /// <inheritdoc/>
     public void Began(Step step)
@@ -51,7 +52,9 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
             TellUnstarted([step, .. scheduler.Candidates]);
         }
 
-        _steps = ControlledThreads.Test is { IsCompleted: true } ? -1 : _steps + 1;
+        _steps = ControlledThreads.Test is { IsCompleted: true } ? -1
+            : scheduler.Choices.IsSuspended ? _steps
+            : _steps + 1;
         var (subject, text) = Tells ? SubjectOf(step) : default;
         subject?.HasThread = false;
         _step = (subject, step.State, text, "", "");
@@ -109,16 +112,27 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
     {
         if (Tells && context.Get("HttpContext")?.Get("Request") is { } request)
         {
-            _request ??= new AsyncLocal<Subject>(change =>
-            {
-                if (change.CurrentValue is { } subject && Tells && _step.Subject?.IsRequest != true)
-                {
-                    (_step.Subject, _step.Text) = (subject, "goes on");
-                }
-            });
-            var subject = Add($"{request.Get("Method")} {request.Get("Path")?.Get("Value")}", package: null);
-            (subject.IsRequest, _step.Subject, _step.Text) = (true, subject, "begins");
-            _request.Value = subject;
+            Enter(Add($"{request.Get("Method")} {request.Get("Path")?.Get("Value")}", package: null), "begins");
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Acting(int thread, object action)
+    {
+        if (Tells)
+        {
+            var name = $"thread {thread}";
+            Enter(_all.Find(subject => subject.Name == name) ?? Add(name, package: null), $"{action}");
+        }
+    }
+
+    /// <inheritdoc/>
+    public void ClockJumped(TimeSpan distance)
+    {
+        if (!_hasJumped && !scheduler.Choices.IsSuspended)
+        {
+            _hasJumped = true;
+            tell("the simulation", $"advances the clock by {TraceLine.Seconds(distance)}, because the test stays busy");
         }
     }
 
@@ -150,6 +164,11 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
     {
         _all[0].Task = ControlledThreads.TestBody;
         var uses = _uses.Take();
+        if (scheduler.Choices.IsSuspended)
+        {
+            return;
+        }
+
         if ((uses.Length > 0 && Tells ? Name() : _step.Subject) is { } subject
             && (!subject.IsInfrastructure || uses.Length + _step.Pause.Length > 0))
         {
@@ -204,8 +223,23 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
 
     private static string NameOf(MethodInfo method) =>
         $"{method.DeclaringType?.Name}{method.Name}".Contains(">b__", StringComparison.Ordinal)
+        || CodeNames.IsFSharpClosure(method.DeclaringType)
             ? SourceLines.Of(method) is { } line ? $"lambda at {line}" : $"lambda in {CodeNames.Of(method)}"
             : CodeNames.Of(method);
+
+    /// <summary>Attributes the current step to a subject, and all later steps in the same execution context.</summary>
+    private void Enter(Subject subject, string text)
+    {
+        _request ??= new AsyncLocal<Subject>(change =>
+        {
+            if (change.CurrentValue is { } current && Tells && _step.Subject?.IsRequest != true)
+            {
+                (_step.Subject, _step.Text) = (current, "goes on");
+            }
+        });
+        (subject.IsRequest, _step.Subject, _step.Text) = (true, subject, text);
+        _request.Value = subject;
+    }
 
     /// <summary>The subject of the current step, which gets one if it has none.</summary>
     private Subject Name()
@@ -311,7 +345,7 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
         /// <summary>Whether it is logging or dependency injection, and has not been paused.</summary>
         public bool IsInfrastructure { get; set; }
 
-        /// <summary>Whether it is a request that a server serves.</summary>
+        /// <summary>Whether it is a request that a server serves, or a thread of a scenario.</summary>
         public bool IsRequest { get; set; }
 
         /// <summary>Its outermost async method; null for none.</summary>

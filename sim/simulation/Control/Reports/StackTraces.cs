@@ -16,7 +16,7 @@ internal static partial class StackTraces
         "at Vigil.Sim.Control.", "at Vigil.Sim.Engine.", "at Vigil.Sim.Testing.", "at Xunit.", "at NUnit.", "at TUnit.",
         "at Microsoft.VisualStudio.Test", "at InvokeStub_", "--- End of", "at System.Threading.ExecutionContext.",
         "at System.Threading.Tasks.Task`1.InnerInvoke", "at System.Threading.Tasks.Task.Execute",
-        "at System.Runtime.CompilerServices.", "at System.Diagnostics.",
+        "at System.Runtime.CompilerServices.", "at System.Diagnostics.", "at Vigil.Sim.Concurrency.",
     ];
 
     /// <summary>The frames of an exception, then its inner exceptions with theirs; empty for null.</summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Runtime.Loader;
 using Vigil.Sim.Control.Races;
+using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control.Reports;
 
@@ -56,7 +57,7 @@ internal sealed class StepUses
         const BindingFlags Any =
             BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
         var tests = ControlledThreads.TestMethod?.Module.Assembly ?? typeof(object).Assembly;
-        var names = what[(what.LastIndexOf(' ') + 1)..].Replace('/', '+').Split("::");
+        var names = what[(what.IndexOf(' ') + 1)..].Split(") ")[^1].Replace('/', '+').Split("::");
         var type = owner as Type ?? owner?.GetType()
             ?? AssemblyLoadContext.GetLoadContext(tests)
             ?.Assemblies.Select(one => one.GetType(names[0])).FirstOrDefault(static one => one is not null);
@@ -80,6 +81,7 @@ internal sealed class StepUses
             + (text.Length > MaxTextLength ? "…\"" : "\""),
         _ when value is Enum or decimal or TimeSpan || value.GetType().IsPrimitive =>
             string.Create(CultureInfo.InvariantCulture, $"{value}"),
+        _ when CodeNames.IsFSharpClosure(value.GetType()) => "a function",
         _ => $"a {value.GetType().Name.Split('`')[0]}",
     };
 
@@ -97,7 +99,7 @@ internal sealed class StepUses
     {
         if (_last is var (owner, use) && FieldOf(owner, use.What) is { } field)
         {
-            var name = use.Name[(use.Name.LastIndexOf('.') + 1)..];
+            var name = use.Name[(use.Name.LastIndexOf('.') + 1)..].Split('@')[0];
             Keep(use.What, $"{name} {(use.MayWrite ? '=' : '→')} {Describe(field.GetValue(owner))}");
         }
 

@@ -9,7 +9,7 @@ namespace Vigil.Sim.Control.Search;
 /// <summary>
 /// Plans the executions of a search that needs no options. The first ones only vary the order of threads that wait.
 /// Later ones take turns: threads are paused at locks, or at a few of the places where earlier executions saw them
-/// share something, or the machine is busy for a moment.
+/// share something, or at other accesses to discover more sharing, or the machine is busy for a moment.
 /// </summary>
 /// <remarks>The plans follow from the seeds and from the earlier executions, never from real time.</remarks>
 /// <param name="basis">What all plans have in common.</param>
@@ -22,6 +22,7 @@ internal sealed class Escalation(ExecutionPlan basis)
     private const int MaxExecutions = 10_000;
 
     private const int ExecutionsPerSite = 200;
+    private const int MaxCandidates = 64;
     private const int OnlyWaits = 8;
 
     /// <summary>Packages are left alone for this many executions, if the test's own code shares anything.</summary>
@@ -39,13 +40,18 @@ internal sealed class Escalation(ExecutionPlan basis)
     /// <summary>The number of steps of a test that never waits, and starts nothing.</summary>
     private const int StepsOfStart = 3;
 
+    /// <summary>A test that shares nothing ends after this many executions per step without a new order.</summary>
+    private const int RepeatsPerStep = 20;
+
     private static readonly Stage[] Turns =
     [
-        Stage.Sites, Stage.Locks, Stage.Sites, Stage.Stall, Stage.Sites, Stage.Waits, Stage.Sites, Stage.Sites,
+        Stage.Sites, Stage.Locks, Stage.Sites, Stage.Stall, Stage.Sites, Stage.Waits, Stage.Sites, Stage.Discovery,
     ];
 
     private readonly SharedSites _sites = new();
     private readonly HashSet<Stage> _reached = [];
+    private readonly HashSet<ulong> _orders = [];
+    private int _lastNewOrder;
     private int _executions;
     private int _steps = 1;
     private bool _isConcurrent;
@@ -56,6 +62,7 @@ internal sealed class Escalation(ExecutionPlan basis)
         Waits,
         Locks,
         Stall,
+        Discovery,
         Sites,
     }
 
@@ -68,8 +75,19 @@ internal sealed class Escalation(ExecutionPlan basis)
         && _sites.All.Count == 0;
 
     /// <summary>The number of executions that is worth running: more for each shared place, and for races.</summary>
-    public int Worthwhile => Math.Clamp(
-        ExecutionsPerSite * _sites.All.Sum(static site => site.HasRaced ? 4 : 1), ExecutionsDefault, MaxExecutions);
+    public int Worthwhile
+    {
+        get
+        {
+            if (_sites.All.Count == 0 && !_isRandom)
+            {
+                return Math.Clamp(_lastNewOrder + (RepeatsPerStep * _steps), MinComplete, ExecutionsDefault);
+            }
+
+            var weight = _sites.All.Sum(static site => site.HasRaced ? 4 : 1);
+            return Math.Clamp(ExecutionsPerSite * weight, ExecutionsDefault, MaxExecutions);
+        }
+    }
 
     /// <summary>The shared places that were seen.</summary>
     public SharedSites Sites => _sites;
@@ -97,12 +115,16 @@ internal sealed class Escalation(ExecutionPlan basis)
         };
         var chance = new RandomWalk(~seed);
         var stage = _executions < OnlyWaits ? Stage.Waits : Turns[_executions % Turns.Length];
+        stage = stage == Stage.Discovery && !_sites.Candidates.Any() ? Stage.Sites : stage;
         stage = stage == Stage.Sites && _sites.All.Count == 0 ? (Stage)Draw(chance, (int)Stage.Sites) : stage;
         _reached.Add(stage);
         return stage switch
         {
             Stage.Sites => (
                 plan with { Focus = DrawSites(chance), PausesTakeTime = Draw(chance, 3) == 0 },
+                new PausingChooser(seed)),
+            Stage.Discovery => (
+                plan with { Sites = _sites, Focus = DrawCandidates(chance).Concat(DrawSites(chance)).ToHashSet() },
                 new PausingChooser(seed)),
             Stage.Locks => (plan with { Locks = true }, new PausingChooser(seed)),
             Stage.Stall => (plan with { StallSteps = _steps }, new RandomWalk(seed)),
@@ -116,6 +138,11 @@ internal sealed class Escalation(ExecutionPlan basis)
     public void End(TestReport report)
     {
         _steps = _executions++ < OnlyWaits ? Math.Max(_steps, report.Steps) : _steps;
+        if (_executions < ExecutionsDefault && _orders.Add(report.Class))
+        {
+            _lastNewOrder = _executions;
+        }
+
         _isConcurrent = _isConcurrent || report.Elapsed > TimeSpan.FromMilliseconds(FaultInjector.Stalls[^1]);
     }
 
@@ -155,6 +182,16 @@ internal sealed class Escalation(ExecutionPlan basis)
     private static bool IsOwn(SharedSite site) => site.Use.IsOwn || site.Use.IsCommand;
 
     private static int Draw(RandomWalk chance, int bound) => chance.Choose(ChoiceKind.Step, "", bound);
+
+    /// <summary>Draws 1, 2, 4 or more accesses that have had no conflict, mostly from the user's code.</summary>
+    private List<string> DrawCandidates(RandomWalk chance)
+    {
+        var all = _sites.Candidates.ToList();
+        var own = all.FindAll(static use => use.IsOwn);
+        var candidates = own.Count > 0 && Draw(chance, 4) > 0 ? own : all;
+        var count = Math.Min(MaxCandidates, 1 << Draw(chance, 2 + int.Log2(candidates.Count)));
+        return [.. candidates.OrderBy(_ => Draw(chance, int.MaxValue)).Take(count).Select(static use => use.Site)];
+    }
 
     /// <summary>Draws 1, 2, 4 or more places, and prefers those that have raced or were seldom tried.</summary>
     private HashSet<string> DrawSites(RandomWalk chance)

@@ -20,6 +20,9 @@ internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptio
     /// <summary>Whether the first execution and all others that were tried have failed.</summary>
     public bool FailsAlways { get; private set; }
 
+    /// <summary>The limit of the simulation that may explain why a test always fails; null for none.</summary>
+    public string? Limit { get; private set; }
+
     /// <summary>Whether shrinking has used up its time.</summary>
     public bool IsCutShort { get; private set; }
 
@@ -45,7 +48,8 @@ internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptio
             return TestFailures.Unshrunk(found, seed, options, execution);
         }
 
-        ControlledThreads.Plan = ControlledThreads.Plan with { Sites = null };
+        var inputs = GeneratedInputs.In(found.Choices);
+        ControlledThreads.Plan = ControlledThreads.Plan with { Sites = null, Inputs = inputs };
         if (Run(new ReplayChooser(found.Choices, isStrict: true)) is var again
             && (again.Hash != found.Hash || again.Broken?.Key != found.Broken?.Key))
         {
@@ -53,9 +57,17 @@ internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptio
             ControlledThreads.Plan = ControlledThreads.Plan with { HasUniqueGuids = true };
         }
 
-        FailsAlways = execution == 1 && FailsUnderAll(seed, After(time / 2));
+        FailsAlways = execution == 1 && inputs.Count == 0 && FailsUnderAll(seed, After(time / 2));
         var isOver = After(FailsAlways ? time / 10 : time);
-        var failure = TestFailures.Shrink(Narrow(found, isOver), seed, options, test, execution, isOver);
+        var isInputOver = After(time * 0.7);
+        Limit = FailsAlways ? FindLimit(found) : null;
+        var narrowed = Narrow(found, isOver);
+        if (inputs.Count > 0)
+        {
+            narrowed = Narrow(new InputShrinker(Run, isInputOver).Shrink(narrowed), isOver);
+        }
+
+        var failure = TestFailures.Shrink(narrowed, seed, options, test, execution, isOver);
         IsCutShort = !FailsAlways && isOver();
         NeedsItsSchedule = failure.IsDeterministic && !FailsAlways && !FailsUnderAll(seed, After(time / 2))
             && Run(new ReplayChooser(failure.Schedule.Choices, isStrict: true)).Broken?.Key == found.Broken?.Key;
@@ -79,6 +91,21 @@ internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptio
     ];
 
     private TestReport Run(IChooser chooser) => TestExecution.Run(test, chooser, TestBounds.Of(options));
+
+    private string? FindLimit(TestReport found)
+    {
+        var plan = ControlledThreads.Plan;
+        (string? limit, var isConcurrent) = (null, false);
+        ControlledThreads.Plan = plan with
+        {
+            OnLimit = met => limit ??= met,
+            OnConcurrency = () => isConcurrent = true,
+        };
+        Run(new ReplayChooser(found.Choices, isStrict: false));
+        ControlledThreads.Plan = plan;
+        var isSequential = !isConcurrent && found.Broken?.Exception is not null && found.Elapsed < PlainRun.MaxTime;
+        return limit ?? (isSequential ? SimulationLimits.Environment : null);
+    }
 
     private bool FailsUnderAll(ulong seed, Func<bool> isOver) => Enumerable.Range(1, Probes)
         .TakeWhile(probe => probe <= 3 || !isOver())

@@ -131,11 +131,18 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
                 {
                     FollowsFromSeed = escalation?.FollowsFromSeed ?? failure.FollowsFromSeed,
                     FailsAlways = analysis.FailsAlways,
+                    Limit = analysis.Limit,
+                    CanBeDiagnosed = analysis.FailsAlways && !request.HasMachines && request.Faults == Faults.None
+                        && (analysis.Limit is not null || EndsSoon(failure.Report)),
                     IsCutShort = analysis.IsCutShort,
                     NeedsItsSchedule = analysis.NeedsItsSchedule,
                 },
             };
     }
+
+    /// <summary>Runs the first execution of the search, and only reports whether it fails.</summary>
+    public WorkerAnswer RunOnce() =>
+        new() { Executions = 1, FirstFailure = WarmUp(Basis() with { Start = Soon() }, request.Seed)?.Message };
 
     /// <summary>Replays a schedule; then once more under a debugger, if the request is for one.</summary>
     public WorkerAnswer Replay(SimulationSchedule schedule)
@@ -226,12 +233,17 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     private static DateTimeOffset Soon() => new(
         ((DateTime.UtcNow.Ticks / TimeSpan.TicksPerMinute) + 1) * TimeSpan.TicksPerMinute, TimeSpan.Zero);
 
+    /// <summary>Whether an execution would also end soon in real time.</summary>
+    private static bool EndsSoon(TestReport? report) =>
+        report is { Broken.Exception: not (null or DataRaceException) } && report.Elapsed < PlainRun.MaxTime;
+
     /// <summary>Says why a failure is a limit of the search, and no bug of the test; null if it is one.</summary>
-    private static string? WhyNotSearched(SimulationFailure failure, SimulationResult result, bool failsAlways) =>
+    private string? WhyNotSearched(SimulationFailure failure, SimulationResult result, bool failsAlways) =>
         failure.Report switch
         {
             null => failure.Execution == 1 ? failure.Message : null,
             { Broken.Key: Broken.Uncontrolled } => failure.Message,
+            _ when failsAlways && find().IgnoredRetry is { } retry => TestFrameworks.Needs(retry).Message,
             { Broken.Message: var message } when message.Contains("Method not found", StringComparison.Ordinal)
                 && message.Contains($"{typeof(MachineProcess)}.", StringComparison.Ordinal) =>
                 "A process has Disk, Serve and Connect only under Simulation.Check. Here it uses files and sockets.",
@@ -405,7 +417,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     /// </summary>
     private bool IsFailure(DataRace race)
     {
-        if (race.Names.Any(request.KnownRaces.Contains))
+        if (request.KnownRaces.Any(listed => KnownRaces.Matches(listed, race)))
         {
             return false;
         }

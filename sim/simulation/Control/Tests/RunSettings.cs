@@ -8,6 +8,12 @@ namespace Vigil.Sim.Control.Tests;
 /// <param name="Parameters">The parameters of the run.</param>
 internal sealed record RunSettings(Dictionary<string, string> Variables, Dictionary<string, string> Parameters)
 {
+    /// <summary>The expression that selects the tests to run; empty for all tests.</summary>
+    public string Filter { get; init; } = "";
+
+    /// <summary>The names of the elements that have no effect on a search.</summary>
+    public IReadOnlyList<string> Ignored { get; init; } = [];
+
     /// <summary>Reads a file.</summary>
     /// <param name="path">Its path; null for none.</param>
     /// <exception cref="ControlledTestException">It can't be read.</exception>
@@ -27,7 +33,16 @@ internal sealed record RunSettings(Dictionary<string, string> Variables, Diction
                 settings.Parameters[$"{parameter.Attribute("name")?.Value}"] = $"{parameter.Attribute("value")?.Value}";
             }
 
-            return settings;
+            var configuration = root.Elements("RunConfiguration");
+            return settings with
+            {
+                Filter = configuration.Elements("TestCaseFilter").LastOrDefault()?.Value.Trim() ?? "",
+                Ignored =
+                [
+                    .. root.Elements().Concat(configuration.Elements()).Select(static element => element.Name.LocalName)
+                        .Except(["RunConfiguration", "TestRunParameters", "EnvironmentVariables", "TestCaseFilter"]),
+                ],
+            };
         }
         catch (Exception failure) when (failure is XmlException or IOException or UnauthorizedAccessException)
         {

@@ -74,6 +74,8 @@ internal sealed class TestAssembly
     /// <exception cref="MissingMethodException">There is no such method.</exception>
     public TestCase Find(string name)
     {
+        name = OnOneLine(name);
+
         // F# names may contain dots and brackets, so names are not parsed.
         foreach (var type in _types.Where(type => name.StartsWith($"{NameOf(type)}.", StringComparison.Ordinal)))
         {
@@ -103,6 +105,10 @@ internal sealed class TestAssembly
         throw new MissingMethodException($"{name} is not in {_assembly.GetName().Name}.");
     }
 
+    /// <summary>Escapes the line breaks in a test's name. Schedules of earlier releases have them unescaped.</summary>
+    public static string OnOneLine(string name) =>
+        name.Replace("\r", "\\r", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
+
     private static async Task RunAllAsync(IEnumerable<TestCase> tests)
     {
         foreach (var test in tests)
@@ -118,7 +124,7 @@ internal sealed class TestAssembly
     private static string RowOf(TestCase test) =>
         test.Arguments.Count == 0 || TestCase.TakesWorld(test.Method)
             ? ""
-            : $"({string.Join(", ", test.Arguments.Select(Describe))})";
+            : OnOneLine($"({string.Join(", ", test.Arguments.Select(Describe))})");
 
     private static string Describe(object? argument) => argument switch
     {

@@ -15,6 +15,9 @@ internal sealed record TestCase(Type Type, MethodInfo Method, Func<Task> RunAsyn
     /// <summary>The arguments of its class and its row; empty for none.</summary>
     public IReadOnlyList<object?> Arguments { get; init; } = [];
 
+    /// <summary>An attribute that retries the test after a failure, which the search ignores; null for none.</summary>
+    public Attribute? IgnoredRetry { get; init; }
+
     /// <summary>Its categories and other traits, by the names that filters know.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Traits { get; init; } = [];
 

@@ -12,8 +12,7 @@ internal static class TestFrameworks
     private static readonly string[] Assemblies =
     [
         "xunit", "nunit", "MSTest", "TUnit", "Microsoft.VisualStudio.TestPlatform", "Microsoft.TestPlatform",
-        "Microsoft.Testing", "FluentAssertions", "AwesomeAssertions", "Shouldly", "FSharp.Core", "FsCheck",
-        "Vigil.Simulation",
+        "Microsoft.Testing", "FluentAssertions", "AwesomeAssertions", "Shouldly", "FsCheck", "Vigil.Simulation",
     ];
 
     /// <summary>Whether an assembly is part of a test framework, or a library of assertions.</summary>

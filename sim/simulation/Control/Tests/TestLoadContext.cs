@@ -25,7 +25,7 @@ internal sealed class TestLoadContext(
     private static readonly string? BaseFolder = Path.GetDirectoryName(typeof(object).Assembly.Location);
 
     /// <summary>The folders of the shared frameworks of this process.</summary>
-    private static readonly string[] Frameworks =
+    public static readonly IReadOnlyList<string> Frameworks =
     [
         .. $"{AppContext.GetData("APP_CONTEXT_DEPS_FILES")}".Split(';').Select(Path.GetDirectoryName).OfType<string>()
             .Where(static folder => Directory.GetParent(folder)?.Parent?.Name == "shared"),
@@ -80,7 +80,7 @@ internal sealed class TestLoadContext(
                 select Path.GetFileNameWithoutExtension(file.Name));
         }
 
-        projects.Remove(Shared);
+        projects.RemoveWhere(static name => name == Shared || name.StartsWith($"{Shared}.", StringComparison.Ordinal));
         return projects;
     }
 

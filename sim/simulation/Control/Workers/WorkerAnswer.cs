@@ -100,6 +100,12 @@ internal sealed record WorkerFailure(
     /// <summary>True when no schedule was found under which the test passes.</summary>
     public bool FailsAlways { get; init; }
 
+    /// <summary>Whether runs without parts of the simulation can tell why the test always fails.</summary>
+    public bool CanBeDiagnosed { get; init; }
+
+    /// <summary>The limit of the simulation that may explain why the test always fails; null for none.</summary>
+    public string? Limit { get; init; }
+
     /// <summary>True when it repeats with its schedule in the same process, while other schedules pass.</summary>
     public bool NeedsItsSchedule { get; init; }
 

@@ -24,6 +24,9 @@ internal sealed record WorkerRequest(string Assembly)
     /// <summary>Whether the search decides by itself where threads switch, and whether the machine stalls.</summary>
     public bool Escalates { get; init; }
 
+    /// <summary>The part of the simulation to leave out, to diagnose a failure.</summary>
+    public Omission Omission { get; init; }
+
     /// <summary>Whether the test is known to start simulated machines.</summary>
     public bool HasMachines { get; init; }
 

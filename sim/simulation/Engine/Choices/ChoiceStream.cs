@@ -20,6 +20,9 @@ internal sealed class ChoiceStream(IChooser chooser)
     /// <summary>True once nothing is left to search: every choice is 0, and none is recorded.</summary>
     public bool IsFrozen { get; private set; }
 
+    /// <summary>While true, every choice is 0, and none is recorded. Failures still count.</summary>
+    public bool IsSuspended { get; set; }
+
     /// <summary>Called after the chooser was notified of a step; null for nothing.</summary>
     public Action? OnTaken { get; set; }
 
@@ -39,7 +42,7 @@ internal sealed class ChoiceStream(IChooser chooser)
     public int Next(ChoiceKind kind, string site, int bound)
     {
         Invariant.Holds(bound >= 1, "There is at least one answer.");
-        if (bound == 1 || IsFrozen)
+        if (bound == 1 || IsFrozen || IsSuspended)
         {
             return 0;
         }
@@ -52,6 +55,13 @@ internal sealed class ChoiceStream(IChooser chooser)
         return Keep(kind, site, bound, chooser.Choose(kind, site, bound));
     }
 
+    /// <summary>Records a given choice. The chooser is still asked, so that a replay stays aligned.</summary>
+    public void Repeat(Choice choice)
+    {
+        chooser.Choose(choice.Kind, choice.Site, choice.Bound);
+        Keep(choice.Kind, choice.Site, choice.Bound, choice.Value);
+    }
+
     /// <summary>Starts an operation that shrinking may remove.</summary>
     /// <param name="name">The name that all operations of the same loop share.</param>
     /// <returns>False if the caller must skip the operation.</returns>
@@ -59,7 +69,7 @@ internal sealed class ChoiceStream(IChooser chooser)
 
     /// <summary>Chooses the next step, by its index.</summary>
     public int NextStep(ReadOnlySpan<Step> enabled) =>
-        enabled.Length == 1 || IsFrozen
+        enabled.Length == 1 || IsFrozen || IsSuspended
             ? 0
             : Keep(ChoiceKind.Step, "step", enabled.Length, chooser.ChooseStep(enabled));
 

@@ -19,12 +19,23 @@ internal static class CodeNames
     {
         var type = method.DeclaringType;
         return type is null ? method.Name
+            : IsFSharpClosure(type) ? OfFSharpClosure(type)
             : IsGenerated(type.Name) ? Of(type, Inner(method.Name))
             : $"{Plain(type.Name)}.{Inner(method.Name)}";
     }
 
     /// <summary>The method from which a state machine was generated.</summary>
-    public static string Of(Type stateMachine) => Of(stateMachine, "");
+    public static string Of(Type stateMachine) =>
+        IsFSharpClosure(stateMachine) ? OfFSharpClosure(stateMachine) : Of(stateMachine, "");
+
+    /// <summary>Whether F# generated a type for a closure. Its name ends with a line, as in <c>add@12-1</c>.</summary>
+    public static bool IsFSharpClosure(Type? type) => type?.Name.Contains('@') == true;
+
+    private static string OfFSharpClosure(Type closure)
+    {
+        var binding = closure.Name.StartsWith("Pipe #", StringComparison.Ordinal) ? "fun" : closure.Name.Split('@')[0];
+        return closure.DeclaringType is { } module ? $"{Plain(module.Name).TrimStart('$')}.{binding}" : binding;
+    }
 
     /// <param name="generated">A type that the compiler generated.</param>
     /// <param name="method">The method for which it was generated, if the type's own name does not contain it.</param>

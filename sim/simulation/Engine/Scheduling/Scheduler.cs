@@ -208,11 +208,31 @@ internal sealed class Scheduler(ChoiceStream choices)
         Now = end;
     }
 
-    /// <summary>
-    /// Called between two steps. If all enabled steps only wait, advances time until another step is enabled; returns
-    /// false if some step does more, or if no timer is left.
-    /// </summary>
-    internal bool LetTimePass(Predicate<Step> waits) => AllEnabled(waits) && Advance();
+    /// <summary>Advances time by the duration of the steps so far, which no longer count as simultaneous.</summary>
+    internal void Spend(TimeSpan time)
+    {
+        StandStill(time);
+        _stepsBefore = Steps;
+    }
+
+    /// <summary>The time until the next timer is due; null if no timer is set.</summary>
+    internal TimeSpan? UntilNextTimer()
+    {
+        while (_timers.TryPeek(out var entry, out var at))
+        {
+            if (entry.IsSet)
+            {
+                return at.Due - Now;
+            }
+
+            _timers.Dequeue();
+        }
+
+        return null;
+    }
+
+    /// <summary>Between two steps, advances time until another step is enabled; false if no timer is left.</summary>
+    internal bool LetTimePass() => Advance();
 
     /// <summary>Whether all enabled steps match.</summary>
     internal bool AllEnabled(Predicate<Step> match) => _enabled.TrueForAll(match);

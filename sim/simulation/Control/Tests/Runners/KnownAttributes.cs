@@ -20,6 +20,9 @@ internal enum Role
     /// <summary>The test, or all tests of the class, run only on request or not at all.</summary>
     Skip,
 
+    /// <summary>The framework runs the test again after a failure. The search reports the first failure.</summary>
+    Retry,
+
     /// <summary>The test fails if it takes longer.</summary>
     Timeout,
 
@@ -68,7 +71,8 @@ internal static class KnownAttributes
             MSTest, Role.None, "TestClass", "TestCategory", "TestProperty", "Description", "Owner", "Priority",
             "WorkItem", "GitHubWorkItem", "Parallelize", "DoNotParallelize"),
         .. Of(TUnit, Role.Test, "Test"),
-        .. Of(TUnit, Role.Data, "Arguments", "MethodDataSource"),
+        .. Of(TUnit, Role.Data, "Arguments", "MethodDataSource", "MatrixDataSource"),
+        .. Of(TUnit, Role.Retry, "Retry"),
         .. Of(TUnit, Role.Skip, "Skip", "Explicit"),
         .. Of(TUnit, Role.Timeout, "Timeout"),
         .. Of(TUnit, Role.BeforeAssembly, "Before TestSession", "Before Assembly"),
@@ -79,7 +83,7 @@ internal static class KnownAttributes
         .. Of(TUnit, Role.AfterAssembly, "After TestSession", "After Assembly"),
         .. Of(
             TUnit, Role.None, "Category", "Property", "DisplayName", "NotInParallel", "ParallelGroup",
-            "ParallelLimiter", "Repeat", "InheritsTests"),
+            "ParallelLimiter", "Repeat", "InheritsTests", "Matrix", "MatrixRange", "MatrixExclusion"),
         .. Of("Vigil.Simulation.MSTest.", Role.Test, "Simulated"),
         .. Of("Vigil.Simulation.TUnit.", Role.None, "Simulated"),
     ]);

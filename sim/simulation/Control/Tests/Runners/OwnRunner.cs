@@ -45,6 +45,7 @@ internal sealed class OwnRunner(IReadOnlyList<Type> types, Dictionary<string, st
     private static IEnumerable<object?[]> RowsOf(Attribute source, Type type, MethodInfo method)
     {
         var rows = source.IsA($"{TUnit}ArgumentsAttribute") ? new[] { source.Get("Values") as object?[] ?? [null] }
+            : source.IsA($"{TUnit}MatrixDataSourceAttribute") ? MatrixRows.Of(method)
             : source.IsA($"{MSTest}ITestDataSource") ? (IEnumerable)source.Call("GetData", method)
             : source.Get("MethodNameProvidingDataSource") is string name
                 && (source.Get("ClassProvidingDataSource") as Type ?? type).GetMethod(name) is { IsStatic: true } get
@@ -83,6 +84,7 @@ internal sealed class OwnRunner(IReadOnlyList<Type> types, Dictionary<string, st
         return new TestCase(type, method, () => run.Value.RunAsync(TestCase.TakesWorld(method) ? [null] : row))
         {
             Arguments = row,
+            IgnoredRetry = Find(method, Role.Retry) ?? Find(type, Role.Retry),
             Traits = TraitsOf(type, method),
         };
     }

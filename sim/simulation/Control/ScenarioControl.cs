@@ -1,0 +1,52 @@
+using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Engine.Scheduling;
+
+namespace Vigil.Sim.Control;
+
+/// <summary>Gives a test that generates concurrent calls control over its execution.</summary>
+/// <remarks>Called by the test's own threads.</remarks>
+internal sealed class ScenarioControl(ThreadScheduler threads, ExecutionPlan plan)
+{
+    /// <summary>The generated inputs of the execution.</summary>
+    public GeneratedInputs Inputs { get; } = new(threads.Scheduler.Choices, plan);
+
+    /// <summary>While true, work runs in a fixed order and without preemption, and the trace omits it.</summary>
+    public bool IsSequential
+    {
+        get => threads.IsSequential;
+        set => threads.Scheduler.Choices.IsSuspended = value;
+    }
+
+    /// <summary>Whether the execution has ended, and its threads are being unwound.</summary>
+    public bool IsOver => threads.IsOver;
+
+    /// <summary>Returns the next generated input.</summary>
+    public GeneratedInput NextInput()
+    {
+        if (plan.FootprintDetail == FootprintDetail.Code)
+        {
+            throw Reject("The test generates its scenarios, which --exhaust cannot enumerate. Omit the option.");
+        }
+
+        return IsSequential
+            ? throw new InvalidOperationException("Another check is running. Await each check before the next check.")
+            : Inputs.Next();
+    }
+
+    /// <inheritdoc cref="IdleWaits.WaitAsync"/>
+    public Task WhenIdleAsync(Func<bool> waitsForTimers) => threads.Idle.WaitAsync(waitsForTimers);
+
+    /// <summary>Names the current step in the trace, and the later steps in the same execution context.</summary>
+    /// <param name="thread">The number of the logical thread.</param>
+    /// <param name="action">Its text says what the thread does.</param>
+    public void Announce(int thread, object action) =>
+        ControlledThread.RunInside(() => threads.Observer?.Acting(thread, action));
+
+    /// <summary>Ends the execution because of a limit of the search. Returns the exception to throw.</summary>
+    public Exception Reject(string message)
+    {
+        var limit = new UncontrolledException(message);
+        threads.Fail(limit);
+        return limit;
+    }
+}
