@@ -22,6 +22,8 @@ internal static class Program
     /// <summary>The runtime property for the program's folder, which must be the folder of the tests.</summary>
     private const string BaseDirectory = "APP_CONTEXT_BASE_DIRECTORY";
 
+    private const string FSharpCore = "FSharp.Core";
+
     private static async Task<int> Main(string[] arguments)
     {
         if (arguments is ["prepare"])
@@ -132,6 +134,8 @@ internal static class Program
             named.UnionWith([.. MachineNarrator.Assemblies, .. NativeSyncs.AssembliesIn(folder)]);
         }
 
+        // FsCheck brings FSharp.Core into many C# tests, where instrumenting it would only cost time.
+        var usesFSharp = new Lazy<bool>(() => TestLoadContext.ProjectsReference(request.Assembly, FSharpCore));
         var copies = new InstrumentedCopies(folder, tellsAll);
         var own = Path.GetFileNameWithoutExtension(request.Assembly);
         var lasting = request.ResetsStatics ? new TestLoadContext(request.Assembly, copies, IsInstrumented) : null;
@@ -144,6 +148,7 @@ internal static class Program
         bool IsSearched(string name) =>
             named.Contains(name)
             || (request.Escalates && (name == own || !TestFrameworks.Contain(name))
+                && (name != FSharpCore || usesFSharp.Value)
                 && (!request.HasMachines || File.Exists(Path.Combine(folder, $"{name}.dll"))));
     }
 

@@ -99,6 +99,24 @@ public sealed class CommandTests : IDisposable
     }
 
     [Fact]
+    public void The_filter_of_the_run_settings_is_obeyed_and_unused_lines_are_reported()
+    {
+        File.WriteAllText(Path.Combine(_folder.FullName, "known.txt"), "Shop.Zählt", Encoding.Latin1);
+        File.WriteAllText(Path.Combine(_folder.FullName, "ci.runsettings"), """
+            <RunSettings><RunConfiguration>
+              <TestCaseFilter>Name=Set_up</TestCaseFilter><MaxCpuCount>1</MaxCpuCount>
+            </RunConfiguration></RunSettings>
+            """);
+        var (exitCode, output, errors) = Run(
+            "test", Assembly, "--settings", "ci.runsettings", "--filter", ".TUnitTests", "--baseline", "known.txt",
+            "--locks", "--strategy", "Pct3", "-n", "2");
+        Assert.Equal(0, exitCode);
+        Assert.Matches("Set_up: .*explored waits, locks; not fields.*\nThe test passed", output);
+        Assert.Contains("ci.runsettings: the search ignores MaxCpuCount.", errors, StringComparison.Ordinal);
+        Assert.Matches("known.txt:1: .* matches no test.*Save the file as UTF-8", errors);
+    }
+
+    [Fact]
     public void GitHub_is_told_the_line_of_a_failure()
     {
         var (_, output, _) = SimProcessRun.Run(new ProcessStartInfo(
@@ -144,7 +162,7 @@ public sealed class CommandTests : IDisposable
         string[] arguments =
             ["run", Path.Combine(copy, Path.GetFileName(Kinds)), "--filter", "Flag_that", "--races", "-n", "100"];
         Assert.Equal(1, Run(arguments).ExitCode);
-        WriteKnownRaces("# Harmless\r\n\r\nCorrectTests._isReady: it is only polled\r\n", Encoding.Unicode);
+        WriteKnownRaces("# Harmless\r\n\r\nKinds.CorrectTests._isReady: it is only polled\r\n", Encoding.Unicode);
         Assert.Equal(0, Run(arguments).ExitCode);
     }
 

@@ -21,6 +21,22 @@ public sealed class OtherFrameworksTests
         $"The test needs {what}, which only the runner of its framework provides.",
         (await (await Opened.Value).SearchAsync($"{Tests}.EngineTests.{test}", new ScheduleOptions())).NotSearched);
 
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task A_retry_of_TUnit_does_not_hide_a_race() => Assert.True(
+        (await (await Opened.Value).SearchAsync($"{Tests}.EngineTests.Flaky", new ScheduleOptions())).IsRed);
+
+    [Fact]
+    public async Task A_matrix_of_TUnit_has_a_test_for_each_combination()
+    {
+        const string Matrix = $"{Tests}.EngineTests.Matrix";
+        var tests = await Opened.Value;
+        Assert.Equal(
+            [$"{Matrix}(1, False)", $"{Matrix}(1, True)", $"{Matrix}(2, True)"],
+            tests.Names.Where(static name => name.StartsWith(Matrix, StringComparison.Ordinal)));
+        Assert.False((await tests.SearchAsync($"{Matrix}(2, True)", executions: 1)).IsRed);
+    }
+
     [Theory]
     [InlineData("NUnitTests")]
     [InlineData("MSTestTests")]

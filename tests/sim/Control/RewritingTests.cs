@@ -5,6 +5,7 @@ using Vigil.Client;
 using Vigil.Core;
 using Vigil.Server;
 using Vigil.Sim.Control.Races;
+using Vigil.Sim.Control.Tests;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Control;
@@ -25,11 +26,29 @@ public sealed class RewritingTests
     [InlineData(typeof(VigilClient), true)]
     [InlineData(typeof(Seams.LongTimers), false)]
     [InlineData(typeof(Seams.LongTimers), true)]
-    public void Every_rewritten_method_compiles(Type ofAssembly, bool tellsAll)
+    public void Every_rewritten_method_compiles(Type ofAssembly, bool tellsAll) =>
+        AssertCompiles(ofAssembly.Assembly.Location, tellsAll);
+
+    [Theory]
+    [InlineData("FSharp.Core")]
+    [InlineData("FsCheck")]
+    [InlineData("Microsoft.CodeAnalysis")]
+    [InlineData("Newtonsoft.Json")]
+    [InlineData("dnlib")]
+    [InlineData("Microsoft.AspNetCore.Server.Kestrel.Core")]
+    [Trait("Category", "Long")]
+    public void Every_method_of_a_large_assembly_compiles_as_user_code(string name)
     {
+        AssertCompiles(Assembly.Load(name).Location, tellsAll: false);
+        AssertCompiles(Assembly.Load(name).Location, tellsAll: true);
+    }
+
+    private static void AssertCompiles(string path, bool tellsAll)
+    {
+        var references = new ReferenceResolver([AppContext.BaseDirectory, .. TestLoadContext.Frameworks]);
         var context = new AssemblyLoadContext("rewritten");
         var (assembly, _, _) =
-            SharedUseWriter.Rewrite(ofAssembly.Assembly.Location, first: 0, "unused.pdb", CodeOwner.Tests, tellsAll);
+            SharedUseWriter.Rewrite(path, first: 0, "unused.pdb", CodeOwner.Tests, tellsAll, references);
         var methods = context.LoadFromStream(new MemoryStream(assembly)).GetTypes()
             .Select(Close)
             .OfType<Type>()

@@ -1,4 +1,6 @@
 using System.Reflection;
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
 using System.Runtime.Loader;
 using System.Text.Json;
 using Vigil.Sim.Control.Races;
@@ -83,6 +85,17 @@ internal sealed class TestLoadContext(
         projects.RemoveWhere(static name => name == Shared || name.StartsWith($"{Shared}.", StringComparison.Ordinal));
         return projects;
     }
+
+    /// <summary>Whether the code of any project of a test assembly uses another assembly.</summary>
+    public static bool ProjectsReference(string path, string assembly) => ProjectsOf(path)
+        .Select(project => Path.Combine(Path.GetDirectoryName(path) ?? "", $"{project}.dll")).Where(File.Exists)
+        .Any(file =>
+        {
+            using var image = new PEReader(File.OpenRead(file));
+            var metadata = image.GetMetadataReader();
+            return metadata.AssemblyReferences.Any(
+                reference => metadata.StringComparer.Equals(metadata.GetAssemblyReference(reference).Name, assembly));
+        });
 
     /// <summary>Loads a program of the tests again, with all that it needs except the shared frameworks.</summary>
     public Assembly LoadAgain(Assembly program) =>

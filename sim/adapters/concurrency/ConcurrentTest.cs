@@ -1,0 +1,166 @@
+using System.Runtime.CompilerServices;
+using Vigil.Sim.Control;
+
+namespace Vigil.Sim.Concurrency;
+
+/// <summary>The declaration of a concurrent test. Each method returns a new declaration.</summary>
+/// <typeparam name="T">The type under test.</typeparam>
+public sealed partial class ConcurrentTest<T>
+    where T : notnull
+{
+    private const int MaxCallsPerThread = 5;
+    private const int MaxSequentialCalls = 50;
+
+    private readonly Type? _modelType;
+
+    internal ConcurrentTest(Specification specification, Type? modelType = null) =>
+        (Specification, _modelType) = (specification, modelType);
+
+    /// <summary>The declaration without its type parameter.</summary>
+    internal Specification Specification { get; }
+
+    /// <summary>
+    /// Restricts the last operation to one thread, as for the reader of a single-consumer queue. Operations with the
+    /// same thread never overlap.
+    /// </summary>
+    /// <param name="thread">The thread, from 1 to 3.</param>
+    public ConcurrentTest<T> OnThread(int thread)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(thread, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(thread, Specification.MaxThreads);
+        return ChangeLast(operation => operation with { Thread = thread });
+    }
+
+    /// <summary>Declares an operation that runs alone at the end of each scenario, to read the state.</summary>
+    /// <param name="operation">Returns the state to compare. It does not need to be thread-safe.</param>
+    /// <param name="name">The name in reports; the source text by default.</param>
+    public ConcurrentTest<T> Finally<TResult>(
+        Func<T, TResult> operation, [CallerArgumentExpression(nameof(operation))] string name = "") =>
+        Add(operation, name).ChangeLast(static last => last with { IsFinal = true });
+
+    /// <summary>Compares results with a sequential model instead of with the class itself.</summary>
+    /// <typeparam name="TModel">
+    /// The type of the model. Unless it is a <typeparamref name="T"/>, each operation needs <see cref="ModeledBy"/>.
+    /// </typeparam>
+    /// <param name="create">Creates a new model. The model does not need to be thread-safe.</param>
+    public ConcurrentTest<T> WithModel<TModel>(Func<TModel> create)
+        where TModel : notnull
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        return new ConcurrentTest<T>(Specification with { CreateModel = () => create() }, typeof(TModel));
+    }
+
+    /// <summary>Declares what the last operation does to the model.</summary>
+    /// <param name="operation">
+    /// A lambda with explicit parameter types, which takes the model and then the arguments of the operation:
+    /// <c>(Queue&lt;int&gt; model, int item) => model.Enqueue(item)</c>.
+    /// </param>
+    public ConcurrentTest<T> ModeledBy(Delegate operation)
+    {
+        ArgumentNullException.ThrowIfNull(operation);
+        return ChangeLast(last => last with { Model = new Function(operation) });
+    }
+
+    /// <summary>Sets the maximum numbers of calls in a scenario.</summary>
+    /// <param name="before">The calls before the threads start, from 0 to 50.</param>
+    /// <param name="perThread">The calls of each thread, from 1 to 5.</param>
+    /// <param name="after">The calls after the threads end, from 0 to 50.</param>
+    public ConcurrentTest<T> WithMaxCalls(int before = 3, int perThread = 3, int after = 3)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(before);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(before, MaxSequentialCalls);
+        ArgumentOutOfRangeException.ThrowIfLessThan(perThread, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(perThread, MaxCallsPerThread);
+        ArgumentOutOfRangeException.ThrowIfNegative(after);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(after, MaxSequentialCalls);
+        return With(Specification with { MaxCalls = (before, perThread, after) });
+    }
+
+    /// <summary>Checks that the operations are linearizable, in generated scenarios and schedules.</summary>
+    /// <remarks>
+    /// The results of the calls must match some sequential order in which a call that ended before another call
+    /// started comes first. Exceptions, cancellations and calls that never return count as results.
+    /// </remarks>
+    /// <param name="test">Supplied by the compiler: the name of the calling test.</param>
+    /// <exception cref="ControlledTestFailedException">The search found a failure.</exception>
+    /// <exception cref="ControlledTestException">The test cannot be searched.</exception>
+    public Task CheckAsync([CallerMemberName] string test = "") => SimulatedHost.CheckAsync(Validate(), test);
+
+    /// <summary>Checks an invariant instead of linearizability.</summary>
+    /// <remarks>
+    /// The invariant is checked after the threads and after the last call. Return values are not compared. Exceptions
+    /// and calls that never return must still match some sequential order.
+    /// </remarks>
+    /// <param name="invariant">Returns whether the state of the instance is valid.</param>
+    /// <param name="name">The name of the invariant in reports; its source text by default.</param>
+    /// <param name="test">Supplied by the compiler: the name of the calling test.</param>
+    /// <inheritdoc cref="CheckAsync" path="/exception"/>
+    public Task CheckInvariantAsync(
+        Func<T, bool> invariant,
+        [CallerArgumentExpression(nameof(invariant))] string name = "",
+        [CallerMemberName] string test = "")
+    {
+        ArgumentNullException.ThrowIfNull(invariant);
+        var specification = Validate() with { Invariant = (name, instance => invariant((T)instance)) };
+        return SimulatedHost.CheckAsync(specification, test);
+    }
+
+    /// <summary>Checks an invariant that is written with assertions.</summary>
+    /// <param name="invariant">Throws an exception if the state of the instance is invalid.</param>
+    /// <param name="name">The name of the invariant in reports; its source text by default.</param>
+    /// <param name="test">Supplied by the compiler: the name of the calling test.</param>
+    /// <inheritdoc cref="CheckInvariantAsync(Func{T, bool}, string, string)" path="/remarks"/>
+    public Task CheckInvariantAsync(
+        Action<T> invariant,
+        [CallerArgumentExpression(nameof(invariant))] string name = "",
+        [CallerMemberName] string test = "")
+    {
+        ArgumentNullException.ThrowIfNull(invariant);
+        if (invariant.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
+        {
+            throw new ArgumentException(
+                "An invariant cannot be async. Wait for its task with .Result, which is safe here.", nameof(invariant));
+        }
+
+        return CheckInvariantAsync(Holds, name, test);
+
+        bool Holds(T instance)
+        {
+            invariant(instance);
+            return true;
+        }
+    }
+
+    /// <summary>Checks linearizability on real threads, which can also show the effects of weak memory.</summary>
+    /// <remarks>A failure is not shrunk and does not replay. Every call must return by itself.</remarks>
+    /// <param name="scenarios">The number of scenarios.</param>
+    /// <param name="seed">The seed of the first scenario.</param>
+    /// <exception cref="ConcurrencyException">A scenario failed.</exception>
+    public Task CheckOnRealThreadsAsync(int scenarios = 1000, int seed = 1)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(scenarios, 1);
+        return RealHost.CheckAsync(Validate(), scenarios, seed);
+    }
+
+    private ConcurrentTest<T> With(Specification specification) => new(specification, _modelType);
+
+    private ConcurrentTest<T> ChangeLast(Func<Operation, Operation> change, [CallerMemberName] string caller = "") =>
+        Specification.Operations is [.., var last] all
+            ? With(Specification with { Operations = [.. all.SkipLast(1), change(last)] })
+            : throw new InvalidOperationException($"{caller} applies to the last operation. Call Operation first.");
+
+    private Specification Validate()
+    {
+        if (Specification.Operations.All(static operation => operation.IsFinal))
+        {
+            throw new InvalidOperationException("The test has no operations. Declare at least one with Operation.");
+        }
+
+        foreach (var operation in Specification.Operations)
+        {
+            operation.ValidateModel(_modelType);
+        }
+
+        return Specification;
+    }
+}

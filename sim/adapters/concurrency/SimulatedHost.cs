@@ -1,0 +1,108 @@
+using System.Runtime.CompilerServices;
+using Vigil.Sim.Control;
+
+namespace Vigil.Sim.Concurrency;
+
+/// <summary>Runs one generated scenario in each execution of a searched test.</summary>
+internal sealed class SimulatedHost(ScenarioControl control) : IScenarioHost
+{
+    /// <inheritdoc/>
+    public bool IsOver => control.IsOver;
+
+    /// <summary>Checks the scenario of the current execution. Outside a search, searches the calling test.</summary>
+    public static async Task CheckAsync(Specification specification, string test)
+    {
+        if (ControlledThreads.Scenario is not { } control)
+        {
+            await SearchAsync(specification.DeclaringType, test);
+            return;
+        }
+
+        var input = control.NextInput();
+        control.IsSequential = true;
+        try
+        {
+            var scenario = input.ShrinkSteps.Aggregate(
+                Scenario.Generate(specification, input.Seed),
+                static (larger, candidate) => larger.Simpler().ElementAtOrDefault(candidate) ?? larger);
+            var check = new ScenarioCheck(specification, scenario, new SimulatedHost(control));
+            input.CountCandidates = () => scenario.Simpler().Count();
+            input.Describe = check.Describe;
+
+            // This leaves the synchronization context of the test framework.
+            await Task.Run(check.RunAsync);
+        }
+        catch (TooManyOrdersException limit)
+        {
+            throw control.Reject(limit.Message);
+        }
+        finally
+        {
+            control.IsSequential = false;
+            input.Describe = control.IsOver ? input.Describe : static () => "";
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Start(Func<Task> work) => ThreadPool.QueueUserWorkItem(static work => _ = work(), work, false);
+
+    /// <inheritdoc/>
+    public Task RunAsync(Func<Task> work, Func<bool> isPending)
+    {
+        Start(work);
+        return control.WhenIdleAsync(isPending);
+    }
+
+    /// <inheritdoc/>
+    public async Task RunParallelAsync(IReadOnlyList<Func<Task>> threads, Func<bool> isPending)
+    {
+        foreach (var thread in threads)
+        {
+            Start(thread);
+        }
+
+        control.IsSequential = false;
+        await control.WhenIdleAsync(isPending);
+        control.IsSequential = true;
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask BetweenCallsAsync() => await Task.Yield();
+
+    /// <inheritdoc/>
+    public void Announce(HistoryEntry entry) => control.Announce(entry.Thread, entry);
+
+    /// <inheritdoc/>
+    /// <remarks>The thread is not preempted, so the value is captured as it was returned.</remarks>
+    public CallResult Capture(object? value)
+    {
+        var wasSequential = control.IsSequential;
+        control.IsSequential = true;
+        try
+        {
+            return CallResult.Of(value);
+        }
+        finally
+        {
+            control.IsSequential = wasSequential;
+        }
+    }
+
+    private static async Task SearchAsync(Type? type, string test)
+    {
+        while (type?.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) == true)
+        {
+            type = type.DeclaringType;
+        }
+
+        var outcome = type is null ? null : await TestSearch.RunUnmarkedAsync(type, test);
+        if (outcome is not { IsSearched: true })
+        {
+            throw new ControlledTestException(outcome?.Text
+                ?? $"The check was called from {test}, which is not a test of the class that declares the operations. "
+                + "Mark the test with [Simulated], or wrap the check in Schedules.CheckAsync.");
+        }
+
+        Console.WriteLine(outcome.Text);
+    }
+}

@@ -1,0 +1,84 @@
+using Vigil.Sim.Control;
+using Vigil.Sim.Testing;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Sim.Concurrency;
+
+/// <summary>Declared operations are enough to find, shrink and replay a race.</summary>
+[Trait("Category", "Slow")]
+public sealed class ScenarioSearchTests
+{
+    private const string Tests = "Vigil.Fixtures.Operations";
+
+    private static readonly Lazy<Task<ControlledTests>> Opened = TestAssembly.Open(Tests);
+
+    /// <summary>Shrinking ends by itself, so the result does not depend on the speed of the machine.</summary>
+    private static readonly ScheduleOptions Options = new() { Executions = 2000, ShrinkTime = TimeSpan.FromHours(1) };
+
+    [Fact]
+    public async Task A_race_is_shrunk_to_three_calls_and_replays()
+    {
+        const string Test = $"{Tests}.BrokenTests.Stock_is_linearizable";
+        var tests = await Opened.Value;
+        var failure = (await tests.SearchAsync(Test, Options)).Failure;
+        Assert.NotNull(failure);
+        var documented = Path.Combine(Repository.Root, "tests", "fixtures", "operations", "output.txt");
+        Assert.Equal((await File.ReadAllTextAsync(documented)).ReplaceLineEndings("\n"), failure.Text);
+
+        var replay = await tests.ReplayAsync(Test, SimulationSchedule.Read(failure.Schedule), false, null, default);
+        Assert.Equal((failure.Found.Hash, failure.Text), (replay?.Hash, replay?.Text));
+    }
+
+    [Fact]
+    public async Task Calls_that_wait_for_each_other_or_are_canceled_pass()
+    {
+        var result = await (await Opened.Value).SearchAsync(
+            $"{Tests}.CorrectTests.Semaphore", Options with { Executions = 300 });
+        Assert.Null(result.Failure?.Text ?? result.NotSearched);
+    }
+
+    [Theory]
+    [InlineData("Stock_is_never_negative", "The invariant `stock => stock.Count >= 0` is violated")]
+    [InlineData("Unsynchronized_list", @"(?s)^RACE .*scenario .*Add\(1\) → running")]
+    [InlineData("Unexpected_exception", @"(?s)Find\(\) → throws KeyNotFoundException.*BrokenTests.cs:line")]
+    [InlineData("Race_across_a_delay", @"NextAsync\(\) → 1 \| \S+ NextAsync\(\) → 1\n")]
+    [InlineData("Stale_read", @"\[1-2\] AddLater\(\) → true \| \[3-4\] Count → 0\n")]
+    [InlineData("Lost_wake_up", @"WaitAsync\(\) → does not return \| \S+ Open\(\)\n")]
+    [InlineData("Permit_lost_on_cancellation", @"cancel AcquireAsync\(\)")]
+    [InlineData("Deadlock", @"does not return \| .* does not return\n")]
+    [InlineData("Differs_from_its_model", @"on the model: ToArray\(\) → \[\d, \d\]")]
+    [InlineData("Nondeterministic", "not deterministic when they run sequentially")]
+    [InlineData("Second_check", @"TryTake\(\) → true \| \S+ TryTake\(\) → true\n")]
+    [Trait("Category", "Long")]
+    public async Task A_failure_is_reported_with_its_shrunk_scenario(string test, string pattern)
+    {
+        var result = await (await Opened.Value).SearchAsync($"{Tests}.BrokenTests.{test}", Options);
+        Assert.NotNull(result.Failure);
+        Assert.Matches(pattern, result.Failure.Text);
+        Assert.Null(result.Failure.Doubt ?? result.Restart);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Correct_classes_pass()
+    {
+        var tests = await Opened.Value;
+        var correct = tests.Names.Where(static name => name.Contains(".Correct", StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(correct);
+        foreach (var name in correct)
+        {
+            var result = await tests.SearchAsync(name, Options);
+            Assert.Null(result.Failure?.Text ?? result.NotSearched);
+            Assert.Equal(Options.Executions, result.Executions);
+        }
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task An_exhaustive_search_does_not_claim_to_cover_generated_scenarios()
+    {
+        var result = await (await Opened.Value).ExhaustAsync($"{Tests}.CorrectTests.Stock", Options);
+        Assert.Contains("--exhaust cannot enumerate", result.NotSearched, StringComparison.Ordinal);
+    }
+}
