@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using Vigil.Core;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Engine.Network;

@@ -1,3 +1,5 @@
+using System.Reflection;
+using Vigil.Core;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.History;
@@ -17,11 +19,14 @@ namespace Vigil.Sim.Harness.Clusters;
 internal sealed class FinalChecks(
     WorldOptions world, IServers servers, HistoryRecorder history, SimProcess driver, Action<Law, string> fail)
 {
-    /// <summary>Checks the stores for leaks, retention and memory use.</summary>
+    private static readonly PropertyInfo[] Statistics = typeof(StoreStats).GetProperties();
+
+    /// <summary>Checks the stores for leaks, statistics, retention and memory use.</summary>
     public async Task CheckStoresAsync()
     {
         LeakCheck.CheckStores(servers.Stores, fail);
         LeakCheck.CheckLeases(servers, fail);
+        CheckStatistics();
         await RetentionCheck.CheckAsync(servers, driver.Clock, fail);
         foreach (var (index, store) in servers.Stores.Index())
         {
@@ -56,5 +61,14 @@ internal sealed class FinalChecks(
     {
         MemoryCheck.Check(servers.Totals, world.BuffersBytesMax, fail);
         LeakCheck.CheckProcesses(clients.Concat(servers.Processes), fail);
+    }
+
+    private void CheckStatistics()
+    {
+        var totals = servers.Totals;
+        if (Array.Find(Statistics, statistic => statistic.GetValue(totals) is < 0L or < 0) is { } negative)
+        {
+            fail(Law.Reported, $"The store reports {negative.GetValue(totals)} for {negative.Name}.");
+        }
     }
 }

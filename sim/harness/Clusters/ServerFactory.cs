@@ -1,8 +1,6 @@
 using Vigil.Core;
-using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Clusters.Invariants;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Instrumentation;
 using Vigil.Sim.Harness.Workloads;

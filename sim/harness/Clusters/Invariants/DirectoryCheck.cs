@@ -58,7 +58,7 @@ internal static class DirectoryCheck
     public static async Task CheckDumpAsync(MemberHost member, SimProcess reader, Action<Law, string> fail) =>
         await LogDump.ReadAsync(new SimDisk(reader, member.Disk), frame =>
         {
-            if (frame.Kind == LogFrameKind.Damage)
+            if (frame is { Kind: LogFrameKind.Damage } or { Kind: LogFrameKind.Values, Text.Length: > 0 })
             {
                 fail(Law.Reported, $"The dump of {member.Name} shows {frame.File} as damaged: {frame.Text}.");
             }
