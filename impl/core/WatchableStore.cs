@@ -512,7 +512,7 @@ public sealed class WatchableStore
         var snapshot = OpenSnapshot(revision);
         return snapshot.IsOk
             ? new HashResult(
-                CurrentRevision,
+                revision > 0 ? CurrentRevision : snapshot.Value.Revision,
                 StoreHash.Of(snapshot.Value),
                 snapshot.Value.CompactRevision,
                 snapshot.Value.Revision)

@@ -44,14 +44,23 @@ public sealed class StoreThreads
         .Operation(watched => watched.TryRead())
         .Finally(watched => watched.WriteAndReadAll());
 
-    [Simulated(Executions = 1500)]
+    private static readonly ConcurrentTest<Watched> WatchWithReader = Watch
+        .Operation((watched, token) => watched.Stream.WaitToReadAsync(token)).OnThread(1)
+        .Operation(watched => watched.Stream.Dispose()).OnThread(3);
+
+    [Simulated(Executions = 1000)]
     public Task The_store_is_linearizable() => Store.CheckAsync();
 
-    [Simulated(Executions = 3000)]
-    public Task A_shared_stream_is_linearizable_and_wakes_its_reader() => Watch
-        .Operation((watched, token) => watched.Stream.WaitToReadAsync(token)).OnThread(1)
-        .Operation(watched => watched.Stream.Dispose()).OnThread(3)
-        .CheckAsync();
+    [Simulated(Executions = 2000)]
+    public Task A_shared_stream_is_linearizable_and_wakes_its_reader() => WatchWithReader.CheckAsync();
+
+    [Simulated(Executions = 10_000, Seed = 100_000)]
+    [Trait("Category", "Long")]
+    public Task The_store_is_linearizable_in_a_long_search() => Store.CheckAsync();
+
+    [Simulated(Executions = 10_000, Seed = 100_000)]
+    [Trait("Category", "Long")]
+    public Task A_shared_stream_is_linearizable_in_a_long_search() => WatchWithReader.CheckAsync();
 
     [Fact]
     public async Task Both_are_linearizable_on_real_threads()
