@@ -45,7 +45,17 @@ public sealed class PipelineTests(ITestOutputHelper output)
     public static TheoryData<string> Suites => [.. SuiteCatalog.Names];
 
     [Theory]
+    [InlineData("Server")]
+    [InlineData("Storage")]
+    public void A_workload_suite_and_a_test_suite_pass_through_the_pipeline(string suite) =>
+        A_seeded_bug_is_found_saved_replayed_shrunk_and_explained(suite);
+
+    [Fact]
+    public void Every_suite_has_a_seeded_bug() => Assert.Equal(SuiteCatalog.Names, Bugs.Keys);
+
+    [Theory]
     [MemberData(nameof(Suites))]
+    [Trait("Category", "Long")]
     public void A_seeded_bug_is_found_saved_replayed_shrunk_and_explained(string suite)
     {
         var (files, saved) = Outcomes[suite].Value;
@@ -81,6 +91,7 @@ public sealed class PipelineTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void The_median_trace_is_short()
     {
         var lengths = Outcomes.Values
