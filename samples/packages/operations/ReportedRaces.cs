@@ -16,7 +16,7 @@ using Xunit;
 
 namespace Vigil.Samples.Packages.Operations;
 
-/// <summary>Each property declares the operations of a class with a reported race. No race is written out.</summary>
+/// <summary>Each test declares the operations of a class with a reported race. No race is written out.</summary>
 public sealed class ReportedRaces
 {
     private static readonly Gen<int> Numbers = Gen.Choose(1, 3);
@@ -31,87 +31,75 @@ public sealed class ReportedRaces
     }
 
     /// <summary>github.com/dotnet/runtime/pull/132230: a canceled read can still take an item.</summary>
-    public static ConcurrentTest<Channel<int>> CanceledRead => Concurrently.Test(Channel.CreateUnbounded<int>)
+    [Fact]
+    public Task CanceledRead() => Concurrently.Test(Channel.CreateUnbounded<int>)
         .Operation(Numbers, (channel, item) => channel.Writer.TryWrite(item))
-        .Operation((channel, token) => channel.Reader.ReadAsync(token));
+        .Operation((channel, token) => channel.Reader.ReadAsync(token))
+        .CheckAsync();
 
-    /// <summary>github.com/FakeItEasy/FakeItEasy/issues/1460: concurrent calls are not all recorded.</summary>
-    public static ConcurrentTest<IBell> RecordedCalls => Concurrently.Test(() => A.Fake<IBell>())
+    /// <summary>github.com/FakeItEasy/FakeItEasy/issues/1460: an assertion overlooks a concurrent call.</summary>
+    [Fact]
+    public Task RecordedCalls() => Concurrently.Test(() => A.Fake<IBell>())
         .Operation(bell => bell.Ring())
-        .Finally(bell => Fake.GetCalls(bell).Count());
+        .Finally(bell => A.CallTo(() => bell.Ring()).MustHaveHappened(Repeated.Exactly.Twice) is not null, "RangTwice")
+        .CheckAsync();
 
     /// <summary>github.com/FakeItEasy/FakeItEasy/issues/1569: a fake cannot be configured during a call.</summary>
-    public static ConcurrentTest<IBell> ConfiguredFake => Concurrently.Test(() => A.Fake<IBell>())
+    [Fact]
+    public Task ConfiguredFake() => Concurrently.Test(() => A.Fake<IBell>())
         .Operation(bell => bell.Ring()).OnThread(1)
-        .Operation(Numbers, (bell, pitch) => { A.CallTo(() => bell.Pitch()).Returns(pitch); }, "Configure").OnThread(2);
+        .Operation(Numbers, (bell, pitch) => { A.CallTo(() => bell.Pitch()).Returns(pitch); }, "Configure").OnThread(2)
+        .CheckAsync();
 
     /// <summary>github.com/nsubstitute/NSubstitute/pull/563: a concurrent subscription is lost.</summary>
-    public static ConcurrentTest<IBell> SubstituteEvent => Concurrently.Test(() => Substitute.For<IBell>())
+    [Fact]
+    public Task SubstituteEvent() => Concurrently.Test(() => Substitute.For<IBell>())
         .Operation(Numbers, (bell, id) => bell.Rung += heard => heard.Add(id), "Subscribe")
-        .Finally(bell => Collect(heard => bell.Rung += NSubstitute.Raise.Event<Action<List<int>>>(heard)), "Raise");
+        .Finally(bell => Collect(heard => bell.Rung += NSubstitute.Raise.Event<Action<List<int>>>(heard)), "Raise")
+        .CheckAsync();
 
     /// <summary>github.com/fsharp/fslang-suggestions/issues/992: a concurrent subscription is lost.</summary>
-    public static ConcurrentTest<FSharpEvent<List<int>>> FSharpEvent =>
-        Concurrently.Test(() => new FSharpEvent<List<int>>())
-            .Operation(Numbers, (rung, id) => rung.Publish.AddHandler((_, heard) => heard.Add(id)), "AddHandler")
-            .Operation(rung => Collect(rung.Trigger), "Trigger");
+    [Fact]
+    public Task FSharpSubscription() => Concurrently.Test(() => new FSharpEvent<List<int>>())
+        .Operation(Numbers, (rung, id) => rung.Publish.AddHandler((_, heard) => heard.Add(id)), "AddHandler")
+        .Operation(rung => Collect(rung.Trigger), "Trigger")
+        .CheckAsync();
 
     /// <summary>github.com/JamesNK/Newtonsoft.Json/issues/1279: a shared trace writer corrupts its queue.</summary>
-    public static ConcurrentTest<MemoryTraceWriter> TraceWriter => Concurrently.Test(() => new MemoryTraceWriter())
+    [Fact]
+    public Task TraceWriter() => Concurrently.Test(() => new MemoryTraceWriter())
         .Operation(writer => writer.Trace(TraceLevel.Info, "text", null))
-        .Operation(writer => writer.GetTraceMessages().Count());
+        .Operation(writer => writer.GetTraceMessages().Count())
+        .CheckAsync();
 
     /// <summary>github.com/TestableIO/System.IO.Abstractions/issues/784: a flush fails during a deletion.</summary>
-    public static ConcurrentTest<(MockFileSystem Disk, Stream File)> MockFile => Concurrently.Test(OpenFile)
+    [Fact]
+    public Task MockFile() => Concurrently.Test(OpenFile)
         .Operation(open => open.File.WriteByte(1)).OnThread(1)
         .Operation(open => open.File.Flush()).OnThread(1)
-        .Operation(open => open.Disk.File.Delete("/letter")).OnThread(2);
+        .Operation(open => open.Disk.File.Delete("/letter")).OnThread(2)
+        .CheckAsync();
 
     /// <summary>github.com/reactivemarbles/DynamicData/issues/1110: a new subscriber misses a change.</summary>
-    public static ConcurrentTest<Shop> ChangedValue => Concurrently.Test(() => new Shop())
+    [Fact]
+    public Task ChangedValue() => Concurrently.Test(() => new Shop())
         .Operation(Numbers, (shop, price) => shop.Price = price).OnThread(1)
         .Operation(shop => { shop.WhenValueChanged(its => its.Price).Subscribe(shop.Show); }, "Subscribe").OnThread(2)
-        .Finally(shop => shop.Shown);
+        .Finally(shop => shop.Shown)
+        .CheckAsync();
 
     /// <summary>github.com/dotnet/runtime/issues/120794: LINQ fails on a dictionary that changes.</summary>
-    public static ConcurrentTest<ConcurrentDictionary<int, int>> SortedDictionary =>
-        Concurrently.Test(() => new ConcurrentDictionary<int, int>())
-            .Operation(Numbers, (map, key) => map.TryAdd(key, key))
-            .Operation(map => map.OrderBy(pair => pair.Value).ToList());
+    [Fact]
+    public Task SortedDictionary() => Concurrently.Test(() => new ConcurrentDictionary<int, int>())
+        .Operation(Numbers, (map, key) => map.TryAdd(key, key))
+        .Operation(map => map.OrderBy(pair => pair.Value).ToList())
+        .CheckAsync();
 
     /// <summary>github.com/dotnet/runtime/issues/107694: threads share a hash algorithm.</summary>
-    public static ConcurrentTest<SHA256> SharedHash => Concurrently.Test(SHA256.Create)
-        .Operation(Numbers, (hash, length) => hash.ComputeHash(new byte[length])[0]);
-
     [Fact]
-    public Task CheckCanceledRead() => CanceledRead.CheckAsync();
-
-    [Fact]
-    public Task CheckRecordedCalls() => RecordedCalls.CheckAsync();
-
-    [Fact]
-    public Task CheckConfiguredFake() => ConfiguredFake.CheckAsync();
-
-    [Fact]
-    public Task CheckSubstituteEvent() => SubstituteEvent.CheckAsync();
-
-    [Fact]
-    public Task CheckFSharpEvent() => FSharpEvent.CheckAsync();
-
-    [Fact]
-    public Task CheckTraceWriter() => TraceWriter.CheckAsync();
-
-    [Fact]
-    public Task CheckMockFile() => MockFile.CheckAsync();
-
-    [Fact]
-    public Task CheckChangedValue() => ChangedValue.CheckAsync();
-
-    [Fact]
-    public Task CheckSortedDictionary() => SortedDictionary.CheckAsync();
-
-    [Fact]
-    public Task CheckSharedHash() => SharedHash.CheckAsync();
+    public Task SharedHash() => Concurrently.Test(SHA256.Create)
+        .Operation(Numbers, (hash, length) => hash.ComputeHash(new byte[length])[0])
+        .CheckAsync();
 
     private static List<int> Collect(Action<List<int>> raise)
     {

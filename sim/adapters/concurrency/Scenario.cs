@@ -27,16 +27,20 @@ internal sealed record Scenario(Call[][] Parts)
 
         // Half of the scenarios use only a few operations, so that these operations meet often.
         var few = Gen.Choose(2, 5).SelectMany(count => Gen.Elements(all).ArrayOf(count));
+
+        // Calls after the threads may repair the state before a final operation reads it.
+        var withAfter = Gen.Elements(true, !final.Any());
         var scenarios =
             from operations in Gen.OneOf(Gen.Constant(all), few)
             from hasThird in Gen.Elements(false, false, true)
+            from hasAfter in withAfter
             from parts in Gen.CollectToArray<Call[]>(
             [
                 Calls(operations, 0, maxBefore, mayCancel: true),
                 Calls(OfThread(operations, 1), 1, maxPerThread, mayCancel: true),
                 Calls(OfThread(operations, 2), 1, maxPerThread, mayCancel: true),
                 Calls(hasThird ? OfThread(operations, 3) : [], 1, maxPerThread, mayCancel: true),
-                Calls(all, Math.Min(1, maxAfter), maxAfter, mayCancel: false),
+                Calls(hasAfter ? all : [], Math.Min(1, maxAfter), maxAfter, mayCancel: false),
             ])
             select new Scenario([.. parts[..^1], [.. parts[^1], .. final]]);
         return Parameter.Sample(scenarios, seed);

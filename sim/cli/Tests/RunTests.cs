@@ -6,7 +6,6 @@ using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Engine.Schedules;
 using Vigil.Sim.Framework;
 using Vigil.Sim.Strategies;
-using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Cli.Tests;
 

@@ -129,7 +129,7 @@ internal static class TestCommand
             var settings = parsed.GetValue(RunTests.Settings) ?? built.Settings;
             var tests = await RunTests.OpenAsync(built.Path, settings, stop);
             listed += tests.Tests.Count;
-            var mine = RunTests.SelectBySettings(tests).Where(test => selects(test) && selected++ % shards == shard - 1);
+            var mine = RunTests.SelectBySettings(tests).Where(selects).Where(_ => selected++ % shards == shard - 1);
             suites.Add((tests, [.. mine.Select(static test => test.Name)]));
         }
 
