@@ -1,5 +1,9 @@
+using System.Diagnostics;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using Vigil.Sim.Control;
+using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Concurrency;
 
@@ -88,18 +92,30 @@ internal sealed class SimulatedHost(ScenarioControl control) : IScenarioHost
         }
     }
 
+    private static bool IsTest(MethodBase? method) =>
+        method is { DeclaringType: not null } && !TestFrameworks.Contain(method.Module.ScopeName)
+        && method.CustomAttributes.Any(static its => TestFrameworks.Contain(its.AttributeType.Module.ScopeName));
+
     private static async Task SearchAsync(Type? type, string test)
     {
+        // After an await, the test is no longer on the stack. It is then usually the direct caller.
+        if (new StackTrace().GetFrames().Select(static frame => frame.GetMethod()).FirstOrDefault(IsTest) is { } method)
+        {
+            (type, test) = (method.DeclaringType, method.Name);
+        }
+
         while (type?.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) == true)
         {
             type = type.DeclaringType;
         }
 
-        var outcome = type is null ? null : await TestSearch.RunUnmarkedAsync(type, test);
+        var outcome = type is null || CodeNames.IsOfFramework(type)
+            ? null
+            : await TestSearch.RunUnmarkedAsync(type, test);
         if (outcome is not { IsSearched: true })
         {
             throw new ControlledTestException(outcome?.Text
-                ?? $"The check was called from {test}, which is not a test of the class that declares the operations. "
+                ?? $"The test that runs the check in {test} cannot be identified. "
                 + "Mark the test with [Simulated], or wrap the check in Schedules.CheckAsync.");
         }
 

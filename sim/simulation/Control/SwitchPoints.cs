@@ -224,7 +224,7 @@ internal sealed class SwitchPoints
 
     private void Count(ControlledThread me, SharedUse use)
     {
-        if (use.IsUnresolved || use.IsOpaque || use.Member == LibraryCalls.MoveNext)
+        if (use.IsOpaque || use.Member == LibraryCalls.MoveNext)
         {
             return;
         }

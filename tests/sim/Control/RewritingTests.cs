@@ -33,7 +33,7 @@ public sealed class RewritingTests
     [InlineData("FSharp.Core")]
     [InlineData("FsCheck")]
     [InlineData("Microsoft.CodeAnalysis")]
-    [InlineData("Newtonsoft.Json")]
+    [InlineData("BouncyCastle.Cryptography")]
     [InlineData("dnlib")]
     [InlineData("Microsoft.AspNetCore.Server.Kestrel.Core")]
     [Trait("Category", "Long")]

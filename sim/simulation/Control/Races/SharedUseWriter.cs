@@ -110,6 +110,9 @@ internal sealed class SharedUseWriter
     {
         var body = method.Body;
 
+        // Otherwise, the test's frames in a report would depend on when the JIT compiler optimizes them away.
+        method.IsNoInlining |= _owner == CodeOwner.Tests;
+
         // The symbols of awaits are read on first use, by offsets that are about to change.
         _ = method.CustomDebugInfos;
         body.SimplifyMacros(method.Parameters);
