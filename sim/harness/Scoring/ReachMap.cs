@@ -1,5 +1,6 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness.Search.Guided;
 using Vigil.Sim.Harness.Suites;
 
 namespace Vigil.Sim.Harness.Scoring;
@@ -55,7 +56,22 @@ internal sealed record ReachMap(
             mutants.Reached = null;
         }
 
+        CheckCorpus(suite, onRun);
         return seeds;
+    }
+
+    /// <summary>An input that fails without a mutant would count as a detection of every mutant.</summary>
+    private static void CheckCorpus(Suite suite, Action onRun)
+    {
+        foreach (var input in GuidedSweep.StoredCorpus().Where(input => input.Suite == suite))
+        {
+            if (Setup.Widest(suite).Run(new InputChooser(input)).Failure is { } failure)
+            {
+                throw new InvalidOperationException($"Without any mutant, the input {input} violates {failure}");
+            }
+
+            onRun();
+        }
     }
 
     private static void Note(SortedDictionary<int, List<ulong>> seeds, bool[] reached, ulong seed)

@@ -1,5 +1,6 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness.Search.Guided;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies;
 
@@ -13,9 +14,9 @@ internal readonly record struct TrialBudget(int Executions, TimeSpan Cpu, TimeSp
 
 /// <summary>Runs executions with a mutant until a law is broken or the budget is spent.</summary>
 /// <remarks>
-/// The first half uses random walks, on seeds that reach the mutant as long as there are any; the second half uses
-/// the portfolio. The next turn goes to the suite that has used the least of the budget, so that expensive suites
-/// don't keep cheap ones from running thousands of executions.
+/// The first half of the budget goes to random walks, starting with the seeds that reach the mutant. The second half
+/// goes to the corpus of the coverage-guided search, and then to the portfolio. The next turn goes to the suite that
+/// has used the least of the budget, so that expensive suites don't keep cheap ones from running.
 /// </remarks>
 internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget budget, Func<TimeSpan> cpu)
 {
@@ -79,7 +80,7 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
                 {
                     string[] laws = [.. run.Findings.Select(static finding => finding.Law).Distinct()];
                     var result = new TrialResult(
-                        id, key, Verdict.Killed, laws, $"{failure}", suite.Name, $"{strategy}", seed, executions,
+                        id, key, Verdict.Killed, laws, $"{failure}", suite.Name, strategy, seed, executions,
                         (cpu() - begin).TotalSeconds);
                     return (result, run);
                 }
@@ -97,11 +98,12 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
         return (survived, null);
     }
 
-    private IEnumerable<(Suite Suite, Strategy Strategy, IChooser Chooser, ulong Seed, ISearch? Search)> Attempts(
+    private IEnumerable<(Suite Suite, string Strategy, IChooser Chooser, ulong Seed, ISearch? Search)> Attempts(
         int id, List<Suite> suites, TimeSpan begin)
     {
         var next = suites.ToDictionary(suite => suite, _ => 0);
         var searches = suites.ToDictionary(suite => suite, _ => Searches.Create(Strategy.Portfolio));
+        var corpus = new Queue<Input>(GuidedSweep.StoredCorpus().Where(input => suites.Contains(input.Suite)));
         for (var spent = 0L; ;)
         {
             var share = Math.Max((double)spent / budget.Executions, (cpu() - begin) / budget.Cpu);
@@ -110,13 +112,20 @@ internal sealed class Trial(MutantSwitch mutants, ReachMap reach, TrialBudget bu
                 yield break;
             }
 
+            if (share >= 0.5 && corpus.TryDequeue(out var input))
+            {
+                spent += input.Suite.Cost;
+                yield return (input.Suite, "Corpus", new InputChooser(input), input.Seed, null);
+                continue;
+            }
+
             var suite = suites.OrderBy(candidate => (long)next[candidate] * candidate.Cost).First();
             var (seeds, place) = (reach.Of(suite, id), next[suite]++);
             var seed = place < seeds.Count ? seeds[place] : FreshSeeds + (ulong)place;
             spent += suite.Cost;
             yield return share < 0.5
-                ? (suite, Strategy.Random, new RandomWalk(seed), seed, null)
-                : (suite, Strategy.Portfolio, searches[suite].Begin(seed), seed, searches[suite]);
+                ? (suite, nameof(Strategy.Random), new RandomWalk(seed), seed, null)
+                : (suite, nameof(Strategy.Portfolio), searches[suite].Begin(seed), seed, searches[suite]);
         }
     }
 }
