@@ -1,3 +1,5 @@
+using Vigil.Sim.Control.Tests;
+
 namespace Vigil.Sim.Concurrency;
 
 /// <summary>Runs a scenario concurrently, and checks its history.</summary>
@@ -38,12 +40,24 @@ internal sealed class ScenarioCheck
         HistoryEntry[] history = [.. Run.History];
         CheckInvariant();
         await Run.CloseAsync();
+        CheckAssertions(history);
         if (blocked is not null)
         {
             await CheckOrderAsync(blocked);
         }
 
         await CheckOrderAsync(history);
+    }
+
+    /// <summary>A failed assertion is not a result, even if it fails in a sequential order too.</summary>
+    private static void CheckAssertions(HistoryEntry[] history)
+    {
+        var failed = history.Select(static entry => entry.Result.Exception).OfType<Exception>()
+            .FirstOrDefault(static exception => TestFrameworks.Contain(exception.GetType().Module.ScopeName));
+        if (failed is not null)
+        {
+            throw new ConcurrencyException($"An assertion failed in these calls:\n{HistoryTable.Of(history)}", failed);
+        }
     }
 
     private InstanceRun NewRun()

@@ -124,6 +124,11 @@ internal sealed class Hooks(
             me.Entering = monitor;
         }
 
+        if (me.IsAtLock && scheduler.Observer is SharingDetector { Locks: { } locks })
+        {
+            locks.Add(monitor);
+        }
+
         if (me.Copy?.BeforeLock(monitor) is { } copy)
         {
             Using(owner: null, copy);

@@ -42,6 +42,7 @@ public sealed class ScenarioSearchTests
     [InlineData("Stock_is_never_negative", "The invariant `stock => stock.Count >= 0` is violated")]
     [InlineData("Unsynchronized_list", @"(?s)^RACE .*scenario .*Add\(1\) → running")]
     [InlineData("Unexpected_exception", @"(?s)Find\(\) → throws KeyNotFoundException.*BrokenTests.cs:line")]
+    [InlineData("Assertion_that_always_fails", "An assertion failed in these calls")]
     [InlineData("Race_across_a_delay", @"NextAsync\(\) → 1 \| \S+ NextAsync\(\) → 1\n")]
     [InlineData("Stale_read", @"\[1-2\] AddLater\(\) → true \| \[3-4\] Count → 0\n")]
     [InlineData("Lost_wake_up", @"WaitAsync\(\) → does not return \| \S+ Open\(\)\n")]

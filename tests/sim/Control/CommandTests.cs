@@ -150,8 +150,10 @@ public sealed class CommandTests : IDisposable
         Assert.Contains("is not an assembly. Build the tests", errors, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_race_that_is_listed_as_harmless_is_not_reported()
+    [Theory]
+    [InlineData("", "--races")]
+    [InlineData(KnownRaces.Strict)]
+    public void A_race_on_a_field_fails_on_request_unless_it_is_listed(string mode, params string[] options)
     {
         var copy = _folder.CreateSubdirectory("bin").FullName;
         foreach (var file in Directory.GetFiles(Path.GetDirectoryName(Kinds)!, "*", new EnumerationOptions()))
@@ -160,9 +162,10 @@ public sealed class CommandTests : IDisposable
         }
 
         string[] arguments =
-            ["run", Path.Combine(copy, Path.GetFileName(Kinds)), "--filter", "Flag_that", "--races", "-n", "100"];
+            ["run", Path.Combine(copy, Path.GetFileName(Kinds)), "--filter", "Flag_that", .. options, "-n", "100"];
+        WriteKnownRaces(mode, Encoding.UTF8);
         Assert.Equal(1, Run(arguments).ExitCode);
-        WriteKnownRaces("# Harmless\r\n\r\nKinds.CorrectTests._isReady: it is only polled\r\n", Encoding.Unicode);
+        WriteKnownRaces($"# Harmless\r\n{mode}\r\nKinds.CorrectTests._isReady: it is only polled\r\n", Encoding.Unicode);
         Assert.Equal(0, Run(arguments).ExitCode);
     }
 

@@ -6,10 +6,13 @@ internal static class KnownRaces
     /// <summary>The name of the file.</summary>
     public const string FileName = "known-races.txt";
 
+    /// <summary>The line that makes every unlisted race in the user's projects a failure.</summary>
+    public const string Strict = "strict";
+
     /// <summary>Reads the nearest such file in the folder of a test assembly or above it.</summary>
     /// <param name="assembly">The path of the test assembly.</param>
     /// <param name="warn">Called with a warning for each line that cannot match; null for no callback.</param>
-    /// <returns>The names of fields and methods; empty if there is no file.</returns>
+    /// <returns>The names of fields and methods, and <see cref="Strict"/>; empty if there is no file.</returns>
     /// <exception cref="ControlledTestException">A line has no name or no reason.</exception>
     public static IReadOnlyList<string> Read(string assembly, Action<string>? warn = null)
     {
@@ -21,7 +24,7 @@ internal static class KnownRaces
                 List<string> names = [];
                 foreach (var (text, location) in ListFile.Read(file))
                 {
-                    names.Add(NameIn(text, location));
+                    names.Add(text == Strict ? text : NameIn(text, location));
                     if (ListFile.EncodingAdvice(names[^1]) is [_, ..] advice)
                     {
                         warn?.Invoke($"{location}: '{names[^1]}' matches no race.{advice}");

@@ -18,6 +18,9 @@ internal sealed class SharedSites
     /// <summary>The places, in the order in which they were found.</summary>
     public IReadOnlyList<SharedSite> All => _all;
 
+    /// <summary>The accesses that no lock protects; null while the search does not track locks.</summary>
+    public UnprotectedAccesses? Unprotected { get; set; }
+
     /// <summary>Whether a use has been added.</summary>
     public bool Contains(SharedUse use) => _uses.Contains(use);
 

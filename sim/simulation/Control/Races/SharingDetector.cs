@@ -29,6 +29,9 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
     private SharedUse? _previous;
     private TimeSpan _now;
 
+    /// <summary>The locks of the execution; null if the search does not track locks.</summary>
+    public LockSets? Locks { get; } = sites.Unprotected is null ? null : new LockSets();
+
     /// <inheritdoc/>
     public void Began(Step step)
     {
@@ -68,6 +71,7 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
         }
 
         var (step, mine) = (_steps.Count - 1, 0);
+        var held = Locks?.FindHeld() ?? 0;
         foreach (var earlier in latest.Uses)
         {
             var isSame = ReferenceEquals(earlier.Owner, owner);
@@ -77,17 +81,25 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
             }
 
             mine += earlier.Step == step ? 1 : 0;
-            if (isSame && earlier.Step != step && (use.MayWrite || earlier.Use.MayWrite)
-                && !(sites.Contains(use) && sites.Contains(earlier.Use)) && !HasLedTo(earlier, step))
+            if (!isSame || earlier.Step == step || !(use.MayWrite || earlier.Use.MayWrite))
+            {
+                continue;
+            }
+
+            var unprotected = (held & earlier.Held) == 0 ? sites.Unprotected : null;
+            var isNew = !(sites.Contains(use) && sites.Contains(earlier.Use))
+                || unprotected?.IsInformative(earlier.Use, use) == true;
+            if (isNew && !HasLedTo(earlier, step))
             {
                 sites.Add(earlier.Use);
                 sites.Add(use);
+                unprotected?.Add(earlier.Use, use);
             }
         }
 
         if (mine < RememberedPerStep)
         {
-            latest.Add(new Seen(owner, use, step, scheduler.Posted));
+            latest.Add(new Seen(owner, use, step, scheduler.Posted, held));
         }
     }
 
@@ -108,8 +120,8 @@ internal sealed class SharingDetector(Scheduler scheduler, SharedSites sites) : 
         return false;
     }
 
-    /// <summary>A use in a step, with the number of steps that had been enabled before it.</summary>
-    private readonly record struct Seen(object? Owner, SharedUse Use, int Step, long Posted);
+    /// <summary>A use in a step, with the number of steps that had been enabled before it, and its locks.</summary>
+    private readonly record struct Seen(object? Owner, SharedUse Use, int Step, long Posted, uint Held);
 
     private sealed class Latest
     {

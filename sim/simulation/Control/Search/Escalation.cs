@@ -49,6 +49,7 @@ internal sealed class Escalation(ExecutionPlan basis)
     ];
 
     private readonly SharedSites _sites = new();
+    private readonly SuspectedRaces _suspects = new();
     private readonly HashSet<Stage> _reached = [];
     private readonly HashSet<ulong> _orders = [];
     private int _lastNewOrder;
@@ -105,7 +106,8 @@ internal sealed class Escalation(ExecutionPlan basis)
     public (ExecutionPlan Plan, IChooser Chooser) Begin(ulong seed)
     {
         // Looking for more places takes a fifth of the time of a large program.
-        var looks = _sites.All.Count <= ManySites || _executions < OnlyOwnCode || _executions % 3 == 0;
+        var looks = _sites.Unprotected is not null
+            || _sites.All.Count <= ManySites || _executions < OnlyOwnCode || _executions % 3 == 0;
         var plan = basis with
         {
             Sites = looks ? _sites : null,
@@ -113,7 +115,18 @@ internal sealed class Escalation(ExecutionPlan basis)
             OnConcurrency = _isConcurrent ? null : () => _isConcurrent = true,
             DelaysAnswers = true,
         };
+        _sites.Unprotected?.BeginExecution();
+        if (_suspects.TryNext(plan, seed) is { } retry)
+        {
+            return retry;
+        }
+
         var chance = new RandomWalk(~seed);
+        if (_sites.Unprotected is { } unprotected && Draw(chance, 2) == 0)
+        {
+            return PreemptRarely(plan, unprotected, seed, chance);
+        }
+
         var stage = _executions < OnlyWaits ? Stage.Waits : Turns[_executions % Turns.Length];
         stage = stage == Stage.Discovery && !_sites.Candidates.Any() ? Stage.Sites : stage;
         stage = stage == Stage.Sites && _sites.All.Count == 0 ? (Stage)Draw(chance, (int)Stage.Sites) : stage;
@@ -141,6 +154,11 @@ internal sealed class Escalation(ExecutionPlan basis)
         if (_executions < ExecutionsDefault && _orders.Add(report.Class))
         {
             _lastNewOrder = _executions;
+        }
+
+        if (_executions >= OnlyWaits && _isRandom && GeneratedInputs.In(report.Choices) is [_, ..] inputs)
+        {
+            _suspects.Learn(_sites.Unprotected ??= new UnprotectedAccesses(), inputs);
         }
 
         _isConcurrent = _isConcurrent || report.Elapsed > TimeSpan.FromMilliseconds(FaultInjector.Stalls[^1]);
@@ -179,6 +197,22 @@ internal sealed class Escalation(ExecutionPlan basis)
     private void OnRandom() => _isRandom |= _executions > 0;
 
     /// <summary>A database command is the user's, whichever package sends it.</summary>
+    /// <summary>
+    /// Plans one or two preemptions of a generated scenario. Most races need no more, and with many preemptions another
+    /// thread rarely completes several calls inside a window.
+    /// </summary>
+    private (ExecutionPlan Plan, IChooser Chooser) PreemptRarely(
+        ExecutionPlan plan, UnprotectedAccesses unprotected, ulong seed, RandomWalk chance)
+    {
+        var sites = _sites.All.Where(unprotected.Contains).Select(static site => site.Use).ToList();
+        var locks = sites.FindAll(static use => use.IsLock && use.IsOwn);
+        var focus = locks.Count > 0 && Draw(chance, 3) > 0 ? locks : sites;
+        var visitsPerPause = 2 << Draw(chance, Math.Max(3, int.Log2(focus.Count)));
+        return (
+            plan with { Focus = focus.Select(static use => use.Site).ToHashSet() },
+            new PausingChooser(seed, maxPauses: 1 + Draw(chance, 2), visitsPerPause));
+    }
+
     private static bool IsOwn(SharedSite site) => site.Use.IsOwn || site.Use.IsCommand;
 
     private static int Draw(RandomWalk chance, int bound) => chance.Choose(ChoiceKind.Step, "", bound);
@@ -201,6 +235,12 @@ internal sealed class Escalation(ExecutionPlan basis)
             && (_executions < OnlyOwnCode || Draw(chance, _sites.All.Count > ManySites ? 2 : 4) == 0)
             ? own
             : _sites.All;
+        if (_sites.Unprotected is { } unprotected && sites.Any(unprotected.Contains) && Draw(chance, 4) > 0)
+        {
+            // A preemption inside a critical section is mostly equivalent to a preemption before its lock.
+            sites = [.. sites.Where(unprotected.Contains)];
+        }
+
         var count = 1 << Draw(chance, 2 + int.Log2(sites.Count));
 
         // Weighted sampling without replacement (Efraimidis and Spirakis 2006).

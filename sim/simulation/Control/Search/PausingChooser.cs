@@ -26,6 +26,7 @@ internal sealed class PausingChooser : IChooser
     /// <summary>Any other step is this many times as likely as that of a paused thread.</summary>
     private readonly int _timeout;
 
+    private readonly int _maxPauses = MaxPauses;
     private int _pauses;
 
     /// <param name="seed">The seed of its random choices.</param>
@@ -33,6 +34,17 @@ internal sealed class PausingChooser : IChooser
     {
         _chance = new RandomWalk(seed);
         (_visitsPerPause, _firstVisits, _timeout) = (2 << Draw(2), 2 << (2 * Draw(3)), 1 << (3 * Draw(4)));
+    }
+
+    /// <summary>Creates a chooser with few preemptions, after which the other threads run until they wait.</summary>
+    /// <param name="seed">The seed of its random choices.</param>
+    /// <param name="maxPauses">The maximum number of preemptions.</param>
+    /// <param name="visitsPerPause">The mean number of preemption points up to a preemption.</param>
+    public PausingChooser(ulong seed, int maxPauses, int visitsPerPause)
+    {
+        _chance = new RandomWalk(seed);
+        (_maxPauses, _visitsPerPause) = (maxPauses, visitsPerPause);
+        (_firstVisits, _timeout) = (MaxPauses, MaxPauses);
     }
 
     /// <inheritdoc/>
@@ -53,7 +65,7 @@ internal sealed class PausingChooser : IChooser
         // All locks have one site, and so have all answers: its visits say little about any of them.
         var visits = _visits[site] = _visits.GetValueOrDefault(site) + 1;
         var first = isStop || site == DelayedAnswer.Site ? _firstVisits * _firstVisits * 4 : _firstVisits;
-        var pauses = _pauses < MaxPauses && Draw(_visitsPerPause * Math.Max(1, visits / first)) == 0;
+        var pauses = _pauses < _maxPauses && Draw(_visitsPerPause * Math.Max(1, visits / first)) == 0;
         _pauses += pauses ? 1 : 0;
         return pauses ? bound - 1 : 0;
     }

@@ -413,7 +413,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
 
     /// <summary>
     /// Notes a race. A search that was asked for races reports them all at its end. One that escalates fails at those
-    /// that corrupt a collection, and warns of the others in the user's code.
+    /// that corrupt a collection, and warns of the others in the user's code unless the known races are strict.
     /// </summary>
     private bool IsFailure(DataRace race)
     {
@@ -422,12 +422,13 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
             return false;
         }
 
-        if (!request.Escalates || (race.IsOwn && !race.Corrupts))
+        var isFatal = race.Corrupts || (race.IsOwn && request.KnownRaces.Contains(KnownRaces.Strict));
+        if (!request.Escalates || (race.IsOwn && !isFatal))
         {
             _races[$"{race}"] = !request.Escalates;
         }
 
-        return request.Escalates && race.Corrupts;
+        return request.Escalates && isFatal;
     }
 
     /// <summary>Reports the number of executions at intervals, since reading it takes processor time too.</summary>
