@@ -40,9 +40,6 @@ internal sealed class ClientWatchStream : IDisposable
 
     public Endpoint Endpoint { get; }
 
-    /// <summary>True once the server has confirmed the watch.</summary>
-    public bool IsCreated { get; private set; }
-
     /// <summary>The failure with which the monitor broke the stream; null if it did not.</summary>
     public Exception? MonitorFailure { get; private set; }
 
@@ -79,7 +76,6 @@ internal sealed class ClientWatchStream : IDisposable
         {
             // From now on, the connection's keep-alive detects a dead server.
             _opening.Dispose();
-            IsCreated = true;
         }
 
         return response;

@@ -18,15 +18,13 @@ internal sealed class ClientWatcher(
 
     private readonly WatchCursor _cursor = new(startRevision);
     private readonly Fragments _fragments = new(bounds.FragmentedBytesMax);
+    private readonly ProgressRequests _progress = new();
     private ClientWatchStream? _stream;
     private StoreMark _store = options.Origin;
     private bool _wasCreated;
 
     /// <summary>The number of consecutive streams that broke before the watch was created.</summary>
     private int _failures;
-
-    /// <summary>True from a progress request until its response.</summary>
-    private volatile bool _isProgressOwed;
 
     public long Next => _cursor.Next;
 
@@ -50,14 +48,7 @@ internal sealed class ClientWatcher(
         }
     }
 
-    public async Task RequestProgressAsync()
-    {
-        _isProgressOwed = true;
-        if (_stream is { IsCreated: true } stream)
-        {
-            await stream.RequestProgressAsync();
-        }
-    }
+    public Task RequestProgressAsync() => _progress.RequestAsync();
 
     /// <summary>Reads the next response, from a new stream if there is none.</summary>
     /// <returns>Null if the stream broke or the watch was canceled.</returns>
@@ -76,6 +67,11 @@ internal sealed class ClientWatcher(
             if (await stream.WaitAsync())
             {
                 var response = stream.Take();
+                if (response.Created)
+                {
+                    _progress.SetTarget(stream.RequestProgressAsync);
+                }
+
                 if (response.Canceled && streams.HasExpired(response.CancelReason))
                 {
                     throw new OperationCanceledException(response.CancelReason);
@@ -88,9 +84,9 @@ internal sealed class ClientWatcher(
                     options.Health?.Connected();
                 }
 
-                if (response.Created && _isProgressOwed)
+                if (response.Created)
                 {
-                    await stream.RequestProgressAsync();
+                    await _progress.RepeatAsync();
                 }
 
                 return _fragments.Add(response);
@@ -140,6 +136,7 @@ internal sealed class ClientWatcher(
     {
         _fragments.Clear();
         _stream = null;
+        _progress.SetTarget(null);
         _failures++;
 
         broken?.Dispose();
@@ -168,7 +165,7 @@ internal sealed class ClientWatcher(
         if (!response.Created)
         {
             _store = _store.Reached(response.Header.Revision);
-            _isProgressOwed &= response.WatchId != AllWatches;
+            _progress.OnResponse(isProgress: response.WatchId == AllWatches);
             return _cursor.Deliver(response, observer);
         }
 

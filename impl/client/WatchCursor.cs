@@ -20,7 +20,12 @@ internal sealed class WatchCursor(long startRevision)
     /// <summary>
     /// The first revision that was not delivered; 0 while a watch from the current revision does not know it yet.
     /// </summary>
-    public long Next { get; private set; } = startRevision;
+    /// <remarks>Consumers that want to join a shared watch read this property from other threads.</remarks>
+    public long Next
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    } = startRevision;
 
     /// <summary>Returns the revision from which to resume a broken watch.</summary>
     public long Resume()

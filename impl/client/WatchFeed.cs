@@ -17,14 +17,7 @@ internal sealed class WatchFeed(
     Func<RangeRequest, CancellationToken, Task<RangeResponse>> read,
     Func<RangeRequest, CancellationToken, Task<RangeResponse>> readAnyway)
 {
-    private readonly object _gate = new();
-    private IWatchSource? _source;
-
-    /// <summary>
-    /// True from a progress request until its response. If a source ends in between, the request is repeated on the
-    /// next one.
-    /// </summary>
-    private bool _isProgressOwed;
+    private readonly ProgressRequests _progress = new();
     private bool _wasCreated;
 
     /// <summary>The store to which the start revision of the next source refers.</summary>
@@ -72,18 +65,14 @@ internal sealed class WatchFeed(
                         }
                     }
 
-                    Note(responses.Current);
+                    _progress.OnResponse(responses.Current.IsProgressNotify);
                     yield return responses.Current;
                     await SaveAsync(source.Next, cancellationToken);
                 }
             }
             finally
             {
-                lock (_gate)
-                {
-                    _source = null;
-                }
-
+                _progress.SetTarget(null);
                 await responses.DisposeAsync();
             }
 
@@ -101,31 +90,7 @@ internal sealed class WatchFeed(
         }
     }
 
-    public async Task RequestProgressAsync()
-    {
-        IWatchSource? source;
-        lock (_gate)
-        {
-            source = _source;
-            _isProgressOwed = true;
-        }
-
-        if (source is not null)
-        {
-            await source.RequestProgressAsync();
-        }
-    }
-
-    private void Note(WatchResponse response)
-    {
-        if (response.IsProgressNotify)
-        {
-            lock (_gate)
-            {
-                _isProgressOwed = false;
-            }
-        }
-    }
+    public Task RequestProgressAsync() => _progress.RequestAsync();
 
     private async Task<IWatchSource> OpenAsync(long start)
     {
@@ -133,18 +98,8 @@ internal sealed class WatchFeed(
         var isWanted = options.CreatedNotify || (options.CursorStore is not null && start == 0);
         var source = open(options with { CreatedNotify = isWanted && !_wasCreated, Origin = _origin }, start);
         _wasCreated = true;
-        bool isProgressOwed;
-        lock (_gate)
-        {
-            _source = source;
-            isProgressOwed = _isProgressOwed;
-        }
-
-        if (isProgressOwed)
-        {
-            await source.RequestProgressAsync();
-        }
-
+        _progress.SetTarget(source.RequestProgressAsync);
+        await _progress.RepeatAsync();
         return source;
     }
 

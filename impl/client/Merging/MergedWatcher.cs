@@ -20,11 +20,11 @@ internal sealed class MergedWatcher(
     Func<RangeRequest, CancellationToken, Task<RangeResponse>> read,
     Func<RangeRequest, CancellationToken, Task<RangeResponse>> readAnyway) : IWatchSource
 {
+    private readonly ProgressRequests _progress = new();
     private SharedWatch? _shared;
     private Subscription? _subscription;
     private IWatchSource? _own;
     private StoreMark _store = options.Origin;
-    private bool _isProgressOwed;
 
     /// <inheritdoc/>
     public long Next { get; private set; } = startRevision;
@@ -42,7 +42,7 @@ internal sealed class MergedWatcher(
         {
             if ((TakeJoined() ?? hub.JoinOrBegin(options with { Origin = _store }, Next)) is { } joined)
             {
-                (_shared, _subscription) = joined;
+                Join(joined.Watch, joined.Subscription);
                 await foreach (var response in ReadSharedAsync(joined.Watch, joined.Subscription, cancellationToken))
                 {
                     yield return response;
@@ -57,19 +57,7 @@ internal sealed class MergedWatcher(
     }
 
     /// <inheritdoc/>
-    public async Task RequestProgressAsync()
-    {
-        _isProgressOwed = true;
-        if (_own is { } own && _shared is null)
-        {
-            await own.RequestProgressAsync();
-        }
-        else if (_shared is { } shared && _subscription is { } subscription)
-        {
-            hub.Want(subscription);
-            await shared.RequestProgressAsync();
-        }
-    }
+    public Task RequestProgressAsync() => _progress.RequestAsync();
 
     /// <summary>
     /// Determines the start revision of a watch from the current one, since a shared watch may lag behind. Also
@@ -108,11 +96,7 @@ internal sealed class MergedWatcher(
                 await VerifyStoreAsync(readAnyway, cancellationToken);
             }
 
-            if (_isProgressOwed)
-            {
-                await RequestProgressAsync();
-            }
-
+            await _progress.RepeatAsync();
             while (true)
             {
                 var (response, _, isOver) = hub.Take(subscription);
@@ -134,13 +118,14 @@ internal sealed class MergedWatcher(
                 }
 
                 Next = After(response);
-                _isProgressOwed &= !response.IsProgressNotify;
+                _progress.OnResponse(response.IsProgressNotify);
                 yield return response;
             }
         }
         finally
         {
             (_shared, _subscription) = (null, null);
+            _progress.SetTarget(null);
             shared.Leave(subscription);
         }
     }
@@ -151,27 +136,34 @@ internal sealed class MergedWatcher(
     {
         var own = open(options with { CreatedNotify = true, Origin = _store }, Next);
         _own = own;
-        if (_isProgressOwed)
-        {
-            await own.RequestProgressAsync();
-        }
-
+        _progress.SetTarget(own.RequestProgressAsync);
+        await _progress.RepeatAsync();
         await foreach (var response in own.ReadAllAsync(cancellationToken))
         {
             _store = _store.Reached(response.Header.Revision);
             if (!response.Created)
             {
                 Next = own.Next;
-                _isProgressOwed &= !response.IsProgressNotify;
+                _progress.OnResponse(response.IsProgressNotify);
                 yield return response;
             }
 
             if (hub.TryJoin(options, Next) is { } joined)
             {
-                (_shared, _subscription) = joined;
+                Join(joined.Watch, joined.Subscription);
                 yield break;
             }
         }
+    }
+
+    private void Join(SharedWatch shared, Subscription subscription)
+    {
+        (_shared, _subscription) = (shared, subscription);
+        _progress.SetTarget(() =>
+        {
+            hub.Want(subscription);
+            return shared.RequestProgressAsync();
+        });
     }
 
     private (SharedWatch Watch, Subscription Subscription)? TakeJoined() =>

@@ -10,7 +10,7 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
     private readonly Queue<WatchResponse> _waiting = new();
     private int _events;
     private long _bytes;
-    private TaskCompletionSource? _reader;
+    private volatile TaskCompletionSource? _reader;
 
     /// <summary>
     /// Lower revisions were buffered, or were not requested. Progress may overtake events (etcd #15220).
@@ -105,13 +105,14 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
         }
 
         Next = response.Header.Revision + 1;
-        if (_waiting.Count >= bounds.SharedEventsMax)
+        WantsProgress = wanted.ProgressNotify;
+        if (_waiting.Count >= bounds.SharedEventsMax && _waiting.Last() is { IsProgressNotify: true } unread)
         {
-            // Safe to drop: the next progress response covers it.
+            // The consumer may have requested this response, so it must not be dropped.
+            unread.Header = response.Header;
             return false;
         }
 
-        WantsProgress = wanted.ProgressNotify;
         _waiting.Enqueue(new WatchResponse { Header = response.Header, WatchId = response.WatchId });
         return true;
     }

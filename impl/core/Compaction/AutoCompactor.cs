@@ -38,7 +38,11 @@ public sealed class AutoCompactor : IDisposable
     }
 
     /// <summary>How often the store was compacted.</summary>
-    public long CompactedTotal { get; private set; }
+    public long CompactedTotal
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>Stops compacting.</summary>
     public void Dispose() => _timer.Dispose();

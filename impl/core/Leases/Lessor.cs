@@ -27,7 +27,7 @@ public sealed class Lessor
     private readonly TimeProvider _time;
     private readonly IEntropy _entropy;
 
-    /// <summary>Guards the two fields below. Never held during a call to the store.</summary>
+    /// <summary>Guards the two fields below. Taken before the store's lock, never after it.</summary>
     private readonly object _gate = new();
     private readonly Dictionary<long, (long Deadline, long Grant)> _deadlines = [];
     private readonly PriorityQueue<long, (long Deadline, long Id)> _queue = new();
@@ -73,32 +73,42 @@ public sealed class Lessor
     {
         while (true)
         {
-            var result = _store.GrantLease(id == 0 ? DrawId() : id, seconds);
-            if (result.IsOk)
+            var result = Apply(new GrantLeaseCommand(id == 0 ? DrawId() : id, seconds), _store.Apply);
+            if (id != 0 || result.Error != StoreError.LeaseExists)
             {
-                Begin(result.Value.Lease);
+                return result.As<LeaseGrantResult>();
             }
-            else if (id == 0 && result.Error == StoreError.LeaseExists)
-            {
-                continue;
-            }
-
-            return result;
         }
     }
 
     /// <summary>Revokes a lease; its keys are deleted at a single revision.</summary>
-    public Result<LeaseRevokeResult> Revoke(long id)
-    {
-        Forget(id);
-        return _store.RevokeLease(id);
-    }
+    public Result<LeaseRevokeResult> Revoke(long id) =>
+        Apply(new RevokeLeaseCommand(id), _store.Apply).As<LeaseRevokeResult>();
 
-    /// <summary>Starts to track the time of a lease that was granted.</summary>
-    internal void Begin(LeaseInfo lease)
+    /// <summary>Grants or revokes a lease, so that no other thread sees the lease without its deadline.</summary>
+    /// <param name="command">The grant or the revocation.</param>
+    /// <param name="execute">Applies the command to the store.</param>
+    internal CommandResult Apply(StoreCommand command, Func<StoreCommand, CommandResult> execute)
     {
-        Extend(lease, TimeSpan.Zero);
+        CommandResult result;
+        lock (_gate)
+        {
+            if (command is RevokeLeaseCommand revoke)
+            {
+                Forget(revoke.Id, revoke.Grant);
+            }
+
+            result = execute(command);
+            if (result.Value is not LeaseGrantResult grant)
+            {
+                return result;
+            }
+
+            Extend(grant.Lease, TimeSpan.Zero);
+        }
+
         Granted?.Invoke();
+        return result;
     }
 
     /// <summary>
@@ -202,20 +212,20 @@ public sealed class Lessor
     }
 
     /// <summary>Gets a lease with its remaining time but without its keys; null if it does not exist.</summary>
-    internal LeaseInfo? FindRemaining(long id) => WithTime(id, _store.FindGrant(id));
+    internal LeaseInfo? FindRemaining(long id) => WithTime(id, _store.FindGrant);
 
     /// <summary>Gets a lease with its keys and its remaining time; null if it does not exist.</summary>
-    public LeaseInfo? Find(long id) => WithTime(id, _store.FindLease(id));
+    public LeaseInfo? Find(long id) => WithTime(id, _store.FindLease);
 
-    private LeaseInfo? WithTime(long id, LeaseInfo? lease)
+    private LeaseInfo? WithTime(long id, Func<long, LeaseInfo?> find)
     {
-        if (lease is null)
-        {
-            return null;
-        }
-
         lock (_gate)
         {
+            if (find(id) is not { } lease)
+            {
+                return null;
+            }
+
             var left = _deadlines.TryGetValue(id, out var known) ? known.Deadline - Now() : 0;
             return lease with { RemainingSeconds = left > 0 ? left / _time.TimestampFrequency : -1 };
         }

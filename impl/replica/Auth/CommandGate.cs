@@ -20,17 +20,7 @@ internal sealed class CommandGate(WatchableStore store, Lessor lessor, AuthStore
             return new ApplyResult(default, Refusal: refusal);
         }
 
-        if (command is RevokeLeaseCommand revoke)
-        {
-            lessor.Forget(revoke.Id, revoke.Grant);
-        }
-
-        var result = store.Execute(command);
-        if (result.Value is LeaseGrantResult grant)
-        {
-            lessor.Begin(grant.Lease);
-        }
-
-        return new ApplyResult(result);
+        var changesLease = command is GrantLeaseCommand or RevokeLeaseCommand;
+        return new ApplyResult(changesLease ? lessor.Apply(command, store.Execute) : store.Execute(command));
     }
 }

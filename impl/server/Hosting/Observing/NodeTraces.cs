@@ -104,12 +104,12 @@ internal sealed class NodeTraces
 
     private void Add((ulong Origin, ulong Sequence) key, ActivityContext parent)
     {
+        _isUsed = true;
         if (!_known.TryAdd(key, parent))
         {
             return;
         }
 
-        _isUsed = true;
         _order.Enqueue(key);
         if (_order.Count > MaxKnown && _order.TryDequeue(out var oldest))
         {
