@@ -1,0 +1,63 @@
+using Vigil.Client;
+using Vigil.Core;
+using Vigil.Properties.Threads.Stores;
+using Vigil.Seams.Hosting;
+using Vigil.Server;
+
+namespace Vigil.Properties.Threads.Clients;
+
+/// <summary>A member in memory, and a client of it.</summary>
+internal sealed class ConnectedMember : IDisposable
+{
+    private readonly MemberAssembly _assembly;
+
+    public ConnectedMember(bool mergesWatches = false, bool skipsBackoff = false)
+    {
+        var seams = new MemberSeams(
+            TimeProvider.System, new OsEntropy(), new PoolSpawner(), static (task, e) => Environment.FailFast(task, e));
+        var auth = new AuthOptions { BcryptCost = 4 };
+        _assembly = new MemberAssembly(
+            seams, new ServerIdentity(1, 1), Store, new ServerLimits(), null, null, auth, CancellationToken.None);
+        _assembly.Bind(Channel.Binder);
+        var options = new VigilClientOptions
+        {
+            MergeWatches = mergesWatches,
+            SharedEventsMax = 1,
+            BackoffMin = NoBackoff.Skipped,
+            BackoffMax = NoBackoff.Skipped,
+            AttemptsMax = 20,
+        };
+        var clientTime = skipsBackoff ? new NoBackoff() : seams.Time;
+        Client = new VigilClient([Channel], options, clientTime, seams.Entropy, seams.Spawner);
+    }
+
+    public WatchableStore Store { get; } = new(SmallStore.Options);
+
+    public InProcessChannel Channel { get; } = new();
+
+    public VigilClient Client { get; }
+
+    public void Dispose()
+    {
+        Client.Dispose();
+        Channel.Dispose();
+        _assembly.Dispose();
+    }
+
+    /// <summary>Fires the backoff timer at once, so that the client has reconnected when all threads wait.</summary>
+    private sealed class NoBackoff : TimeProvider
+    {
+        public static readonly TimeSpan Skipped = TimeSpan.FromMilliseconds(1);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (dueTime == Skipped)
+            {
+                ThreadPool.QueueUserWorkItem(callback.Invoke, state);
+                dueTime = Timeout.InfiniteTimeSpan;
+            }
+
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+using System.Threading.Channels;
+using Grpc.Core;
+
+namespace Vigil.Properties.Threads.Clients;
+
+/// <summary>Both ends of one direction of a streaming call.</summary>
+internal sealed class MessagePipe<T> : IClientStreamWriter<T>, IServerStreamWriter<T>, IAsyncStreamReader<T>
+{
+    private readonly Channel<T> _messages = Channel.CreateUnbounded<T>();
+    private T? _current;
+
+    public WriteOptions? WriteOptions { get; set; }
+
+    public T Current => _current ?? throw new InvalidOperationException("No message was read.");
+
+    public async Task<bool> MoveNext(CancellationToken cancellationToken) =>
+        await _messages.Reader.WaitToReadAsync(cancellationToken) && _messages.Reader.TryRead(out _current);
+
+    public Task WriteAsync(T message) => WriteAsync(message, CancellationToken.None);
+
+    public Task WriteAsync(T message, CancellationToken cancellationToken) =>
+        _messages.Writer.WriteAsync(InProcessChannel.Copy(message), cancellationToken).AsTask();
+
+    public Task CompleteAsync() => Task.FromResult(_messages.Writer.TryComplete());
+
+    public void Fail(Exception failure) => _messages.Writer.TryComplete(failure);
+}

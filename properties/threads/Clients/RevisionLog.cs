@@ -1,0 +1,87 @@
+using System.Runtime.CompilerServices;
+using Google.Protobuf;
+using Vigil.Api;
+using Vigil.Client;
+
+namespace Vigil.Properties.Threads.Clients;
+
+/// <summary>A minimal server for the layers above <see cref="IWatchSource"/>. Each revision has one event.</summary>
+internal sealed class RevisionLog
+{
+    private static readonly ByteString Key = ByteString.CopyFromUtf8("a");
+
+    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _revision = 2;
+    private int _failures;
+
+    public long Revision => Volatile.Read(ref _revision);
+
+    public void Append(int revisions)
+    {
+        Interlocked.Add(ref _revision, revisions);
+        WakeAll();
+    }
+
+    /// <summary>Fails the shared watches that are open, so that their consumers continue alone.</summary>
+    public void FailSharedWatches()
+    {
+        Interlocked.Increment(ref _failures);
+        WakeAll();
+    }
+
+    public IWatchSource Open(ClientWatchOptions options, long start) => new Source(this, options, start);
+
+    public Task<RangeResponse> ReadAsync(RangeRequest request, CancellationToken cancellationToken) =>
+        Task.FromResult(new RangeResponse { Header = new ResponseHeader { Revision = Revision } });
+
+    private void WakeAll() =>
+        Interlocked.Exchange(ref _changed, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+
+    private sealed class Source(RevisionLog log, ClientWatchOptions options, long start) : IWatchSource
+    {
+        private readonly int _failuresBefore = Volatile.Read(ref log._failures);
+        private long _next = start;
+        private bool _owesProgress;
+
+        public long Next => Volatile.Read(ref _next);
+
+        private bool HasFailed => options.Health is not null && Volatile.Read(ref log._failures) > _failuresBefore;
+
+        public Task RequestProgressAsync()
+        {
+            Volatile.Write(ref _owesProgress, true);
+            log.WakeAll();
+            return Task.CompletedTask;
+        }
+
+        public async IAsyncEnumerable<WatchResponse> ReadAllAsync(
+            [EnumeratorCancellation] CancellationToken cancellationToken)
+        {
+            options.Health?.Connected();
+            while (true)
+            {
+                var changed = Volatile.Read(ref log._changed).Task;
+                var response = new WatchResponse { Header = new ResponseHeader { Revision = log.Revision } };
+                if (HasFailed)
+                {
+                    throw new WatchCanceledException(response);
+                }
+
+                if (Next <= response.Header.Revision)
+                {
+                    var revision = Interlocked.Increment(ref _next) - 1;
+                    response.Events.Add(new Event { Kv = new KeyValue { Key = Key, ModRevision = revision } });
+                    yield return response;
+                }
+                else if (Interlocked.Exchange(ref _owesProgress, false))
+                {
+                    yield return response;
+                }
+                else
+                {
+                    await changed.WaitAsync(cancellationToken);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,68 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Vigil.Server.Hosting;
+using Vigil.Server.Hosting.Http2;
+using Vigil.Server.Hosting.Tls;
+using static Vigil.Properties.Threads.Inputs;
+
+namespace Vigil.Properties.Threads.Servers;
+
+/// <summary>Classes of the host that ordinary requests do not exercise.</summary>
+[Trait("Category", "Long")]
+public sealed class HostStateTests
+{
+    [Simulated(Executions = 300)]
+    [Covers(typeof(TlsRefusals))]
+    public Task A_rejected_handshake_is_logged_once() => Logging(log => new TlsRefusals(log, new SteppedClock()))
+        .Operation(Keys, (state, text) => state.Target.Add(text))
+        .Operation(Keys, (state, text) => state.Target.Warn(text))
+        .CheckAsync();
+
+    [Simulated(Executions = 300)]
+    [Covers(typeof(OpenFiles))]
+    public Task A_lack_of_descriptors_is_logged_once() => Logging(log => new OpenFiles(100, new SteppedClock(), log))
+        .Operation(Gen.Elements(10, 70, 99), (state, descriptor) => state.Target.TryTake(descriptor, others: 0))
+        .CheckAsync();
+
+    [Simulated(Executions = 100)]
+    [Covers(typeof(LiveHeap))]
+    public Task The_heap_is_measured_before_it_is_compared() => Concurrently
+        .Test(() => new LiveHeap(new SteppedClock()))
+        .Operation(heap => Assert.False(heap.IsAtMost(1)))
+        .WithMaxCalls(before: 0, perThread: 1, after: 0)
+        .CheckAsync();
+
+    [Simulated(Executions = 300)]
+    [Covers(typeof(BoundedWork))]
+    public Task Canceled_work_frees_its_slot() => Concurrently.Test(() => new BoundedWork())
+        .Operation((work, token) => Record.ExceptionAsync(() => work.DoAsync(() => 1, token)), "Do")
+        .CheckInvariantAsync(work => work.DoAsync(() => true, default).Result);
+
+    private static ConcurrentTest<(T Target, LevelLog Log)> Logging<T>(Func<LevelLog, T> create)
+    {
+        return Concurrently.Test(CreateWithLog).Finally(state => state.Log.Levels.Order());
+
+        (T Target, LevelLog Log) CreateWithLog()
+        {
+            var log = new LevelLog();
+            return (create(log), log);
+        }
+    }
+
+    private sealed class LevelLog : ILogger<OpenFiles>
+    {
+        public ConcurrentQueue<LogLevel> Levels { get; } = new();
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter) => Levels.Enqueue(logLevel);
+    }
+}

@@ -1,0 +1,86 @@
+using Vigil.Core;
+using static Vigil.Properties.Threads.Inputs;
+
+namespace Vigil.Properties.Threads.Stores;
+
+/// <summary>The store is linearizable, wherever a thread is preempted.</summary>
+public sealed class StoreTests
+{
+    private static readonly ConcurrentTest<WatchableStore> Writes = Concurrently.Test(SmallStore.Create)
+        .Operation(Values, (store, value) => store.PutBoth(value))
+        .Operation(Keys, (store, key) => store.DeleteRange(new(KeyRange.Exact(key))).Outcome(), "Delete")
+        .Operation(Gen.Choose(3, 5), (store, revision) => store.Compact(revision).Outcome(), "Compact")
+        .Operation(store => { store.Scrub(1); }, "Scrub")
+        .Finally(store => (store.ReadSnapshot().Outcome(), store.IsHistoryHeld), "ReadState");
+
+    private static readonly ConcurrentTest<WatchableStore> LongReads = Writes
+        .Operation(Values, Values, (store, from, to) => store.Txn(SmallStore.Swap(from, to)).Outcome(), "Swap")
+        .Operation(Keys, (store, key) => store.Put(SmallStore.Touch(key)).Outcome(), "Touch")
+        .Operation(Revisions, (store, at) => store.Range(new(KeyRange.All) { Revision = at }).Outcome(), "Range")
+        .Operation(Revisions, (store, at) => store.ReadSnapshot(at).Outcome(), "ReadSnapshot")
+        .Operation(store => store.Hash().Outcome(), "Hash")
+        .Operation(store => { _ = store.IsHistoryHeld; }, "IsHistoryHeld");
+
+    private static readonly ConcurrentTest<WatchableStore> ShortReads = Writes
+        .Operation(Keys, Indexes, (store, key, lease) => store.Put(new(key, "y") { Lease = lease }).Outcome(), "Put")
+        .Operation(store => store.GrantLease(1, seconds: 10).Outcome(), "GrantLease")
+        .Operation(store => store.RevokeLease(1).Outcome(), "RevokeLease")
+        .Operation(store => store.FindLease(1))
+        .Operation(store => store.FindGrant(1))
+        .Operation(store => store.IsLeaseWithin(1, [KeyRange.Exact("a")]))
+        .Operation(store => store.ListLeases())
+        .Operation(store => store.CurrentRevision)
+        .Operation(store => store.CompactRevision)
+        .Operation(store => store.SizeBytes)
+        .Operation(store => store.IndexBytes)
+        .Operation(Keys, (store, key) => store.CountKeptBytes(SmallStore.Touch(key)))
+        .Operation(store => store.ComparesAtMost(SmallStore.Swap("x", "y"), bytes: 1))
+        .Operation(store => store.ReadStats());
+
+    [Simulated(Executions = 1000)]
+    [Covers(typeof(WatchableStore), typeof(SnapshotCollector), typeof(Operands), typeof(UnreadAnswer))]
+    public Task Reads_that_take_several_steps_are_linearizable() => LongReads.CheckAsync();
+
+    [Simulated(Executions = 1000)]
+    [Covers(typeof(WatchableStore))]
+    public Task Leases_and_sizes_are_linearizable() => ShortReads.CheckAsync();
+
+    [Simulated(Executions = 500)]
+    [Covers(typeof(SegmentMaintenance), typeof(SnapshotCollector), typeof(ValueSegment))]
+    public Task Moving_values_between_segments_changes_no_result() => Writes
+        .Operation(store => store.Range(new(KeyRange.All)).Outcome(), "Range")
+        .Operation(store => store.Flush()).OnThread(1)
+        .Operation(store => store.CompactSegments()).OnThread(1)
+        .Operation(store => store.Segments.MarkGarbage())
+        .Operation(store => { _ = store.Segments.Backlog; }, "Backlog")
+        .Operation(store => { _ = store.Segments.HasMarked; }, "HasMarked")
+        .Operation(store => { store.Segments.CountBytes(); }, "CountBytes")
+        .CheckAsync();
+
+    [Simulated(Executions = 300)]
+    [Covers(typeof(ReadPins))]
+    public Task Read_pins_are_linearizable() => Concurrently.Test(CreatePins)
+        .Operation(state => { state.Pins.Take(); }, "Take")
+        .Operation(state => { state.Pins.Keep([]); }, "Keep")
+        .Operation(Indexes, (state, index) => state.Held[index].Dispose(), "Release")
+        .Operation(state => state.Pins.Numbers)
+        .Operation(state => state.Pins.FindKeptFiles())
+        .CheckAsync();
+
+    [Simulated(Executions = 10_000, Seed = 100_000)]
+    [Trait("Category", "Long")]
+    public Task The_store_is_linearizable_in_a_long_search() => LongReads.CheckAsync();
+
+    [Fact]
+    public async Task The_store_is_linearizable_on_real_threads()
+    {
+        await LongReads.CheckOnRealThreadsAsync(scenarios: 300);
+        await ShortReads.CheckOnRealThreadsAsync(scenarios: 300);
+    }
+
+    private static (ReadPins Pins, IDisposable[] Held) CreatePins()
+    {
+        var pins = new ReadPins();
+        return (pins, [pins.Take(), pins.Keep([])]);
+    }
+}

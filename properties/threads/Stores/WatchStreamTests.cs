@@ -1,0 +1,61 @@
+using Vigil.Core;
+using static Vigil.Properties.Threads.Inputs;
+
+namespace Vigil.Properties.Threads.Stores;
+
+/// <summary>Watch streams are linearizable and wake their readers, also when threads share them.</summary>
+public sealed class WatchStreamTests
+{
+    private static readonly ConcurrentTest<WatchedStore> Shared = Concurrently.Test(() => new WatchedStore())
+        .Operation(Keys, Values, (watched, key, value) => watched.Store.Put(new(key, value)).Outcome(), "Put")
+        .Operation(Values, (watched, value) => watched.Store.PutBoth(value))
+        .Operation(Revisions, (watched, revision) => watched.Store.Compact(revision).Outcome(), "Compact")
+        .Operation(Revisions, (watched, start) => watched.Create(start))
+        .Operation(Indexes, (watched, id) => watched.Stream.Cancel(id))
+        .Operation(watched => watched.Stream.RequestProgress())
+        .Operation(watched => watched.Stream.NotifyProgress())
+        .Operation(watched => watched.Stream.Refuse("rejected"))
+        .Operation(watched => watched.Stream.UnreadCount)
+        .Operation(watched => watched.TryRead())
+        .Finally(watched => watched.WriteAndReadAll());
+
+    private static readonly ConcurrentTest<WatchedStore> WithReaders = Shared
+        .Operation((watched, token) => watched.Stream.WaitToReadAsync(token)).OnThread(1)
+        .Operation((watched, token) => watched.Other.WaitToReadAsync(token)).OnThread(2)
+        .Operation(watched => watched.Stream.Dispose()).OnThread(3);
+
+    [Simulated(Executions = 2000)]
+    [Covers(typeof(WatchableStore), typeof(WatchStream), typeof(WatchRegistry), typeof(WatchDelivery))]
+    [Covers(typeof(StoreLock), typeof(WakeList), typeof(WaitingReader))]
+    public Task A_shared_stream_is_linearizable_and_wakes_its_reader() => WithReaders.CheckAsync();
+
+    [Simulated(Executions = 500)]
+    [Covers(typeof(WatchableStore), typeof(WatchStream), typeof(WatchDelivery))]
+    [Covers(typeof(DeferredPair), typeof(SegmentMaintenance))]
+    public Task A_stream_is_linearizable_while_a_log_is_applied() => Concurrently.Test(() => new WatchedStore())
+        .Operation(Values, (watched, value) => watched.Store.PutBoth(value)).OnThread(1)
+        .Operation(Revisions, (watched, revision) => watched.Store.Compact(revision).Outcome(), "Compact").OnThread(1)
+        .Operation(watched => watched.Install()).OnThread(1)
+        .Operation(watched => watched.LoadDeferredPairs()).OnThread(3)
+        .Operation((watched, token) => watched.Stream.WaitToReadAsync(token)).OnThread(2)
+        .Operation(Revisions, (watched, start) => watched.Create(start))
+        .Operation(watched => watched.TryRead())
+        .Finally(watched => watched.WriteAndReadAll())
+        .CheckAsync();
+
+    [Simulated(Executions = 300)]
+    [Covers(typeof(WatchableStore))]
+    public Task No_stream_stays_open_after_the_store_closes() => Concurrently.Test(() => new WatchableStore())
+        .Operation(store => store.OpenStream().Number, "OpenStream")
+        .Operation(store => store.CloseStreams())
+        .Finally(store => store.ReadStats())
+        .WithMaxCalls(before: 1, after: 0)
+        .CheckAsync();
+
+    [Simulated(Executions = 10_000, Seed = 100_000)]
+    [Trait("Category", "Long")]
+    public Task A_shared_stream_is_linearizable_in_a_long_search() => WithReaders.CheckAsync();
+
+    [Fact]
+    public Task A_shared_stream_is_linearizable_on_real_threads() => Shared.CheckOnRealThreadsAsync(scenarios: 300);
+}
