@@ -5,8 +5,7 @@ namespace Vigil.Sim.Cli.Score;
 /// with the reasons.
 /// </summary>
 /// <remarks>
-/// A file in the repository with one line per mutant: the key, a category and the reason, separated by <c>|</c>. A
-/// key of the form <c>all: kind</c> stands for all mutants of that kind.
+/// A file in the repository with one line per mutant: the key, a category and the reason, separated by <c>|</c>.
 /// </remarks>
 internal sealed class Equivalents
 {
@@ -20,8 +19,7 @@ internal sealed class Equivalents
     }
 
     /// <summary>The reason why a mutant is equivalent; null when it is not listed.</summary>
-    public string? ReasonOf(SourceMutant mutant) =>
-        _reasons.GetValueOrDefault(mutant.Key) ?? _reasons.GetValueOrDefault($"all: {mutant.Kind}");
+    public string? ReasonOf(SourceMutant mutant) => _reasons.GetValueOrDefault(mutant.Key);
 
     /// <summary>The number of entries.</summary>
     public int Count => _reasons.Count;

@@ -36,7 +36,7 @@ internal static class ScoreBuild
             root,
             OutputOf(root, "Vigil.Sim"),
             folder.Sources);
-        CopyWithMutants(root, "Vigil.Sim", folder);
+        CopyWithMutants(root, "Vigil.Sim", folder, folder.Sources);
     }
 
     /// <summary>Builds a project without mutants.</summary>
@@ -45,10 +45,10 @@ internal static class ScoreBuild
         Run(root, "build", project, "-c", "Release", "--nologo", "-v", "q");
 
     /// <summary>Copies a built program to the folder, with the mutated assemblies in place of its own.</summary>
-    public static void CopyWithMutants(string root, string name, ScoreFolder folder)
+    public static void CopyWithMutants(string root, string name, ScoreFolder folder, string sources)
     {
         var to = Path.GetDirectoryName(folder.AssemblyOf(name)) ?? folder.Build;
-        foreach (var from in new[] { OutputOf(root, name), Path.Combine(folder.Sources, "bin") })
+        foreach (var from in new[] { OutputOf(root, name), Path.Combine(sources, "bin") })
         {
             foreach (var file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
             {

@@ -89,13 +89,18 @@ internal static class ScoreCommand
         Description = "Reuses the build in the folder.",
     };
 
+    private static readonly Option<bool> OnlyConcurrency = new("--concurrency")
+    {
+        Description = "Only mutants of locks and wake-ups.",
+    };
+
     public static Command Create()
     {
         var command = new Command(
             "score", "Mutates Vigil's sources and shows which mutants are found")
         {
             Project, ShardOption, Out, Executions, Cpu, Workers, Shrink, Hang, Sample, SearchOptions.Seed, Only,
-            Merge, KeepBuild, Held, NoUnitTests,
+            Merge, KeepBuild, Held, NoUnitTests, OnlyConcurrency,
         };
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
@@ -158,6 +163,7 @@ internal static class ScoreCommand
             return ExitCodes.Unusable;
         }
 
+        var fingerprint = folder.Fingerprint;
         var results = folder.ReadResults(folder.Results);
         foreach (var other in parsed.GetValue(Merge) ?? [])
         {
@@ -169,10 +175,18 @@ internal static class ScoreCommand
 
         Termination.Kept = $"The results so far are in {folder.Results}; the same command continues.";
         var run = new ScoreRun(folder, path, limits);
-        await run.ExploreAsync(Step);
         var isForced = (parsed.GetValue(Only) ?? []).Length > 0;
         var ofShard = chosen.Where((_, place) => place % shard.Count == shard.Index - 1).ToList();
         var waiting = ofShard.FindAll(mutant => isForced || !results.ContainsKey(mutant.Id));
+        var simulated = waiting.FindAll(static mutant => !mutant.IsConcurrency);
+        if (simulated.Count > 0)
+        {
+            await run.ExploreAsync(Step);
+        }
+
+        var threadTests = simulated.Count < waiting.Count
+            ? await ThreadSafetyTests.OpenAsync(root, folder, limits, Step)
+            : null;
         Step($"{waiting.Count:n0} of {chosen.Count:n0} mutants are to be tried");
         var (done, survived) = (0, 0);
         var watch = TimeProvider.System.GetTimestamp();
@@ -180,13 +194,21 @@ internal static class ScoreCommand
         // The progress bar is only drawn while its work runs on the drawing thread.
         Progress.Show(waiting.Count, words, onProgress =>
         {
-            run.TryAsync(waiting, result => Note(result, onProgress)).GetAwaiter().GetResult();
+            run.TryAsync(simulated, OnResult).GetAwaiter().GetResult();
+            threadTests?.TryAsync([.. waiting.Except(simulated)], OnResult).GetAwaiter().GetResult();
             return done;
+
+            void OnResult(TrialResult result)
+            {
+                Save(result);
+                survived += result.Verdict == Verdict.Survived ? 1 : 0;
+                onProgress(++done, done - survived);
+            }
         });
         var equivalents = Equivalents.Read(root);
         if (!parsed.GetValue(NoUnitTests))
         {
-            var left = ofShard.FindAll(mutant => equivalents.ReasonOf(mutant) is null
+            var left = ofShard.FindAll(mutant => !mutant.IsConcurrency && equivalents.ReasonOf(mutant) is null
                 && results[mutant.Id] is { Verdict: not Verdict.Killed, UnitTest: null });
             new UnitTests(root, folder, limits, Step).Try(left, NoteUnitTest);
         }
@@ -215,18 +237,12 @@ internal static class ScoreCommand
         Console.WriteLine($"{Path.Combine(path, "score.md")} and score.html say which.");
         return parsed.GetValue(Held) ? Hold(table.Of(null), PublishedScore.Read(root)) : ExitCodes.Held;
 
-        void NoteUnitTest(SourceMutant mutant, string test)
-        {
-            results[mutant.Id] = results[mutant.Id] with { UnitTest = test };
-            var line = ScoreFolder.LineOf(folder.Fingerprint, results[mutant.Id]);
-            Termination.Shield(() => File.AppendAllLines(folder.Results, [line]));
-        }
+        void NoteUnitTest(SourceMutant mutant, string test) => Save(results[mutant.Id] with { UnitTest = test });
 
-        void Note(TrialResult result, Action<long, long> onProgress)
+        void Save(TrialResult result)
         {
             results[result.Id] = result;
-            survived += result.Verdict == Verdict.Survived ? 1 : 0;
-            onProgress(++done, done - survived);
+            Termination.Shield(() => File.AppendAllLines(folder.Results, [ScoreFolder.LineOf(fingerprint, result)]));
         }
     }
 
@@ -251,6 +267,7 @@ internal static class ScoreCommand
 
         var chosen = catalog
             .Where(mutant => projects.Length == 0 || projects.Contains(mutant.ShortProject))
+            .Where(mutant => mutant.IsConcurrency || !parsed.GetValue(OnlyConcurrency))
             .Where(mutant => keys.Length == 0 || keys.Contains(mutant.Key));
         var sample = parsed.GetValue(Sample);
         return sample == 0

@@ -23,6 +23,8 @@ internal sealed class ScoreFolder(string path)
 
     public string Sources => Path.Combine(path, "sources");
 
+    public string ConcurrencySources => Path.Combine(Sources, "concurrency");
+
     public string Build => Path.Combine(path, "build");
 
     public string Program => AssemblyOf("Vigil.Sim");

@@ -13,7 +13,7 @@ namespace Vigil.Sim.Cli.Score;
 /// <param name="Timeout">The CPU time after which an execution counts as hung.</param>
 internal sealed record ScoreLimits(int Executions, int? CpuSeconds, int Workers, int ShrinkSeconds, TimeSpan Timeout);
 
-/// <summary>Distributes mutants to worker processes and stores the results.</summary>
+/// <summary>Distributes mutants to worker processes.</summary>
 internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limits)
 {
     /// <summary>The exit codes of a process that got SIGINT or SIGTERM before it could handle them.</summary>
@@ -47,8 +47,6 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
     public async Task TryAsync(IEnumerable<SourceMutant> mutants, Action<TrialResult> onResult)
     {
         var waiting = new Queue<SourceMutant>(mutants);
-        var fingerprint = folder.Fingerprint;
-        await using var results = new StreamWriter(folder.Results, append: true) { AutoFlush = true };
         await Task.WhenAll(Enumerable.Range(0, limits.Workers).Select(_ => WorkAsync()));
 
         async Task WorkAsync()
@@ -60,7 +58,6 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
                 var (result, isAlive) = await TryAsync(worker, mutant);
                 lock (_gate)
                 {
-                    Termination.Shield(() => results.WriteLine(ScoreFolder.LineOf(fingerprint, result)));
                     onResult(result);
                 }
 

@@ -29,12 +29,15 @@ internal sealed class ScoreTable(
     }
 
     /// <summary>Counts the results of one project; null for all.</summary>
-    public Counts Of(string? project)
+    /// <param name="project">The short name of the project.</param>
+    /// <param name="isConcurrency">Whether to count the concurrency mutants instead of the other mutants.</param>
+    public Counts Of(string? project, bool isConcurrency = false)
     {
         var (all, same, far, killed, survived, byUnitTests) = (0, 0, 0, 0, 0, 0);
         foreach (var mutant in mutants)
         {
             if ((project is not null && mutant.ShortProject != project)
+                || mutant.IsConcurrency != isConcurrency
                 || !results.TryGetValue(mutant.Id, out var result))
             {
                 continue;
@@ -63,12 +66,17 @@ internal sealed class ScoreTable(
         text.Append("| project | mutants | equivalent | not reached | killed | survived | reached | score |");
         text.AppendLine(" killed only by unit tests |");
         text.AppendLine("| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
-        foreach (var project in mutants.Select(mutant => mutant.ShortProject).Distinct())
+        foreach (var group in mutants.GroupBy(static mutant => mutant.IsConcurrency).OrderBy(static group => group.Key))
         {
-            AppendRow(text, project, Of(project));
+            var prefix = group.Key ? "concurrency: " : "";
+            foreach (var project in group.Select(static mutant => mutant.ShortProject).Distinct())
+            {
+                AppendRow(text, prefix + project, Of(project, group.Key));
+            }
+
+            AppendRow(text, prefix + "all", Of(null, group.Key));
         }
 
-        AppendRow(text, "all", Of(null));
         AppendKills(text, "noticed by", static result => result.Laws);
         AppendKills(text, "in", static result => [result.Setup ?? NoEnd]);
         AppendKills(text, "chosen by", static result => [result.Strategy ?? NoEnd]);

@@ -25,6 +25,9 @@ internal sealed record SourceMutant(
     string Before,
     string After)
 {
+    /// <summary>Whether the change affects the synchronization of threads.</summary>
+    public bool IsConcurrency { get; init; }
+
     /// <summary>The key as a number. Samples are drawn by it, so that they stay the same when lines move.</summary>
     public ulong Hash => ulong.Parse(Key, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 

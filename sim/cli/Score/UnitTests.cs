@@ -36,7 +36,7 @@ internal sealed class UnitTests(string root, ScoreFolder folder, ScoreLimits lim
         {
             onStep($"{suite.Folder} is built");
             ScoreBuild.Build(root, Path.Combine(suite.Folder, $"{suite.Assembly}.csproj"));
-            ScoreBuild.CopyWithMutants(root, suite.Assembly, folder);
+            ScoreBuild.CopyWithMutants(root, suite.Assembly, folder, folder.Sources);
         }
 
         var tests = suites.ToDictionary(static suite => suite, Explore);

@@ -24,4 +24,8 @@ internal sealed record Mutant(
     string Member,
     string Kind,
     string Before,
-    string After);
+    string After)
+{
+    /// <summary>Whether the change affects the synchronization of threads.</summary>
+    public bool IsConcurrency { get; init; }
+}

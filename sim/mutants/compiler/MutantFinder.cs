@@ -12,7 +12,9 @@ namespace Vigil.Sim.Mutation;
 internal sealed partial class MutantFinder
 {
     private static readonly IMutationOperator[] Operators =
-        [new Relations(), new Numbers(), new Conditions(), new Statements(), new Arguments(), new Locks()];
+    [
+        new Relations(), new Numbers(), new Conditions(), new Statements(), new Arguments(), new Locks(), new WakeUps(),
+    ];
 
     private readonly Dictionary<string, int> _alike = new(StringComparer.Ordinal);
     private int _last;
@@ -24,9 +26,10 @@ internal sealed partial class MutantFinder
         var found = new List<(Mutant, Change)>();
         foreach (var node in root.DescendantNodes(static node => !IsExcluded(node)).Where(IsCode))
         {
-            foreach (var change in Operators.SelectMany(one => one.Of(node, model)))
+            foreach (var mutation in Operators)
             {
-                found.Add((Name(project, path, change), change));
+                found.AddRange(mutation.Of(node, model).Select(
+                    change => (Name(project, path, change) with { IsConcurrency = mutation.IsConcurrency }, change)));
             }
         }
 

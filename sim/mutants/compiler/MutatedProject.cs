@@ -63,7 +63,7 @@ internal sealed class MutatedProject
             foreach (var (path, tree) in _files)
             {
                 compilation = compilation.ReplaceSyntaxTree(tree, CSharpSyntaxTree.Create(
-                    (CSharpSyntaxNode)Write(path, tree), _parsing, path));
+                    (CSharpSyntaxNode)Write(tree, _changes[path]), _parsing, path));
             }
 
             var errors = compilation.GetDiagnostics().Where(one => one.Severity == DiagnosticSeverity.Error).ToList();
@@ -89,19 +89,21 @@ internal sealed class MutatedProject
     }
 
     /// <summary>Writes all files, mutated or not, to a directory.</summary>
-    public void WriteTo(string folder)
+    /// <param name="folder">The directory.</param>
+    /// <param name="isIncluded">Selects the mutants to write.</param>
+    public void WriteTo(string folder, Func<Mutant, bool> isIncluded)
     {
         foreach (var (path, tree) in _files)
         {
             var file = Path.Combine(folder, _project.Name, path);
             Directory.CreateDirectory(Path.GetDirectoryName(file) ?? folder);
-            File.WriteAllText(file, Write(path, tree).ToFullString());
+            var included = _changes[path].Where(change => isIncluded(change.Mutant));
+            File.WriteAllText(file, Write(tree, [.. included]).ToFullString());
         }
     }
 
-    private SyntaxNode Write(string path, SyntaxTree tree) => _changes[path].Count == 0
-        ? tree.GetRoot()
-        : new SwitchWriter(_changes[path]).Visit(tree.GetRoot()) ?? tree.GetRoot();
+    private static SyntaxNode Write(SyntaxTree tree, IReadOnlyList<(Mutant Mutant, Change Change)> changes) =>
+        changes.Count == 0 ? tree.GetRoot() : new SwitchWriter(changes).Visit(tree.GetRoot()) ?? tree.GetRoot();
 
     /// <summary>
     /// The mutants that may have caused an error: the innermost one around it, otherwise those in the same member

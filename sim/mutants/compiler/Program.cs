@@ -60,6 +60,7 @@ if (args is not [var root, var compiled, var to])
 }
 
 var references = Assemblies.For(compiled);
+var concurrency = Path.Combine(to, "concurrency");
 var finder = new MutantFinder();
 var mutants = new List<Mutant>();
 foreach (var project in SourceProject.All)
@@ -67,28 +68,35 @@ foreach (var project in SourceProject.All)
     var others = references.Where(one => one.Key != $"{project.Name}.dll").Select(one => one.Value);
     var mutated = new MutatedProject(project, root, others, finder);
     mutated.DropUncompilable();
-    mutated.WriteTo(to);
+    mutated.WriteTo(to, static _ => true);
+    mutated.WriteTo(concurrency, static mutant => mutant.IsConcurrency);
     mutants.AddRange(mutated.Mutants);
     Console.WriteLine(
         $"{project.Name}: {mutated.Mutants.Count():n0} mutants, {mutated.Dropped:n0} more do not compile");
 }
 
-var bin = Directory.CreateDirectory(Path.Combine(to, "bin")).FullName;
-var seams = SourceProject.Seams;
-AssemblyWriter.Write(
-    seams,
-    [.. Read(seams, Path.Combine(root, seams.Folder)), Parse(SwitchSource.OfScore, SwitchSource.FileName)],
-    references,
-    bin);
-foreach (var project in SourceProject.All)
-{
-    AssemblyWriter.Write(project, Read(project, Path.Combine(to, project.Name)), references, bin);
-}
-
+Compile(to, SwitchSource.OfScore);
+Compile(concurrency, SwitchSource.OfConcurrency);
 File.WriteAllText(
     Path.Combine(to, "mutants.json"),
     JsonSerializer.Serialize(mutants, new JsonSerializerOptions { WriteIndented = true }));
 return 0;
+
+void Compile(string mutated, string switchSource)
+{
+    var available = Assemblies.For(compiled);
+    var bin = Directory.CreateDirectory(Path.Combine(mutated, "bin")).FullName;
+    var seams = SourceProject.Seams;
+    AssemblyWriter.Write(
+        seams,
+        [.. Read(seams, Path.Combine(root, seams.Folder)), Parse(switchSource, SwitchSource.FileName)],
+        available,
+        bin);
+    foreach (var project in SourceProject.All)
+    {
+        AssemblyWriter.Write(project, Read(project, Path.Combine(mutated, project.Name)), available, bin);
+    }
+}
 
 IEnumerable<SyntaxTree> Read(SourceProject project, string from) =>
     project.Sources(root).Select(path => Parse(File.ReadAllText(Path.Combine(from, path)), path));

@@ -7,6 +7,19 @@ internal static class SwitchSource
 {
     public const string FileName = "MutantSwitch.cs";
 
+    /// <summary>The source for concurrency mutants. It has no mutable field at which a thread is preempted.</summary>
+    public const string OfConcurrency = """
+        namespace Vigil.Seams;
+
+        public static class MutantSwitch
+        {
+            private static readonly int Active =
+                int.Parse(System.Environment.GetEnvironmentVariable("VIGIL_SCORE_MUTANT") ?? "0");
+
+            public static bool IsOn(int id) => Active == id;
+        }
+        """;
+
     private const string Text = """
         namespace Vigil.Seams;
 

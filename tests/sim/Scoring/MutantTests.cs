@@ -51,6 +51,23 @@ public sealed class MutantTests
             Find(body).Select(found => Text(found.Mutant)).Order(StringComparer.Ordinal));
     }
 
+    [Theory]
+    [InlineData("lock (this)", "this -> new object()", "Monitor.Exit(this); Monitor.Enter(this);")]
+    [InlineData("using (_lock.Enter())", "_lock.Enter() -> nothing", "heldLock.Dispose(); _lock.Enter();")]
+    public void A_critical_section_is_removed_split_and_narrowed(string header, string removal, string gap)
+    {
+        var found = Find($"{header} {{ _sum++; Wake(); }}", "void").Where(one => one.Mutant.IsConcurrency).ToList();
+
+        Assert.Equal(
+            [
+                removal, "Wake(); -> in a second lock", "_sum++; -> before the lock", "Wake(); -> after the lock",
+                "Wake(); -> nothing",
+            ],
+            found.Select(one => Text(one.Mutant)));
+        var split = Assert.IsType<StatementEdit>(Assert.Single(found[1].Change.Edits));
+        Assert.Contains($"_sum++; {{ {gap} }}Wake();", $"{split.After}", StringComparison.Ordinal);
+    }
+
     [Fact]
     public void An_await_is_also_mutated_into_an_unawaited_call() =>
         Assert.Equal(

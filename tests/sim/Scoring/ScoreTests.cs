@@ -65,6 +65,22 @@ public sealed class ScoreTests : IDisposable
     }
 
     [Fact]
+    public void Concurrency_mutants_are_counted_in_separate_rows()
+    {
+        SortedDictionary<int, TrialResult> results = new()
+        {
+            [1] = Result(1, Verdict.Survived),
+            [2] = Result(2, Verdict.Killed),
+        };
+        SourceMutant[] mutants = [_mutants[0], _mutants[1] with { IsConcurrency = true }];
+
+        var table = new ScoreTable(mutants, results, Equivalents.Read(_path)).Write();
+
+        Assert.Contains("| all | 1 | 0 | 0 | 0 | 1 |", table, StringComparison.Ordinal);
+        Assert.Contains("| concurrency: core | 1 | 0 | 0 | 1 | 0 |", table, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_score_excludes_unreached_and_equivalent_mutants()
     {
         SortedDictionary<int, TrialResult> results = new()
@@ -104,12 +120,11 @@ public sealed class ScoreTests : IDisposable
         var lines = File.ReadAllLines(Path.Combine(Repository.Root, Equivalents.FileName))
             .Where(line => line.Length > 0 && line[0] != '#').Select(line => line.Split('|')[0].Trim()).ToList();
         Assert.NotEmpty(lines);
-        Assert.All(lines, key => Assert.Matches("^([0-9a-f]{10}|all: [a-z ]+)$", key));
+        Assert.All(lines, key => Assert.Matches("^[0-9a-f]{10}$", key));
         Assert.Equal(lines.Count, lines.Distinct().Count());
         var list = Equivalents.Read(Repository.Root);
         Assert.Equal(lines.Count, list.Count);
         Assert.NotNull(list.ReasonOf(Mutant(1, "core", lines[0])));
-        Assert.NotNull(list.ReasonOf(Mutant(1, "core", "x") with { Kind = "lock left out" }));
         Assert.Null(list.ReasonOf(Mutant(1, "core", "x")));
     }
 

@@ -1,0 +1,127 @@
+using System.Xml.Linq;
+using Vigil.Sim.Control;
+using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Harness.Scoring;
+
+namespace Vigil.Sim.Cli.Score;
+
+/// <summary>Searches the tests of <c>properties/threads</c> with concurrency mutants.</summary>
+internal sealed class ThreadSafetyTests
+{
+    private const string Assembly = "Vigil.Properties.Threads";
+
+    private readonly ScoreFolder _folder;
+    private readonly ScoreLimits _limits;
+    private readonly ControlledTests _original;
+    private readonly Lock _reporting = new();
+
+    private ThreadSafetyTests(ScoreFolder folder, ScoreLimits limits, ControlledTests original) =>
+        (_folder, _limits, _original) = (folder, limits, original);
+
+    private ScheduleOptions Search =>
+        new() { Executions = _limits.Executions, ShrinkTime = TimeSpan.FromSeconds(_limits.ShrinkSeconds) };
+
+    /// <summary>Builds the tests, and copies them next to the assemblies with the concurrency mutants.</summary>
+    /// <exception cref="InvalidOperationException">The build failed.</exception>
+    public static async Task<ThreadSafetyTests> OpenAsync(
+        string root, ScoreFolder folder, ScoreLimits limits, Action<string> onStep)
+    {
+        onStep("properties/threads is built");
+        ScoreBuild.Build(root, Path.Combine("properties", "threads"));
+        ScoreBuild.CopyWithMutants(root, Assembly, folder, folder.ConcurrencySources);
+        var original = await ControlledTests.OpenAsync(folder.AssemblyOf(Assembly), onStep);
+        return new ThreadSafetyTests(folder, limits, original);
+    }
+
+    /// <summary>Tests each mutant with the tests that cover its class.</summary>
+    /// <param name="mutants">The concurrency mutants.</param>
+    /// <param name="onResult">Called with each result, one call at a time.</param>
+    /// <exception cref="InvalidOperationException">A test does not pass without a mutant.</exception>
+    public async Task TryAsync(IReadOnlyList<SourceMutant> mutants, Action<TrialResult> onResult)
+    {
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = _limits.Workers };
+        await Parallel.ForEachAsync(mutants.SelectMany(FindTests).Distinct(), parallel, CheckOriginalAsync);
+        await Parallel.ForEachAsync(mutants, parallel, async (mutant, stop) =>
+        {
+            var result = await TryAsync(mutant, stop);
+            lock (_reporting)
+            {
+                onResult(result);
+            }
+        });
+    }
+
+    private static bool Has(ListedTest test, string trait, string value) =>
+        test.Traits.Contains(KeyValuePair.Create(trait, value));
+
+    /// <summary>Leaves out the tests that start real servers, which take too long for each execution.</summary>
+    private IEnumerable<string> FindTests(SourceMutant mutant) => _original.Tests
+        .Where(test => Has(test, "Covers", Path.GetFileNameWithoutExtension(mutant.File)))
+        .Where(static test => !Has(test, "Size", "Large"))
+        .OrderBy(static test => test.Traits.Count)
+        .Select(static test => test.Name);
+
+    private async ValueTask CheckOriginalAsync(string test, CancellationToken stop)
+    {
+        var result = await _original.SearchAsync(test, Search, onProgress: null, stop);
+        if ((result.Failure?.Text ?? result.NotSearched) is { } cause)
+        {
+            throw new InvalidOperationException($"Without any mutant, {test} does not pass:\n{cause}");
+        }
+    }
+
+    private async Task<TrialResult> TryAsync(SourceMutant mutant, CancellationToken stop)
+    {
+        var begin = TimeProvider.System.GetTimestamp();
+        var mutated = await ControlledTests.OpenAsync(
+            _original.AssemblyPath, lists: false, settings: WriteSettings(mutant), stop: stop);
+        var trial = new TrialResult(mutant.Id, mutant.Key, Verdict.NotReached, [], null, null, null, 0, 0, 0);
+        foreach (var test in FindTests(mutant))
+        {
+            var (executions, failure) = await SearchAsync(mutated, test, stop);
+            trial = trial with
+            {
+                Verdict = Verdict.Survived,
+                Executions = trial.Executions + executions,
+                CpuSeconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds,
+            };
+            if (failure is not null)
+            {
+                return trial with
+                {
+                    Verdict = Verdict.Killed,
+                    Laws = [test[(test.LastIndexOf('.') + 1)..]],
+                    Message = failure,
+                    Setup = "properties/threads",
+                    Strategy = "Escalation",
+                    Seed = Search.Seed,
+                };
+            }
+        }
+
+        return trial;
+    }
+
+    private async Task<(int Executions, string? Failure)> SearchAsync(
+        ControlledTests tests, string test, CancellationToken stop)
+    {
+        try
+        {
+            var result = await tests.SearchAsync(test, Search, onProgress: null, stop);
+            return (result.Executions, result.Failure?.Message);
+        }
+        catch (ControlledTestException crash)
+        {
+            // The same search ends normally without the mutant.
+            return (0, crash.Message);
+        }
+    }
+
+    private string WriteSettings(SourceMutant mutant)
+    {
+        var path = Path.Combine(_folder.Build, $"{mutant.Key}.runsettings");
+        var variables = new XElement("EnvironmentVariables", new XElement("VIGIL_SCORE_MUTANT", mutant.Id));
+        new XElement("RunSettings", new XElement("RunConfiguration", variables)).Save(path);
+        return path;
+    }
+}
