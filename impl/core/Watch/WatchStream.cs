@@ -265,7 +265,12 @@ public sealed class WatchStream : IDisposable
     /// <summary>The ID of the next watcher, unless it specifies its own or this one is in use.</summary>
     internal long NextWatchId { get; set; }
 
-    internal bool IsClosed { get; set; }
+    internal bool IsClosed
+    {
+        // WaitToReadAsync reads this property after it has released the lock.
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>Sorted by ID, so that operations on all watchers happen in a deterministic order.</summary>
     internal SortedDictionary<long, Watcher> Watchers { get; } = [];
