@@ -3,7 +3,7 @@ using Vigil.Core;
 
 namespace Vigil.Properties.Coyote;
 
-/// <summary>What a <see cref="StoreCase"/> can't express: a stream that tasks share, and a long range.</summary>
+/// <summary>Small fixed programs, each of which gets many more interleavings than a generated case.</summary>
 internal static class Programs
 {
     /// <summary>A watcher is canceled while a write is delivered and a reader reads.</summary>

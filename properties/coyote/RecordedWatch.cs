@@ -62,7 +62,8 @@ internal sealed class RecordedWatch
         }
     }
 
-    private static M.KeyValue ToModel(KeyValue kv) =>
+    /// <summary>The model's form of a pair.</summary>
+    public static M.KeyValue ToModel(KeyValue kv) =>
         new(ToBlob(kv.Key), ToBlob(kv.Value), kv.CreateRevision, kv.ModRevision, kv.Version, kv.Lease);
 
     private WatchStream Resume()

@@ -5,8 +5,14 @@ namespace Vigil.Properties.Coyote;
 /// <summary>A store with the smallest possible buffers.</summary>
 internal static class SmallStore
 {
-    public static WatchableStore Create() => new(
-        new StoreOptions { BufferEventsMax = 1, BatchEventsMax = 1, SyncRevisionsMax = 1, ScrubRevisionsMax = 1 });
+    public static WatchableStore Create() => new(new StoreOptions
+    {
+        BufferEventsMax = 1,
+        BatchEventsMax = 1,
+        SyncRevisionsMax = 1,
+        ScrubRevisionsMax = 1,
+        Scale = StoreScale.Small,
+    });
 
     public static WatchOptions From(long revision) =>
         new() { Range = KeyRange.All, StartRevision = revision };

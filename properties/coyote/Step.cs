@@ -1,5 +1,33 @@
 namespace Vigil.Properties.Coyote;
 
+/// <summary>The calls of <see cref="Step.OnStore"/>.</summary>
+internal enum StoreCall
+{
+    GrantLease,
+    ApplyLeasedPut,
+    RevokeLease,
+    FindLease,
+    ListLeases,
+    Scrub,
+    ReadSnapshot,
+    Hash,
+    ReadStats,
+    CurrentRevision,
+    CompactRevision,
+    SizeBytes,
+}
+
+/// <summary>The calls of <see cref="Step.OnSharedStream"/>.</summary>
+internal enum StreamCall
+{
+    TryRead,
+    Create,
+    Cancel,
+    Refuse,
+    RequestProgress,
+    NotifyProgress,
+}
+
 /// <summary>One thing that a task does. Revisions count back from the newest one that any task has seen.</summary>
 internal abstract record Step
 {
@@ -23,4 +51,13 @@ internal abstract record Step
 
     /// <summary>Closes the watch's stream, with whatever is unread.</summary>
     public sealed record Drop : Step;
+
+    /// <summary>Reads all keys: at a revision or, for null, now.</summary>
+    public sealed record Range(int? Back) : Step;
+
+    /// <summary>Calls a member of the store that needs no generated arguments.</summary>
+    public sealed record OnStore(StoreCall Call) : Step;
+
+    /// <summary>Calls a member of the stream that all tasks share.</summary>
+    public sealed record OnSharedStream(StreamCall Call) : Step;
 }

@@ -39,6 +39,13 @@ internal sealed record StoreCase(int Before, Step[][] Tasks, uint Seed, bool IsP
         from rest in Some(WhileWatching, 0, 4)
         select rest.Prepend(watch).ToArray();
 
+    private static readonly Gen<Step> AnyCall = Gen.Frequency(
+        (2, Write),
+        (1, Gen.Elements<int?>(null, 0, 1).Select(Step (back) => new Step.Range(back))),
+        (4, Gen.Elements(Enum.GetValues<StoreCall>()).Select(Step (call) => new Step.OnStore(call))),
+        (3, Gen.Elements(Enum.GetValues<StreamCall>()).Select(Step (call) => new Step.OnSharedStream(call))),
+        (3, Gen.Constant<Step>(new Step.OnSharedStream(StreamCall.TryRead))));
+
     /// <summary>Cases with a writer, a watcher, and up to two more of either.</summary>
     public static Arbitrary<StoreCase> Arbitrary { get; } = Arb.From(
         from before in Gen.Choose(0, 3)
@@ -50,13 +57,25 @@ internal sealed record StoreCase(int Before, Step[][] Tasks, uint Seed, bool IsP
         select new StoreCase(before, [writer, watcher, .. others], (uint)seed, isPct, Usual),
         large => (large with { Schedules = WhileShrinking }).Smaller());
 
+    /// <summary>Cases with a writer, a watcher, and two tasks that call any public member.</summary>
+    public static Arbitrary<StoreCase> WithAllOperations { get; } = Arb.From(
+        from basic in Arbitrary.Generator
+        from callers in Some(AnyCall, 2, 6).ArrayOf(2)
+        from preemptsAtFields in Gen.Elements(false, true)
+        select basic with { Tasks = [.. basic.Tasks[..2], .. callers], PreemptsAtFields = preemptsAtFields },
+        Arbitrary.Shrinker);
+
+    /// <summary>Whether Coyote also preempts at each field access of the store.</summary>
+    public bool PreemptsAtFields { get; init; }
+
     /// <summary>The number of puts and steps.</summary>
     public int Size => Before + Tasks.Sum(steps => steps.Length);
 
     /// <inheritdoc/>
     public override string ToString() =>
         $"{Before} puts, then {string.Join(" beside ", Tasks.Select(steps => $"[{string.Join<Step>(", ", steps)}]"))};"
-        + $" {Schedules} {(IsPct ? "PCT" : "random")} schedules from seed {Seed}";
+        + $" {Schedules} {(IsPct ? "PCT" : "random")} schedules from seed {Seed}"
+        + (PreemptsAtFields ? ", with preemption at fields" : "");
 
     private static Gen<T[]> Some<T>(Gen<T> item, int least, int most) =>
         Gen.Choose(least, most).SelectMany(count => item.ArrayOf(count));

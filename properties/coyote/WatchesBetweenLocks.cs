@@ -27,6 +27,17 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
             .Classify(found.WasCompacted, "a watch was compacted", atLeastPercent: 13);
     });
 
+    [SeededProperty(MaxTest = Cases / 2)]
+    public static Property Every_public_operation_is_safe_at_locks_and_fields() =>
+        Prop.ForAll(StoreCase.WithAllOperations, test => Explore(test).Verdict);
+
+    [Fact]
+    public void Preemption_at_fields_adds_scheduling_points()
+    {
+        var test = new StoreCase(0, [[new Step.Put("a")], [new Step.Put("b")]], Seed: 1, IsPct: false, Schedules: 1);
+        Assert.True(Explore(test with { PreemptsAtFields = true }).Steps > 5 * Explore(test).Steps);
+    }
+
     [Theory]
     [InlineData("RegisterOutsideLock", "below its start revision", 2)]
     [InlineData("CheckThenWait", "Deadlock", 2)]
@@ -51,7 +62,9 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
     private static Finding Explore(StoreCase test)
     {
         var histories = new List<ExecutionHistory>();
-        var configuration = Search.Configure(test.Schedules, test.Seed);
+        var configuration = Search.Configure(test.Schedules, test.Seed)
+            .WithMemoryAccessRaceCheckingEnabled(test.PreemptsAtFields)
+            .WithMaxSchedulingSteps(100_000);
         using var engine = TestingEngine.Create(
             test.IsPct ? configuration.WithPrioritizationStrategy(false, 3) : configuration.WithRandomStrategy(),
             async (ICoyoteRuntime runtime) =>
@@ -72,11 +85,12 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
                 .SkipWhile(item => item is not WatchEvents)
                 .SkipWhile(item => item is not WatchReconnected)
                 .Any(item => item is WatchEvents)),
-            watches.Exists(watch => watch.Items[^1] is WatchCompacted));
+            watches.Exists(watch => watch.Items[^1] is WatchCompacted),
+            engine.TestReport.MaxExploredFairSteps);
     }
 
     /// <summary>What the interleavings of a case showed; <paramref name="Failure"/> is null if all passed.</summary>
-    private sealed record Finding(StoreCase Case, string? Failure, bool HasResumed, bool WasCompacted)
+    private sealed record Finding(StoreCase Case, string? Failure, bool HasResumed, bool WasCompacted, int Steps)
     {
         public Property Verdict => (Failure is null).Label(Failure ?? "");
     }
