@@ -1,3 +1,4 @@
+using System.Net.Security;
 using System.Text;
 using System.Text.Json.Nodes;
 using Grpc.Health.V1;
@@ -13,8 +14,11 @@ namespace Vigil.Properties.Threads.Servers;
 /// <remarks>Each operation asserts its own guarantee, because a sequential run would need another cluster.</remarks>
 internal sealed class HostedCluster : IAsyncDisposable
 {
+    private static readonly RemoteCertificateValidationCallback IsTestServer =
+        static (_, certificate, _, _) => certificate?.Subject == "CN=server";
+
     private readonly TemporaryFolder _folder = new();
-    private readonly HttpClient _http = Direct.Http(static (_, _, _, _) => true);
+    private readonly HttpClient _http = Direct.Http(IsTestServer);
     private readonly VigilHost[] _hosts;
     private readonly GrpcChannel _channel;
     private int _keys;
@@ -29,7 +33,7 @@ internal sealed class HostedCluster : IAsyncDisposable
             [.. _hosts.Select(static host => host.Urls[0])],
             new VigilClientOptions { RoundRobin = true, AttemptsMax = 20, RequestTimeout = TimeSpan.FromMinutes(1) },
             new VigilChannelOptions { Tls = hasTls ? new VigilTlsOptions { SkipVerification = true } : null });
-        _channel = Direct.Channel(Url, static (_, _, _, _) => true);
+        _channel = Direct.Channel(Url, IsTestServer);
         Assert.Equal(3600L, Client.GrantAsync(1).Result);
 
         Task<VigilHost> StartAsync(int index)

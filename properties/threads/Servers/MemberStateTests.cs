@@ -3,7 +3,6 @@ using Vigil.Seams;
 using Vigil.Seams.Hosting;
 using Vigil.Server;
 using Vigil.Server.Auth;
-using Vigil.Server.Node;
 using Vigil.Server.Node.Leading;
 using Vigil.Server.Node.Members;
 using Vigil.Server.Node.Peers;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Xml.Linq;
 using Vigil.Sim.Control;
 using Vigil.Sim.Control.Workers;
@@ -14,6 +15,9 @@ internal sealed class ThreadSafetyTests
     private readonly ScoreLimits _limits;
     private readonly ControlledTests _original;
     private readonly Lock _reporting = new();
+
+    /// <summary>The test that last killed a mutant of each member. The next mutant gets that test first.</summary>
+    private readonly ConcurrentDictionary<string, string> _lastKillers = new();
 
     private ThreadSafetyTests(ScoreFolder folder, ScoreLimits limits, ControlledTests original) =>
         (_folder, _limits, _original) = (folder, limits, original);
@@ -58,7 +62,8 @@ internal sealed class ThreadSafetyTests
     private IEnumerable<string> FindTests(SourceMutant mutant) => _original.Tests
         .Where(test => Has(test, "Covers", Path.GetFileNameWithoutExtension(mutant.File)))
         .Where(static test => !Has(test, "Size", "Large"))
-        .OrderBy(static test => test.Traits.Count)
+        .OrderByDescending(test => test.Name == _lastKillers.GetValueOrDefault(mutant.Member))
+        .ThenBy(static test => test.Traits.Count)
         .Select(static test => test.Name);
 
     private async ValueTask CheckOriginalAsync(string test, CancellationToken stop)
@@ -87,6 +92,7 @@ internal sealed class ThreadSafetyTests
             };
             if (failure is not null)
             {
+                _lastKillers[mutant.Member] = test;
                 return trial with
                 {
                     Verdict = Verdict.Killed,

@@ -165,7 +165,7 @@ public sealed class CommandTests : IDisposable
             ["run", Path.Combine(copy, Path.GetFileName(Kinds)), "--filter", "Flag_that", .. options, "-n", "100"];
         WriteKnownRaces(mode, Encoding.UTF8);
         Assert.Equal(1, Run(arguments).ExitCode);
-        WriteKnownRaces($"# Harmless\r\n{mode}\r\nKinds.CorrectTests._isReady: it is only polled\r\n", Encoding.Unicode);
+        WriteKnownRaces($"# Harmless\r\n{mode}\r\nKinds.CorrectTests._isReady: only polled\r\n", Encoding.Unicode);
         Assert.Equal(0, Run(arguments).ExitCode);
     }
 
