@@ -119,7 +119,12 @@ public sealed class TraceTests : IAsyncLifetime
         var seen = new List<Activity>();
         while (seen.Count < 2 + (2 * Members))
         {
-            seen.Add(await ended.Reader.ReadAsync(_timeout.Token));
+            // A listener also gets the activities that the listeners of concurrent tests have sampled.
+            var activity = await ended.Reader.ReadAsync(_timeout.Token);
+            if (activity.TraceId == parent.TraceId)
+            {
+                seen.Add(activity);
+            }
         }
 
         return seen;
