@@ -10,13 +10,14 @@ namespace Vigil.Sim.Cli.Score;
 internal sealed class ThreadSafetyTests
 {
     private const string Assembly = "Vigil.Properties.Threads";
+    private const int ShortSearchExecutions = 100;
 
     private readonly ScoreFolder _folder;
     private readonly ScoreLimits _limits;
     private readonly ControlledTests _original;
     private readonly Lock _reporting = new();
 
-    /// <summary>The test that last killed a mutant of each member. The next mutant gets that test first.</summary>
+    /// <summary>The test that last killed a mutant of each member and file. It is tried first.</summary>
     private readonly ConcurrentDictionary<string, string> _lastKillers = new();
 
     private ThreadSafetyTests(ScoreFolder folder, ScoreLimits limits, ControlledTests original) =>
@@ -63,6 +64,7 @@ internal sealed class ThreadSafetyTests
         .Where(test => Has(test, "Covers", Path.GetFileNameWithoutExtension(mutant.File)))
         .Where(static test => !Has(test, "Size", "Large"))
         .OrderByDescending(test => test.Name == _lastKillers.GetValueOrDefault(mutant.Member))
+        .ThenByDescending(test => test.Name == _lastKillers.GetValueOrDefault(mutant.File))
         .ThenBy(static test => test.Traits.Count)
         .Select(static test => test.Name);
 
@@ -81,23 +83,23 @@ internal sealed class ThreadSafetyTests
         var mutated = await ControlledTests.OpenAsync(
             _original.AssemblyPath, lists: false, settings: WriteSettings(mutant), stop: stop);
         var trial = new TrialResult(mutant.Id, mutant.Key, Verdict.NotReached, [], null, null, null, 0, 0, 0);
-        foreach (var test in FindTests(mutant))
+        foreach (var (test, options) in PlanSearches(mutant))
         {
-            var (executions, failure) = await SearchAsync(mutated, test, stop);
+            var (executions, cause, message) = await SearchAsync(mutated, test, options, stop);
             trial = trial with
             {
                 Verdict = Verdict.Survived,
                 Executions = trial.Executions + executions,
                 CpuSeconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds,
             };
-            if (failure is not null)
+            if (cause is not null)
             {
-                _lastKillers[mutant.Member] = test;
+                _lastKillers[mutant.Member] = _lastKillers[mutant.File] = test;
                 return trial with
                 {
                     Verdict = Verdict.Killed,
-                    Laws = [test[(test.LastIndexOf('.') + 1)..]],
-                    Message = failure,
+                    Laws = [cause],
+                    Message = message,
                     Setup = "properties/threads",
                     Strategy = "Escalation",
                     Seed = Search.Seed,
@@ -108,18 +110,46 @@ internal sealed class ThreadSafetyTests
         return trial;
     }
 
-    private async Task<(int Executions, string? Failure)> SearchAsync(
-        ControlledTests tests, string test, CancellationToken stop)
+    /// <summary>Most mutants fail early, so each of several tests first gets a short search.</summary>
+    private IEnumerable<(string Test, ScheduleOptions Options)> PlanSearches(SourceMutant mutant)
     {
+        var tests = FindTests(mutant).ToList();
+        int[] lengths = tests.Count > 1 && _limits.Executions > ShortSearchExecutions
+            ? [ShortSearchExecutions, _limits.Executions]
+            : [_limits.Executions];
+        return lengths.SelectMany(length => tests.Select(test => (test, Search with { Executions = length })));
+    }
+
+    /// <summary>Searches until the first failure. The score needs neither shrinking nor a replay.</summary>
+    /// <returns>The cause is the name of the failed test, <see cref="TrialResult.Crash"/>, or null.</returns>
+    private static async Task<(int Executions, string? Cause, string? Message)> SearchAsync(
+        ControlledTests tests, string test, ScheduleOptions options, CancellationToken stop)
+    {
+        var name = test[(test.LastIndexOf('.') + 1)..];
+        using var untilFound = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        WorkerProgress? found = null;
         try
         {
-            var result = await tests.SearchAsync(test, Search, onProgress: null, stop);
-            return (result.Executions, result.Failure?.Message);
+            var result = await tests.SearchAsync(test, options, OnProgress, untilFound.Token);
+            return (result.Executions, result.Failure is null ? null : name, result.Failure?.Message);
+        }
+        catch (OperationCanceledException) when (found is { Found: { } failure })
+        {
+            return (found.Executions, name, failure.Message);
         }
         catch (ControlledTestException crash)
         {
             // The same search ends normally without the mutant.
-            return (0, crash.Message);
+            return (0, TrialResult.Crash, crash.Message);
+        }
+
+        void OnProgress(WorkerProgress progress)
+        {
+            if (progress.Found is not null)
+            {
+                found = progress;
+                untilFound.Cancel();
+            }
         }
     }
 

@@ -25,7 +25,7 @@ internal enum Verdict
 /// <param name="Strategy">The strategy that detected it; null for none.</param>
 /// <param name="Seed">The seed of the detecting execution; 0 for none.</param>
 /// <param name="Executions">The number of executions.</param>
-/// <param name="CpuSeconds">The CPU time used, in seconds.</param>
+/// <param name="CpuSeconds">The CPU time in seconds, or the elapsed time if no worker reported it.</param>
 internal sealed record TrialResult(
     int Id,
     string Key,

@@ -196,7 +196,6 @@ internal sealed class Escalation(ExecutionPlan basis)
     /// <summary>What only the first execution draws is one-time work, such as the seed of hash codes.</summary>
     private void OnRandom() => _isRandom |= _executions > 0;
 
-    /// <summary>A database command is the user's, whichever package sends it.</summary>
     /// <summary>
     /// Plans one or two preemptions of a generated scenario. Most races need no more, and with many preemptions another
     /// thread rarely completes several calls inside a window.
@@ -213,6 +212,7 @@ internal sealed class Escalation(ExecutionPlan basis)
             new PausingChooser(seed, maxPauses: 1 + Draw(chance, 2), visitsPerPause));
     }
 
+    /// <summary>A database command is the user's, whichever package sends it.</summary>
     private static bool IsOwn(SharedSite site) => site.Use.IsOwn || site.Use.IsCommand;
 
     private static int Draw(RandomWalk chance, int bound) => chance.Choose(ChoiceKind.Step, "", bound);
