@@ -17,7 +17,7 @@ public sealed class ServeLaws(ITestOutputHelper output)
 
     /// <summary>Slow links widen the time in which a leader has not heard from anybody since its last count.</summary>
     [Simulated(Escalates = false, Executions = 1)]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public async Task A_leader_hands_over_whenever_it_is_stopped(SimWorld world)
     {
         var cluster = new ServeCluster(world, new WorldOptions());

@@ -17,7 +17,7 @@ public sealed class WorkerMutantTests
     [InlineData("SplitRevision", Strategy.Urw)]
     [InlineData("ResumeFromNow", Strategy.Surw)]
     [InlineData("DropWhenBlocked", Strategy.Delay2)]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void A_mutant_is_found_in_the_same_execution_with_several_workers(string mutant, Strategy strategy)
     {
         var options = new SweepOptions

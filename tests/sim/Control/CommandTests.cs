@@ -117,6 +117,7 @@ public sealed class CommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void GitHub_is_told_the_line_of_a_failure()
     {
         var (_, output, _) = SimProcessRun.Run(new ProcessStartInfo(

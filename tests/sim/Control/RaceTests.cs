@@ -21,6 +21,7 @@ public sealed class RaceTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public Task Static_fields_of_different_generic_instantiations_do_not_race() =>
         StrictSearch.CheckAsync(WriteTwoCaches, Options);
 

@@ -41,6 +41,7 @@ public sealed class SocketTests
         "One_read_gets_the_whole_message", "FAULT delivers 1 of 5 bytes from port 40002 to 40001 before the rest")]
     [InlineData("The_message_arrives_soon", "FAULT delays 5 bytes from port 40002 to 40001 by 10 s")]
     [InlineData("The_message_arrives", "FAULT resets the connection from port 40002 to 40001")]
+    [Trait("Category", "Long")]
     public async Task A_fault_of_a_socket_is_found_only_when_it_is_asked_for(string test, string line)
     {
         var tests = await ControlledTests.OpenAsync(TestAssembly.PathOf(Kinds), lists: false);

@@ -24,6 +24,7 @@ public sealed class UnchangedTests
     [InlineData("PriceApiTests.A_changed_price_is_returned", "Assert.Equal() Failure")]
     [InlineData("BillingTests.No_item_is_billed_twice", "Assert.Equal() Failure")]
     [InlineData("CouponsTests.No_two_coupons_are_the_same", "Assert.NotEqual() Failure")]
+    [Trait("Category", "Long")]
     public async Task A_bug_is_found_and_replays_in_a_fresh_process(string test, string message)
     {
         var result = await (await Samples.Value).SearchAsync(NameOf(test, isFixed: false), MaxExecutions);
@@ -47,6 +48,7 @@ public sealed class UnchangedTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Switching_at_locks_finds_races_between_critical_sections()
     {
         var samples = await Samples.Value;
@@ -82,6 +84,7 @@ public sealed class UnchangedTests
     [InlineData(
         "GuestsTests.A_present_guest_is_found",
         "a Dictionary is read in Guests.IsHere (Guests.cs:25), while it is written in Guests.Welcome (Guests.cs:15)")]
+    [Trait("Category", "Long")]
     public async Task A_data_race_is_reported_with_both_locations(string test, string race)
     {
         var samples = await Samples.Value;
@@ -95,6 +98,7 @@ public sealed class UnchangedTests
 
     /// <summary>Interleavings within the package add steps.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Race_detection_can_include_packages()
     {
         var test = NameOf("PriceApiTests.A_changed_price_is_returned", isFixed: true);
@@ -107,6 +111,7 @@ public sealed class UnchangedTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Race_detection_interleaves_reads_and_writes_of_a_field()
     {
         var samples = await Samples.Value;
@@ -116,6 +121,7 @@ public sealed class UnchangedTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_seed_determines_the_search()
     {
         var samples = await Samples.Value;
@@ -127,6 +133,7 @@ public sealed class UnchangedTests
 
     /// <summary>The page is written twice, to check that it can be overwritten.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_failure_can_be_replayed_and_explained_from_its_schedule_file()
     {
         var test = NameOf("CouponsTests.No_two_coupons_are_the_same", isFixed: false);

@@ -67,6 +67,7 @@ public sealed class ConnectionTests
     [InlineData("A_kill_loses_an_order_that_is_marked_too_early", "orders: writes 4 bytes to sent.txt")]
     [InlineData("A_retry_doubles_a_reservation", "orders → stock: POST /reservations/tea")]
     [InlineData("Each_order_is_reserved_once", null)]
+    [Trait("Category", "Long")]
     public async Task The_bugs_of_the_outbox_are_found(string test, string? line)
     {
         const string Sample = "Vigil.Samples.Outbox";
