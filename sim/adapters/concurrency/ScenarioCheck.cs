@@ -20,6 +20,10 @@ internal sealed class ScenarioCheck
         _run = new Lazy<InstanceRun>(NewRun, isThreadSafe: false);
     }
 
+    /// <summary>The calls that have ended so far.</summary>
+    public IEnumerable<HistoryEntry> EndedCalls =>
+        Run.History.Where(static entry => entry is { Cancels: null, End: not HistoryEntry.Never });
+
     private InstanceRun Run => _run.Value;
 
     /// <summary>The calls so far, as a table.</summary>

@@ -22,8 +22,7 @@ internal sealed class SimulatedHost(ScenarioControl control) : IScenarioHost
             return;
         }
 
-        var input = control.NextInput();
-        control.IsSequential = true;
+        var input = control.BeginCheck();
         try
         {
             var scenario = input.ShrinkSteps.Aggregate(
@@ -35,6 +34,10 @@ internal sealed class SimulatedHost(ScenarioControl control) : IScenarioHost
 
             // This leaves the synchronization context of the test framework.
             await Task.Run(check.RunAsync);
+            foreach (var entry in check.EndedCalls)
+            {
+                control.RecordCall(entry.Call.Operation.Source, entry.Result.Exception);
+            }
         }
         catch (TooManyOrdersException limit)
         {
@@ -42,13 +45,13 @@ internal sealed class SimulatedHost(ScenarioControl control) : IScenarioHost
         }
         finally
         {
-            control.IsSequential = false;
+            control.EndCheck();
             input.Describe = control.IsOver ? input.Describe : static () => "";
         }
     }
 
     /// <inheritdoc/>
-    public void Start(Func<Task> work) => ThreadPool.QueueUserWorkItem(static work => _ = work(), work, false);
+    public void Start(Func<Task> work) => ThreadPool.QueueUserWorkItem(work => _ = ObserveAsync(work), work, false);
 
     /// <inheritdoc/>
     public Task RunAsync(Func<Task> work, Func<bool> isPending)
@@ -89,6 +92,18 @@ internal sealed class SimulatedHost(ScenarioControl control) : IScenarioHost
         finally
         {
             control.IsSequential = wasSequential;
+        }
+    }
+
+    private async Task ObserveAsync(Func<Task> work)
+    {
+        try
+        {
+            await work();
+        }
+        catch (Exception exception) when (!IsOver)
+        {
+            control.Fail(exception);
         }
     }
 

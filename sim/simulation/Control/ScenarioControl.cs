@@ -7,6 +7,8 @@ namespace Vigil.Sim.Control;
 /// <remarks>Called by the test's own threads.</remarks>
 internal sealed class ScenarioControl(ThreadScheduler threads, ExecutionPlan plan)
 {
+    private bool _isChecking;
+
     /// <summary>The generated inputs of the execution.</summary>
     public GeneratedInputs Inputs { get; } = new(threads.Scheduler.Choices, plan);
 
@@ -20,18 +22,33 @@ internal sealed class ScenarioControl(ThreadScheduler threads, ExecutionPlan pla
     /// <summary>Whether the execution has ended, and its threads are being unwound.</summary>
     public bool IsOver => threads.IsOver;
 
-    /// <summary>Returns the next generated input.</summary>
-    public GeneratedInput NextInput()
+    /// <summary>Begins a check in the sequential mode, and returns its generated input.</summary>
+    public GeneratedInput BeginCheck()
     {
         if (plan.FootprintDetail == FootprintDetail.Code)
         {
             throw Reject("The test generates its scenarios, which --exhaust cannot enumerate. Omit the option.");
         }
 
-        return IsSequential
-            ? throw new InvalidOperationException("Another check is running. Await each check before the next check.")
-            : Inputs.Next();
+        if (_isChecking)
+        {
+            throw new InvalidOperationException("Another check is running. Await each check before the next check.");
+        }
+
+        var input = Inputs.Next();
+        _isChecking = IsSequential = true;
+        return input;
     }
+
+    /// <summary>Ends the current check.</summary>
+    public void EndCheck() => _isChecking = IsSequential = false;
+
+    /// <summary>Tells the search how a call ended.</summary>
+    public void RecordCall(string operation, Exception? exception) =>
+        ControlledThread.RunInside(() => plan.OnCallEnded?.Invoke(operation, exception?.GetType().Name));
+
+    /// <summary>Fails the execution with an exception that nothing awaits.</summary>
+    public void Fail(Exception exception) => threads.Fail(exception);
 
     /// <inheritdoc cref="IdleWaits.WaitAsync"/>
     public Task WhenIdleAsync(Func<bool> waitsForTimers) => threads.Idle.WaitAsync(waitsForTimers);

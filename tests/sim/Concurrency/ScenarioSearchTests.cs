@@ -62,6 +62,16 @@ public sealed class ScenarioSearchTests
 
     [Fact]
     [Trait("Category", "Long")]
+    public async Task An_operation_that_always_throws_is_named()
+    {
+        var result = await (await Opened.Value).SearchAsync(
+            $"{Tests}.CorrectTests.Throwing_operations", Options with { Executions = 100 });
+        Assert.Contains("every call of `Always` threw (KeyNotFound", result.Explored, StringComparison.Ordinal);
+        Assert.DoesNotContain("Sometimes", result.Explored, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
     public async Task Correct_classes_pass()
     {
         var tests = await Opened.Value;
