@@ -1,4 +1,5 @@
 using Vigil.Api;
+using Vigil.Seams;
 
 namespace Vigil.Client.Merging;
 
@@ -8,6 +9,9 @@ namespace Vigil.Client.Merging;
 internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilClientOptions bounds)
 {
     private readonly Queue<WatchResponse> _waiting = new();
+
+    /// <summary>The response that was buffered last, if it is a progress response.</summary>
+    private WatchResponse? _lastProgress;
     private int _events;
     private long _bytes;
     private volatile TaskCompletionSource? _reader;
@@ -71,6 +75,7 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
         }
 
         _waiting.Enqueue(mine);
+        _lastProgress = null;
         _events += mine.Events.Count;
         _bytes += bytes;
         return true;
@@ -85,7 +90,8 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
         }
 
         _events -= response.Events.Count;
-        _bytes -= response.CalculateSize();
+        _bytes -= response.IsProgressNotify ? 0 : response.CalculateSize();
+        Invariant.Holds(_events > 0 || _bytes == 0, "A buffer without events has a size.");
         return response;
     }
 
@@ -106,14 +112,15 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
 
         Next = response.Header.Revision + 1;
         WantsProgress = wanted.ProgressNotify;
-        if (_waiting.Count >= bounds.SharedEventsMax && _waiting.Last() is { IsProgressNotify: true } unread)
+        if (_waiting.Count >= bounds.SharedEventsMax && _lastProgress is { } unread)
         {
             // The consumer may have requested this response, so it must not be dropped.
             unread.Header = response.Header;
             return false;
         }
 
-        _waiting.Enqueue(new WatchResponse { Header = response.Header, WatchId = response.WatchId });
+        _lastProgress = new WatchResponse { Header = response.Header, WatchId = response.WatchId };
+        _waiting.Enqueue(_lastProgress);
         return true;
     }
 
