@@ -32,6 +32,13 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
         Prop.ForAll(StoreCase.WithAllOperations, test => Explore(test).Verdict);
 
     [Fact]
+    public void The_property_of_all_operations_catches_a_lost_wake_up() => Search.With("CheckThenWait", () =>
+    {
+        var cases = StoreCase.WithAllOperations.Generator.Sample(Cases, new Rnd(1), size: 50);
+        Assert.Contains(cases, test => Explore(test).Failure?.Contains("Deadlock", StringComparison.Ordinal) == true);
+    });
+
+    [Fact]
     public void Preemption_at_fields_adds_scheduling_points()
     {
         var test = new StoreCase(0, [[new Step.Put("a")], [new Step.Put("b")]], Seed: 1, IsPct: false, Schedules: 1);

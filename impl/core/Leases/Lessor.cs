@@ -317,27 +317,25 @@ public sealed class Lessor
     /// <summary>The number of leases to revoke before a pause.</summary>
     internal int LeasesAtOnce => _store.Scale.LeasesAtOnce;
 
+    /// <summary>Sets the deadline of a lease. The caller holds the lock, or is the constructor.</summary>
     private void Extend(LeaseInfo lease, TimeSpan more)
     {
-        lock (_gate)
+        var length = (Int128)((lease.Seconds + more.TotalSeconds) * _time.TimestampFrequency);
+        var deadline = long.CreateSaturating(Now() + length);
+        if (_deadlines.TryGetValue(lease.Id, out var known) && known.Grant > lease.Grant)
         {
-            var length = (Int128)((lease.Seconds + more.TotalSeconds) * _time.TimestampFrequency);
-            var deadline = long.CreateSaturating(Now() + length);
-            if (_deadlines.TryGetValue(lease.Id, out var known) && known.Grant > lease.Grant)
-            {
-                // This lease has ended, and its ID was granted again.
-                return;
-            }
+            // This lease has ended, and its ID was granted again.
+            return;
+        }
 
-            _deadlines[lease.Id] = (deadline, lease.Grant);
-            if (_queue.Count > (2 * _deadlines.Count) + _store.Scale.RenewalsKept)
-            {
-                Rebuild();
-            }
-            else
-            {
-                _queue.Enqueue(lease.Id, (deadline, lease.Id));
-            }
+        _deadlines[lease.Id] = (deadline, lease.Grant);
+        if (_queue.Count > (2 * _deadlines.Count) + _store.Scale.RenewalsKept)
+        {
+            Rebuild();
+        }
+        else
+        {
+            _queue.Enqueue(lease.Id, (deadline, lease.Id));
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Vigil.Core;
 using static Vigil.Properties.Threads.Inputs;
 
@@ -6,6 +7,9 @@ namespace Vigil.Properties.Threads.Stores;
 /// <summary>The store is linearizable, wherever a thread is preempted.</summary>
 public sealed class StoreTests
 {
+    private static readonly Gen<RangeOp> OldRanges =
+        Gen.Elements(KeyRange.All, KeyRange.Exact("a")).Select(range => new RangeOp(range) { Revision = 2 });
+
     private static readonly ConcurrentTest<WatchableStore> Writes = Concurrently.Test(SmallStore.Create)
         .Operation(Values, (store, value) => store.PutBoth(value))
         .Operation(Keys, (store, key) => store.DeleteRange(new(KeyRange.Exact(key))).Outcome(), "Delete")
@@ -46,6 +50,27 @@ public sealed class StoreTests
     public Task Leases_and_sizes_are_linearizable() => ShortReads.CheckAsync();
 
     [Simulated(Executions = 500)]
+    [Covers(typeof(WatchableStore), typeof(SnapshotCollector))]
+    public Task A_read_of_history_is_complete_or_compacted() => Concurrently.Test(SmallStore.Create)
+        .Operation(store => store.Compact(3).Outcome(), "Compact").OnThread(1)
+        .Operation(OldRanges, (store, range) => store.Range(range).Outcome(), "Range").OnThread(2)
+        .Operation(OldRanges, (store, range) => store.Txn(new TxnOp([], [range], [])).Outcome(), "Txn").OnThread(2)
+        .Operation(store => store.ReadSnapshot(2).Outcome(), "ReadSnapshot").OnThread(2)
+        .Operation(store => store.Put(new("c", "x")).Outcome(), "Put").OnThread(3)
+        .WithMaxCalls(before: 0, after: 0)
+        .CheckAsync();
+
+    [Simulated(Executions = 300)]
+    [Covers(typeof(WatchableStore), typeof(SnapshotCollector))]
+    public Task No_call_sees_a_write_that_failed() => Concurrently.Test(SmallStore.Create)
+        .Operation(FailWrite).OnThread(1)
+        .Operation(store => store.PutBoth("y")).OnThread(2)
+        .Operation(store => store.Range(new(KeyRange.Exact("a"))).Outcome(), "Range").OnThread(2)
+        .Operation(store => store.Checkpoint().Metadata.Revision, "Checkpoint").OnThread(2)
+        .WithMaxCalls(before: 0, after: 0)
+        .CheckAsync();
+
+    [Simulated(Executions = 500)]
     [Covers(typeof(SegmentMaintenance), typeof(SnapshotCollector), typeof(ValueSegment))]
     public Task Moving_values_between_segments_changes_no_result() => Writes
         .Operation(store => store.Range(new(KeyRange.All)).Outcome(), "Range")
@@ -77,6 +102,19 @@ public sealed class StoreTests
         await LongReads.CheckOnRealThreadsAsync(scenarios: 300);
         await ShortReads.CheckOnRealThreadsAsync(scenarios: 300);
     }
+
+    /// <summary>Leaves the state of a write that ran out of memory after it had changed a key.</summary>
+    private static void FailWrite(WatchableStore store)
+    {
+        using (store.Lock.Enter())
+        {
+            store.Put(new("a", "failed"));
+            GetMvcc(store).Fail(new InsufficientMemoryException());
+        }
+    }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_mvcc")]
+    private static extern ref MvccStore GetMvcc(WatchableStore store);
 
     private static (ReadPins Pins, IDisposable[] Held) CreatePins()
     {

@@ -25,9 +25,18 @@ public sealed class WatchStreamTests
         .Operation(watched => watched.Stream.Dispose()).OnThread(3);
 
     [Simulated(Executions = 2000)]
-    [Covers(typeof(WatchableStore), typeof(WatchStream), typeof(WatchRegistry), typeof(WatchDelivery))]
-    [Covers(typeof(StoreLock), typeof(WakeList), typeof(WaitingReader))]
-    public Task A_shared_stream_is_linearizable_and_wakes_its_reader() => WithReaders.CheckAsync();
+    [Covers(typeof(WatchableStore), typeof(WatchStream))]
+    public Task A_shared_stream_is_linearizable() => WithReaders.CheckAsync();
+
+    [Simulated(Executions = 500)]
+    [Covers(typeof(WatchableStore))]
+    public Task A_stream_is_linearizable_while_a_watcher_catches_up() => Concurrently.Test(CreateWithUnsyncedWatcher)
+        .Operation(Keys, (watched, key) => watched.Store.DeleteRange(new(KeyRange.Exact(key))).Outcome(), "Delete")
+        .Operation(Gen.Choose(3, 4), (watched, revision) => watched.Store.Compact(revision).Outcome(), "Compact")
+        .Operation(watched => watched.TryRead())
+        .Finally(watched => watched.WriteAndReadAll())
+        .WithMaxCalls(before: 1, after: 0)
+        .CheckAsync();
 
     [Simulated(Executions = 500)]
     [Covers(typeof(WatchableStore), typeof(WatchStream), typeof(WatchDelivery))]
@@ -39,6 +48,8 @@ public sealed class WatchStreamTests
         .Operation(watched => watched.LoadDeferredPairs()).OnThread(3)
         .Operation((watched, token) => watched.Stream.WaitToReadAsync(token)).OnThread(2)
         .Operation(Revisions, (watched, start) => watched.Create(start))
+        .Operation(watched => watched.Stream.RequestProgress())
+        .Operation(watched => { _ = (watched.Store.IsHistoryHeld, watched.Store.Segments.Backlog); }, "Inspect")
         .Operation(watched => watched.TryRead())
         .Finally(watched => watched.WriteAndReadAll())
         .CheckAsync();
@@ -58,4 +69,12 @@ public sealed class WatchStreamTests
 
     [Fact]
     public Task A_shared_stream_is_linearizable_on_real_threads() => Shared.CheckOnRealThreadsAsync(scenarios: 300);
+
+    private static WatchedStore CreateWithUnsyncedWatcher()
+    {
+        var watched = new WatchedStore();
+        watched.Create(start: 2);
+        watched.TryRead();
+        return watched;
+    }
 }

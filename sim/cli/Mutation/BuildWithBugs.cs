@@ -37,6 +37,7 @@ internal static partial class BuildWithBugs
 
     /// <summary>Whether a command line switches bugs on, by itself or by the schedule of one.</summary>
     private static bool NeedsBugs(IReadOnlyList<string> words) => MutantSwitch.Find() is null
+        && words is not ["score", ..] // Its --mutant option takes the key of a generated mutant.
         && (words.Take(1).Intersect(Commands).Any()
             || words.Any(static word => word.StartsWith("--mutant", StringComparison.Ordinal) || IsOfMutant(word)));
 
