@@ -34,16 +34,26 @@ internal sealed record CallResult(ResultKind Kind, string Text, Exception? Excep
 
     private static readonly CallResult Void = new(ResultKind.Void, "done");
 
-    private static readonly ValueText Values = new(static value => value switch
-    {
-        string text => $"\"{text.Replace("\r", "\\r").Replace("\n", "\\n")}\"",
-        bool flag => flag ? "true" : "false",
-        DateTime or DateTimeOffset => ((IFormattable)value).ToString("O", CultureInfo.InvariantCulture),
-        _ => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "",
-    });
+    /// <summary>The name of a type in the value whose text shows no data; null for none.</summary>
+    public string? OpaqueType { get; private init; }
 
     /// <summary>The result of a call that returned.</summary>
-    public static CallResult Of(object? value) => value == Function.Void ? Void : new(ResultKind.Value, Format(value));
+    public static CallResult Of(object? value)
+    {
+        if (value == Function.Void)
+        {
+            return Void;
+        }
+
+        string? opaqueType = null;
+        var text = Format(value, new ValueText(scalar =>
+        {
+            var scalarText = FormatScalar(scalar);
+            opaqueType ??= scalarText == scalar.GetType().ToString() ? scalar.GetType().Name : null;
+            return scalarText;
+        }));
+        return new CallResult(ResultKind.Value, text) { OpaqueType = opaqueType };
+    }
 
     /// <summary>The result of a call that threw.</summary>
     public static CallResult Threw(Exception exception) => exception is OperationCanceledException
@@ -51,17 +61,7 @@ internal sealed record CallResult(ResultKind Kind, string Text, Exception? Excep
         : new(ResultKind.Exception, $"throws {exception.GetType().Name}", exception);
 
     /// <summary>Formats a value. The items of a set or a dictionary are sorted.</summary>
-    public static string Format(object? value)
-    {
-        if (value is string or not IEnumerable)
-        {
-            return Values.Of(value);
-        }
-
-        var items = ((IEnumerable)value).Cast<object?>().Take(MaxItems).Select(Values.Of);
-        var isUnordered = value is IDictionary || value.GetType().GetInterface("IReadOnlySet`1") is not null;
-        return $"[{string.Join(", ", isUnordered ? items.Order(StringComparer.Ordinal) : items)}]";
-    }
+    public static string Format(object? value) => Format(value, new ValueText(FormatScalar));
 
     /// <summary>Whether a sequential run's result explains this result.</summary>
     /// <param name="sequential">The result of the same call in the sequential run.</param>
@@ -70,4 +70,24 @@ internal sealed record CallResult(ResultKind Kind, string Text, Exception? Excep
         Kind == ResultKind.Void || (Kind == ResultKind.Value && !comparesValues)
             ? sequential.Kind is ResultKind.Void or ResultKind.Value
             : Kind == sequential.Kind && Text == sequential.Text;
+
+    private static string Format(object? value, ValueText values)
+    {
+        if (value is string or not IEnumerable)
+        {
+            return values.Of(value);
+        }
+
+        var items = ((IEnumerable)value).Cast<object?>().Take(MaxItems).Select(values.Of);
+        var isUnordered = value is IDictionary || value.GetType().GetInterface("IReadOnlySet`1") is not null;
+        return $"[{string.Join(", ", isUnordered ? items.Order(StringComparer.Ordinal) : items)}]";
+    }
+
+    private static string FormatScalar(object value) => value switch
+    {
+        string text => $"\"{text.Replace("\r", "\\r").Replace("\n", "\\n")}\"",
+        bool flag => flag ? "true" : "false",
+        DateTime or DateTimeOffset => ((IFormattable)value).ToString("O", CultureInfo.InvariantCulture),
+        _ => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "",
+    };
 }

@@ -36,7 +36,10 @@ internal sealed class SimulatedHost(ScenarioControl control) : IScenarioHost
             await Task.Run(check.RunAsync);
             foreach (var entry in check.EndedCalls)
             {
-                control.RecordCall(entry.Call.Operation.Source, entry.Result.Exception);
+                control.RecordCall(new EndedCall(
+                    entry.Call.Operation.Source,
+                    entry.Result.Exception?.GetType().Name,
+                    specification.Invariant is null ? entry.Result.OpaqueType : null));
             }
         }
         catch (TooManyOrdersException limit)

@@ -67,8 +67,8 @@ internal sealed record ExecutionPlan
     /// <summary>The choices that determine generated inputs; empty for random inputs.</summary>
     public IReadOnlyList<Choice> Inputs { get; init; } = [];
 
-    /// <summary>Called with each ended call of a scenario: its operation, and its exception's type or null.</summary>
-    public Action<string, string?>? OnCallEnded { get; init; }
+    /// <summary>Called with each ended call of a generated scenario.</summary>
+    public Action<EndedCall>? OnCallEnded { get; init; }
 
     /// <summary>Called with each data race; true ends the execution with it. Null to ignore races.</summary>
     public Func<DataRace, bool>? IsFailure { get; init; }

@@ -44,8 +44,7 @@ internal sealed class ScenarioControl(ThreadScheduler threads, ExecutionPlan pla
     public void EndCheck() => _isChecking = IsSequential = false;
 
     /// <summary>Tells the search how a call ended.</summary>
-    public void RecordCall(string operation, Exception? exception) =>
-        ControlledThread.RunInside(() => plan.OnCallEnded?.Invoke(operation, exception?.GetType().Name));
+    public void RecordCall(EndedCall call) => ControlledThread.RunInside(() => plan.OnCallEnded?.Invoke(call));
 
     /// <summary>Fails the execution with an exception that nothing awaits.</summary>
     public void Fail(Exception exception) => threads.Fail(exception);

@@ -62,11 +62,12 @@ public sealed class ScenarioSearchTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task An_operation_that_always_throws_is_named()
+    public async Task Operations_whose_results_say_nothing_are_reported()
     {
         var result = await (await Opened.Value).SearchAsync(
-            $"{Tests}.CorrectTests.Throwing_operations", Options with { Executions = 100 });
+            $"{Tests}.CorrectTests.Uninformative_operations", Options with { Executions = 100 });
         Assert.Contains("every call of `Always` threw (KeyNotFound", result.Explored, StringComparison.Ordinal);
+        Assert.EndsWith("); a returned Lock was compared only by its type", result.Explored, StringComparison.Ordinal);
         Assert.DoesNotContain("Sometimes", result.Explored, StringComparison.Ordinal);
     }
 

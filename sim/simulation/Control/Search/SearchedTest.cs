@@ -39,7 +39,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     private static readonly TimeSpan BetweenProgress = TimeSpan.FromMilliseconds(50);
 
     private readonly SortedDictionary<string, bool> _races = new(StringComparer.Ordinal);
-    private readonly ThrowingOperations _throwing = new();
+    private readonly OperationWarnings _operations = new();
     private bool _isOutOfTime;
     private long _told = TimeProvider.System.GetTimestamp();
 
@@ -109,7 +109,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
             Steps = result.Steps,
             Hash = result.Hash,
             All = all,
-            Explored = (escalation?.ToString() ?? request.Explored) + _throwing.Describe(),
+            Explored = (escalation?.ToString() ?? request.Explored) + _operations.Describe(),
             Races = [.. _races.Where(static race => race.Value).Select(static race => race.Key)],
             Warnings = [.. _races.Where(static race => !race.Value).Select(static race => race.Key)],
             Untried = _isOutOfTime ? escalation?.Untried : null,
@@ -259,7 +259,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     private ExecutionPlan Basis() => new()
     {
         IsFailure = IsFailure,
-        OnCallEnded = _throwing.Record,
+        OnCallEnded = _operations.Record,
         ReadingTakesTime = request.Escalates,
         IsInstrumented = request.Escalates,
         HasMachines = request.HasMachines,
