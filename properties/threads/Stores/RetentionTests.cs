@@ -9,6 +9,11 @@ public sealed class RetentionTests
 {
     private static readonly Gen<int> Seconds = Gen.Elements(2, 5);
 
+    private static readonly ConcurrentTest<ExpiringLeases> Expiry = Concurrently.Test(() => new ExpiringLeases())
+        .Operation(Ids, Seconds, (leases, id, seconds) => leases.Lessor.Grant(id, seconds).Outcome(), "Grant")
+        .Operation(Ids, (leases, id) => leases.Lessor.Revoke(id).Outcome(), "Revoke")
+        .Operation(leases => leases.Clock.Fire());
+
     [Simulated(Executions = 500)]
     [Covers(typeof(Lessor))]
     public Task Grants_and_revocations_are_linearizable() => Concurrently.Test(() => new Leases())
@@ -39,11 +44,13 @@ public sealed class RetentionTests
 
     [Simulated(Executions = 500)]
     [Covers(typeof(LeaseExpiry))]
-    public Task The_timer_is_set_for_the_next_lease() => Concurrently.Test(() => new ExpiringLeases())
-        .Operation(Ids, Seconds, (leases, id, seconds) => leases.Lessor.Grant(id, seconds).Outcome(), "Grant")
-        .Operation(Ids, (leases, id) => leases.Lessor.Revoke(id).Outcome(), "Revoke")
-        .Operation(leases => leases.Clock.Fire())
-        .CheckInvariantAsync(leases => leases.IsTimerInTime);
+    public Task The_timer_is_set_for_the_next_lease() => Expiry.CheckInvariantAsync(leases => leases.IsTimerInTime);
+
+    /// <summary>In a longer scenario, a later call usually corrects the timer.</summary>
+    [Simulated(Executions = 500)]
+    [Covers(typeof(LeaseExpiry))]
+    public Task The_timer_is_set_after_single_calls() =>
+        Expiry.WithMaxCalls(before: 0, perThread: 1, after: 0).CheckInvariantAsync(leases => leases.IsTimerInTime);
 
     [Simulated(Executions = 300)]
     [Covers(typeof(AutoCompactor))]

@@ -39,6 +39,11 @@ internal static class SmallStore
     public static object Outcome<T>(this Result<T> result)
         where T : class => result.IsOk ? result.Value : result.Error;
 
+    /// <summary>Reads the computed properties of a snapshot, which a comparison of results ignores.</summary>
+    public static object Outcome(this Result<StoreSnapshot> result) => result.IsOk
+        ? (result.Value.Revision, result.Value.CompactRevision, result.Value.Events, result.Value.Leases)
+        : result.Error;
+
     /// <summary>Moves the values out of memory, as a snapshot does.</summary>
     public static void Flush(this WatchableStore store)
     {

@@ -54,6 +54,16 @@ public sealed class WatchStreamTests
         .Finally(watched => watched.WriteAndReadAll())
         .CheckAsync();
 
+    [Simulated(Executions = 200)]
+    [Covers(typeof(WatchableStore))]
+    public Task Progress_does_not_overtake_a_snapshot() => Concurrently.Test(CreateWithSnapshot)
+        .Operation(state => state.Watched.Store.Install(state.Snapshot), "Install").OnThread(1)
+        .Operation(state => state.Watched.Stream.RequestProgress()).OnThread(2)
+        .Operation(state => state.Watched.Stream.NotifyProgress()).OnThread(2)
+        .Finally(state => state.Watched.WriteAndReadAll())
+        .WithMaxCalls(before: 0, perThread: 1, after: 0)
+        .CheckAsync();
+
     [Simulated(Executions = 300)]
     [Covers(typeof(WatchableStore))]
     public Task No_stream_stays_open_after_the_store_closes() => Concurrently.Test(() => new WatchableStore())
@@ -69,6 +79,12 @@ public sealed class WatchStreamTests
 
     [Fact]
     public Task A_shared_stream_is_linearizable_on_real_threads() => Shared.CheckOnRealThreadsAsync(scenarios: 300);
+
+    private static (WatchedStore Watched, Keyspace Snapshot) CreateWithSnapshot()
+    {
+        var watched = new WatchedStore();
+        return (watched, watched.BuildSnapshot());
+    }
 
     private static WatchedStore CreateWithUnsyncedWatcher()
     {

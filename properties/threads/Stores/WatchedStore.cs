@@ -37,11 +37,14 @@ internal sealed class WatchedStore
     }
 
     /// <summary>Installs the snapshot of a store that is one revision ahead. Only the writer may do so.</summary>
-    public void Install()
+    public void Install() => Store.Install(BuildSnapshot());
+
+    /// <summary>Builds the content of a store that is one revision ahead.</summary>
+    public Keyspace BuildSnapshot()
     {
         var leader = new WatchableStore(Store.ReadSnapshot().Value, SmallStore.Options);
         leader.PutBoth("installed");
-        Store.Install(Store.Build(SnapshotImport.Of(leader.ReadSnapshot().Value, Store.Scale)));
+        return Store.Build(SnapshotImport.Of(leader.ReadSnapshot().Value, Store.Scale));
     }
 
     /// <summary>Loads the previous values that buffered events need, as is done before a file is deleted.</summary>
