@@ -8,7 +8,8 @@ namespace Vigil.Client.Merging;
 /// </summary>
 internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilClientOptions bounds)
 {
-    private readonly Queue<WatchResponse> _waiting = new();
+    /// <summary>Each size is stored, because another consumer can modify the shared events.</summary>
+    private readonly Queue<(WatchResponse Response, int Bytes)> _waiting = new();
 
     /// <summary>The response that was buffered last, if it is a progress response.</summary>
     private WatchResponse? _lastProgress;
@@ -74,7 +75,7 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
             return false;
         }
 
-        _waiting.Enqueue(mine);
+        _waiting.Enqueue((mine, bytes));
         _lastProgress = null;
         _events += mine.Events.Count;
         _bytes += bytes;
@@ -84,15 +85,15 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
     /// <summary>Takes the oldest buffered response; null if there is none.</summary>
     public WatchResponse? Take()
     {
-        if (!_waiting.TryDequeue(out var response))
+        if (!_waiting.TryDequeue(out var oldest))
         {
             return null;
         }
 
-        _events -= response.Events.Count;
-        _bytes -= response.IsProgressNotify ? 0 : response.CalculateSize();
+        _events -= oldest.Response.Events.Count;
+        _bytes -= oldest.Bytes;
         Invariant.Holds(_events > 0 || _bytes == 0, "A buffer without events has a size.");
-        return response;
+        return oldest.Response;
     }
 
     /// <summary>The completion that the reader must wait for; null if it need not wait.</summary>
@@ -120,7 +121,7 @@ internal sealed class Subscription(ClientWatchOptions wanted, long from, VigilCl
         }
 
         _lastProgress = new WatchResponse { Header = response.Header, WatchId = response.WatchId };
-        _waiting.Enqueue(_lastProgress);
+        _waiting.Enqueue((_lastProgress, 0));
         return true;
     }
 
