@@ -52,7 +52,8 @@ internal static class ScoreCommand
 
     private static readonly Option<int> Shrink = new("--shrink-seconds")
     {
-        Description = "CPU time to shrink the failure of a mutant, in seconds; 0 to skip it.",
+        Description = "CPU time to shrink the failure of a mutant, in seconds; 0 to skip it. "
+            + "Failures of concurrency mutants are not shrunk.",
         DefaultValueFactory = static _ => 1,
     };
 
