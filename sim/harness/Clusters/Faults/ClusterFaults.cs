@@ -108,7 +108,7 @@ internal sealed class ClusterFaults(
         var disk = $"the disk of {victim.Name}";
         return new TimedFault(Apply, $"{disk} {symptom}", $"{disk} works again", victim.Name)
         {
-            Recover = victim.Start,
+            Recover = victim.StartAfterDiskFault,
         };
 
         ActiveFault Apply()

@@ -50,7 +50,7 @@ internal sealed class MemberHost
     private CancellationTokenSource _stop = new();
     private Task _life = Task.CompletedTask;
 
-    /// <summary>The number of calls that the disk had refused at the last <see cref="Heal"/>.</summary>
+    /// <summary>The number of calls that the disk had refused at the last <see cref="StartAfterDiskFault"/>.</summary>
     private int _refusedWhenHealed;
 
     /// <summary>The same at the last start.</summary>
@@ -179,12 +179,18 @@ internal sealed class MemberHost
     public void Heal()
     {
         Disk.Faults = DiskFaults.None;
-        _refusedWhenHealed = Disk.Refused;
         if (Disk.Hanging > 0)
         {
             Kill(isSilent: false);
         }
 
+        StartAfterDiskFault();
+    }
+
+    /// <summary>Starts the member if it is down. If a disk error is still ending it, it starts afterwards.</summary>
+    public void StartAfterDiskFault()
+    {
+        _refusedWhenHealed = Disk.Refused;
         Start();
     }
 
@@ -309,7 +315,7 @@ internal sealed class MemberHost
             _network.Killed(process, isSilent: false);
             if (Disk.Refused > refused && Disk.Refused == _refusedWhenHealed)
             {
-                // The member was still ending when all faults were healed.
+                // The member was still ending when its disk was healed.
                 Start();
             }
 
