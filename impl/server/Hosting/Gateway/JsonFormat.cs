@@ -77,8 +77,11 @@ internal static class JsonFormat
             case long or ulong:
                 writer.WriteStringValue(Convert.ToString(value, CultureInfo.InvariantCulture));
                 break;
+            case Enum when field.EnumType.FindValueByNumber((int)value) is { } named:
+                writer.WriteStringValue(named.Name);
+                break;
             case Enum:
-                writer.WriteStringValue(field.EnumType.FindValueByNumber((int)value)?.Name ?? $"{(int)value}");
+                writer.WriteNumberValue((int)value);
                 break;
             case IList list:
                 writer.WriteStartArray();
