@@ -2,6 +2,7 @@ using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Suites.Auth;
 using Vigil.Sim.Harness.Suites.Client;
 using Vigil.Sim.Harness.Suites.Embedded;
+using Vigil.Sim.Harness.Suites.LastingFaults;
 using Vigil.Sim.Harness.Suites.Procedures;
 using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Harness.Suites.Recipes;
@@ -176,11 +177,21 @@ internal static class SuiteCatalog
         },
     };
 
+    /// <summary>Clusters in which one fault is never healed.</summary>
+    public static TestSuite LastingFaults { get; } = new("LastingFaults", LastingFaultTest.RunAsync, [Documented])
+    {
+        GuidedShare = 6,
+        Executions = 100,
+        Cost = 4,
+        IsSequential = true,
+        Variants = LastingFaultTest.Scenarios,
+    };
+
     /// <summary>All suites. Seeds of the coverage-guided search depend on the order.</summary>
     public static IReadOnlyList<Suite> All { get; } =
     [
         Server, Clusters, Raft, Storage, Client, Auth, Locks, Recipes, RangeStreams, Operators, Requests, Store,
-        Procedures, Users, Limits, Embedded, Freshness,
+        Procedures, Users, Limits, Embedded, Freshness, LastingFaults,
     ];
 
     /// <summary>The names of all suites.</summary>

@@ -214,6 +214,21 @@ public sealed class Law
         nameof(InvariantHeld),
         "No invariant is violated, and the code throws exactly the exceptions that it documents.");
 
+    /// <summary>Timeouts and failovers don't wait for a fault to heal.</summary>
+    public static Law Timely { get; } = new(
+        nameof(Timely), "While one fault persists, each documented timeout and failover happens within its bound.");
+
+    /// <summary>Damaged data doesn't displace healthy data.</summary>
+    public static Law Contained { get; } = new(
+        nameof(Contained),
+        "Every difference between members is reported, a member in dispute sends no snapshot, and a healthy member "
+        + "never exits because of a damaged member.");
+
+    /// <summary>Clients can't starve each other.</summary>
+    public static Law Served { get; } = new(
+        nameof(Served),
+        "A client that reads its responses is served, whatever other clients do, and a rejected write has no effect.");
+
     /// <summary>All laws.</summary>
     public static IReadOnlyList<Law> All { get; } =
     [
@@ -221,7 +236,7 @@ public sealed class Law
         PrevKvRight, IsCreateRight, NothingBelowStart, CompactionError, StateRebuilt, CursorKept, LeaseKept, LeaseEnds,
         MemoryBounded, ReadsUnlocked, MemoryFreed, HistoryKept, QuotaKept, HashRight, Reported, Compatible, NotStarved,
         AnsweredInOrder, ProgressNotified, Answered, InTime, BacksOff, Shares, Available, Convergence, MembersAgree,
-        Proven, Refused, NoLeak, InvariantHeld, StartsWithData,
+        Proven, Refused, NoLeak, InvariantHeld, StartsWithData, Timely, Contained, Served,
     ];
 
     /// <summary>A single word, for tables and file names.</summary>

@@ -250,6 +250,9 @@ internal sealed class MemberHost
     /// <summary>Gives the stopped member an empty disk.</summary>
     public void LoseDirectory() => (_lost, Disk) = (Disk, new DiskImage(Name));
 
+    /// <summary>Replaces the disk of the stopped member with an earlier copy.</summary>
+    public void RollBack(DiskImage copy) => Disk = copy;
+
     /// <summary>Gives the stopped member its own disk again.</summary>
     public void RegainDirectory()
     {

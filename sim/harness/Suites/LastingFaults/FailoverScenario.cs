@@ -1,0 +1,145 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Probes;
+using Vigil.Sim.Harness.Suites.Procedures;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Harness.Suites.LastingFaults;
+
+/// <summary>The members are far apart, and then the leader fails permanently while calls are in progress.</summary>
+internal sealed class FailoverScenario(ModeledCluster cluster)
+{
+    private static readonly TimeSpan Latency = TimeSpan.FromMilliseconds(25);
+    private static readonly ByteString Key = ByteString.CopyFromUtf8("k");
+
+    /// <summary>Several rounds of an election, because votes may be split.</summary>
+    private TimeSpan ElectionBound => 15 * cluster.Options.ElectionTimeout;
+
+    private IEnumerable<string> Names => cluster.Members.Select(static member => member.Name);
+
+    /// <summary>Runs one execution.</summary>
+    public static async Task RunAsync(SimWorld world)
+    {
+        var options = new WorldOptions { Members = 3, HasPeerSecret = world.Choose("secret", 4) == 1 };
+        var scenario = new FailoverScenario(await ClusterSteps.StartAsync(world, options));
+        if (world.Runs("renewals"))
+        {
+            await scenario.RenewOverSlowLinksAsync();
+        }
+
+        if (world.Runs("leader failure"))
+        {
+            await scenario.FailLeaderAsync();
+        }
+    }
+
+    /// <summary>The time to renew the leases of one stream must not grow with their number.</summary>
+    private async Task RenewOverSlowLinksAsync()
+    {
+        var member = cluster.DrawAsked();
+        var client = new Lease.LeaseClient(cluster.To(member));
+        var leases = new List<(long Id, long Ttl)> { (Id: 100, Ttl: 0) };
+        foreach (var number in cluster.World.Repeat("lease", cluster.Draw.OneOf("leases", [3, 40])))
+        {
+            // Only the renewals of long leases are written to the WAL.
+            var ttl = cluster.Draw.OneOf("ttl", [10, 30, 40]);
+            await client.LeaseGrantAsync(new() { ID = number + 1, TTL = ttl });
+            leases.Add((number + 1, ttl));
+        }
+
+        cluster.World.Faults.SetLatency([.. Names.SelectMany(name => Route.Outbound(name, Others(name)))], Latency);
+        var begin = cluster.Now;
+        using var stream = client.LeaseKeepAlive();
+        foreach (var (id, _) in leases)
+        {
+            await stream.RequestStream.WriteAsync(new() { ID = id });
+        }
+
+        foreach (var lease in leases)
+        {
+            await stream.ResponseStream.MoveNext();
+            var renewed = (stream.ResponseStream.Current.ID, stream.ResponseStream.Current.TTL);
+            cluster.Require(renewed == lease, Law.LeaseKept, $"the renewal of {lease} returned {renewed}");
+        }
+
+        var roundTrips = (int)((cluster.Now - begin) / (2 * Latency));
+        cluster.Require(roundTrips <= 15, Law.Timely, $"{leases.Count} renewals took {roundTrips} round trips");
+    }
+
+    private async Task FailLeaderAsync()
+    {
+        var (leader, follower) = (cluster.Elected, cluster.DrawFollower());
+        var watch = WatchWithLeaderAsync(leader);
+        await cluster.World.Delay(cluster.Options.TickInterval);
+        var stillRuns = InjectFault(leader);
+        var calls = StartCalls(follower);
+        await Task.WhenAll(CheckFollowerAsync(), stillRuns ? CheckLeaderAsync() : Task.CompletedTask);
+
+        async Task CheckFollowerAsync()
+        {
+            await cluster.RequireWithinAsync(
+                ElectionBound,
+                () => follower.Machine.Node?.Status.Leader is > 0 and var known && known != leader.Id,
+                Law.Timely,
+                $"{follower.Name} has no new leader");
+
+            // A read that began without a leader is repeated after an election timeout.
+            var bound = cluster.Options.ElectionTimeout + cluster.Options.TickInterval;
+            await Task.WhenAll(calls.Select(call => cluster.RequireWithinAsync(
+                bound, () => call.End.IsCompleted, Law.Timely, $"{call.Name} still waits for the former leader")));
+        }
+
+        // A leader steps down within two election timeouts, and ends such watches after one more.
+        Task CheckLeaderAsync() => cluster.RequireWithinAsync(
+            (3 * cluster.Options.ElectionTimeout) + (2 * cluster.Options.TickInterval),
+            () => watch.IsCompleted,
+            Law.Timely,
+            $"{leader.Name} still serves a watch that requires a leader");
+    }
+
+    /// <returns>Whether the leader's process can still respond to its clients.</returns>
+    private bool InjectFault(ModeledMember leader)
+    {
+        var faults = cluster.World.Faults;
+        (string Text, bool StillRuns, Action Inject)[] all =
+        [
+            ("is partitioned", true, () => faults.Block(Route.Between(leader.Name, Others(leader.Name)))),
+            ("can't send", true, () => faults.Block(Route.Outbound(leader.Name, Others(leader.Name)))),
+            ("can't receive", true, () => faults.Block(Route.Inbound(leader.Name, Others(leader.Name)))),
+            ("has a frozen disk", true, () => SimFaults.FreezeDisk(leader.Machine.Disk)),
+            ("is paused", false, () => faults.Pause(leader.Machine.Process)),
+            ("loses power", false, () => leader.Machine.Kill(isSilent: true)),
+            ("is killed", false, () => leader.Machine.Kill(isSilent: false)),
+        ];
+        var fault = cluster.Draw.OneOf("fault", all);
+        cluster.Log($"{leader.Name} {fault.Text}");
+        fault.Inject();
+        return fault.StillRuns;
+    }
+
+    /// <summary>Starts a call of each kind that a follower can't serve without the leader.</summary>
+    private (string Name, Task End)[] StartCalls(ModeledMember follower)
+    {
+        var calls = cluster.CallsTo(follower);
+        var (kv, leases) = (new KV.KVClient(cluster.To(follower)), new Lease.LeaseClient(cluster.To(follower)));
+        var renewed = new TaskCompletionSource();
+        var renewal = ExpectedCalls.EndOfAsync(leases.LeaseKeepAlive(), new() { ID = 1 }, renewed.SetResult);
+        return
+        [
+            ("a put", cluster.TryPutAsync(follower, "k")),
+            ("a read", calls.EndOfAsync(call => kv.RangeAsync(new() { Key = Key }, call))),
+            ("a lease query", calls.EndOfAsync(call => leases.LeaseTimeToLiveAsync(new() { ID = 1 }, call))),
+            ("a renewal", Task.WhenAny(renewal, renewed.Task)),
+        ];
+    }
+
+    private Task<object> WatchWithLeaderAsync(ModeledMember member) => ExpectedCalls.EndOfAsync(
+        new Watch.WatchClient(cluster.To(member)).Watch([new("hasleader", "true")]),
+        new WatchRequest { CreateRequest = new() { Key = Key } });
+
+    private IEnumerable<string> Others(string member) => Names.Where(name => name != member);
+}
