@@ -47,6 +47,9 @@ internal sealed class RaftNode
     private readonly List<Message> _messages = [];
     private readonly List<Message> _messagesAfterSync = [];
 
+    /// <inheritdoc cref="Raft.Ready.Loss"/>
+    private LogLoss? _loss;
+
     /// <summary>The last hard state that was returned to be persisted.</summary>
     private HardState _saved;
 
@@ -108,6 +111,9 @@ internal sealed class RaftNode
 
     /// <summary>The node's log, for inspection only.</summary>
     public RaftLog Log => _log;
+
+    /// <summary>The <see cref="Raft.Ready.Messages"/> of the next output, for inspection only.</summary>
+    public IReadOnlyList<Message> Unsent => _messages;
 
     /// <summary>The node's current status.</summary>
     public RaftStatus Status => new(
@@ -587,11 +593,30 @@ internal sealed class RaftNode
         SendAfterSync(ack);
     }
 
-    /// <remarks>The leader has limited the commit index to what this follower has acknowledged.</remarks>
+    /// <remarks>
+    /// The leader has limited the commit index to what this follower has acknowledged. If the log lacks that entry, it
+    /// was restored from an earlier copy, and may even contain entries that were replaced since.
+    /// </remarks>
     private void HandleHeartbeat(Message message)
     {
-        _log.CommitTo(Math.Min(message.Commit, _log.Last));
-        Send(new Message { Kind = MessageKind.HeartbeatReply, To = message.From, Context = message.Context });
+        var reply = new Message { Kind = MessageKind.HeartbeatReply, To = message.From, Context = message.Context };
+
+        // The term is absent if the leader has compacted the entry, or is of an earlier version. A log that ends in
+        // the leader's term is a prefix of the leader's log.
+        var hasTerm = message.LogTerm > 0;
+        var isMatch = hasTerm ? _log.Matches(message.Commit, message.LogTerm) : _log.LastTerm == _term;
+        var isReplaced = hasTerm && !isMatch && message.Commit > _log.Committed;
+        if (message.Commit > _log.Last || isReplaced)
+        {
+            _loss = new LogLoss(Id, message.Commit);
+            reply = reply with { Reject = true, Index = message.Commit };
+        }
+        else if (isMatch)
+        {
+            _log.CommitTo(message.Commit);
+        }
+
+        Send(reply);
     }
 
     private void HandleSnapshot(Message message)
@@ -876,11 +901,13 @@ internal sealed class RaftNode
         {
             if (node != Id)
             {
+                var commit = Math.Min(progress.Match, _log.Committed);
                 Send(new Message
                 {
                     Kind = MessageKind.Heartbeat,
                     To = node,
-                    Commit = Math.Min(progress.Match, _log.Committed),
+                    Commit = commit,
+                    LogTerm = _log.TermAt(commit) ?? 0,
                     Context = LastRead,
                 });
             }
@@ -900,6 +927,11 @@ internal sealed class RaftNode
         {
             // The replies to all messages in the window may have been lost, so allow one more.
             progress.Inflights.FreeFirst();
+        }
+
+        if (message.Reject && progress.TryForgetMatch(message.Index))
+        {
+            _loss = new LogLoss(message.From, message.Index);
         }
 
         if (progress.Match < _log.Last)
@@ -1213,7 +1245,9 @@ internal sealed class RaftNode
             MessagesAfterSync = [.. _messagesAfterSync],
             Committed = ApplyTo > _log.Applied ? _log.Slice(_log.Applied + 1, ApplyTo, _options.MaxCommittedBytes) : [],
             Reads = [.. _reads],
+            Loss = _loss,
         };
+        _loss = null;
         _messages.Clear();
         _messagesAfterSync.Clear();
         _reads.Clear();

@@ -5,6 +5,11 @@ namespace Vigil.Raft;
 /// <param name="Index">The read can be served once this index is applied.</param>
 internal readonly record struct ReadState(long Context, long Index);
 
+/// <summary>A follower's log lacks an entry that the follower has acknowledged.</summary>
+/// <param name="Node">The follower.</param>
+/// <param name="Index">The index of the entry.</param>
+internal readonly record struct LogLoss(ulong Node, long Index);
+
 /// <summary>
 /// The output of a node. Process the properties in their order, then call <see cref="RaftNode.Advance"/>.
 /// </summary>
@@ -45,4 +50,7 @@ internal sealed record Ready
 
     /// <summary>The confirmed reads.</summary>
     public required IReadOnlyList<ReadState> Reads { get; init; }
+
+    /// <summary>A loss to report to the operator; null for none. The leader repairs the follower's log.</summary>
+    public LogLoss? Loss { get; init; }
 }

@@ -8,8 +8,8 @@ namespace Vigil.Storage;
 internal static class Refusals
 {
     private const string Restore =
-        "Nothing was changed. Restore the directory from a copy, or remove this member from its cluster and add it"
-        + " again with an empty directory.";
+        "Nothing was changed. Keep this directory. Remove this member from its cluster and add it again with a new"
+        + " directory, or restore a backup if it is the only member.";
 
     public static StorageException Damaged(IDisk disk, string file, long offset, string trouble) =>
         new($"{disk.Name}: {file} can't be used, at byte {offset}: {trouble}. {Restore}");

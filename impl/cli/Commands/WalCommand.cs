@@ -72,8 +72,8 @@ internal static class WalCommand
         {
             (0, _) => throw new CliException($"{directory} has no member's data"),
             (_, > 0) => throw new CliException(
-                $"{directory}: {damaged} places are damaged, as listed above; restore the directory from a copy, or "
-                + "remove the member and add it again"),
+                $"{directory}: {damaged} places are damaged, as listed above; keep the directory, and "
+                + "remove the member and add it again, or restore a backup if it is the only member"),
             _ => refusal is null ? ExitCodes.Success : throw new CliException(refusal),
         };
     }

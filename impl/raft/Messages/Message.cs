@@ -23,12 +23,13 @@ internal sealed record Message
     /// <summary>
     /// Votes: the last index of the candidate's log. Append: the index before the entries. AppendReply: the last
     /// matching index, or the rejected one. ReadIndexReply: the index to wait for. Replies to votes: the voter's
-    /// commit index; 0 if that entry was compacted.
+    /// commit index; 0 if that entry was compacted. A rejected Heartbeat: its commit index.
     /// </summary>
     public long Index { get; init; }
 
     /// <summary>
     /// The term of the entry at <see cref="Index"/>; in a rejection, the term at <see cref="RejectHint"/>.
+    /// Heartbeat: the term at <see cref="Commit"/>, or 0 if it is unknown.
     /// </summary>
     public long LogTerm { get; init; }
 

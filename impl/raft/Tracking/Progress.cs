@@ -15,7 +15,7 @@ namespace Vigil.Raft;
 internal sealed class Progress(long next, int maxInflight)
 {
     /// <summary>
-    /// The last index at which the follower's durable log is known to match. Never decreases during a leadership.
+    /// The last index at which the follower's durable log is known to match. Decreases only if that log is lost.
     /// </summary>
     public long Match { get; private set; }
 
@@ -141,6 +141,24 @@ internal sealed class Progress(long next, int maxInflight)
 
         Next = Math.Max(Math.Min(rejected, hint + 1), Match + 1);
         ProbeSent = false;
+        return true;
+    }
+
+    /// <summary>Starts to search for the matching index again, because the follower has lost an entry.</summary>
+    /// <returns>Whether this is new; false for duplicate replies.</returns>
+    public bool TryForgetMatch(long lost)
+    {
+        if (Match == 0 || lost > Match)
+        {
+            return false;
+        }
+
+        if (State != ProgressState.Snapshot)
+        {
+            BecomeProbe();
+        }
+
+        Match = 0;
         return true;
     }
 

@@ -13,6 +13,7 @@ internal sealed class Alarms
     private readonly object _gate = new();
     private readonly SortedSet<(AlarmType Type, ulong MemberId)> _raised = [];
     private SortedSet<(AlarmType Type, ulong MemberId)> _recovered = [];
+    private readonly SortedSet<ulong> _automatic = [];
 
     /// <summary>Whether any member has raised NOSPACE: nothing may be added.</summary>
     public bool IsNoSpace => Has(AlarmType.Nospace);
@@ -49,12 +50,26 @@ internal sealed class Alarms
         }
     }
 
-    /// <summary>Raises an alarm.</summary>
-    /// <returns>False if it was already raised.</returns>
-    public bool Raise(ulong memberId, AlarmType type)
+    /// <summary>Lists the members that have raised their NOSPACE alarms themselves.</summary>
+    public IReadOnlyList<ulong> ListAutomatic()
     {
         lock (_gate)
         {
+            return [.. _automatic];
+        }
+    }
+
+    /// <summary>Raises an alarm.</summary>
+    /// <returns>False if it was already raised.</returns>
+    public bool Raise(ulong memberId, AlarmType type, bool isAutomatic = false)
+    {
+        lock (_gate)
+        {
+            if (isAutomatic && type == AlarmType.Nospace)
+            {
+                _automatic.Add(memberId);
+            }
+
             return _raised.Add((type, memberId));
         }
     }
@@ -65,6 +80,11 @@ internal sealed class Alarms
     {
         lock (_gate)
         {
+            if (type == AlarmType.Nospace)
+            {
+                _automatic.Remove(memberId);
+            }
+
             _recovered.Remove((type, memberId));
             return _raised.Remove((type, memberId));
         }
@@ -91,13 +111,13 @@ internal sealed class Alarms
 
     /// <summary>Applies an alarm request.</summary>
     /// <returns>The alarm if it was raised or disarmed; the requested alarms for a query; otherwise nothing.</returns>
-    internal IReadOnlyList<AlarmMember> Apply(AlarmRequest request)
+    internal IReadOnlyList<AlarmMember> Apply(AlarmRequest request, bool isAutomatic = false)
     {
         var alarm = new AlarmMember { MemberID = request.MemberID, Alarm = request.Alarm };
         switch (request.Action)
         {
             case AlarmRequest.Types.AlarmAction.Activate when request.Alarm != AlarmType.None:
-                Raise(request.MemberID, request.Alarm);
+                Raise(request.MemberID, request.Alarm, isAutomatic);
                 return [alarm];
             case AlarmRequest.Types.AlarmAction.Deactivate when Disarm(request.MemberID, request.Alarm):
                 return [alarm];
@@ -109,13 +129,15 @@ internal sealed class Alarms
         }
     }
 
-    internal void Replace(IEnumerable<AlarmMember> alarms)
+    internal void Replace(IEnumerable<AlarmMember> alarms, params IEnumerable<ulong> automatic)
     {
         lock (_gate)
         {
             _raised.Clear();
             _raised.UnionWith(alarms.Select(alarm => (alarm.Alarm, alarm.MemberID)));
             _recovered.IntersectWith(_raised);
+            _automatic.Clear();
+            _automatic.UnionWith(automatic);
         }
     }
 

@@ -88,6 +88,10 @@ public interface ICluster
     [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask<long> KeepAliveAsync(long id, CancellationToken cancellationToken);
 
+    /// <summary>Renews one or more leases, with a single confirmation of the leader.</summary>
+    /// <returns>The result of <see cref="KeepAliveAsync"/> for each lease.</returns>
+    internal ValueTask<long[]> RenewAsync(long[] ids, CancellationToken cancellationToken);
+
     /// <summary>The granted TTL and the remaining time of a lease in seconds; null if it does not exist.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask<(long Granted, long Remaining)?> FindLeaseAsync(long id, CancellationToken cancellationToken);

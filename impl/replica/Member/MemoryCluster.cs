@@ -100,6 +100,10 @@ internal sealed class MemoryCluster(
         ValueTask.FromResult(lessor.KeepAlive(id));
 
     /// <inheritdoc/>
+    public ValueTask<long[]> RenewAsync(long[] ids, CancellationToken cancellationToken) =>
+        ValueTask.FromResult(Array.ConvertAll(ids, lessor.KeepAlive));
+
+    /// <inheritdoc/>
     public ValueTask<(long Granted, long Remaining)?> FindLeaseAsync(long id, CancellationToken cancellationToken) =>
         ValueTask.FromResult(
             lessor.FindRemaining(id) is { } lease ? (lease.Seconds, lease.RemainingSeconds) : ((long, long)?)null);

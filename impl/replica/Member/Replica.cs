@@ -73,8 +73,8 @@ internal class Replica : IDisposable
         var authenticator = new Authenticator(auth, cluster, Tokens, options.CommonNameOf);
         Member = new LocalMember(
             store, cluster, lessor, identity, alarms, auth, authenticator, limits, _supervisor, seams.Time);
-        var corruption = Peers is not null && log is { Node.CorruptCheckInterval.Ticks: > 0 }
-            ? new CorruptionCheck(Member, Peers.Connector, seams.Time, log.Node, EndAsCorrupt)
+        var corruption = Peers is not null && log is { Node.ComparesData: true }
+            ? new CorruptionCheck(Peers.Node, Peers.Connector, seams.Time, EndAsCorrupt)
             : null;
         _upkeep = new MemberUpkeep(Member, compaction, corruption, seams.Time, seams.RetentionTime, _supervisor)
         {

@@ -180,6 +180,12 @@ internal sealed class ClusterNode : ICluster
 
     internal WatchableStore Store => _machine.Store;
 
+    /// <inheritdoc cref="ReplicatedState.Verification"/>
+    internal DataVerification Verification => _machine.Verification;
+
+    /// <inheritdoc cref="Leadership.Lost"/>
+    internal CancellationToken LeaderLost => _leadership.Lost;
+
     /// <summary>The times of leases that it would continue with as the leader. Only for the node's loop.</summary>
     internal LeaseCheckpoints LeaseCheckpoints => _machine.LeaseCheckpoints;
 
@@ -258,8 +264,12 @@ internal sealed class ClusterNode : ICluster
     public void RaiseNoSpace() => _noSpace.Raise();
 
     /// <inheritdoc/>
-    public ValueTask<long> KeepAliveAsync(long id, CancellationToken cancellationToken) =>
-        _leader.RenewAsync(id, cancellationToken);
+    public async ValueTask<long> KeepAliveAsync(long id, CancellationToken cancellationToken) =>
+        (await RenewAsync([id], cancellationToken))[0];
+
+    /// <inheritdoc/>
+    public ValueTask<long[]> RenewAsync(long[] ids, CancellationToken cancellationToken) =>
+        _leader.RenewAsync(ids, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<(long Granted, long Remaining)?> FindLeaseAsync(long id, CancellationToken cancellationToken) =>

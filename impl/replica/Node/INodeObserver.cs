@@ -46,6 +46,12 @@ internal interface INodeObserver
     /// <summary>A snapshot from the leader has replaced this member's state.</summary>
     void SnapshotInstalled(long index, long bytes);
 
+    /// <summary>This member or one of its followers has less than it acknowledged, and is being repaired.</summary>
+    void EntriesLost(LogLoss loss);
+
+    /// <summary>Another member's history up to a revision differs from this member's history.</summary>
+    void DataDiffers(ulong member, long revision);
+
     /// <summary>A batch is about to be sent to another member.</summary>
     void Sending(ulong member, RaftBatch batch);
 

@@ -31,7 +31,8 @@ internal sealed class NoSpaceAlarm(ulong member, Alarms alarms, Proposals propos
         };
         try
         {
-            await proposals.ProposeAsync(new Proposal { Alarm = alarm }, change: null, CancellationToken.None);
+            var proposal = new Proposal { Alarm = alarm, IsAutomatic = true };
+            await proposals.ProposeAsync(proposal, change: null, CancellationToken.None);
         }
         catch (RpcException)
         {

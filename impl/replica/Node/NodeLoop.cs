@@ -270,6 +270,11 @@ internal sealed class NodeLoop
 
     private async Task DoAsync(Ready ready)
     {
+        if (ready.Loss is { } loss)
+        {
+            Observer?.EntriesLost(loss);
+        }
+
         Links.Send(ready.Messages);
         if (ready.Snapshot is { } snapshot)
         {

@@ -23,6 +23,9 @@ internal sealed record PeerMessage(Message Message, PeerStream? Stream, long Rev
 
     /// <summary>Whether the sender knows that this member has had entries on its disk.</summary>
     public bool HasRun { get; init; }
+
+    /// <summary>The sender's <see cref="DataVerification.UnverifiedIndex"/>.</summary>
+    public long UnverifiedIndex { get; init; }
 }
 
 /// <summary>A member that this one's log may not list yet has sent messages, or was configured.</summary>
@@ -67,12 +70,12 @@ internal sealed record RemovalReported : INodeMail;
 internal sealed record LeaseNotEnded(LeaseGrant Lease, long Term) : INodeMail;
 
 /// <summary>
-/// Renews a lease that may have a checkpoint; answered with its TTL, and with the proposal that must be applied before
-/// the renewal is confirmed, if any.
+/// Renews leases that may have checkpoints; answered with their TTLs, and with the proposals that must be applied
+/// before the renewals are confirmed.
 /// </summary>
-internal sealed class LeaseRenewal(long id) : Waiter<(long Seconds, Api.Peers.Proposal? Proposal)>, INodeMail
+internal sealed class LeaseRenewal(long[] ids) : Waiter<(long[] Seconds, List<Api.Peers.Proposal> Proposals)>, INodeMail
 {
-    public long Id => id;
+    public long[] Ids => ids;
 }
 
 /// <summary>Requests a checkpoint of leases; answered when it is applied, or this member does not lead.</summary>

@@ -68,6 +68,9 @@ internal sealed record NodeOptions
     /// </summary>
     public TimeSpan CorruptCheckInterval { get; init; }
 
+    /// <summary>Whether this member compares its data with the other members' data.</summary>
+    public bool ComparesData => CorruptCheckInterval > TimeSpan.Zero;
+
     /// <summary>
     /// Whether changes of the voters are refused unless a majority could write after them; like etcd's
     /// <c>--strict-reconfig-check</c>.

@@ -60,6 +60,12 @@ internal sealed class FirstStart(
             InitialCluster.CheckUrl("--initial-advertise-peer-urls", url);
         }
 
+        if (name.AsSpan().ContainsAny(',', '='))
+        {
+            throw new StartException(
+                $"""--name (name in a configuration file) is "{name}"; choose a name without ',' and '='""");
+        }
+
         var text = initialCluster ?? string.Join(',', advertised.Select(url => $"{name}={url}"));
         var initial = InitialCluster.Parse(text, token);
         var self = initial.Find(name, [.. advertised]);
@@ -112,12 +118,17 @@ internal sealed class FirstStart(
                 "cluster ID mismatch: the members of --initial-cluster are not all in one cluster");
         }
 
-        // A member that is behind may not know this one yet.
-        var answer = known.MaxBy(answer => answer.Members.Any(IsSelf) ? 1 : 0) ?? known[0];
+        // A member that is behind may not know this member yet, or may still list its predecessor at the same URLs.
+        var removed = known.SelectMany(answer => answer.Removed).ToHashSet();
+        var answer = known
+            .OrderByDescending(answer => answer.Members.Any(member => IsSelf(member) && !removed.Contains(member.ID)))
+            .ThenByDescending(answer => answer.Members.Any(IsSelf))
+            .ThenByDescending(answer => (answer.LastTerm, answer.LastIndex))
+            .First();
         var member = answer.Members.FirstOrDefault(IsSelf) ?? throw new StartException(
             $"error validating peerURLs {string.Join(',', self.PeerURLs)}: no member of the cluster has them; add this "
             + "one with member add first, with the same --peer-urls");
-        if (known.Any(answer => answer.Removed.Contains(member.ID)))
+        if (removed.Contains(member.ID))
         {
             throw new StartException(
                 $"member {member.ID:x} has been permanently removed from the cluster; add it again");

@@ -1,111 +1,176 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Api.Peers;
-using Vigil.Core;
-using Vigil.Raft;
 using Vigil.Seams;
 using Vigil.Server.Node;
+using Vigil.Server.Node.Machine;
 using Vigil.Server.Node.Peers;
 using Vigil.Storage;
 
 namespace Vigil.Server.Upkeep;
 
 /// <summary>
-/// Compares this member's content with that of the others: after the start, when it has caught up, and at regular
-/// intervals. A member that differs from a majority must stop, or it would serve corrupt data or send it to others in
-/// a snapshot.
+/// Compares this member's data with the other members' data: after the start, after copying data, when another member
+/// has found a difference, and at regular intervals. A member that differs from a majority of witnesses stops.
 /// </summary>
 /// <remarks>
 /// In etcd, the leader raises the CORRUPT alarm for the whole cluster, which then refuses writes. Here this only
 /// happens if there is no majority, so that it is unknown which data is correct.
 /// </remarks>
 internal sealed class CorruptionCheck(
-    LocalMember member,
-    IPeerConnector connector,
-    TimeProvider time,
-    NodeOptions options,
-    Action<StorageException> onCorrupt)
+    ClusterNode node, IPeerConnector connector, TimeProvider time, Action<StorageException> onCorrupt)
 {
+    private const int MaxAttempts = 10;
+
+    /// <summary>The attempts in which an absent member can still settle a difference before CORRUPT.</summary>
+    private const int AttemptsBeforeAlarm = 3;
+
     /// <summary>The time between attempts, in which the others can catch up and compact to the same revision.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
-    private const int AttemptsMax = 10;
+    /// <summary>The time that this member last needed for its hash.</summary>
+    private TimeSpan _hashTime;
 
     /// <summary>Runs until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken ending)
     {
         while (true)
         {
-            for (var i = 0; i < AttemptsMax && !await TryAsync(ending); i++)
-            {
-                await LongTimers.DelayAsync(Pause, time, ending);
-            }
+            var due = node.Verification.BeginComparison();
+            await CheckAsync(ending);
 
-            await LongTimers.DelayAsync(options.CorruptCheckInterval, time, ending);
+            using var waiting = CancellationTokenSource.CreateLinkedTokenSource(ending);
+            await Task.WhenAny(due, LongTimers.DelayAsync(node.Options.CorruptCheckInterval, time, waiting.Token));
+            waiting.Cancel();
+            ending.ThrowIfCancellationRequested();
+            if (due.IsCompleted)
+            {
+                // A member that receives one snapshot after another must not keep all members hashing.
+                await LongTimers.DelayAsync(Pause + (10 * _hashTime), time, ending);
+            }
         }
     }
 
-    /// <returns>Whether the comparison had a result.</returns>
-    private async Task<bool> TryAsync(CancellationToken ending)
+    /// <summary>Repeats the comparison until it has a result.</summary>
+    private async Task CheckAsync(CancellationToken ending)
     {
-        HashResult own;
-        TimeSpan took;
-        try
+        var differences = 0;
+        for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            await member.Cluster.ConfirmReadAsync(ending);
-            var begin = time.GetTimestamp();
-            own = member.Store.Hash().Value;
-            took = time.GetElapsedTime(begin);
+            // A leader may have to send a snapshot before it can confirm a read, and must compare before that.
+            var isCurrent = await TryCatchUpAsync(ending);
+            while (!isCurrent && node.Status.Leader != node.Id)
+            {
+                await LongTimers.DelayAsync(node.Options.TickInterval, time, ending);
+                isCurrent = await TryCatchUpAsync(ending);
+            }
+
+            if (await CompareAsync(ending) is { } comparison)
+            {
+                if (TrySettle(comparison, isCurrent, isFirstAttempt: attempt == 0))
+                {
+                    return;
+                }
+
+                var isLastChance = comparison.IsComplete || attempt == MaxAttempts - 1;
+                var isAlarmDue = comparison is { IsVerified: false, Differing.Count: > 0 }
+                    && (++differences >= AttemptsBeforeAlarm || isLastChance);
+                if (isAlarmDue && await TryRaiseAlarmAsync(ending))
+                {
+                    return;
+                }
+            }
+
+            await LongTimers.DelayAsync(Pause, time, ending);
         }
-        catch (Exception e) when (e is RpcException or StorageException or OutOfMemoryException)
+    }
+
+    /// <summary>Reports and records a comparison.</summary>
+    /// <returns>Whether no further attempt is needed.</returns>
+    private bool TrySettle(HashComparison comparison, bool isCurrent, bool isFirstAttempt)
+    {
+        var differing = comparison.Differing;
+        differing.ForEach(other => node.Parts.Observer?.DataDiffers(other, comparison.Revision));
+        if (comparison.IsOutvoted)
         {
-            // The node itself reports a file that can't be read, and stops. Memory may be free at the next attempt.
+            onCorrupt(new StorageException(
+                $"the data of this member differ at revision {comparison.Revision} from those that a majority of the"
+                + " voters agree on: its disk corrupted them, or this is a bug. Keep this directory. Remove the member"
+                + " from the cluster, and add it again with a new directory"));
+            return true;
+        }
+
+        if (comparison.IsVerified && isCurrent)
+        {
+            node.Verification.NoteVerified();
+            return true;
+        }
+
+        // A member that was only slightly behind gets a second chance to object before snapshots are sent.
+        if (comparison.IsUnopposed || differing.Count > 0 || !isFirstAttempt)
+        {
+            node.Verification.NoteCompared(comparison.Agreeing, differing);
+        }
+
+        return comparison.IsUnopposed && isCurrent && !isFirstAttempt;
+    }
+
+    private async Task<bool> TryCatchUpAsync(CancellationToken ending)
+    {
+        if (node.Status.Leader == 0)
+        {
             return false;
         }
 
-        // The others read as much as this member has, and may do so for several callers at once.
-        var timeout = options.RequestTimeout + (4 * took);
-        var members = member.Cluster.Members;
-        var others = await Task.WhenAll(members
-            .Where(other => other.ID != member.Identity.MemberId)
-            .Select(other => HashOfAsync(other, own, timeout, ending)));
-        var known = others.OfType<uint>().ToList();
-        var (hash, count) = known.Append(own.Hash).CountBy(hash => hash).MaxBy(pair => pair.Value);
-        var isMajority = count >= Majority.Of(members.Count);
-
-        if (isMajority && hash != own.Hash)
+        try
         {
-            onCorrupt(new StorageException(
-                $"the data of this member differ at revision {own.HashRevision} from those that {count} of"
-                + $" {members.Count} members agree on: its disk corrupted them, or this is a bug. Remove it from the"
-                + " cluster, and add it again with an empty directory"));
+            await node.ConfirmReadAsync(ending);
+            return true;
         }
-        else if (!isMajority && known.Count == members.Count - 1)
+        catch (RpcException)
         {
-            await RaiseAsync(ending);
+            return false;
+        }
+    }
+
+    /// <returns>Null if this member can't compute its hash.</returns>
+    private async Task<HashComparison?> CompareAsync(CancellationToken ending)
+    {
+        HashAnswer own;
+        try
+        {
+            var begin = time.GetTimestamp();
+            own = DataHashes.Of(node.Store, node.Verification, revision: 0);
+            _hashTime = time.GetElapsedTime(begin);
+        }
+        catch (Exception e) when (e is StorageException or OutOfMemoryException)
+        {
+            // The node itself reports a file that can't be read, and stops. Memory may be free at the next attempt.
+            return null;
         }
 
-        return isMajority || known.Count == members.Count - 1;
+        var hashes = await Task.WhenAll(node.Members.Select(
+            async member => (member, member.ID == node.Id ? own : await HashOfAsync(member, own, ending))));
+        return new HashComparison(own, hashes);
     }
 
     /// <summary>Gets another member's hash of the same history.</summary>
     /// <returns>Null if the member can't be reached, is behind, or was compacted at another revision.</returns>
-    private async Task<uint?> HashOfAsync(Api.Member other, HashResult own, TimeSpan timeout, CancellationToken ending)
+    private async Task<HashAnswer?> HashOfAsync(Api.Member other, HashAnswer own, CancellationToken ending)
     {
-        using var deadline = LongTimers.CancelAfter(timeout, time);
+        // The others read as much as this member has, and may do so for several callers at once.
+        using var deadline = LongTimers.CancelAfter(node.Options.RequestTimeout + (4 * _hashTime), time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, ending);
         try
         {
-            var request = new HashCall { Cluster = member.Identity.ClusterId, Revision = own.HashRevision };
+            var request = new HashCall { Cluster = node.ClusterId, Revision = own.Revision, Caller = own };
             using var call = new Peer.PeerClient(connector.Connect(other))
                 .HashAsync(request, cancellationToken: either.Token);
             var answer = await call.ResponseAsync;
-            var isComparable = answer.Kind == StoreHash.Kind
-                && answer.Revision == own.HashRevision
-                && (answer.CompactRevision == own.CompactRevision);
-            return isComparable ? answer.Hash : null;
+            return DataHashes.AreComparable(answer, own) ? answer : null;
         }
-        catch (Exception e) when (e is RpcException or IOException or OperationCanceledException)
+        catch (Exception e) when (
+            e is RpcException or IOException or OperationCanceledException || PeerLinks.IsInvalidAddress(e))
         {
             ending.ThrowIfCancellationRequested();
             return null;
@@ -113,16 +178,22 @@ internal sealed class CorruptionCheck(
     }
 
     /// <summary>It is unknown which data is correct, so nothing may be written until an operator has decided.</summary>
-    private async Task RaiseAsync(CancellationToken ending)
+    private async Task<bool> TryRaiseAlarmAsync(CancellationToken ending)
     {
+        if (node.Parts.Alarms.IsRaised(memberId: 0, AlarmType.Corrupt))
+        {
+            return true;
+        }
+
         var request = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Corrupt };
         try
         {
-            await member.Cluster.AlarmAsync(request, ending);
+            await node.AlarmAsync(request, ending);
+            return true;
         }
         catch (RpcException)
         {
-            // Not committed: the next check raises it.
+            return false;
         }
     }
 }

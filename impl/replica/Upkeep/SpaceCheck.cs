@@ -49,6 +49,10 @@ internal sealed class SpaceCheck(LocalMember member)
 
     private bool IsRaised => member.Alarms.IsRaised(member.Identity.MemberId, AlarmType.Nospace);
 
+    /// <summary>Entries of earlier versions don't say who raised the alarm, so any recovered alarm ends too.</summary>
+    private bool EndsByItself => member.Alarms.ListAutomatic().Contains(member.Identity.MemberId)
+        || member.Alarms.IsRecovered(member.Identity.MemberId, AlarmType.Nospace);
+
     private long MemoryBytes => member.Cluster is MemoryCluster ? member.Store.SizeBytes : member.Store.IndexBytes;
 
     /// <summary>Whether a write fits. If it does not, the alarm is raised.</summary>
@@ -82,7 +86,7 @@ internal sealed class SpaceCheck(LocalMember member)
             }
 
             ForgetIfDisarmed();
-            if (IsRaised && (!HasRoom(0) || member.Alarms.IsRecovered(member.Identity.MemberId, AlarmType.Nospace)))
+            if (IsRaised && (!HasRoom(0) || EndsByItself))
             {
                 Interlocked.CompareExchange(ref _refused, 0, -1);
             }

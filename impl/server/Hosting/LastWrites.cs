@@ -8,7 +8,7 @@ namespace Vigil.Server.Hosting;
 /// otherwise reset the stream when it finds that write behind the status, and the client could lose the status. What
 /// was written stays in the response. Thread-safe.
 /// </summary>
-internal sealed class LastWrites : Interceptor
+internal sealed class LastWrites(TimeProvider time) : Interceptor
 {
     /// <inheritdoc/>
     public override Task ServerStreamingServerHandler<TRequest, TResponse>(
@@ -26,13 +26,18 @@ internal sealed class LastWrites : Interceptor
         DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
         CallAsync(responseStream, context, writer => continuation(requestStream, writer, context));
 
-    private static async Task CallAsync<T>(
+    private async Task CallAsync<T>(
         IServerStreamWriter<T> responses, ServerCallContext context, Func<Writer<T>, Task> method)
     {
         var writer = new Writer<T>(responses);
         try
         {
             await method(writer);
+        }
+        catch (InvalidOperationException) when (context.Deadline <= time.GetUtcNow().UtcDateTime)
+        {
+            // At a deadline, gRPC completes the response before it cancels the call. A write in between fails.
+            throw new RpcException(new Status(StatusCode.DeadlineExceeded, "Deadline Exceeded"));
         }
         finally
         {

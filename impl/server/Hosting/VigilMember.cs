@@ -69,8 +69,8 @@ internal sealed partial class VigilMember(
             // The file's checksum is right, but its content is not valid.
             throw new StartException(
                 $"the newest snapshot in {set.DataDir} can't be used: {e.Message} Nothing was changed. Use the build"
-                + " that wrote it, restore the directory from a copy, or remove this member from its cluster and add it"
-                + " again with an empty directory",
+                + " that wrote it. Otherwise keep this directory, remove this member from its cluster, and add it again"
+                + " with a new directory",
                 e);
         }
         catch (Exception e) when (set.DataDir is not null && e is IOException or UnauthorizedAccessException)
@@ -208,7 +208,7 @@ internal sealed partial class VigilMember(
                 Failure = new MemberStoppedException(
                     MemberStop.Removed,
                     $"member {Assembly.Member.Identity.MemberId:x} has been permanently removed from the cluster: to"
-                    + " rejoin, add it with member add and start it with an empty directory. Keep this directory if"
+                    + " rejoin, add it with member add and start it with a new directory. Keep this directory if"
                     + " another member was started with --force-new-cluster: it may have the only copy of some writes");
             }
         }
@@ -258,7 +258,7 @@ internal sealed partial class VigilMember(
         InvalidProtocolBufferException or InvalidDataException => new MemberStoppedException(
             MemberStop.Broken,
             $"what the log or a snapshot holds can't be read: {failure.Message} Use the build that wrote it, or remove"
-            + " this member from its cluster and add it again with an empty directory",
+            + " this member from its cluster and add it again with a new directory. Keep this directory",
             failure),
         IOException => new MemberStoppedException(
             MemberStop.DiskFailed, DiskErrors.Explain(directory, failure), failure),

@@ -10,6 +10,9 @@ namespace Vigil.Server;
 [BindServiceMethod(typeof(WireBinding), nameof(WireBinding.Bind))]
 internal sealed class LeaseService : Api.Lease.LeaseBase
 {
+    /// <summary>The most renewals of a stream that share one confirmation of the leader.</summary>
+    private const int MaxRenewalsAtOnce = 4096;
+
     private readonly LocalMember _member;
     private readonly CancellationToken _stopping;
 
@@ -66,17 +69,11 @@ internal sealed class LeaseService : Api.Lease.LeaseBase
             context.CancellationToken, _stopping, leaderless);
         try
         {
-            while (await requestStream.MoveNext(ending.Token))
+            await using var batches =
+                new RequestBatches<LeaseKeepAliveRequest>(requestStream, MaxRenewalsAtOnce, ending.Token);
+            while (await batches.ReadAsync() is [_, ..] batch)
             {
-                var id = requestStream.Current.ID;
-                await _member.AdmitAsync(context, may => may.Known() ?? may.Lease(id));
-                var response = new LeaseKeepAliveResponse
-                {
-                    Header = _member.Header(),
-                    ID = id,
-                    TTL = await _member.Cluster.KeepAliveAsync(id, ending.Token),
-                };
-                await responseStream.SendAsync(response, ending.Token);
+                await RenewAsync(batch, responseStream, context, ending.Token);
             }
         }
         catch (Exception e) when (StreamErrors.IsEnd(e, ending.Token))
@@ -139,6 +136,42 @@ internal sealed class LeaseService : Api.Lease.LeaseBase
         var response = new LeaseLeasesResponse { Header = _member.Header() };
         response.Leases.AddRange(leases.Select(lease => new LeaseStatus { ID = lease.Id }));
         return response;
+    }
+
+    /// <summary>Renews leases and responds in order, up to the first lease that the caller may not renew.</summary>
+    private async Task RenewAsync(
+        List<LeaseKeepAliveRequest> requests,
+        IServerStreamWriter<LeaseKeepAliveResponse> responses,
+        ServerCallContext context,
+        CancellationToken ending)
+    {
+        var may = _member.Auth.Check(await _member.Authenticator.FindAsync(context), _member.Store);
+        var ids = new List<long>(requests.Count);
+        EtcdError? rejection = null;
+        foreach (var request in requests)
+        {
+            rejection = may.Known() ?? may.Lease(request.ID);
+            if (rejection is not null)
+            {
+                break;
+            }
+
+            ids.Add(request.ID);
+        }
+
+        // The header is read first, so that the leases existed at its revision.
+        var header = _member.Header();
+        var ttls = ids.Count == 0 ? [] : await _member.Cluster.RenewAsync([.. ids], ending);
+        for (var i = 0; i < ids.Count; i++)
+        {
+            responses.WriteOptions = i < ids.Count - 1 ? StreamWrites.Unflushed : null;
+            await responses.SendAsync(new() { Header = header, ID = ids[i], TTL = ttls[i] }, ending);
+        }
+
+        if (rejection is not null)
+        {
+            throw rejection.ToException();
+        }
     }
 
     /// <summary>Listing all leases requires the permission to read every key that is attached to one.</summary>

@@ -5,6 +5,9 @@ namespace Vigil.Server;
 /// <summary>Writes to gRPC streams that the server may end at any time.</summary>
 internal static class StreamWrites
 {
+    /// <summary>Lets the transport keep a message until a later message is written without these options.</summary>
+    public static readonly WriteOptions Unflushed = new(WriteFlags.BufferHint);
+
     /// <summary>Writes a message, and stops waiting for the client when the stream has to end.</summary>
     /// <remarks>
     /// The token is not given to gRPC, which resets the stream if it is cancelled during a write: the client would not

@@ -29,8 +29,6 @@ internal sealed class WatchSession(
     /// <summary>About the size of a response without its events.</summary>
     private const int ResponseBytes = 40;
 
-    private static readonly WriteOptions Unflushed = new(WriteFlags.BufferHint);
-
     /// <summary>The loop for progress notifications; null while no watch requests them.</summary>
     private Task? _ticking;
 
@@ -197,7 +195,7 @@ internal sealed class WatchSession(
                 {
                     // gRPC can only flush with a message, so the next one is read first to know which is the last.
                     next = bytes < FlushBytes ? Read(ref events, ref bytes) : null;
-                    responses.WriteOptions = next is null ? null : Unflushed;
+                    responses.WriteOptions = next is null ? null : StreamWrites.Unflushed;
                     await (isCut ? SendInPartsAsync(responses, response) : responses.SendAsync(response, ending.Token));
                 }
 

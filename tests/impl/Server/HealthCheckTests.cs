@@ -118,6 +118,9 @@ public sealed class HealthCheckTests
 
         public void RaiseNoSpace() => throw new NotSupportedException();
 
+        public ValueTask<long[]> RenewAsync(long[] ids, CancellationToken cancellationToken) =>
+            throw new InvalidOperationException("A health check renews no leases.");
+
         public ValueTask<long> KeepAliveAsync(long id, CancellationToken cancellationToken) =>
             throw new NotSupportedException();
 

@@ -23,11 +23,27 @@ internal sealed class LeaderOperations(
     Waiters waiters,
     Mailbox<INodeMail> mailbox)
 {
-    /// <inheritdoc cref="ICluster.KeepAliveAsync"/>
-    public async ValueTask<long> RenewAsync(long id, CancellationToken cancellationToken) => OtherLeader() is { } leader
-        ? (await CallAsync(token => leader.RenewLeaseAsync(OfLease(id), cancellationToken: token), cancellationToken))
-            .Seconds
-        : await RenewHereAsync(id, cancellationToken);
+    /// <inheritdoc cref="ICluster.RenewAsync"/>
+    public async ValueTask<long[]> RenewAsync(long[] ids, CancellationToken cancellationToken)
+    {
+        if (OtherLeader() is not { } leader)
+        {
+            return await RenewHereAsync(ids, cancellationToken);
+        }
+
+        var answer = await ForwardAsync(new LeaseCall(OfLease(ids[0])) { MoreIds = { ids[1..] } });
+        if (answer.MoreSeconds.Count == ids.Length - 1)
+        {
+            return [answer.Seconds, .. answer.MoreSeconds];
+        }
+
+        // The leader is of an earlier version, and has renewed only the first lease.
+        var others = await Task.WhenAll(ids.Skip(1).Select(id => ForwardAsync(OfLease(id))));
+        return [answer.Seconds, .. others.Select(static other => other.Seconds)];
+
+        Task<LeaseAnswer> ForwardAsync(LeaseCall call) =>
+            CallAsync(leader, (peer, to) => peer.RenewLeaseAsync(call, to), cancellationToken);
+    }
 
     /// <inheritdoc cref="ICluster.FindLeaseAsync"/>
     public async ValueTask<(long Granted, long Remaining)?> FindLeaseAsync(long id, CancellationToken cancellationToken)
@@ -37,8 +53,7 @@ internal sealed class LeaderOperations(
             return await FindLeaseHereAsync(id, cancellationToken);
         }
 
-        var answer = await CallAsync(
-            token => leader.FindLeaseAsync(OfLease(id), cancellationToken: token), cancellationToken);
+        var answer = await CallAsync(leader, (peer, to) => peer.FindLeaseAsync(OfLease(id), to), cancellationToken);
         return answer.GrantedSeconds > 0 ? (answer.GrantedSeconds, answer.Seconds) : null;
     }
 
@@ -48,7 +63,7 @@ internal sealed class LeaderOperations(
         if (OtherLeader() is { } leader)
         {
             var call = new PromoteCall { Cluster = node.ClusterId, Id = id };
-            await CallAsync(token => leader.PromoteAsync(call, cancellationToken: token), cancellationToken);
+            await CallAsync(leader, (peer, to) => peer.PromoteAsync(call, to), cancellationToken);
             // The caller's next request may list the members on this member, so the change has to be applied
             // here.
             await reads.ConfirmAsync(cancellationToken);
@@ -81,7 +96,7 @@ internal sealed class LeaderOperations(
         try
         {
             var call = new PromoteCall { Cluster = node.ClusterId, Check = new ReconfigCheck { Removed = removed } };
-            await CallAsync(token => leader.PromoteAsync(call, cancellationToken: token), cancellationToken);
+            await CallAsync(leader, (peer, to) => peer.PromoteAsync(call, to), cancellationToken);
         }
         catch (RpcException e) when (e.Status.Detail == EtcdErrors.MemberNotFound.Message)
         {
@@ -132,14 +147,16 @@ internal sealed class LeaderOperations(
         return successor != 0;
     }
 
-    /// <summary>Renews a lease if this member leads.</summary>
+    /// <summary>Renews leases if this member leads.</summary>
     /// <exception cref="RpcException">This member does not lead.</exception>
-    public async ValueTask<long> RenewHereAsync(long id, CancellationToken cancellationToken)
+    public async ValueTask<long[]> RenewHereAsync(long[] ids, CancellationToken cancellationToken)
     {
         var begin = parts.Time.GetTimestamp();
         await LeadAsync(cancellationToken);
-        var seconds = machine.Lessor.KeepAlive(id);
-        return machine.LeaseCheckpoints.IsLong(seconds) ? await RenewLongAsync(id, begin, cancellationToken) : seconds;
+        var seconds = Array.ConvertAll(ids, machine.Lessor.KeepAlive);
+        return seconds.Any(machine.LeaseCheckpoints.IsLong)
+            ? await RenewLongAsync(ids, begin, cancellationToken)
+            : seconds;
     }
 
     /// <summary>The TTL and remaining time of a lease if this member leads; null if there is no such lease.</summary>
@@ -175,15 +192,14 @@ internal sealed class LeaderOperations(
         }
     }
 
-    private async ValueTask<long> RenewLongAsync(long id, long begin, CancellationToken cancellationToken)
+    private async ValueTask<long[]> RenewLongAsync(long[] ids, long begin, CancellationToken cancellationToken)
     {
-        var (seconds, proposal) = await PostAsync(new LeaseRenewal(id), TimeLeft(), cancellationToken);
-        if (proposal is not null)
-        {
-            (await proposals.ProposeAsync(proposal, change: null, TimeLeft(), cancellationToken)).ValueOrThrow();
-        }
-
+        var (seconds, entries) = await PostAsync(new LeaseRenewal(ids), TimeLeft(), cancellationToken);
+        await Task.WhenAll(entries.Select(WriteAsync));
         return seconds;
+
+        async Task WriteAsync(Proposal proposal) =>
+            (await proposals.ProposeAsync(proposal, change: null, TimeLeft(), cancellationToken)).ValueOrThrow();
 
         TimeSpan TimeLeft() => options.RequestTimeout - parts.Time.GetElapsedTime(begin);
     }
@@ -206,8 +222,9 @@ internal sealed class LeaderOperations(
 
     /// <summary>A client for the leader; null if this member leads.</summary>
     /// <exception cref="RpcException">There is no leader, or its address is unknown.</exception>
-    private Peer.PeerClient? OtherLeader()
+    private RemoteLeader? OtherLeader()
     {
+        var lost = node.LeaderLost;
         var leader = node.Status.Leader;
         if (leader == node.Id)
         {
@@ -215,27 +232,29 @@ internal sealed class LeaderOperations(
         }
 
         return leader != 0 && machine.Membership.Find(leader) is { } member
-            ? new Peer.PeerClient(parts.Connector.Connect(member))
+            ? new RemoteLeader(new Peer.PeerClient(parts.Connector.Connect(member)), lost)
             : throw EtcdErrors.NoLeader.ToException();
     }
 
     private LeaseCall OfLease(long id) => new() { Cluster = node.ClusterId, Id = id };
 
-    /// <summary>Calls the leader, with the request time-out.</summary>
+    /// <summary>Calls the leader, until the request time-out or until the leader changes.</summary>
     private async Task<T> CallAsync<T>(
-        Func<CancellationToken, AsyncUnaryCall<T>> start, CancellationToken cancellationToken)
+        RemoteLeader leader,
+        Func<Peer.PeerClient, CallOptions, AsyncUnaryCall<T>> start,
+        CancellationToken cancellationToken)
     {
         using var late = LongTimers.CancelAfter(options.RequestTimeout, parts.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, leader.Lost, cancellationToken);
         try
         {
-            using var call = start(either.Token);
+            using var call = start(leader.Client, new CallOptions(cancellationToken: either.Token));
             return await call.ResponseAsync;
         }
-        catch (Exception e) when (late.IsCancellationRequested && e is RpcException or OperationCanceledException)
+        catch (Exception e) when (either.IsCancellationRequested && e is RpcException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw EtcdErrors.Timeout.ToException();
+            throw (late.IsCancellationRequested ? EtcdErrors.Timeout : EtcdErrors.LeaderChanged).ToException();
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.Unauthenticated)
         {
@@ -256,4 +275,6 @@ internal sealed class LeaderOperations(
             timeout,
             waiter => mailbox.Add((INodeMail)waiter, options.MaxProposals).ThrowIfRejected(),
             cancellationToken);
+
+    private sealed record RemoteLeader(Peer.PeerClient Client, CancellationToken Lost);
 }

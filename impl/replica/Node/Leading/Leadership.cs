@@ -7,12 +7,13 @@ namespace Vigil.Server.Node.Leading;
 /// Tracks the current leader, since when it leads, and the callers that wait for a leadership transfer.
 /// </summary>
 /// <remarks>
-/// Used by the node's loop only, except for <see cref="Token"/>, <see cref="Changes"/> and <see cref="TimeoutOf"/>,
-/// which are thread-safe.
+/// Used by the node's loop only, except for <see cref="Token"/>, <see cref="Lost"/>, <see cref="Changes"/> and
+/// <see cref="TimeoutOf"/>, which are thread-safe.
 /// </remarks>
 internal sealed class Leadership(RaftNode raft, NodeOptions options, NoLeaderSignal leaderless, TimeProvider time)
 {
     private readonly List<LeaderTransfer> _transfers = [];
+    private volatile CancellationTokenSource _lost = new();
     private ulong _leader;
     private long _since;
     private long _changes;
@@ -22,6 +23,9 @@ internal sealed class Leadership(RaftNode raft, NodeOptions options, NoLeaderSig
 
     /// <summary>See <see cref="ICluster.Leaderless"/>.</summary>
     public CancellationToken Token => leaderless.Token;
+
+    /// <summary>Cancelled when the current leader is lost. Read it before reading which member leads.</summary>
+    public CancellationToken Lost => _lost.Token;
 
     /// <summary>The number of times that a new leader became known.</summary>
     public long Changes => Interlocked.Read(ref _changes);
@@ -54,6 +58,11 @@ internal sealed class Leadership(RaftNode raft, NodeOptions options, NoLeaderSig
 
         var isLost = _leader != 0;
         (_leader, _since) = (raft.Leader, ticks);
+        if (isLost)
+        {
+            Interlocked.Exchange(ref _lost, new CancellationTokenSource()).Cancel();
+        }
+
         if (_leader == 0)
         {
             return (isLost, false);

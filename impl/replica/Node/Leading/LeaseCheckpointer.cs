@@ -20,8 +20,8 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
     private const int LeasesPerEntry = 10_000;
 
     /// <summary>
-    /// The renewals after a checkpoint that are written one by one; each further entry is for all leases of a TTL. The
-    /// renewals of a stream wait for each other, so thousands of entries would let its last leases expire.
+    /// The renewals after a checkpoint that are written one by one; each further entry is for all leases of a TTL.
+    /// Thousands of entries would exceed the limit on waiting proposals.
     /// </summary>
     private const int MaxSingleRenewals = 32;
 
@@ -93,7 +93,7 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
         _due = 0;
     }
 
-    /// <summary>Renews a long lease.</summary>
+    /// <summary>Renews leases, of which some are long.</summary>
     public void Renew(LeaseRenewal renewal)
     {
         if (!IsLeading || _term != raft.Term)
@@ -102,12 +102,26 @@ internal sealed class LeaseCheckpointer(RaftNode raft, ReplicatedState machine, 
             return;
         }
 
-        _extended.Remove(renewal.Id);
+        var ttls = new List<long>(renewal.Ids.Length);
+        var proposals = new List<Proposal>();
+        var coveredTtls = new HashSet<long>();
+        foreach (var id in renewal.Ids)
+        {
+            _extended.Remove(id);
+            var seconds = machine.Lessor.KeepAlive(id);
+            ttls.Add(seconds);
 
-        // A checkpoint that is not applied yet has the time from before this renewal.
-        var seconds = machine.Lessor.KeepAlive(renewal.Id);
-        var isKnown = seconds > 0 && (_index > machine.Applied || Checkpoints.Contains(renewal.Id));
-        renewal.TrySetResult((seconds, isKnown ? ProposalOf(Renewed(renewal.Id, seconds)) : null));
+            // A checkpoint that is not applied yet has the time from before this renewal.
+            var isKnown = Checkpoints.IsLong(seconds) && (_index > machine.Applied || Checkpoints.Contains(id));
+            if (isKnown && !coveredTtls.Contains(seconds))
+            {
+                var renewed = Renewed(id, seconds);
+                coveredTtls.Add(renewed.RenewedSeconds);
+                proposals.Add(ProposalOf(renewed));
+            }
+        }
+
+        renewal.TrySetResult(([.. ttls], proposals));
     }
 
     private LeaseTimes Renewed(long id, long seconds) =>

@@ -52,6 +52,9 @@ internal sealed class ReplicatedState(
 
     public required LeaseCheckpoints LeaseCheckpoints { get; init; }
 
+    /// <summary>Whether this member's data has been verified. Unlike the rest, it differs between members.</summary>
+    public DataVerification Verification { get; } = new();
+
     /// <summary>Notes the entries recovered from the log, which may or may not be committed.</summary>
     /// <param name="entries">The recovered entries; none of them is applied yet.</param>
     /// <param name="last">The index of the last entry of the log, also when no entries were recovered.</param>
@@ -60,6 +63,7 @@ internal sealed class ReplicatedState(
         (_old, _oldTerm) = (last, entries is [.., var newest] ? newest.Term : 0);
         _publishers =
             [.. entries.Where(entry => entry.Index > Applied).Select(EntryContent.FindPublisher).OfType<ulong>()];
+        Verification.NoteRecovered(last);
         alarms.MarkRecovered();
         if (entries.Any(EntryContent.ChangesUsers))
         {
@@ -100,7 +104,7 @@ internal sealed class ReplicatedState(
         switch (proposal.CommandCase)
         {
             case Proposal.CommandOneofCase.Alarm:
-                var changed = alarms.Apply(proposal.Alarm);
+                var changed = alarms.Apply(proposal.Alarm, proposal.IsAutomatic);
                 if (IsOld(entry))
                 {
                     alarms.MarkRecovered();
@@ -196,6 +200,8 @@ internal sealed class ReplicatedState(
         var head = new MemberState { Applied = Applied, Auth = auth.Keep(), Leases = LeaseCheckpoints.Keep() };
         membership.Keep(head);
         head.Alarms.Add(alarms.List(AlarmType.None));
+        head.AutomaticAlarms.Add(alarms.ListAutomatic());
+        head.IsCopy = Verification.IsCopy;
         return new MemberSnapshot(head, store.Checkpoint());
     }
 
@@ -235,6 +241,10 @@ internal sealed class ReplicatedState(
     {
         var state = MemberSnapshot.Of(snapshot);
         var head = state.Head;
+        if (head.IsCopy)
+        {
+            Verification.NoteCopy(snapshot.Index);
+        }
 
         // Before the store: its watchers are woken, and must not read what they are no longer allowed to.
         auth.Replace(head.Auth);
@@ -242,7 +252,7 @@ internal sealed class ReplicatedState(
 
         // The lessor still has the times of the previous leases.
         lessor.Promote(TimeSpan.Zero);
-        alarms.Replace(head.Alarms);
+        alarms.Replace(head.Alarms, head.AutomaticAlarms);
         if (Applied < _old)
         {
             // It takes the place of entries that were in the log when this process started.

@@ -64,6 +64,10 @@ internal sealed class SnapshotSaver(
         }
     }
 
+    /// <summary>A restart must not turn a copy into a witness, or a witness into a copy.</summary>
+    private bool IsCopyMarkOutdated =>
+        Latest is not null && MemberSnapshot.Of(Latest).Head.IsCopy != machine.Verification.IsCopy;
+
     /// <summary>The state was recovered from a snapshot, and the log reaches back to the beginning of a file.</summary>
     public void Recovered(Snapshot snapshot)
     {
@@ -81,7 +85,7 @@ internal sealed class SnapshotSaver(
     /// <remarks>The state is marked between two entries, so that the snapshot has exactly one index.</remarks>
     public void BeginIfDue()
     {
-        if (IsSaving || !(_isPrepared || IsDue))
+        if (IsSaving || !(_isPrepared || IsDue || IsCopyMarkOutdated))
         {
             return;
         }

@@ -53,6 +53,7 @@ internal sealed class PeerAdmission(RaftNode raft, ReplicatedState machine)
                 : Pass(message);
         }
 
+        NoteCopiedEntries(mail);
         return Pass(message);
     }
 
@@ -82,6 +83,17 @@ internal sealed class PeerAdmission(RaftNode raft, ReplicatedState machine)
             // The entry will be skipped and reported when it is applied.
             return null;
         }
+    }
+
+    private void NoteCopiedEntries(PeerMessage mail)
+    {
+        if (mail is { UnverifiedIndex: > 0, Message.Kind: MessageKind.Append } && mail.Message.Entries.Any(IsCopied))
+        {
+            machine.Verification.NoteCopy(mail.UnverifiedIndex);
+        }
+
+        bool IsCopied(Entry entry) => entry.Index <= mail.UnverifiedIndex
+            && entry.Index > raft.Log.Committed && !raft.Log.Matches(entry.Index, entry.Term);
     }
 
     private string? Pass(Message message)

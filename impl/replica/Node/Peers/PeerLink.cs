@@ -38,6 +38,9 @@ internal sealed class PeerLink(
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>Says which of the entries to send are unverified.</summary>
+    public required DataVerification Verification { get; init; }
+
     /// <summary>Called when the other member can't be reached and messages were lost.</summary>
     public required Action OnUnreachable { get; init; }
 
@@ -204,6 +207,7 @@ internal sealed class PeerLink(
         }
 
         var batch = new RaftBatch { Cluster = cluster, Sender = self, ReceiverHasRun = HasRun };
+        batch.UnverifiedIndex = options.ComparesData ? Verification.UnverifiedIndex : 0;
         for (var bytes = 0L; bytes < PeerBounds.BatchBytes && _taken.TryDequeue(out var message);)
         {
             if (ReferenceEquals(message, Greeting))

@@ -114,7 +114,8 @@ internal sealed class PeerLinks(
             {
                 link?.Add(message);
             }
-            else if (link is not null && snapshots.Latest is { } latest && latest.Index == message.Snapshot.Index)
+            else if (link is not null && snapshots.Latest is { } latest && latest.Index == message.Snapshot.Index
+                && MaySendSnapshot())
             {
                 var pin = parts.Store.Pins.Take();
                 supervisor.Run("peer.snapshot", () => InstallAsync(link, message, latest, pin));
@@ -148,6 +149,10 @@ internal sealed class PeerLinks(
     internal static bool IsInvalidAddress(Exception failure) =>
         failure is FormatException or ArgumentException or InvalidOperationException or NotSupportedException;
 
+    /// <remarks>A snapshot would replace the receiver's data, which may be the last correct copy.</remarks>
+    private bool MaySendSnapshot() => !options.ComparesData
+        || machine.Verification.IsUndisputed([.. machine.Membership.List().Select(static member => member.ID)]);
+
     private void Begin(Api.Member member)
     {
         CallInvoker invoker;
@@ -171,6 +176,7 @@ internal sealed class PeerLinks(
             },
             OnDoubt = () => mailbox.Add(new PeerUnreachable(member.ID)),
             OnRemoved = () => mailbox.Add(new RemovalReported()),
+            Verification = machine.Verification,
             OnRefused = parts.OnRefused,
             Observer = parts.Observer,
         };

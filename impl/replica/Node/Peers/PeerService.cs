@@ -1,9 +1,9 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Api.Peers;
-using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Server.Mapping;
+using Vigil.Server.Node.Machine;
 using Vigil.Storage;
 
 namespace Vigil.Server.Node.Peers;
@@ -41,7 +41,11 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
                 foreach (var message in batch.Messages)
                 {
                     var read = Read(message, batch.Sender.ID, MessageKind.InstallSnapshot);
-                    node.Receive(new PeerMessage(read, stream) { HasRun = batch.ReceiverHasRun });
+                    node.Receive(new PeerMessage(read, stream)
+                    {
+                        HasRun = batch.ReceiverHasRun,
+                        UnverifiedIndex = batch.UnverifiedIndex,
+                    });
                 }
             }
         }
@@ -92,6 +96,7 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
             var conf = new ConfState([.. head.Voters], [.. head.Learners]);
             node.Parts.Observer?.SnapshotReceived(from, head.Size);
             var snapshot = new Snapshot(head.Index, head.Term, conf, default) { State = state };
+            MemberSnapshot.Of(snapshot).Head.IsCopy = true;
             var revision = PeerRules.Prepare(message, snapshot, node.Store, node.Options);
             isPassedOn = node.Receive(new(message with { Snapshot = snapshot }, Stream: null, revision) { Pin = pin });
         }
@@ -116,7 +121,8 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
     {
         RequireOpen();
         Check(request.Cluster);
-        return new LeaseAnswer { Seconds = await node.Leader.RenewHereAsync(request.Id, context.CancellationToken) };
+        var seconds = await node.Leader.RenewHereAsync([request.Id, .. request.MoreIds], context.CancellationToken);
+        return new LeaseAnswer { Seconds = seconds[0], MoreSeconds = { seconds[1..] } };
     }
 
     /// <inheritdoc/>
@@ -158,16 +164,13 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
         Check(request.Cluster);
         try
         {
-            var hash = node.Store.Hash(Math.Max(1, request.Revision));
-            return Task.FromResult(hash.IsOk
-                ? new HashAnswer
-                {
-                    Kind = StoreHash.Kind,
-                    Hash = hash.Value.Hash,
-                    Revision = hash.Value.HashRevision,
-                    CompactRevision = hash.Value.CompactRevision,
-                }
-                : new HashAnswer());
+            var own = DataHashes.Of(node.Store, node.Verification, Math.Max(1, request.Revision));
+            if (request.Caller is { } caller && DataHashes.AreComparable(caller, own) && caller.Hash != own.Hash)
+            {
+                node.Verification.NoteDifference();
+            }
+
+            return Task.FromResult(own);
         }
         catch (StorageException)
         {

@@ -31,6 +31,9 @@ internal sealed partial class NodeLog(
     /// <summary>Unreachable members, with the time of the last failure.</summary>
     private readonly ConcurrentDictionary<ulong, long> _lost = new();
 
+    /// <summary>A loss is reported for every heartbeat until the leader learns of it.</summary>
+    private readonly LineRate _losses = new(time, maxLines: 1, TimeSpan.FromSeconds(10));
+
     public void Synced(int entries, TimeSpan duration)
     {
         if (duration > SlowSync)
@@ -86,6 +89,16 @@ internal sealed partial class NodeLog(
         2, LogLevel.Information,
         "The leader's snapshot up to entry {Index} has replaced all data; it has {Bytes} bytes")]
     public partial void SnapshotInstalled(long index, long bytes);
+
+    public void EntriesLost(LogLoss loss)
+    {
+        if (_losses.Take() is not null)
+        {
+            LogRolledBack(Name(loss.Node), loss.Index);
+        }
+    }
+
+    public void DataDiffers(ulong member, long revision) => LogDifference(Name(member), revision);
 
     public void Unreachable(ulong member)
     {
@@ -189,4 +202,16 @@ internal sealed partial class NodeLog(
 
     [LoggerMessage(15, LogLevel.Warning, "Entry {Index} of the log took {Milliseconds:F0} ms to apply: {Kind}")]
     private partial void AppliedSlowly(long index, string kind, double milliseconds);
+
+    [LoggerMessage(
+        16, LogLevel.Warning,
+        "Member {Member} acknowledged WAL entry {Index}, but no longer has it. The leader sends the missing data again."
+        + " Unless the member's directory was restored from a copy, check its disk: it loses synced writes")]
+    private partial void LogRolledBack(string member, long index);
+
+    [LoggerMessage(
+        17, LogLevel.Error,
+        "The data of member {Member} differs from this member's data at or before revision {Revision}. Keep all data"
+        + " directories, and compare the members with endpoint hashkv --cluster")]
+    private partial void LogDifference(string member, long revision);
 }

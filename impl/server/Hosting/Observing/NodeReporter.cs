@@ -32,6 +32,10 @@ internal sealed class NodeReporter(NodeMetrics metrics, NodeLog log, NodeTraces 
 
     public void SnapshotInstalled(long index, long bytes) => log.SnapshotInstalled(index, bytes);
 
+    public void EntriesLost(LogLoss loss) => log.EntriesLost(loss);
+
+    public void DataDiffers(ulong member, long revision) => log.DataDiffers(member, revision);
+
     public void Sending(ulong member, RaftBatch batch)
     {
         traces.AddTo(batch);

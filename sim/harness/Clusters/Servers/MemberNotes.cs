@@ -36,6 +36,11 @@ internal sealed class MemberNotes(ulong id, Action<Func<string>> note, ExpiryChe
 
     public void SnapshotInstalled(long index, long bytes) => note(() => $"installs a snapshot at entry {index}");
 
+    public void EntriesLost(LogLoss loss) => note(() => $"reports that {loss.Node:x} has lost entry {loss.Index}");
+
+    public void DataDiffers(ulong member, long revision) =>
+        note(() => $"reports that the data of {member:x} differs at revision {revision}");
+
     public IDisposable? Proposing(ulong origin, ulong sequence) => null;
 
     public void Synced(IReadOnlyList<Entry> entries, TimeSpan duration)

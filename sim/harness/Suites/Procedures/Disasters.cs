@@ -81,6 +81,8 @@ internal sealed class Disasters(ModeledCluster cluster)
             return;
         }
 
+        // A member that has received a snapshot is a witness only after its next comparison.
+        await cluster.World.Delay(cluster.Options.CorruptCheckInterval + (3 * cluster.Options.RequestTimeout));
         await PutAsync(cluster.DrawAsked());
         await cluster.SettleAsync();
         host.Kill(isSilent: false);
@@ -114,15 +116,15 @@ internal sealed class Disasters(ModeledCluster cluster)
     }
 
     /// <summary>
-    /// A single member skips the damaged entry. Two members can't tell which is right, and raise an alarm. In a larger
-    /// cluster, the damaged member exits, and no other.
+    /// A single member skips the damaged entry. Two healthy voters make the damaged member exit, and no other member.
+    /// With fewer healthy voters, it is unknown which data is correct, so an alarm is raised.
     /// </summary>
     private void CheckResponseToDamage(MemberHost damaged)
     {
         var members = cluster.Members.Count;
         var mustSkipEntry = _isValueChanged && members == 1;
-        var mustRaiseAlarm = _isValueChanged && members == 2;
-        var mustExit = _isValueChanged && members > 2;
+        var mustExit = _isValueChanged && cluster.Voters.Count(voter => voter.Host != damaged) >= 2;
+        var mustRaiseAlarm = _isValueChanged && members > 1 && !mustExit;
 
         var stats = damaged.Node?.Stats;
         cluster.Require(stats?.EntriesSkipped == (mustSkipEntry ? 1 : 0), Law.Reported, $"it counts {stats}");
