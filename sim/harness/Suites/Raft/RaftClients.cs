@@ -79,11 +79,20 @@ internal sealed class RaftClients(RaftCluster cluster)
             var bytes = new byte[sizeof(int)];
             BinaryPrimitives.WriteInt32LittleEndian(bytes, ++Proposals);
             commands.Add(bytes);
+            cluster.Proposals.Allow(EntryKind.Normal, bytes);
             member.Waiting.Add(Proposals);
         }
 
         cluster.Log($"n{node.Id} gets {count} proposal{(count == 1 ? "" : "s")}");
-        if (!node.Propose(commands))
+        var (lastIndex, unsent) = (node.Log.Last, node.Unsent.Count);
+        if (node.Propose(commands))
+        {
+            var entries = node.Role == RaftRole.Leader
+                ? node.Log.Slice(lastIndex + 1, node.Log.Last)
+                : node.Unsent.Skip(unsent).SelectMany(static message => message.Entries);
+            cluster.Proposals.Accepted(node.Id, commands, entries);
+        }
+        else
         {
             cluster.Oracle.Reach(RaftCoveragePoint.ProposalDropped);
         }
@@ -128,7 +137,9 @@ internal sealed class RaftClients(RaftCluster cluster)
         // Half of the time choose a node that the change affects: add a spare one, or remove a member.
         var id = (ulong)(1 + cluster.Choose(ChoiceKind.Workload, "raft.node", cluster.Members.Count));
         cluster.Log($"n{node.Id} gets the proposal {kind} n{id}");
-        node.ProposeConfChange(new ConfChange(kind, id, default));
+        var change = new ConfChange(kind, id, default);
+        cluster.Proposals.Allow(EntryKind.ConfChange, change.Write());
+        node.ProposeConfChange(change);
     }
 
     private void Compact(RaftMember member, RaftNode node)

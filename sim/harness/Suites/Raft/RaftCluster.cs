@@ -23,6 +23,7 @@ internal sealed class RaftCluster : IEntropy
         Network = new RaftNetwork(laneOf);
         Oracle = new RaftOracle(() => Steps, law => Log($"BROKEN  {law}", law));
         MessageBudget = new MessageBudget(what => Oracle.Broken(RaftLaw.Thrift, what));
+        Proposals = new ProposalCheck(what => Oracle.Broken(RaftLaw.Validity, what));
         Settings = RaftSettings.Draw(choices, scope.Focus);
     }
 
@@ -37,6 +38,8 @@ internal sealed class RaftCluster : IEntropy
     public RaftOracle Oracle { get; }
 
     public MessageBudget MessageBudget { get; }
+
+    public ProposalCheck Proposals { get; }
 
     /// <summary>The initial members and the spare machines, in the order of their IDs.</summary>
     public List<RaftMember> Members { get; } = [];

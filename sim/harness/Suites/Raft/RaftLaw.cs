@@ -31,6 +31,12 @@ public sealed class RaftLaw
         nameof(StateMachineSafety),
         "All nodes apply the same entry at each index, in order and without gaps, also across crashes and snapshots.");
 
+    /// <summary>The log contains what callers proposed.</summary>
+    public static RaftLaw Validity { get; } = new(
+        nameof(Validity),
+        "A node passes on all commands that it accepts, in order, and no entry is applied more often than it was "
+        + "proposed or duplicated by the network.");
+
     /// <summary>Terms never decrease, and votes are never changed.</summary>
     public static RaftLaw TermMonotonic { get; } = new(
         nameof(TermMonotonic),
@@ -74,7 +80,7 @@ public sealed class RaftLaw
     [
         ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety, TermMonotonic,
         NothingAcknowledgedLost, LinearizableReads, Convergence, Available, Thrift,
-        InvariantHeld,
+        InvariantHeld, Validity,
     ];
 
     /// <summary>A single word, for tables.</summary>

@@ -112,6 +112,10 @@ internal sealed class RaftMachines(RaftCluster cluster)
             if (flight.IsCopy)
             {
                 cluster.Oracle.Reach(RaftCoveragePoint.Duplicate);
+                foreach (var entry in message.Kind == MessageKind.Propose ? message.Entries : [])
+                {
+                    cluster.Proposals.Allow(entry.Kind, entry.Data);
+                }
             }
 
             if (flight.WasHeld && message.Term > 0 && message.Term < node.Term)
@@ -282,6 +286,7 @@ internal sealed class RaftMachines(RaftCluster cluster)
         member.State = before.Apply(entry);
         cluster.Oracle.Applied(member.Id, before, entry, member.State);
         cluster.Log($"  n{member.Id} applies {entry}");
+        cluster.Proposals.Applied(member.Id, entry);
         if (entry.Kind == EntryKind.ConfChange)
         {
             ApplyChange(node, ConfChange.Read(entry.Data));

@@ -28,6 +28,7 @@ internal sealed class Pipe
 
     /// <summary>The log records of <see cref="_flying"/>; null without a log.</summary>
     private readonly Queue<MessageRecord>? _flyingRecords;
+    private List<Frame>? _unflushed;
     private IReceiver? _receiver;
     private TaskCompletionSource? _writer;
     private ITimer? _timer;
@@ -86,6 +87,19 @@ internal sealed class Pipe
         Put(frame);
     }
 
+    /// <summary>Keeps a frame until the next frame is sent, which is the longest that a transport may.</summary>
+    /// <exception cref="RpcException">The connection broke.</exception>
+    public void Buffer(Frame frame)
+    {
+        Touch();
+        if (_broken is { } status)
+        {
+            throw WriteFailure(status, hasWaited: false);
+        }
+
+        (_unflushed ??= []).Add(frame);
+    }
+
     /// <summary>Sends the headers of a call before its first frame, so that the server begins it.</summary>
     public void Begin()
     {
@@ -104,6 +118,12 @@ internal sealed class Pipe
         if (IsClosed)
         {
             return;
+        }
+
+        if (_unflushed is { } earlier && frame.Kind is not (FrameKind.Headers or FrameKind.Reset))
+        {
+            _unflushed = null;
+            earlier.ForEach(Put);
         }
 
         _hasBegun = true;

@@ -31,7 +31,14 @@ internal sealed class MessageWriter<T>(Marshaller<T> marshaller, Pipe pipe, Acti
         try
         {
             var frame = Frame.Message(Codec.Encode(marshaller, message), isLast: false);
-            await pipe.SendAsync(frame, cancellationToken);
+            if (WriteOptions?.Flags.HasFlag(WriteFlags.BufferHint) == true)
+            {
+                pipe.Buffer(frame);
+            }
+            else
+            {
+                await pipe.SendAsync(frame, cancellationToken);
+            }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
