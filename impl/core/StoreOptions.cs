@@ -45,8 +45,8 @@ public sealed record StoreOptions
     /// <summary>The maximum memory of the pairs of one answer, in bytes; larger answers are refused.</summary>
     internal long AnswerBytesMax { get; init; } = long.MaxValue;
 
-    /// <summary>Limits the answers of all calls together; null for no limit.</summary>
-    internal IAnswerMemory? AnswerMemory { get; init; }
+    /// <summary>The memory of events from which on no further revision is added to a response, in bytes.</summary>
+    internal long BatchBytesMax { get; init; } = long.MaxValue;
 
     /// <summary>The maximum memory of a watcher's events of one revision; beyond it, it is canceled.</summary>
     internal long RevisionBytesMax => Math.Max(AnswerBytesMax, BufferBytesMax);

@@ -184,11 +184,15 @@ public sealed class WatchableStore
 
     /// <summary>Reads the keys of a range, at the current or an earlier revision.</summary>
     /// <remarks>The store serves other requests while it reads a large range.</remarks>
-    public Result<RangeResult> Range(RangeOp op)
+    public Result<RangeResult> Range(RangeOp op) => Range(op, memory: null);
+
+    /// <summary>Like the public overload, but reserves memory before it reads values.</summary>
+    /// <exception cref="MemoryBusyException">The memory is in use.</exception>
+    internal Result<RangeResult> Range(RangeOp op, IResponseMemory? memory)
     {
         ArgumentNullException.ThrowIfNull(op);
         using var pin = Pins.Take();
-        var size = new AnswerSize(_options);
+        var size = new AnswerSize(_options, memory);
         FoundRange? found = null;
         while (found is null or { Next: not null })
         {
@@ -212,7 +216,9 @@ public sealed class WatchableStore
             }
         }
 
-        return found.Arrange(new ValueReader(), size);
+        var result = found.Arrange(new ValueReader(), size);
+        size.ThrowIfBusy();
+        return result;
     }
 
     /// <summary>
@@ -537,7 +543,7 @@ public sealed class WatchableStore
     /// <summary>
     /// Opens a stream for up to <paramref name="maxWatchers"/> watchers at a time; further ones are rejected.
     /// </summary>
-    internal WatchStream OpenStream(int maxWatchers, bool hasAllPrevious = false)
+    internal WatchStream OpenStream(int maxWatchers, bool hasAllPrevious = false, IResponseMemory? memory = null)
     {
         using (_lock.Enter())
         {
@@ -545,7 +551,8 @@ public sealed class WatchableStore
             var stream = new WatchStream(_lock, _registry, _delivery, Pins, ++_streamsOpened, maxWatchers)
             {
                 HasAllPrevious = hasAllPrevious,
-                AnswerMemory = _options.AnswerMemory,
+                Memory = memory,
+                BatchBytesMax = _options.BatchBytesMax,
             };
             _registry.Add(stream);
             return stream;

@@ -152,7 +152,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         ThrowIfEnded(cancellationToken);
         try
         {
-            return (await Member.Cluster.ProposeAsync(command, AuthInfo.Root, cancellationToken)).As<T>().Value;
+            return (await Member.Cluster.ProposeAsync(command, AuthInfo.Root, cancellationToken)).Read().As<T>().Value;
         }
         catch (Exception e) when (IsCausedByStop(e))
         {

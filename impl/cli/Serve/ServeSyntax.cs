@@ -129,7 +129,7 @@ internal sealed class ServeSyntax
             Store = new StoreOptions
             {
                 TxnOpsMax = (int)ServeFlag.AtLeastOne(_txnOps.Name, parsed.GetValue(_txnOps)),
-                BuffersBytesMax = Math.Min(watchBytes, budget / 8 ?? long.MaxValue),
+                BuffersBytesMax = watchBytes,
             },
             AutoCompaction = ReadPolicy(parsed.GetRequiredValue(_mode), parsed.GetRequiredValue(_retention)),
         };

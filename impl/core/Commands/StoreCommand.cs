@@ -45,7 +45,11 @@ public readonly record struct CommandResult(StoreError Error, object? Value)
         where T : class => new(result.Error, result.IsOk ? result.Value : null);
 
     /// <summary>The same result, with its key-value pairs if it has an <see cref="UnreadAnswer"/>.</summary>
-    internal CommandResult Read() => Value is UnreadAnswer answer ? this with { Value = answer.Read() } : this;
+    internal CommandResult Read(IResponseMemory? memory = null) =>
+        Value is UnreadAnswer answer ? this with { Value = answer.Read(memory) } : this;
+
+    /// <summary>Awaits a result, and reads it.</summary>
+    internal static async ValueTask<CommandResult> ReadAsync(ValueTask<CommandResult> unread) => (await unread).Read();
 
     /// <summary>Releases a result that nobody will read.</summary>
     internal void Discard() => (Value as UnreadAnswer)?.Dispose();

@@ -4,9 +4,10 @@ namespace Vigil.Core;
 /// <remarks>
 /// If the heap were filled until an allocation fails, the one that fails might be that of a write. Not thread-safe.
 /// </remarks>
-internal sealed class AnswerSize(StoreOptions options)
+internal sealed class AnswerSize(StoreOptions options, IResponseMemory? memory)
 {
     private long _bytes;
+    private bool _isBusy;
 
     /// <summary>The bytes that the answer may still take.</summary>
     public long RoomBytes => options.AnswerBytesMax - _bytes;
@@ -22,12 +23,23 @@ internal sealed class AnswerSize(StoreOptions options)
         }
     }
 
-    /// <summary>Counts a part of the answer. Call it outside the store's lock.</summary>
+    /// <summary>Counts a part of the answer.</summary>
+    /// <returns>False if the part must not be read. Count the rest, then call <see cref="ThrowIfBusy"/>.</returns>
     /// <exception cref="InsufficientMemoryException">There is no room for it.</exception>
-    public void Add(long bytes)
+    public bool TryAdd(long bytes)
     {
         Check(bytes);
-        options.AnswerMemory?.Reserve(bytes);
         _bytes += bytes;
+        _isBusy |= memory?.TryReserve(bytes) == false;
+        return !_isBusy;
+    }
+
+    /// <exception cref="MemoryBusyException">A part of the answer was not read.</exception>
+    public void ThrowIfBusy()
+    {
+        if (_isBusy)
+        {
+            throw new MemoryBusyException();
+        }
     }
 }

@@ -31,6 +31,9 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
     /// <summary>Whether the limit must be applied after filtering and sorting.</summary>
     public static bool IsLimitedLate(RangeOp op) => op.IsSorted || op.IsFiltered;
 
+    /// <summary>Copies a search that has not begun, so that it can be repeated.</summary>
+    public FoundRange Copy() => new(op, now, before) { Beyond = Beyond };
+
     /// <summary>
     /// Filters, sorts and limits the versions and reads their values, as requested. Must be called only once.
     /// </summary>
@@ -45,7 +48,8 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
             if (Op is { IsSorted: true, SortTarget: SortTarget.Value })
             {
                 // The values to sort by are all read, whatever the limit. Those of the answer then take their place.
-                size.Add(counted = BytesOf(entries, withValues: true));
+                counted = BytesOf(entries, withValues: true);
+                entries = size.TryAdd(counted) ? entries : [];
             }
 
             entries = Order(Op, entries, reader);
@@ -56,16 +60,14 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
             }
         }
 
-        size.Add(Math.Max(0, BytesOf(entries, withValues: !Op.KeysOnly) - counted));
+        var uncounted = Math.Max(0, BytesOf(entries, withValues: !Op.KeysOnly) - counted);
+        entries = size.TryAdd(uncounted) ? entries : [];
         var kvs = new List<KeyValue>(entries.Count);
         foreach (var entry in entries)
         {
             kvs.Add(Op.KeysOnly ? entry.With(default) : reader.Read(entry));
         }
 
-        // Other ranges of a transaction may follow, and the positions take as much memory as small pairs.
-        Entries.Clear();
-        Entries.TrimExcess();
         return new RangeResult(now, kvs, Count, more);
     }
 

@@ -32,11 +32,21 @@ internal sealed class UnreadAnswer : IDisposable
 
     /// <summary>Finds the pairs in bounded steps, and reads them outside the store's lock.</summary>
     /// <exception cref="InsufficientMemoryException">The answer is too large. The store is not affected.</exception>
-    public OpResult Read()
+    /// <exception cref="MemoryBusyException">The answer is still unread, and must be read or disposed.</exception>
+    public OpResult Read(IResponseMemory? memory)
     {
+        var isBusy = false;
         try
         {
-            return Read(_result, new ValueReader(), new AnswerSize(_options));
+            var size = new AnswerSize(_options, memory);
+            var result = Read(_result, new ValueReader(), size);
+            size.ThrowIfBusy();
+            return result;
+        }
+        catch (MemoryBusyException)
+        {
+            isBusy = true;
+            throw;
         }
         catch (OutOfMemoryException e) when (Written is { } revision)
         {
@@ -44,7 +54,10 @@ internal sealed class UnreadAnswer : IDisposable
         }
         finally
         {
-            Dispose();
+            if (!isBusy)
+            {
+                Dispose();
+            }
         }
     }
 
@@ -64,11 +77,12 @@ internal sealed class UnreadAnswer : IDisposable
             return txn with { Responses = [.. txn.Responses.Select(one => Read(one, values, size))] };
         }
 
-        if (result is not UnreadResult(var found, var write))
+        if (result is not UnreadResult(var search, var write))
         {
             return result;
         }
 
+        var found = search.Copy();
         while (found.Next is not null)
         {
             using (_lock.Enter())

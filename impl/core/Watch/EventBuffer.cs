@@ -73,6 +73,24 @@ internal sealed class EventBuffer(int maxEvents, int maxBytes, WatchMemoryLimit?
         return true;
     }
 
+    /// <summary>Measures the oldest revisions, until their events take at least <paramref name="bytes"/>.</summary>
+    public (long LastRevision, long Bytes) MeasureBatch(long bytes)
+    {
+        if (SizeBytes <= bytes)
+        {
+            return (LastRevision, SizeBytes);
+        }
+
+        var (revision, total) = (FirstRevision, 0L);
+        for (var place = 0; place < Count && (total < bytes || At(place).Revision.Main == revision); place++)
+        {
+            revision = At(place).Revision.Main;
+            total += At(place).SizeBytes;
+        }
+
+        return (revision, total);
+    }
+
     /// <summary>Moves the oldest events to <paramref name="target"/>, in whole revisions.</summary>
     /// <param name="target">Overwritten; enlarged if a single revision needs more room.</param>
     /// <param name="maxTake">The maximum number of events, unless the first revision alone has more.</param>

@@ -168,6 +168,12 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
             return true;
         }
 
+        var isBatchFull = watcher.Buffer.SizeBytes >= watcher.Stream.BatchBytesMax;
+        if (isBatchFull && watcher.Buffer.LastRevision != version.ModRevision)
+        {
+            return false;
+        }
+
         var unread = watcher.Stream.Unread;
         var previous = watcher.WantsPrevious ? FindPrevious(index, version.Revision) : null;
         var kv = unread.Add(new IndexEntry(index.Key, version));

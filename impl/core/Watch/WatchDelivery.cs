@@ -186,20 +186,39 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
 
     private bool ReadFrom(Watcher watcher, out WatchResponse response)
     {
-        if (watcher.State == WatcherState.Unsynced && watcher.Buffer.IsEmpty)
+        var stream = watcher.Stream;
+        var readsHistory = watcher.State == WatcherState.Unsynced && watcher.Buffer.IsEmpty;
+        var next = readsHistory ? ReadHistory(watcher) : 0;
+        var maxBytes = Math.Clamp(stream.RevisionBytesMax, options.BufferBytesMax, options.RevisionBytesMax);
+        if (watcher.Buffer.SizeBytes > maxBytes)
         {
-            Sync(watcher);
+            response = CancelForSize(watcher, maxBytes);
+            return true;
         }
 
-        if (watcher.Buffer.SizeBytes > options.RevisionBytesMax)
+        var batch = watcher.Buffer.IsEmpty ? default : watcher.Buffer.MeasureBatch(stream.BatchBytesMax);
+        if (stream.Memory?.TryReserve(batch.Bytes) == false)
         {
-            response = CancelForSize(watcher);
-            return true;
+            if (readsHistory)
+            {
+                // No value was read yet. The events are found again when there is room for them.
+                watcher.Buffer.Clear();
+                stream.Unread.Clear();
+            }
+
+            stream.Postpone(watcher);
+            response = default;
+            return false;
+        }
+
+        if (readsHistory)
+        {
+            Advance(watcher, next);
         }
 
         if (!watcher.Buffer.IsEmpty)
         {
-            var events = watcher.Stream.Drain(watcher, options.BatchEventsMax);
+            var events = stream.Drain(watcher, options.BatchEventsMax, batch.LastRevision);
             if (watcher.WantsPrevious)
             {
                 HistoryReader.AddPrevious(events.Span, watcher.Stream.Unread);
@@ -234,7 +253,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
     }
 
     /// <summary>Cancels a watcher whose next revision is too large for a response. A revision is never split.</summary>
-    private WatchResponse CancelForSize(Watcher watcher)
+    private WatchResponse CancelForSize(Watcher watcher, long maxBytes)
     {
         var revision = watcher.Buffer.FirstRevision;
         watcher.Stream.Unread.Clear();
@@ -243,18 +262,22 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
         return new WatchResponse(WatchResponseKind.Canceled, watcher.Id, mvcc.CurrentRevision)
         {
             CancelReason = $"vigil: out of memory: the events of revision {revision} need more than"
-                + $" {options.RevisionBytesMax} bytes; read the keys again, and watch from a later revision",
+                + $" {maxBytes} bytes; read the keys again, and watch from a later revision",
         };
     }
 
-    /// <summary>
-    /// Serves a watcher that is behind from history, in one bounded step. Once it has caught up, it is synced.
-    /// </summary>
-    private void Sync(Watcher watcher)
+    /// <summary>Fills the buffer of a watcher that is behind from history, in one bounded step.</summary>
+    /// <returns>The revision to continue from.</returns>
+    private long ReadHistory(Watcher watcher)
     {
         Invariant.Holds(
             watcher.NextRevision >= mvcc.CompactRevision, "A watcher below the compacted revision was not canceled.");
-        var next = mvcc.History.Read(watcher, options.SyncRevisionsMax);
+        return mvcc.History.Read(watcher, options.SyncRevisionsMax);
+    }
+
+    /// <summary>Moves a watcher past the history that it has read. Once it has caught up, it is synced.</summary>
+    private void Advance(Watcher watcher, long next)
+    {
         if (next > mvcc.CurrentRevision)
         {
             watcher.BecomeSynced(next);

@@ -177,7 +177,6 @@ public sealed class WatchStream : IDisposable
                 hasWork = HasWork;
             }
 
-            AnswerMemory?.Reserve(response.EventBytes);
             Unread.Read();
             return isRead;
         }
@@ -284,8 +283,14 @@ public sealed class WatchStream : IDisposable
     /// <summary>Whether events have their previous pairs even if their watcher did not request them.</summary>
     internal bool HasAllPrevious { get; init; }
 
-    /// <inheritdoc cref="StoreOptions.AnswerMemory"/>
-    internal IAnswerMemory? AnswerMemory { get; init; }
+    /// <summary>Reserved before events are taken; without room, a read has no response. Null for no limit.</summary>
+    internal IResponseMemory? Memory { get; init; }
+
+    /// <inheritdoc cref="StoreOptions.BatchBytesMax"/>
+    internal long BatchBytesMax { get; init; }
+
+    /// <summary>Lets the reader lower <see cref="StoreOptions.RevisionBytesMax"/> for its next reads.</summary>
+    internal long RevisionBytesMax { get; set; } = long.MaxValue;
 
     /// <summary>The values that the current read has yet to read.</summary>
     internal UnreadValues Unread { get; }
@@ -324,6 +329,20 @@ public sealed class WatchStream : IDisposable
 
         watcher.ReadySince = HistoryTurns;
         _ready.AddLast(watcher.Turn);
+    }
+
+    /// <summary>Gives a watcher that has to wait for memory the next turn again.</summary>
+    internal void Postpone(Watcher watcher)
+    {
+        HistoryTurns -= watcher.State == WatcherState.Unsynced ? 1 : 0;
+        _ready.AddFirst(watcher.Turn);
+    }
+
+    /// <summary>Releases the events of the last borrowed response. Used by the reader only.</summary>
+    internal void ReturnBorrowed()
+    {
+        Array.Clear(_batch, 0, _batched);
+        _batched = 0;
     }
 
     /// <summary>
@@ -370,7 +389,7 @@ public sealed class WatchStream : IDisposable
         watcher.Turn.List?.Remove(watcher.Turn);
     }
 
-    internal Memory<Event> Drain(Watcher watcher, int maxEvents)
+    internal Memory<Event> Drain(Watcher watcher, int maxEvents, long lastRevision)
     {
         // Release the events of the last response, and the memory that one large revision needed.
         if (_batch.Length > maxEvents)
@@ -379,11 +398,11 @@ public sealed class WatchStream : IDisposable
         }
         else
         {
-            Array.Clear(_batch, 0, _batched);
+            ReturnBorrowed();
         }
 
         var maxRevision = Answers.Promised > 0 ? Answers.Promised : long.MaxValue;
-        var taken = watcher.Buffer.Drain(ref _batch, maxEvents, maxRevision);
+        var taken = watcher.Buffer.Drain(ref _batch, maxEvents, Math.Min(maxRevision, lastRevision));
         Invariant.Holds(taken > 0, "The watcher's buffer returned no events.");
         _batched = taken;
         return _batch.AsMemory(0, taken);

@@ -42,6 +42,9 @@ internal sealed record Message
     /// </summary>
     public IReadOnlyList<Entry> Entries { get; init; } = [];
 
+    /// <summary>The size of <see cref="Entries"/> in bytes.</summary>
+    public long EntryBytes => Entries.Count == 0 ? 0 : Entries.Sum(static entry => entry.Size);
+
     /// <summary>InstallSnapshot: the snapshot.</summary>
     public Snapshot? Snapshot { get; init; }
 

@@ -62,6 +62,7 @@ public interface ICluster
     /// <param name="command">The command.</param>
     /// <param name="who">The user that requests it; null if unauthenticated.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>A result that the caller must either read or discard.</returns>
     internal ValueTask<CommandResult> ProposeAsync(
         StoreCommand command, AuthInfo? who, CancellationToken cancellationToken);
 

@@ -3,6 +3,7 @@ using Vigil.Api;
 using Vigil.Core;
 using Vigil.Seams;
 using Vigil.Server.Auth;
+using Vigil.Server.Memory;
 using Vigil.Server.Upkeep;
 
 namespace Vigil.Server;
@@ -83,6 +84,9 @@ internal sealed class LocalMember
     /// <summary>Decides whether there is room for a write.</summary>
     public SpaceCheck Space { get; }
 
+    /// <inheritdoc cref="MemberSeams.Memory"/>
+    public required MemoryAccount Memory { get; init; }
+
     internal Supervisor Supervisor { get; }
 
     /// <summary>A response header with the store's current revision.</summary>
@@ -146,7 +150,10 @@ internal sealed class LocalMember
 
     /// <summary>Changes the store on behalf of a caller, if it has the permission.</summary>
     internal async ValueTask<Result<T>> WriteAsync<T>(StoreCommand command, ServerCallContext context)
-        where T : class
+        where T : class => (await ProposeAsync(command, context)).Read().As<T>();
+
+    /// <summary>Like <c>WriteAsync</c> for a caller, but the result must still be read or discarded.</summary>
+    internal async ValueTask<CommandResult> ProposeAsync(StoreCommand command, ServerCallContext context)
     {
         var who = await Authenticator.FindAsync(context);
         if (who is null && Auth.State.IsEnabled)
@@ -157,7 +164,7 @@ internal sealed class LocalMember
             ThrowIfRefused(Auth.Check(who).Known());
         }
 
-        return (await Cluster.ProposeAsync(command, who, context.CancellationToken)).As<T>();
+        return await Cluster.ProposeAsync(command, who, context.CancellationToken);
     }
 
     /// <summary>Reads if the caller has the permission; retries if permissions change meanwhile.</summary>

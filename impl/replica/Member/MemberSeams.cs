@@ -1,4 +1,5 @@
 using Vigil.Seams;
+using Vigil.Server.Memory;
 
 namespace Vigil.Server;
 
@@ -14,6 +15,9 @@ internal sealed record MemberSeams(
 {
     /// <summary>The clock by which leases expire and history is compacted. An application may stop it.</summary>
     public TimeProvider RetentionTime { get; init; } = Time;
+
+    /// <summary>The memory that clients can make the member hold.</summary>
+    public MemoryAccount Memory { get; init; } = new(MemoryPlan.Unlimited, Time);
 
     /// <summary>Measures the watch streams; null for no measurement.</summary>
     public IWatchObserver? Watches { get; init; }

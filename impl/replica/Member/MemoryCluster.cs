@@ -59,7 +59,7 @@ internal sealed class MemoryCluster(
     public ValueTask<CommandResult> ProposeAsync(StoreCommand command, CancellationToken cancellationToken)
     {
         CommandArguments.Check(command);
-        return ProposeAsync(command, AuthInfo.Root, cancellationToken);
+        return CommandResult.ReadAsync(ProposeAsync(command, AuthInfo.Root, cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -72,7 +72,7 @@ internal sealed class MemoryCluster(
             result = _commands.Apply(command, who).ValueOrThrow().Store;
         }
 
-        return ValueTask.FromResult(result.Read());
+        return ValueTask.FromResult(result);
     }
 
     /// <inheritdoc/>

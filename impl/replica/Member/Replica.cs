@@ -60,19 +60,23 @@ internal class Replica : IDisposable
                 OnRefused = log.OnRefused,
                 OnForged = log.OnForged,
                 Observer = log.Observer,
+                Memory = seams.Memory,
                 Time = seams.Time,
                 Entropy = seams.Entropy,
                 Spawner = seams.Spawner,
                 OnFault = seams.OnFault,
             },
             log.Recovered,
-            log.Node));
+            log.Node.Within(seams.Memory.Plan)));
         _supervisor = new Supervisor(seams.Spawner, seams.OnFault);
         ICluster cluster = Node is null ? new MemoryCluster(store, lessor, identity, alarms, auth) : Node;
         Tokens = options.CreateTokens?.Invoke(auth, cluster) ?? new SimpleTokenProvider(auth, cluster, seams.Entropy);
         var authenticator = new Authenticator(auth, cluster, Tokens, options.CommonNameOf);
         Member = new LocalMember(
-            store, cluster, lessor, identity, alarms, auth, authenticator, limits, _supervisor, seams.Time);
+            store, cluster, lessor, identity, alarms, auth, authenticator, limits, _supervisor, seams.Time)
+        {
+            Memory = seams.Memory,
+        };
         var corruption = Peers is not null && log is { Node.ComparesData: true }
             ? new CorruptionCheck(Peers.Node, Peers.Connector, seams.Time, EndAsCorrupt)
             : null;

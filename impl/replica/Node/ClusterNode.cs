@@ -4,6 +4,7 @@ using Vigil.Core;
 using Vigil.Raft;
 using Vigil.Seams;
 using Vigil.Server.Auth;
+using Vigil.Server.Memory;
 using Vigil.Server.Node.Leading;
 using Vigil.Server.Node.Machine;
 using Vigil.Server.Node.Members;
@@ -109,6 +110,7 @@ internal sealed class ClusterNode : ICluster
             Leases = new LeaderLeases(_raft, parts.Lessor, options, _proposals, _mailbox, _supervisor),
             Checkpointer = new LeaseCheckpointer(_raft, _machine, options),
             Snapshots = _snapshots,
+            Backlog = new LogBacklog(_raft, _snapshots, parts.Memory.Plan.BacklogBytes),
             Defragmenter = new Defragmenter(_raft, _machine, parts.Storage, _snapshots),
             Leadership = _leadership,
             Reconfig = new ReconfigChecks(_raft, options),
@@ -172,6 +174,9 @@ internal sealed class ClusterNode : ICluster
     internal (int Waiting, int Forgotten) Unanswered =>
         (_waiters.Count + _proposals.Count, _proposals.Forgotten);
 
+    /// <summary>The entries in memory. For the simulation.</summary>
+    internal RaftLog Log => _raft.Log;
+
     /// <summary>The current and the removed members, as of the last applied entry.</summary>
     internal Membership Membership => _machine.Membership;
 
@@ -234,13 +239,13 @@ internal sealed class ClusterNode : ICluster
     public ValueTask<CommandResult> ProposeAsync(StoreCommand command, CancellationToken cancellationToken)
     {
         CommandArguments.Check(command);
-        return ProposeAsync(command, AuthInfo.Root, cancellationToken);
+        return CommandResult.ReadAsync(ProposeAsync(command, AuthInfo.Root, cancellationToken));
     }
 
     /// <inheritdoc/>
     public async ValueTask<CommandResult> ProposeAsync(
         StoreCommand command, AuthInfo? who, CancellationToken cancellationToken) =>
-        (await _proposals.ProposeAsync(command, term: 0, who, cancellationToken)).ValueOrThrow().Store.Read();
+        (await _proposals.ProposeAsync(command, term: 0, who, cancellationToken)).ValueOrThrow().Store;
 
     /// <inheritdoc/>
     public async ValueTask<string?> ChangeAuthAsync(AuthChange change, CancellationToken cancellationToken)
@@ -357,7 +362,27 @@ internal sealed class ClusterNode : ICluster
     /// <summary>Passes a message from another member to the loop.</summary>
     /// <param name="mail">A message that <see cref="PeerRules"/> has accepted.</param>
     /// <returns>False if it was dropped.</returns>
-    internal bool Receive(PeerMessage mail) => _mailbox.Add(mail, _options.MaxMessages) == EnqueueResult.Taken;
+    internal bool Receive(PeerMessage mail)
+    {
+        // Waiting for memory would also delay the heartbeats of the same stream.
+        if (mail.Message.EntryBytes is > 0 and var bytes)
+        {
+            mail = mail with { Memory = _parts.Memory.PeerEntries.TryReserve(bytes, holder: null) };
+            if (mail.Memory is null)
+            {
+                _parts.Memory.PeerEntries.Report(Shortage.Dropped);
+                return false;
+            }
+        }
+
+        var isTaken = _mailbox.Add(mail, _options.MaxMessages) == EnqueueResult.Taken;
+        if (!isTaken)
+        {
+            mail.Memory?.Dispose();
+        }
+
+        return isTaken;
+    }
 
     /// <summary>Describes the state of Raft. Call it only while nothing else runs: in the simulation.</summary>
     internal string Describe() =>
@@ -374,6 +399,9 @@ internal sealed class ClusterNode : ICluster
             ElectionTicks = options.ElectionTicks,
             ReadMode = options.ReadMode,
             MaxCommittedBytes = options.AppliedBytesMax,
+
+            // What is under way to a follower must fit into its share, even with the largest entries.
+            MaxInflight = (int)Math.Clamp(parts.Memory.Plan.PeerEntryBytes / (2 * PeerBounds.BatchBytes), 2, 256),
         },
         parts.Entropy,
         recovered.HardState,

@@ -58,6 +58,8 @@ internal sealed class NodeLoop
 
     public required SnapshotSaver Snapshots { get; init; }
 
+    public required LogBacklog Backlog { get; init; }
+
     public required Defragmenter Defragmenter { get; init; }
 
     public required Leadership Leadership { get; init; }
@@ -108,7 +110,8 @@ internal sealed class NodeLoop
                 }
             }
 
-            if (!Raft.HasReady)
+            Backlog.Measure();
+            if (!Raft.HasReady && !Backlog.CanContinue)
             {
                 await Mailbox.WaitAsync();
             }
@@ -156,9 +159,17 @@ internal sealed class NodeLoop
 
     private void Feed()
     {
+        while (Backlog.TakeHeld() is { } held)
+        {
+            Read(held);
+        }
+
         foreach (var mail in Mailbox.Take())
         {
-            Read(mail);
+            if (Backlog.TryAdmit(mail))
+            {
+                Read(mail);
+            }
         }
 
         Proposals.Take(_proposed);
@@ -233,6 +244,7 @@ internal sealed class NodeLoop
 
     private void Step(PeerMessage mail)
     {
+        mail.Memory?.Dispose();
         if (mail.Pin is { } pin)
         {
             _received.Add(pin);

@@ -21,6 +21,9 @@ internal sealed record PeerMessage(Message Message, PeerStream? Stream, long Rev
     /// <summary>Keeps the files of the snapshot that it carries until that is installed; null without one.</summary>
     public IDisposable? Pin { get; init; }
 
+    /// <summary>The reservation for its entries, until they are in the log; null without entries.</summary>
+    public IDisposable? Memory { get; init; }
+
     /// <summary>Whether the sender knows that this member has had entries on its disk.</summary>
     public bool HasRun { get; init; }
 
@@ -123,8 +126,12 @@ internal sealed class PendingRead : Waiter<bool>, INodeMail;
 /// <summary>An entry to be appended to the log.</summary>
 internal sealed class PendingProposal : Waiter<ApplyResult>, INodeMail
 {
-    /// <summary>The entry's data.</summary>
-    public required ReadOnlyMemory<byte> Data { get; init; }
+    /// <summary>The entry's data; null once the caller has left, because the loop may be stalled.</summary>
+    public required byte[]? Data
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>Identifies the waiting request together with this member's id.</summary>
     public required ulong Sequence { get; init; }

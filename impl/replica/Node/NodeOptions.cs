@@ -1,4 +1,5 @@
 using Vigil.Raft;
+using Vigil.Server.Memory;
 
 namespace Vigil.Server.Node;
 
@@ -106,4 +107,12 @@ internal sealed record NodeOptions
 
     /// <summary>The newest log format version that this build supports; tests set others.</summary>
     internal int Version { get; init; } = Versions.Known;
+
+    /// <summary>Lowers the limits on the entries in memory to what fits.</summary>
+    public NodeOptions Within(MemoryPlan memory) => this with
+    {
+        SnapshotAfterBytes = Math.Min(SnapshotAfterBytes, memory.BacklogBytes),
+        KeepBytes = Math.Min(KeepBytes, memory.BacklogBytes),
+        MaxCatchUpBytes = Math.Min(MaxCatchUpBytes, memory.CatchUpBytes),
+    };
 }

@@ -1,6 +1,7 @@
 using Vigil.Core;
 using Vigil.Seams;
 using Vigil.Server.Auth;
+using Vigil.Server.Memory;
 using Vigil.Server.Node.Peers;
 using Vigil.Storage;
 
@@ -50,6 +51,9 @@ internal sealed record NodeParts
 
     /// <summary>Receives the node's events; null for no observer.</summary>
     public INodeObserver? Observer { get; init; }
+
+    /// <inheritdoc cref="MemberSeams.Memory"/>
+    public required MemoryAccount Memory { get; init; }
 
     /// <summary>The node's clock; only monotonic time matters.</summary>
     public required TimeProvider Time { get; init; }

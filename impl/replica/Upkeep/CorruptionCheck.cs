@@ -39,11 +39,12 @@ internal sealed class CorruptionCheck(
             var due = node.Verification.BeginComparison();
             await CheckAsync(ending);
 
-            using var waiting = CancellationTokenSource.CreateLinkedTokenSource(ending);
-            await Task.WhenAny(due, LongTimers.DelayAsync(node.Options.CorruptCheckInterval, time, waiting.Token));
-            waiting.Cancel();
-            ending.ThrowIfCancellationRequested();
-            if (due.IsCompleted)
+            try
+            {
+                using var either = CancellationTokenSource.CreateLinkedTokenSource(due, ending);
+                await LongTimers.DelayAsync(node.Options.CorruptCheckInterval, time, either.Token);
+            }
+            catch (OperationCanceledException) when (due.IsCancellationRequested)
             {
                 // A member that receives one snapshot after another must not keep all members hashing.
                 await LongTimers.DelayAsync(Pause + (10 * _hashTime), time, ending);

@@ -125,7 +125,7 @@ internal sealed class DurableMember : IDisposable
                 recovered = new Recovered(first.HardState, first.Snapshot, [], 0);
             }
 
-            var log = new MemberLog(storage, recovered, peers, NodeOptionsOf(options.Cluster, options.Limits))
+            var log = new MemberLog(storage, recovered, peers, NodeOptionsOf(options.Cluster))
             {
                 KnownPeers = knownPeers,
                 ReadDisk = () => MemberDirectory.SpaceOf(disk),
@@ -216,11 +216,8 @@ internal sealed class DurableMember : IDisposable
             PeerUrls = options.Cluster.AdvertisePeerUrls ?? options.Cluster.ListenPeerUrls,
         };
 
-    private static NodeOptions NodeOptionsOf(ClusterOptions cluster, ServerLimits limits) => new()
+    private static NodeOptions NodeOptionsOf(ClusterOptions cluster) => new()
     {
-        MaxCatchUpBytes = Math.Min(
-            new NodeOptions().MaxCatchUpBytes,
-            limits.MemoryBudgetBytes > 0 ? limits.MemoryBudgetBytes / 8 : long.MaxValue),
         TickInterval = cluster.HeartbeatInterval,
         ElectionTicks = (int)(cluster.ElectionTimeout / cluster.HeartbeatInterval),
         SnapshotAfterBytes = cluster.SnapshotAfterBytes,

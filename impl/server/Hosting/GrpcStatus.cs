@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Vigil.Server.Hosting;
 
-/// <summary>Reads the gRPC status with which a call was answered.</summary>
+/// <summary>Reads and writes the gRPC status of a call.</summary>
 internal static class GrpcStatus
 {
     /// <summary>The status of a response; null if it has none yet.</summary>
@@ -17,5 +17,13 @@ internal static class GrpcStatus
         return int.TryParse(source["grpc-status"], out var code)
             ? new Status((StatusCode)code, source["grpc-message"].ToString())
             : null;
+    }
+
+    /// <summary>Responds to a call that has not reached gRPC. The detail must be printable ASCII.</summary>
+    public static void Write(HttpContext context, Status status)
+    {
+        context.Response.ContentType = "application/grpc";
+        context.Response.Headers.GrpcStatus = status.StatusCode.ToString("D");
+        context.Response.Headers.GrpcMessage = status.Detail;
     }
 }

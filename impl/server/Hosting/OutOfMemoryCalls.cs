@@ -23,6 +23,12 @@ internal sealed partial class OutOfMemoryCalls(TimeProvider time, ILogger<OutOfM
     /// <summary>Whether a call was refused in the last 10 s.</summary>
     public bool IsRecent => Interlocked.Read(ref _last) is > 0 and var last && time.GetElapsedTime(last) < Window;
 
+    /// <summary>The status of a call in which an allocation has failed. A write may have been applied.</summary>
+    public static Status StatusOf(string method) =>
+        method is "/etcdserverpb.KV/Put" or "/etcdserverpb.KV/DeleteRange" or "/etcdserverpb.KV/Txn"
+            ? new Status(StatusCode.Unknown, WireBinding.OutOfMemory.Detail)
+            : WireBinding.OutOfMemory;
+
     /// <inheritdoc/>
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
@@ -96,7 +102,7 @@ internal sealed partial class OutOfMemoryCalls(TimeProvider time, ILogger<OutOfM
             Log(context.Method, MemoryTrouble.Explain(), leftOut == 0 ? "" : $" ({leftOut} more before it)");
         }
 
-        return new RpcException(WireBinding.OutOfMemory);
+        return new RpcException(StatusOf(context.Method));
     }
 
     [LoggerMessage(1, LogLevel.Error, "A call to {Method} was refused: {Cause}{More}")]

@@ -9,6 +9,7 @@ using Vigil.Server.Concurrency;
 using Vigil.Server.Hosting.Gateway;
 using Vigil.Server.Hosting.Observing;
 using Vigil.Server.Hosting.Tls;
+using Vigil.Server.Hosting.Transport;
 using Vigil.Server.Node.Peers;
 using Vigil.Server.Node.Proofs;
 
@@ -95,9 +96,15 @@ public static class VigilEndpoints
     {
         var malformed = routes.ServiceProvider.GetRequiredService<MalformedCalls>();
         var calls = routes.ServiceProvider.GetRequiredService<CallWatch>();
-        var answers = routes.ServiceProvider.GetRequiredService<AnswerMemory>();
+        var metered = routes.ServiceProvider.GetRequiredService<MeteredCalls>();
         routes.MapGrpcService<T>().Add(endpoint =>
         {
+            var method = isForPeers ? null : endpoint.Metadata.OfType<GrpcMethodMetadata>().FirstOrDefault();
+            if (method is not null && endpoint.RequestDelegate is { } grpc)
+            {
+                endpoint.RequestDelegate = metered.Around(grpc, method.Method);
+            }
+
             PeerListener.Guard(endpoint, isForPeers);
             if (around is not null && endpoint.RequestDelegate is { } serve)
             {
@@ -109,10 +116,9 @@ public static class VigilEndpoints
                 endpoint.RequestDelegate = malformed.Watch(RequestMetadata.RemoveInvalid(all));
             }
 
-            if (!isForPeers && endpoint is { RequestDelegate: { } each }
-                && endpoint.Metadata.OfType<GrpcMethodMetadata>().FirstOrDefault() is { } method)
+            if (method is not null && endpoint.RequestDelegate is { } each)
             {
-                endpoint.RequestDelegate = calls.Around(answers.Around(each, method.Method), method.Method);
+                endpoint.RequestDelegate = calls.Around(each, method.Method);
             }
         });
     }

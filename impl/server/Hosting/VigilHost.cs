@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -13,6 +14,7 @@ using Microsoft.Extensions.Options;
 using Vigil.Seams;
 using Vigil.Server.Hosting.Gateway;
 using Vigil.Server.Hosting.Pages;
+using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting;
 
@@ -142,6 +144,8 @@ public sealed class VigilHost : IAsyncDisposable
         });
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromSeconds(5));
         builder.Services.AddVigil();
+        builder.Services.AddOptions<SocketTransportOptions>()
+            .Configure<MemoryPlan>(static (sockets, memory) => sockets.MaxReadBufferSize = memory.WindowBytes);
         builder.Services.AddSingleton<IConnectionListenerFactory>(
             static provider => provider.GetRequiredService<Http1Listener>());
         builder.Services.AddSingleton(Options.Create(options));
@@ -166,6 +170,11 @@ public sealed class VigilHost : IAsyncDisposable
         kestrel.Limits.Http2.MaxStreamsPerConnection = http.StreamsPerConnectionMax;
         kestrel.Limits.MaxRequestBodySize = null;
         kestrel.AddServerHeader = false;
+
+        // Requests that wait for memory must neither take much of it, nor block the other streams of their connection.
+        var memory = kestrel.ApplicationServices.GetRequiredService<MemoryPlan>();
+        kestrel.Limits.Http2.InitialStreamWindowSize = memory.WindowBytes;
+        kestrel.Limits.Http2.InitialConnectionWindowSize = (memory.MaxWaitingRequests + 8) * memory.WindowBytes;
 
         // Raft's streams and watches may be idle for a long time and then slow. Heartbeats and pings detect failures,
         // not a minimum data rate, which would end all calls of a client that reads one watch slowly.

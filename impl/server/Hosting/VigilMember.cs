@@ -1,13 +1,14 @@
+using System.Diagnostics.Metrics;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using System.Diagnostics.Metrics;
 using Vigil.Core;
 using Vigil.Seams;
 using Vigil.Server.Hosting.Observing;
 using Vigil.Server.Hosting.Tls;
+using Vigil.Server.Memory;
 using Vigil.Server.Node;
 using Vigil.Storage;
 
@@ -25,7 +26,7 @@ internal sealed partial class VigilMember(
     IMeterFactory meters,
     INodeObserver observer,
     OpenStreams streams,
-    AnswerMemory answers,
+    MemoryAccount memory,
     IHostApplicationLifetime lifetime,
     ILoggerFactory loggers) : IHostedLifecycleService, IDisposable
 {
@@ -104,15 +105,11 @@ internal sealed partial class VigilMember(
             EtcdVersion = set.EtcdVersion,
             ClientUrls = set.AdvertiseClientUrls ?? set.ListenClientUrls,
         };
-        var store = new WatchableStore(set.Store with
-        {
-            TxnOpsMax = int.MaxValue,
-            AnswerBytesMax = answers.AnswerBytesMax,
-            AnswerMemory = answers,
-        });
+        var store = new WatchableStore(memory.Plan.Limit(set.Store) with { TxnOpsMax = int.MaxValue });
         _assembly = new MemberAssembly(
             new MemberSeams(time, entropy, spawner, (what, e) => _logger.LogError(e, "{Task} failed", what))
             {
+                Memory = memory,
                 Watches = new WatchMetrics(Instruments.Of(meters), time),
             },
             identity with { SendsEtcdSnapshots = set.SendEtcdSnapshots },

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
@@ -7,10 +8,12 @@ using Microsoft.Extensions.Options;
 using Vigil.Seams;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Concurrency;
-using Vigil.Server.Hosting.Http2;
 using Vigil.Server.Hosting.Gateway;
+using Vigil.Server.Hosting.Http2;
 using Vigil.Server.Hosting.Observing;
 using Vigil.Server.Hosting.Pages;
+using Vigil.Server.Hosting.Transport;
+using Vigil.Server.Memory;
 using Vigil.Server.Node;
 using Vigil.Server.Node.Peers;
 using Vigil.Server.Node.Proofs;
@@ -50,8 +53,10 @@ public static class VigilServices
         AddSockets(services);
         services.AddSingleton<MalformedCalls>();
         services.AddSingleton<OutOfMemoryCalls>();
-        services.AddSingleton(static provider => new AnswerMemory(
-            MemoryTrouble.Available, new LiveHeap(provider.GetRequiredService<TimeProvider>()).IsAtMost));
+        services.AddSingleton<MemoryReporter>();
+        services.TryAddSingleton(static _ => new MemoryPlan(MemoryTrouble.Available));
+        services.AddSingleton(CreateMemoryAccount);
+        services.AddSingleton<MeteredCalls>();
         services.AddSingleton<OpenStreams>();
         services.AddHostedService(provider => provider.GetRequiredService<OpenStreams>());
         services.AddSingleton<VigilMember>();
@@ -87,6 +92,18 @@ public static class VigilServices
         Add(services, static member => PeersOf(member).Open);
         Add(services, static member => PeersOf(member).Proven);
         return services;
+    }
+
+    private static MemoryAccount CreateMemoryAccount(IServiceProvider services)
+    {
+        var time = services.GetRequiredService<TimeProvider>();
+        var reporter = services.GetRequiredService<MemoryReporter>();
+        return new MemoryAccount(services.GetRequiredService<MemoryPlan>(), time, reporter.Report)
+        {
+            TransportOf = static call =>
+                (call is HttpCall json ? json.Http : call.GetHttpContext()).Features.Get<HttpTransport>(),
+            UsesAtMost = new LiveHeap(time).IsAtMost,
+        };
     }
 
     /// <summary>

@@ -4,6 +4,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Server.Mapping;
+using Vigil.Server.Memory;
 
 namespace Vigil.Server;
 
@@ -14,16 +15,17 @@ internal sealed class KvService : KV.KVBase
     /// <summary>The most bytes of values that a write may compare: reading them takes less than an election.</summary>
     private const long ComparedBytesMax = 256 << 20;
 
+    /// <summary>The size up to which values that a write keeps are not checked against the quota.</summary>
+    private const int SmallKeptBytes = 16 << 10;
+
     private readonly LocalMember _member;
     private readonly WatchableStore _store;
-    private readonly KeptValues _kept;
 
     /// <summary>Creates the service for <paramref name="member"/>.</summary>
     public KvService(LocalMember member)
     {
         _member = member;
         _store = member.Store;
-        _kept = new KeptValues(member);
     }
 
     /// <inheritdoc/>
@@ -35,7 +37,7 @@ internal sealed class KvService : KV.KVBase
             await _member.Cluster.ConfirmReadAsync(context.CancellationToken);
         }
 
-        var range = (await _member.ReadAsync(context, may => may.Op(op), () => _store.Range(op))).ValueOrThrow();
+        var range = await ReadAsync(op, new ResponseMemory(_member.Memory, context), context);
         return range.ToWire(_member.Header(range.Revision));
     }
 
@@ -50,39 +52,39 @@ internal sealed class KvService : KV.KVBase
         }
 
         var parts = new RangeParts(request.ToOp(), _member.Limits.RequestBytesMax);
+        var memory = new ResponseMemory(_member.Memory, context);
         while (!parts.IsOver)
         {
-            var op = parts.Next;
-            var part = (await _member.ReadAsync(context, may => may.Op(op), () => _store.Range(op))).ValueOrThrow();
+            var part = await ReadAsync(parts.Next, memory, context);
             await responseStream.WriteAsync(
                 new RangeStreamResponse { RangeResponse = parts.Take(part, _member.Header) },
                 context.CancellationToken);
-            _store.Options.AnswerMemory?.Release();
+            memory.Release();
         }
     }
 
     /// <inheritdoc/>
     public override async Task<PutResponse> Put(PutRequest request, ServerCallContext context)
     {
-        AdmitSize(request);
+        var bytes = AdmitSize(request);
         _member.Admit(_member.CostOf(request));
-        var put = (await WriteAsync<PutResult>(request.ToOp(), context)).ValueOrThrow();
+        var put = (await WriteAsync<PutResult>(request.ToOp(), bytes, context)).ValueOrThrow();
         return put.ToWire(_member.Header(put.Revision));
     }
 
     /// <inheritdoc/>
     public override async Task<DeleteRangeResponse> DeleteRange(DeleteRangeRequest request, ServerCallContext context)
     {
-        AdmitSize(request);
+        var bytes = AdmitSize(request);
         _member.Admit();
-        var delete = (await WriteAsync<DeleteRangeResult>(request.ToOp(), context)).ValueOrThrow();
+        var delete = (await WriteAsync<DeleteRangeResult>(request.ToOp(), bytes, context)).ValueOrThrow();
         return delete.ToWire(_member.Header(delete.Revision));
     }
 
     /// <inheritdoc/>
     public override async Task<TxnResponse> Txn(TxnRequest request, ServerCallContext context)
     {
-        AdmitSize(request);
+        var bytes = AdmitSize(request);
         var op = request.ToOp();
         TxnCheck.Shape(op, _member.Limits.TxnOpsMax).ThrowIfAny();
         var reading = request.Reading();
@@ -102,9 +104,8 @@ internal sealed class KvService : KV.KVBase
 
         // A read-only transaction needs no entry in the log.
         var txn = (reading == TxnReading.None
-            ? await WriteAsync<TxnResult>(op, context)
-            : await _member.ReadAsync(
-                context, may => may.Op(op), () => _store.Apply(new WriteCommand(op)).As<TxnResult>())).ValueOrThrow();
+            ? await WriteAsync<TxnResult>(op, bytes, context)
+            : await ReadAsync(op, context)).ValueOrThrow();
         return txn.ToWire(_member.Header(txn.Revision));
     }
 
@@ -128,22 +129,79 @@ internal sealed class KvService : KV.KVBase
         return new CompactionResponse { Header = _member.Header(compact.Revision) };
     }
 
-    private ValueTask<Result<T>> WriteAsync<T>(Op op, ServerCallContext context)
-        where T : class => _kept.Reserve(op) is > 0 and var reserved
-            ? WriteAsync<T>(op, reserved, context)
-            : _member.WriteAsync<T>(new WriteCommand(op), context);
+    private async ValueTask<RangeResult> ReadAsync(RangeOp op, ResponseMemory memory, ServerCallContext context) =>
+        (await ReadAsync(op, () => _store.Range(op, memory), memory, context)).ValueOrThrow();
 
-    private async ValueTask<Result<T>> WriteAsync<T>(Op op, long reserved, ServerCallContext context)
+    private ValueTask<Result<TxnResult>> ReadAsync(TxnOp op, ServerCallContext context)
+    {
+        var memory = new ResponseMemory(_member.Memory, context);
+        return ReadAsync(op, Read, memory, context);
+
+        Result<TxnResult> Read()
+        {
+            var unread = _store.Execute(new WriteCommand(op));
+            try
+            {
+                return unread.Read(memory).As<TxnResult>();
+            }
+            catch (MemoryBusyException)
+            {
+                unread.Discard();
+                throw;
+            }
+        }
+    }
+
+    /// <summary>Reads with the caller's permissions. A read that has to wait for memory is repeated.</summary>
+    private async ValueTask<T> ReadAsync<T>(Op op, Func<T> read, ResponseMemory memory, ServerCallContext context)
+    {
+        while (true)
+        {
+            try
+            {
+                return await _member.ReadAsync(context, may => may.Op(op), read);
+            }
+            catch (MemoryBusyException)
+            {
+                await memory.WaitAsync(context.CancellationToken);
+            }
+        }
+    }
+
+    private async ValueTask<Result<T>> WriteAsync<T>(Op op, long requestBytes, ServerCallContext context)
         where T : class
     {
-        try
+        var (memory, bytes) = (_member.Memory, requestBytes + AdmitKeptValues(op));
+        var reservation = bytes > memory.Plan.SmallRequestBytes
+            ? await memory.Proposals.ReserveAsync(bytes, holder: null, context.CancellationToken)
+            : null;
+        CommandResult result;
+        using (reservation)
         {
-            return await _member.WriteAsync<T>(new WriteCommand(op), context);
+            result = await _member.ProposeAsync(new WriteCommand(op), context);
         }
-        finally
+
+        return (await new ResponseMemory(memory, context).ReadAsync(result)).As<T>();
+    }
+
+    /// <summary>Checks the values that every member writes again for <c>ignore_value</c>.</summary>
+    /// <returns>Their size in bytes.</returns>
+    private long AdmitKeptValues(Op op)
+    {
+        var (bytes, max) = (_store.CountKeptBytes(op), _store.Options.AnswerBytesMax / 8);
+        if (bytes <= SmallKeptBytes)
         {
-            _kept.Release(reserved);
+            return bytes;
         }
+
+        if (bytes > max)
+        {
+            throw new RpcException(WireBinding.OutOfMemoryFor(
+                $"ignore_value would write {bytes} bytes again, and the limit is {max}; change fewer keys at a time"));
+        }
+
+        _member.Admit(bytes);
+        return bytes;
     }
 
     /// <remarks>
@@ -180,12 +238,10 @@ internal sealed class KvService : KV.KVBase
         }
     }
 
-    private void AdmitSize(IMessage write)
+    private int AdmitSize(IMessage write)
     {
-        if (write.CalculateSize() > _member.Limits.RequestBytesMax)
-        {
-            throw EtcdErrors.RequestTooLarge.ToException();
-        }
+        var bytes = write.CalculateSize();
+        return bytes > _member.Limits.RequestBytesMax ? throw EtcdErrors.RequestTooLarge.ToException() : bytes;
     }
 
     /// <summary>

@@ -30,7 +30,7 @@ internal sealed class RangeParts(RangeOp whole, int bytes)
     /// <returns>The response to send. Only the last one has a header and the total count.</returns>
     public RangeResponse Take(RangeResult part, Func<long, ResponseHeader> header)
     {
-        _first ??= part;
+        _first ??= part with { Kvs = [] };
         _left -= part.Kvs.Count;
         IsOver = !part.More || _left == 0 || whole.CountOnly;
         if (IsOver)

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Seams;
 using Vigil.Server.Mapping;
+using Vigil.Server.Memory;
 
 namespace Vigil.Server;
 
@@ -66,10 +67,11 @@ internal sealed class WatchService : Watch.WatchBase
         var leaderless = _member.LeaderlessFor(context);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(
             context.CancellationToken, _stopping, leaderless);
-        using var stream = _member.Store.OpenStream(_member.Limits.WatchesPerStreamMax);
+        var memory = new ResponseMemory(_member.Memory, context) { MaxWait = Timeout.InfiniteTimeSpan };
+        using var stream = _member.Store.OpenStream(_member.Limits.WatchesPerStreamMax, memory: memory);
         var ticks = new ProgressTicks(stream, _member.Limits, _time, _entropy, Observer);
-        var session = new WatchSession(stream, ticks, _member, context, ending, Observer);
-        await session.RunAsync(requestStream, responseStream);
+        var session = new WatchSession(stream, ticks, _member, context, ending);
+        await session.RunAsync(requestStream, new WatchSender(stream, memory, _member, responseStream, Observer));
 
         if (context.CancellationToken.IsCancellationRequested && !_stopping.IsCancellationRequested)
         {

@@ -20,15 +20,8 @@ internal sealed class WatchSession(
     ProgressTicks ticks,
     LocalMember member,
     ServerCallContext context,
-    CancellationTokenSource ending,
-    IWatchObserver? observer)
+    CancellationTokenSource ending)
 {
-    /// <summary>The size from which on responses are flushed, even if more are ready.</summary>
-    private const int FlushBytes = 64 << 10;
-
-    /// <summary>About the size of a response without its events.</summary>
-    private const int ResponseBytes = 40;
-
     /// <summary>The loop for progress notifications; null while no watch requests them.</summary>
     private Task? _ticking;
 
@@ -45,13 +38,11 @@ internal sealed class WatchSession(
     public RpcException? Failure { get; private set; }
 
     /// <summary>Runs the session until all loops have ended.</summary>
-    public async Task RunAsync(
-        IAsyncStreamReader<WatchRequest> requests,
-        IServerStreamWriter<Api.WatchResponse> responses)
+    public async Task RunAsync(IAsyncStreamReader<WatchRequest> requests, WatchSender sender)
     {
         Task[] loops =
         [
-            EndingTogetherAsync(SendAsync(responses)),
+            EndingTogetherAsync(SendAsync(sender)),
             EndingTogetherAsync(ReceiveAsync(requests)),
         ];
         try
@@ -183,54 +174,15 @@ internal sealed class WatchSession(
         }
     }
 
-    private async Task SendAsync(IServerStreamWriter<Api.WatchResponse> responses)
+    private async Task SendAsync(WatchSender sender)
     {
         try
         {
-            while (await stream.WaitToReadAsync(ending.Token))
-            {
-                var (begin, events, bytes) = (observer?.Begin() ?? 0, 0, 0L);
-                var next = Read(ref events, ref bytes);
-                while (next is var (response, isCut))
-                {
-                    // gRPC can only flush with a message, so the next one is read first to know which is the last.
-                    next = bytes < FlushBytes ? Read(ref events, ref bytes) : null;
-                    responses.WriteOptions = next is null ? null : StreamWrites.Unflushed;
-                    await (isCut ? SendInPartsAsync(responses, response) : responses.SendAsync(response, ending.Token));
-                }
-
-                if (bytes > 0)
-                {
-                    stream.AnswerMemory?.Release();
-                    observer?.Sent(begin, events);
-                }
-
-                ending.Token.ThrowIfCancellationRequested();
-            }
+            await sender.RunAsync(ending.Token);
         }
         catch (Exception e) when (StreamErrors.IsEnd(e, ending.Token))
         {
             ending.Cancel();
-        }
-    }
-
-    /// <summary>Takes the next response, if there is one, and adds its events and its approximate size.</summary>
-    private (Api.WatchResponse Response, bool IsCut)? Read(ref int events, ref long bytes)
-    {
-        if (!stream.TryBorrow(out var response))
-        {
-            return null;
-        }
-
-        (events, bytes) = (events + response.Events.Length, bytes + ResponseBytes + response.EventBytes);
-        return (response.ToWire(member), response.Watch is { Fragment: true });
-    }
-
-    private async Task SendInPartsAsync(IServerStreamWriter<Api.WatchResponse> responses, Api.WatchResponse whole)
-    {
-        foreach (var part in Fragmenter.Cut(whole, member.Limits.FragmentBytes))
-        {
-            await responses.SendAsync(part, ending.Token);
         }
     }
 }

@@ -3,6 +3,7 @@ using Vigil.Sim.Harness.Suites.Auth;
 using Vigil.Sim.Harness.Suites.Client;
 using Vigil.Sim.Harness.Suites.Embedded;
 using Vigil.Sim.Harness.Suites.LastingFaults;
+using Vigil.Sim.Harness.Suites.Overload;
 using Vigil.Sim.Harness.Suites.Procedures;
 using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Harness.Suites.Recipes;
@@ -187,11 +188,20 @@ internal static class SuiteCatalog
         Variants = LastingFaultTest.Scenarios,
     };
 
+    /// <summary>Members with little memory, under floods of writes and with stalled clients.</summary>
+    public static TestSuite Overload { get; } = new("Overload", OverloadTest.RunAsync, [Documented])
+    {
+        GuidedShare = 4,
+        Executions = 100,
+        Cost = 4,
+        IsSequential = true,
+    };
+
     /// <summary>All suites. Seeds of the coverage-guided search depend on the order.</summary>
     public static IReadOnlyList<Suite> All { get; } =
     [
         Server, Clusters, Raft, Storage, Client, Auth, Locks, Recipes, RangeStreams, Operators, Requests, Store,
-        Procedures, Users, Limits, Embedded, Freshness, LastingFaults,
+        Procedures, Users, Limits, Embedded, Freshness, LastingFaults, Overload,
     ];
 
     /// <summary>The names of all suites.</summary>

@@ -11,8 +11,8 @@ internal sealed class DataVerification
     private readonly object _gate = new();
     private readonly SortedSet<ulong> _opponents = [];
 
-    /// <summary>Completed when there is a reason to compare that the last comparison didn't cover.</summary>
-    private TaskCompletionSource _due = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>Cancelled and cleared when there is a reason to compare since the last comparison began.</summary>
+    private CancellationTokenSource? _due;
     private long _unverifiedIndex;
     private bool _isCopy;
     private bool _isCompared;
@@ -62,36 +62,42 @@ internal sealed class DataVerification
     /// <summary>Notes that unverified data up to an index was copied from another member.</summary>
     public void NoteCopy(long index)
     {
+        CancellationTokenSource? due;
         lock (_gate)
         {
             _unverifiedIndex = Math.Max(_unverifiedIndex, index);
             _isCopy = true;
-            _due.TrySetResult();
+            (due, _due) = (_due, null);
         }
+
+        due?.Cancel();
     }
 
     /// <summary>Notes that another member's comparison has found a difference.</summary>
     public void NoteDifference()
     {
+        CancellationTokenSource? due = null;
         lock (_gate)
         {
             // Two members in dispute would otherwise trigger each other's comparisons forever.
             if (_opponents.Count == 0)
             {
                 _isCompared = false;
-                _due.TrySetResult();
+                (due, _due) = (_due, null);
             }
         }
+
+        due?.Cancel();
     }
 
     /// <summary>Begins a comparison, which covers everything that was noted so far.</summary>
-    /// <returns>A task that completes when there is a new reason to compare.</returns>
-    public Task BeginComparison()
+    /// <returns>A token that is cancelled when there is a new reason to compare.</returns>
+    public CancellationToken BeginComparison()
     {
         lock (_gate)
         {
-            _due = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            return _due.Task;
+            _due = new CancellationTokenSource();
+            return _due.Token;
         }
     }
 
@@ -102,7 +108,7 @@ internal sealed class DataVerification
         {
             _opponents.Clear();
             _isCompared = true;
-            if (!_due.Task.IsCompleted)
+            if (_due is not null)
             {
                 (_unverifiedIndex, _isCopy) = (0, false);
             }

@@ -64,6 +64,12 @@ internal sealed class SnapshotSaver(
         }
     }
 
+    /// <summary>The bytes that were written beyond the point at which the snapshot under way became due.</summary>
+    public long OverdueBytes => IsSaving
+        ? Math.Max(0, Math.Max(storage.BytesSinceSnapshot, machine.Store.Segments.Backlog.AppendedBytes)
+            - Math.Max(_bytes, options.SnapshotAfterBytes))
+        : 0;
+
     /// <summary>A restart must not turn a copy into a witness, or a witness into a copy.</summary>
     private bool IsCopyMarkOutdated =>
         Latest is not null && MemberSnapshot.Of(Latest).Head.IsCopy != machine.Verification.IsCopy;

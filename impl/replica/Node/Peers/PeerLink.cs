@@ -29,6 +29,9 @@ internal sealed class PeerLink(
     /// <summary>Messages taken from the mailbox and not sent yet. Used by the sending task only.</summary>
     private readonly Queue<Message> _taken = new();
 
+    /// <summary>The size of the entries that wait to be sent.</summary>
+    private long _entryBytes;
+
     public Api.Member Member => member;
 
     /// <inheritdoc cref="ReplicatedState.HasRun"/>
@@ -61,7 +64,18 @@ internal sealed class PeerLink(
     /// <summary>Cancelled when the link stops.</summary>
     public CancellationToken Ending => _ending.Token;
 
-    public void Add(Message message) => _waiting.Add(message, MaxMessages);
+    /// <summary>The size of the waiting entries from which on further entries are dropped.</summary>
+    public required long MaxEntryBytes { get; init; }
+
+    public void Add(Message message)
+    {
+        var bytes = message.EntryBytes;
+        var hasRoom = bytes == 0 || Interlocked.Read(ref _entryBytes) < MaxEntryBytes;
+        if (hasRoom && _waiting.Add(message, MaxMessages) == EnqueueResult.Taken)
+        {
+            Interlocked.Add(ref _entryBytes, bytes);
+        }
+    }
 
     /// <summary>Sends an empty batch: if this member was removed, the other one answers so.</summary>
     public void Greet() => _waiting.Add(Greeting, MaxMessages);
@@ -84,7 +98,8 @@ internal sealed class PeerLink(
                     await PauseAsync();
                     break;
                 case StreamEnd.Broken:
-                    _waiting.Take();
+                    var lost = _waiting.Take().Concat(_taken);
+                    Interlocked.Add(ref _entryBytes, -lost.Sum(static message => message.EntryBytes));
                     _taken.Clear();
                     OnUnreachable();
                     await PauseAsync();
@@ -216,11 +231,9 @@ internal sealed class PeerLink(
             }
 
             batch.Messages.Add(message.ToWire());
-            bytes += 64;
-            foreach (var entry in message.Entries)
-            {
-                bytes += entry.Size;
-            }
+            var entryBytes = message.EntryBytes;
+            Interlocked.Add(ref _entryBytes, -entryBytes);
+            bytes += 64 + entryBytes;
         }
 
         return batch;

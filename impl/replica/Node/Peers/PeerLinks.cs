@@ -177,6 +177,7 @@ internal sealed class PeerLinks(
             OnDoubt = () => mailbox.Add(new PeerUnreachable(member.ID)),
             OnRemoved = () => mailbox.Add(new RemovalReported()),
             Verification = machine.Verification,
+            MaxEntryBytes = parts.Memory.Plan.PeerEntryBytes,
             OnRefused = parts.OnRefused,
             Observer = parts.Observer,
         };

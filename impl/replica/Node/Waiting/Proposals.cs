@@ -138,13 +138,18 @@ internal sealed class Proposals
         _held = [];
         foreach (var pending in held.Where(pending => !pending.Task.IsCompleted))
         {
+            if (pending.Data is not { } data)
+            {
+                continue;
+            }
+
             _proposed[pending.Sequence] = pending;
             pending.Term = _raft.Term;
             if (!pending.IsConfChange)
             {
-                commands.Add(pending.Data);
+                commands.Add(data);
             }
-            else if (!_raft.ProposeConfChange(ConfChange.Read(pending.Data)))
+            else if (!_raft.ProposeConfChange(ConfChange.Read(data)))
             {
                 _held.Add(pending);
             }
@@ -203,6 +208,7 @@ internal sealed class Proposals
         }
         catch
         {
+            pending.Data = null;
             Interlocked.Increment(ref _failed);
             Volatile.Write(ref _isSweepDue, 1);
             throw;

@@ -1,8 +1,11 @@
+using System.Buffers;
 using System.Text;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.WebUtilities;
+using Vigil.Server.Hosting.Transport;
 
 namespace Vigil.Server.Hosting.Gateway;
 
@@ -11,10 +14,22 @@ namespace Vigil.Server.Hosting.Gateway;
 internal static class HttpAnswers
 {
     /// <summary>Writes the response of a call.</summary>
-    public static Task WriteAsync(HttpContext http, IMessage message)
+    public static async Task WriteAsync(HttpContext http, IMessage message)
     {
+        using var text = new ResponseBuffer();
+        JsonFormat.Build(text, writer => JsonFormat.Write(writer, message));
         AddMetadata(http);
-        return WriteAsync(http, "application/json", JsonFormat.Build(writer => JsonFormat.Write(writer, message)));
+        http.Response.ContentType = "application/json";
+        http.Response.ContentLength = text.Length;
+        if (http.WebSockets.IsWebSocketRequest)
+        {
+            await SendWholeAsync(http, text, http.RequestAborted);
+        }
+        else
+        {
+            await http.Response.StartAsync(http.RequestAborted);
+            await text.SendAsync(http.Response.BodyWriter, TransportOf(http), http.RequestAborted);
+        }
     }
 
     /// <summary>Writes the error of a call.</summary>
@@ -56,17 +71,16 @@ internal static class HttpAnswers
             http.Response.ContentType = "application/json";
         }
 
-        var line = JsonFormat.Build(
-            writer =>
-            {
-                writer.WriteStartObject();
-                writer.WritePropertyName("result");
-                JsonFormat.Write(writer, message);
-                writer.WriteEndObject();
-            },
-            isLine: true);
-        await http.Response.Body.WriteAsync(line, cancellationToken);
-        await http.Response.Body.FlushAsync(cancellationToken);
+        using var line = new ResponseBuffer();
+        JsonFormat.Build(line, writer =>
+        {
+            writer.WriteStartObject();
+            writer.WritePropertyName("result");
+            JsonFormat.Write(writer, message);
+            writer.WriteEndObject();
+        });
+        line.Write("\n"u8);
+        await SendWholeAsync(http, line, cancellationToken);
     }
 
     /// <summary>Writes the error with which a stream ends.</summary>
@@ -94,6 +108,17 @@ internal static class HttpAnswers
             }),
             http.RequestAborted);
     }
+
+    /// <summary>Sends a text with one write, since clients take each HTTP chunk for one message.</summary>
+    /// <remarks>The progress of that write is unknown, so the client gets a second for every 4 MiB.</remarks>
+    private static async Task SendWholeAsync(HttpContext http, ResponseBuffer text, CancellationToken cancellationToken)
+    {
+        var allowedSeconds = (int)(text.Length >> 22);
+        var write = http.Response.BodyWriter.WriteAsync(text.TakeAll(), cancellationToken);
+        await TransportOf(http).WaitForClientAsync(write, allowedSeconds);
+    }
+
+    private static HttpTransport TransportOf(HttpContext http) => http.Features.GetRequiredFeature<HttpTransport>();
 
     private static void AddMetadata(HttpContext http) =>
         http.Response.Headers["Grpc-Metadata-Content-Type"] = "application/grpc";

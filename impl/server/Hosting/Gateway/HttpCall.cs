@@ -12,6 +12,8 @@ internal sealed class HttpCall(HttpContext http, string method) : ServerCallCont
 {
     private const string MetadataPrefix = "Grpc-Metadata-";
 
+    public HttpContext Http => http;
+
     protected override string MethodCore => method;
 
     protected override string HostCore => http.Request.Host.Value ?? "";

@@ -2,16 +2,16 @@ using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Vigil.Server.Hosting.Observing;
-using Vigil.Server.Mapping;
+using Vigil.Server.Hosting.Transport;
 
 namespace Vigil.Server.Hosting.Gateway;
 
 /// <summary>Binds gRPC services as calls that take and return JSON.</summary>
 /// <param name="watch">Observes the calls.</param>
-/// <param name="answers">Counts the memory of their answers.</param>
+/// <param name="metered">Reserves memory for them.</param>
 /// <param name="audit">Records changes in the audit log; null for none.</param>
 /// <param name="maxBytes">The maximum size of a request in its binary format.</param>
-internal sealed class HttpCalls(CallWatch watch, AnswerMemory answers, AuditInterceptor? audit, long maxBytes)
+internal sealed class HttpCalls(CallWatch watch, MeteredCalls metered, AuditInterceptor? audit, long maxBytes)
     : ServiceBinderBase
 {
     private readonly Dictionary<string, RequestDelegate> _all = new(StringComparer.Ordinal);
@@ -79,11 +79,12 @@ internal sealed class HttpCalls(CallWatch watch, AnswerMemory answers, AuditInte
     /// <param name="serve">Answers the request and returns its status.</param>
     private async Task AnswerAsync(HttpContext http, IMethod method, Func<Task<StatusCode>> serve)
     {
-        answers.BeginJson(http.Response, method);
+        using var transport = metered.BeginJson(http);
         var call = watch.Begin(watch.Of(method), http);
         var status = StatusCode.Unknown;
         try
         {
+            await metered.ReceiveJsonAsync(http, transport, method);
             status = await serve();
         }
         catch (RpcException refusal)
@@ -93,9 +94,10 @@ internal sealed class HttpCalls(CallWatch watch, AnswerMemory answers, AuditInte
         }
         catch (OutOfMemoryException)
         {
-            // The request could not be read.
-            status = StatusCode.ResourceExhausted;
-            await HttpAnswers.WriteAsync(http, WireBinding.OutOfMemory);
+            // The request could not be read, or the response could not be encoded.
+            var failure = OutOfMemoryCalls.StatusOf(method.FullName);
+            status = failure.StatusCode;
+            await HttpAnswers.WriteAsync(http, failure);
         }
         catch (Exception e) when (http.RequestAborted.IsCancellationRequested
             && e is OperationCanceledException or IOException)
@@ -105,8 +107,6 @@ internal sealed class HttpCalls(CallWatch watch, AnswerMemory answers, AuditInte
         }
         finally
         {
-            // The answer has been sent, and a WebSocket does not report that.
-            answers.Release();
             watch.End(call, status);
         }
     }

@@ -22,20 +22,18 @@ internal static class JsonFormat
     };
 
     /// <summary>Builds a UTF-8 text.</summary>
-    /// <param name="write">Writes the content.</param>
-    /// <param name="isLine">
-    /// Whether to add a line break. Clients take each received piece for one line, so both must be sent together.
-    /// </param>
-    public static ReadOnlyMemory<byte> Build(Action<Utf8JsonWriter> write, bool isLine = false)
+    public static ReadOnlyMemory<byte> Build(Action<Utf8JsonWriter> write)
     {
         var text = new ArrayBufferWriter<byte>();
-        using (var writer = new Utf8JsonWriter(text, Options))
-        {
-            write(writer);
-        }
-
-        text.Write(isLine ? "\n"u8 : []);
+        Build(text, write);
         return text.WrittenMemory;
+    }
+
+    /// <summary>Builds a UTF-8 text in a buffer.</summary>
+    public static void Build(IBufferWriter<byte> text, Action<Utf8JsonWriter> write)
+    {
+        using var writer = new Utf8JsonWriter(text, Options);
+        write(writer);
     }
 
     /// <summary>Writes a message.</summary>
@@ -63,7 +61,7 @@ internal static class JsonFormat
                 Write(writer, message);
                 break;
             case ByteString bytes:
-                writer.WriteBase64StringValue(bytes.Span);
+                WriteBase64(writer, bytes.Span);
                 break;
             case string text:
                 writer.WriteStringValue(text);
@@ -95,6 +93,18 @@ internal static class JsonFormat
             default:
                 throw new NotSupportedException($"{field.FullName} is of a kind that no answer of etcd's has.");
         }
+    }
+
+    /// <summary>Writes in segments, so that a large value needs no contiguous buffer.</summary>
+    private static void WriteBase64(Utf8JsonWriter writer, ReadOnlySpan<byte> bytes)
+    {
+        const int SegmentBytes = 3 << 10;
+        for (; bytes.Length > SegmentBytes; bytes = bytes[SegmentBytes..])
+        {
+            writer.WriteBase64StringSegment(bytes[..SegmentBytes], isFinalSegment: false);
+        }
+
+        writer.WriteBase64StringSegment(bytes, isFinalSegment: true);
     }
 
     private static bool IsDefault(object? value) => value switch

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Vigil.Server.Hosting.Observing;
+using Vigil.Server.Hosting.Transport;
 using Vigil.Server.Mapping;
 
 namespace Vigil.Server.Hosting.Gateway;
@@ -27,7 +28,7 @@ internal sealed class JsonGateway
     /// <param name="host">The member; its services exist when the first request arrives.</param>
     /// <param name="streams">Tracks streams, which have to end before the host does.</param>
     /// <param name="watch">Observes the calls.</param>
-    /// <param name="answers">Counts the memory of their answers.</param>
+    /// <param name="metered">Reserves memory for them.</param>
     /// <param name="audit">Records changes in the audit log, if there is one.</param>
     /// <param name="memory">Refuses calls for which there is no memory.</param>
     /// <param name="options">The options, for allowed origins and the maximum size of requests.</param>
@@ -36,7 +37,7 @@ internal sealed class JsonGateway
         VigilMember host,
         OpenStreams streams,
         CallWatch watch,
-        AnswerMemory answers,
+        MeteredCalls metered,
         AuditInterceptor audit,
         OutOfMemoryCalls memory,
         IOptions<VigilServerOptions> options,
@@ -48,7 +49,7 @@ internal sealed class JsonGateway
         {
             var calls = new HttpCalls(
                 watch,
-                answers,
+                metered,
                 options.Value.Observing.AuditLog is null ? null : audit,
                 (long)options.Value.Limits.RequestBytesMax + ServerLimits.GrpcOverheadBytes);
             host.Assembly.Bind(new InterceptedBinder(calls, memory));

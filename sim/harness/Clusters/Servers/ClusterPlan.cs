@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Vigil.Core;
 using Vigil.Server;
+using Vigil.Server.Memory;
 using Vigil.Server.Node;
 using Vigil.Server.Node.Proofs;
 using Vigil.Sim.Harness.Checks.Oracle;
@@ -45,6 +46,9 @@ internal sealed record ClusterPlan(
 
     /// <summary>Whether allocations may fail, so that calls need the interceptor that a host has for that.</summary>
     public bool MayLackMemory { get; init; }
+
+    /// <summary>The memory of each member; null for no limit.</summary>
+    public MemoryPlan? Memory { get; init; }
 
     /// <summary>Whether authentication may be enabled.</summary>
     public bool HasUsers { get; init; }

@@ -4,6 +4,7 @@ using Vigil.Server;
 using Vigil.Server.Auth;
 using Vigil.Server.Hosting;
 using Vigil.Server.Mapping;
+using Vigil.Server.Memory;
 using Vigil.Server.Node;
 using Vigil.Server.Node.Machine;
 using Vigil.Server.Node.Members;
@@ -359,10 +360,17 @@ internal sealed class MemberHost
         };
         var (storage, recovered) = await OpenAsync(disk, process);
         recovered = _plan.Rot?.Invoke(Name, recovered) ?? recovered;
+        var memory = new MemoryAccount(
+            _plan.Memory ?? MemoryPlan.Unlimited,
+            process.Clock,
+            (share, shortage) => Note(() => $"lacks memory for {share}: {shortage}"));
         var assembly = new MemberAssembly(
-            new MemberSeams(process.Clock, _plan.LeaseIds?.Of(process) ?? process, process, _plan.OnFailure),
+            new MemberSeams(process.Clock, _plan.LeaseIds?.Of(process) ?? process, process, _plan.OnFailure)
+            {
+                Memory = memory,
+            },
             Identity,
-            new WatchableStore(_plan.Store),
+            new WatchableStore(_plan.Memory?.Limit(_plan.Store) ?? _plan.Store),
             _plan.Limits,
             _plan.NewCompaction?.Invoke(Name),
             new MemberLog(storage, recovered, new MemberConnector(_network, process, _plan), _plan.NodeOf(Name))
@@ -383,6 +391,11 @@ internal sealed class MemberHost
             OnLeft = CheckLeft,
         };
         var binder = _plan.UsesGateway ? new GatewayCheck(_plan.OnBroken).Before(server) : server;
+        if (_plan.Memory is not null)
+        {
+            binder = new InterceptedBinder(binder, new MeteredRequests(memory, _plan.OnBroken));
+        }
+
         assembly.Bind(_plan.MayLackMemory
             ? new InterceptedBinder(binder, new OutOfMemoryCalls(process.Clock, NullLogger<OutOfMemoryCalls>.Instance))
             : binder);
@@ -448,6 +461,9 @@ internal sealed class MemberHost
             : 1;
         requests += _plan.HasUsers ? 1 : 0;
         var most = requests * _plan.Node.RequestTimeout;
+
+        // A call may wait for the memory of its request, of its proposal and of its response.
+        most += _plan.Memory is null ? TimeSpan.Zero : 3 * MemoryShare.MaxWait;
         if (took > most + (2 * _plan.Node.TickInterval))
         {
             _plan.OnBroken(Law.Answered, $"{Name} has not answered {method} for {took.TotalSeconds:0.0} s.");

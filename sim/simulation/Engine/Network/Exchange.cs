@@ -7,6 +7,7 @@ internal sealed class Exchange
 {
     private readonly Connection _connection;
     private readonly CancellationTokenSource _serverCanceled = new();
+    private List<IDisposable>? _resources;
     private bool _isAccepted;
     private bool _isClientDone;
     private bool _isServerDone;
@@ -65,6 +66,7 @@ internal sealed class Exchange
         Responses.Put(Frame.Trailers(status, payload));
         Requests.Break(new Status(StatusCode.Cancelled, "The server has ended the call."));
         _isServerDone = true;
+        DisposeIfSent();
         ForgetWhenDone();
     }
 
@@ -72,6 +74,20 @@ internal sealed class Exchange
     /// Called when the service cancels a write: .NET then resets the stream, and the status of the call is lost.
     /// </summary>
     public void ResetAtServer() => CancelAtServer(new Status(StatusCode.Cancelled, "The server reset the stream."));
+
+    /// <summary>Resets the stream, as Kestrel does for an aborted request.</summary>
+    public void AbortAtServer()
+    {
+        const string Detail = "The server aborted the call.";
+        CancelAtServer(new Status(StatusCode.Internal, Detail, new IOException(Detail)));
+    }
+
+    /// <summary>Disposes an object of the server once the call has ended and no response is in flight.</summary>
+    public void DisposeWhenSent(IDisposable resource)
+    {
+        (_resources ??= []).Add(resource);
+        Responses.OnDrained = DisposeIfSent;
+    }
 
     /// <summary>Called when the connection breaks.</summary>
     public void Break(Status status)
@@ -110,6 +126,16 @@ internal sealed class Exchange
             Responses.Break(status);
             _serverCanceled.Cancel();
         });
+    }
+
+    private void DisposeIfSent()
+    {
+        if (_resources is { } resources && _isServerDone && Responses.IsDrained)
+        {
+            _resources = null;
+            _connection.Network.Touch(_connection.Server.Resource);
+            _connection.Server.Enter(() => resources.ForEach(static resource => resource.Dispose()));
+        }
     }
 
     private void ForgetWhenDone()

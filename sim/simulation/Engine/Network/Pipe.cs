@@ -35,6 +35,9 @@ internal sealed class Pipe
     private bool _isArriving;
     private bool _hasBegun;
     private int _unreadBytes;
+
+    /// <summary>The virtual time at which the sender began to wait, or at which a frame last arrived.</summary>
+    private TimeSpan _progressAt;
     private Status? _broken;
 
     /// <summary>Set when the receiver wants no more frames, which the sender does not know yet.</summary>
@@ -63,6 +66,17 @@ internal sealed class Pipe
 
     public bool IsBroken => _broken is not null;
 
+    /// <summary>Whether no frame is in flight.</summary>
+    public bool IsDrained => _flying.Count == 0;
+
+    /// <summary>Called when frames have arrived or were lost.</summary>
+    public Action? OnDrained { get; set; }
+
+    /// <summary>How long the sender has waited for the receiver without progress; zero if it doesn't wait.</summary>
+    public TimeSpan StalledFor => IsWaiting ? _receivedBy.Scheduler.Now - _progressAt : TimeSpan.Zero;
+
+    private bool IsWaiting => _writer is not null || !IsDrained;
+
     /// <summary>Whether it leads to the server of the call: only servers look at frames on arrival.</summary>
     private bool IsOfRequests => OnArrival is not null;
 
@@ -75,6 +89,7 @@ internal sealed class Pipe
         while (_broken is null && _unreadBytes >= _link.Options.WindowBytes)
         {
             hasWaited = true;
+            BeginWait();
             _writer = new TaskCompletionSource();
             await WaitAsync(_writer, cancellationToken);
         }
@@ -126,6 +141,7 @@ internal sealed class Pipe
             earlier.ForEach(Put);
         }
 
+        BeginWait();
         _hasBegun = true;
         _unreadBytes += frame.WindowBytes;
         _flying.Enqueue(frame);
@@ -249,7 +265,10 @@ internal sealed class Pipe
         }
 
         _timer?.Dispose();
+        OnDrained?.Invoke();
     }
+
+    private void BeginWait() => _progressAt = IsWaiting ? _progressAt : _receivedBy.Scheduler.Now;
 
     private void Serve()
     {
@@ -329,6 +348,7 @@ internal sealed class Pipe
             return;
         }
 
+        _progressAt = _receivedBy.Scheduler.Now;
         var frame = _flying.Dequeue();
         if (_flyingRecords?.TryDequeue(out var arrived) == true)
         {
@@ -343,5 +363,6 @@ internal sealed class Pipe
         Depart();
         Serve();
         OnArrival?.Invoke(frame);
+        OnDrained?.Invoke();
     }
 }

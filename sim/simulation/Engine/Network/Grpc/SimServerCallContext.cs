@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vigil.Seams;
 
 namespace Vigil.Sim.Engine.Network.Grpc;
 
@@ -7,8 +8,16 @@ namespace Vigil.Sim.Engine.Network.Grpc;
 /// Divergence: response headers and trailers are accepted and not sent, and no deadline is set; a client's deadline
 /// reaches the server as a cancellation.
 /// </remarks>
-internal sealed class SimServerCallContext(string method, Exchange exchange) : ServerCallContext
+internal sealed class SimServerCallContext(string method, Exchange exchange) : ServerCallContext, ICallTransport
 {
+    public int ResponseCopies => 2;
+
+    public TimeSpan StalledFor => exchange.Responses.StalledFor;
+
+    public void Abort() => exchange.AbortAtServer();
+
+    public void DisposeWhenSent(IDisposable resource) => exchange.DisposeWhenSent(resource);
+
     protected override string MethodCore => method;
 
     protected override string HostCore => "vigil.sim";

@@ -1,0 +1,56 @@
+using Vigil.Core;
+
+namespace Vigil.Server.Memory;
+
+/// <summary>Divides a member's heap among everything that clients can make the member hold.</summary>
+/// <remarks>
+/// Each stage of a request has its own share. A stage only waits for later stages, so the waits can't form a cycle.
+/// </remarks>
+/// <param name="HeapBytes">The memory that the process may use.</param>
+internal sealed record MemoryPlan(long HeapBytes)
+{
+    /// <summary>A plan under which nothing has to wait.</summary>
+    public static MemoryPlan Unlimited { get; } = new(long.MaxValue);
+
+    /// <summary>The share of requests, from before their bodies are read until their calls end.</summary>
+    public long RequestBytes => HeapBytes / 16;
+
+    /// <summary>The unread bytes that the transport may buffer for each request; at most Kestrel's default.</summary>
+    public int WindowBytes => (int)Math.Clamp(HeapBytes / 2048, 64 << 10, 768 << 10);
+
+    /// <summary>The number of requests that may wait, each with a full window.</summary>
+    public int MaxWaitingRequests => (int)Math.Clamp(HeapBytes / 8 / WindowBytes, 8, 2048);
+
+    /// <summary>The share of the writes that this member has proposed and not applied.</summary>
+    public long ProposalBytes => HeapBytes / 64;
+
+    /// <summary>The share of the entries from other members that are not in the log yet.</summary>
+    public long PeerEntryBytes => HeapBytes / 16;
+
+    /// <summary>The limit on uncommitted entries, and on the entries that wait for a snapshot to be saved.</summary>
+    public long BacklogBytes => HeapBytes / 32;
+
+    /// <summary>The limit on the entries that a leader keeps for a follower that is behind.</summary>
+    public long CatchUpBytes => HeapBytes / 8;
+
+    /// <summary>The share of the responses that take at most a quarter of it.</summary>
+    public long ResponseBytes => HeapBytes / 8;
+
+    /// <summary>The share of larger responses. It is separate, so that they don't delay the other responses.</summary>
+    public long LargeResponseBytes => HeapBytes / 16;
+
+    /// <summary>The size up to which a response needs no reservation.</summary>
+    public long SmallResponseBytes => HeapBytes / 16_384;
+
+    /// <summary>The size up to which a request needs no reservation. Such requests are limited by number.</summary>
+    public long SmallRequestBytes => HeapBytes / 131_072;
+
+    /// <summary>Lowers the limits of a store to what fits.</summary>
+    public StoreOptions Limit(StoreOptions store) => store with
+    {
+        AnswerBytesMax = HeapBytes / 3,
+        BatchBytesMax = HeapBytes / 1024,
+        BufferBytesMax = (int)Math.Min(store.BufferBytesMax, HeapBytes / 64),
+        BuffersBytesMax = Math.Min(store.BuffersBytesMax, HeapBytes / 8),
+    };
+}

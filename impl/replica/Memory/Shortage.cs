@@ -1,0 +1,14 @@
+namespace Vigil.Server.Memory;
+
+/// <summary>What a member did because a share of its memory was in use.</summary>
+internal enum Shortage
+{
+    /// <summary>A call was rejected.</summary>
+    Rejected,
+
+    /// <summary>A call whose client made no progress was ended.</summary>
+    Aborted,
+
+    /// <summary>A message from another member was dropped.</summary>
+    Dropped,
+}

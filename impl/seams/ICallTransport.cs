@@ -1,0 +1,18 @@
+namespace Vigil.Seams;
+
+/// <summary>The transport of one call, as far as a server needs it to limit its memory.</summary>
+/// <remarks>Any thread may use <see cref="StalledFor"/> and <see cref="Abort"/>.</remarks>
+internal interface ICallTransport
+{
+    /// <summary>How many times its size a response takes until it is sent; at most 4.</summary>
+    int ResponseCopies { get; }
+
+    /// <summary>How long the call has waited for its client without progress; zero if it doesn't wait.</summary>
+    TimeSpan StalledFor { get; }
+
+    /// <summary>Resets the call and drops its buffers. The client sees a broken connection.</summary>
+    void Abort();
+
+    /// <summary>Disposes an object when the call has ended and its responses no longer take memory.</summary>
+    void DisposeWhenSent(IDisposable resource);
+}

@@ -1,0 +1,89 @@
+using Microsoft.AspNetCore.Http;
+using Vigil.Seams;
+
+namespace Vigil.Server.Hosting.Transport;
+
+/// <summary>The transport of a call over gRPC, JSON or a WebSocket. Dispose it when the response was sent.</summary>
+internal sealed class HttpTransport : ICallTransport, IDisposable
+{
+    /// <summary>The pairs, and their encoding.</summary>
+    public const int GrpcCopies = 2;
+
+    /// <summary>The pairs, and two copies of their JSON text, which is a third longer.</summary>
+    public const int JsonCopies = 4;
+
+    private const long NotWaiting = long.MaxValue;
+
+    /// <summary>Guards <see cref="_http"/>.</summary>
+    private readonly object _gate = new();
+    private readonly TimeProvider _time;
+
+    /// <summary>Null after the call, because Kestrel reuses the context for another request.</summary>
+    private HttpContext? _http;
+    private List<IDisposable>? _resources;
+    private long _waitingSince = NotWaiting;
+
+    /// <summary>Creates the transport, and adds it to the features of a request.</summary>
+    public HttpTransport(HttpContext http, int responseCopies, TimeProvider time)
+    {
+        _http = http;
+        _time = time;
+        ResponseCopies = responseCopies;
+        http.Features.Set(this);
+    }
+
+    /// <inheritdoc/>
+    public int ResponseCopies { get; }
+
+    /// <summary>Whether the call has reserved memory, so that its waits have to be measured.</summary>
+    public bool HasReserved => _resources is not null;
+
+    /// <inheritdoc/>
+    public TimeSpan StalledFor
+    {
+        get
+        {
+            var (since, now) = (Interlocked.Read(ref _waitingSince), _time.GetTimestamp());
+            return since < now ? _time.GetElapsedTime(since, now) : TimeSpan.Zero;
+        }
+    }
+
+    /// <summary>Awaits a read or a write that only the client can complete.</summary>
+    /// <param name="transfer">The read or the write.</param>
+    /// <param name="allowedSeconds">The time that the transfer may take before the call counts as stalled.</param>
+    public async ValueTask<T> WaitForClientAsync<T>(ValueTask<T> transfer, int allowedSeconds = 0)
+    {
+        Interlocked.Exchange(ref _waitingSince, _time.GetTimestamp() + (allowedSeconds * _time.TimestampFrequency));
+        try
+        {
+            return await transfer;
+        }
+        finally
+        {
+            Interlocked.Exchange(ref _waitingSince, NotWaiting);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Abort()
+    {
+        lock (_gate)
+        {
+            _http?.Abort();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void DisposeWhenSent(IDisposable resource) => (_resources ??= []).Add(resource);
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _http = null;
+        }
+
+        _resources?.ForEach(static resource => resource.Dispose());
+    }
+}

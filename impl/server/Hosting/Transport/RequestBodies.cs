@@ -1,0 +1,88 @@
+using System.Buffers;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Vigil.Server.Memory;
+
+namespace Vigil.Server.Hosting.Transport;
+
+/// <summary>Reserves memory for the body of a request before the body is received.</summary>
+/// <remarks>Until then, flow control makes the client wait. The body stays in the reader for its parser.</remarks>
+/// <param name="memory">The member's memory.</param>
+/// <param name="maxBytes">The maximum size of a request in its binary format.</param>
+internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
+{
+    /// <summary>A gRPC message begins with a compression flag and its length.</summary>
+    private const int PrefixBytes = 5;
+
+    /// <summary>The highest ratio of DEFLATE.</summary>
+    private const int MaxCompression = 1032;
+
+    /// <summary>Receives the only message of a gRPC call.</summary>
+    /// <returns>Releases the memory; null for a small request, or for a request that gRPC rejects unread.</returns>
+    /// <exception cref="RpcException">There are too many requests.</exception>
+    public async ValueTask<IDisposable?> ReceiveGrpcAsync(HttpContext http, HttpTransport transport)
+    {
+        var body = http.Request.BodyReader;
+        var buffer = (await body.ReadAtLeastAsync(PrefixBytes)).Buffer;
+        var (isCompressed, length) = ReadPrefix(buffer);
+        body.AdvanceTo(buffer.Start);
+        var bytes = isCompressed ? Math.Min(maxBytes, MaxCompression * length) : length;
+        return bytes <= memory.Plan.SmallRequestBytes || length > maxBytes
+            ? null
+            : await ReceiveAsync(http, transport, bytes, PrefixBytes + length);
+    }
+
+    /// <summary>Like <see cref="ReceiveGrpcAsync"/>, for JSON.</summary>
+    public async ValueTask<IDisposable?> ReceiveJsonAsync(HttpContext http, HttpTransport transport)
+    {
+        var limit = (2 * maxBytes) + 1;
+        var small = Math.Min(limit, memory.Plan.SmallRequestBytes);
+        var declared = http.WebSockets.IsWebSocketRequest ? null : http.Request.ContentLength;
+        var isSmall = declared is null ? !await TryBufferAsync(http, transport, small) : declared <= small;
+        var length = Math.Min(limit, declared ?? limit);
+        return isSmall ? null : await ReceiveAsync(http, transport, Math.Min(length, maxBytes), length);
+    }
+
+    private static (bool IsCompressed, long Length) ReadPrefix(ReadOnlySequence<byte> buffer)
+    {
+        var reader = new SequenceReader<byte>(buffer);
+        return reader.TryRead(out var flag) && reader.TryReadBigEndian(out int length)
+            ? (flag != 0, unchecked((uint)length))
+            : default;
+    }
+
+    /// <summary>Waits until the reader has a number of bytes.</summary>
+    /// <returns>False if the body is shorter.</returns>
+    private static async ValueTask<bool> TryBufferAsync(HttpContext http, HttpTransport transport, long bytes)
+    {
+        var body = http.Request.BodyReader;
+        var examined = 0L;
+        while (true)
+        {
+            var read = await transport.WaitForClientAsync(body.ReadAsync(http.RequestAborted));
+            var length = read.Buffer.Length;
+            if (length >= bytes || read.IsCompleted)
+            {
+                // The last part stays unexamined, so that the parser's read doesn't wait for more.
+                body.AdvanceTo(read.Buffer.Start, read.Buffer.GetPosition(examined));
+                return length >= bytes;
+            }
+
+            body.AdvanceTo(read.Buffer.Start, read.Buffer.End);
+            examined = length;
+        }
+    }
+
+    private async ValueTask<IDisposable?> ReceiveAsync(
+        HttpContext http, HttpTransport transport, long requestBytes, long bodyBytes)
+    {
+        var reservation = await memory.ReserveRequestAsync(requestBytes, transport, http.RequestAborted);
+        if (reservation is not null)
+        {
+            transport.DisposeWhenSent(reservation);
+            await TryBufferAsync(http, transport, bodyBytes);
+        }
+
+        return reservation;
+    }
+}

@@ -1,0 +1,198 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Server.Memory;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Suites.Procedures;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Harness.Suites.Overload;
+
+/// <summary>
+/// Members with little memory face floods of writes and clients that stop reading. A client that reads must be served,
+/// and memory must stay bounded.
+/// </summary>
+internal sealed class OverloadTest(ModeledCluster cluster)
+{
+    /// <summary>With values of <see cref="ValueBytes"/>, this scales down a heap of 256 MiB and puts of 1 MB.</summary>
+    private const int HeapBytes = 512 << 10;
+    private const int ValueBytes = 2_000;
+
+    /// <summary>More values than the largest response can have.</summary>
+    private const int OversizedCount = 90;
+
+    private static readonly ByteString Value = ByteString.CopyFromUtf8(new string('v', ValueBytes));
+
+    private readonly ModeledMember _member = cluster.DrawAsked();
+    private readonly List<IDisposable> _stalled = [];
+    private readonly List<string> _rejectedKeys = [];
+    private int _keys;
+
+    private KV.KVClient Kv => new(cluster.To(_member));
+
+    /// <summary>Runs one execution.</summary>
+    public static async Task RunAsync(SimWorld world)
+    {
+        var draw = new WorkloadRandom(world.Scheduler.Choices);
+        var members = draw.OneOf("members", [1, 1, 3]);
+        var options = new WorldOptions
+        {
+            Members = members,
+            MemberSyncsMs = [.. Enumerable.Range(0, members).Select(_ => draw.OneOf("sync", [1, 5, 20]))],
+            WindowBytes = 1_000,
+        };
+        var cluster = await ClusterSteps.StartAsync(
+            world, options, static plan => plan with { Memory = new MemoryPlan(HeapBytes) });
+        await new OverloadTest(cluster).RunAsync();
+    }
+
+    private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
+
+    private static RangeRequest Range(int limit) => new() { Key = Bytes("k/"), RangeEnd = Bytes("k0"), Limit = limit };
+
+    private static RequestOp Put(string key) => new() { RequestPut = new() { Key = Bytes(key), Value = Value } };
+
+    private static WatchRequest WatchOf(string prefix, bool prevKv = false) => new()
+    {
+        CreateRequest =
+            new() { Key = Bytes($"{prefix}/"), RangeEnd = Bytes($"{prefix}0"), StartRevision = 1, PrevKv = prevKv },
+    };
+
+    private async Task RunAsync()
+    {
+        cluster.World.Scheduler.OnStep += CheckLogs;
+        await Kv.TxnAsync(new() { Success = { Put(NextKey()), Put(NextKey()) } });
+        await Kv.TxnAsync(new() { Success = { Put(NextKey()), Put(NextKey()) } });
+        using var watcher = new HealthyWatcher(cluster, _member);
+        await watcher.CreateAsync(WatchOf("k"));
+        await watcher.CreateAsync(WatchOf("big", prevKv: true));
+
+        Func<Task>[] loads = [FloodAsync, StallWatchesAsync, StallRangesAsync, CancelCallsAsync];
+        foreach (var _ in cluster.World.Repeat("load", 3))
+        {
+            await cluster.Draw.OneOf("load kind", loads)();
+            await ReadAsync();
+        }
+
+        var isOversized = cluster.Draw.Chance("oversized revision", 20);
+        if (isOversized)
+        {
+            await DeleteOversizedAsync();
+        }
+
+        await cluster.TryPutAsync(cluster.Elected, NextKey());
+        var all = await Kv.RangeAsync(new RangeRequest(Range(limit: 0)) { KeysOnly = true });
+        var keys = all.Kvs.OrderBy(static kv => kv.ModRevision).Select(static kv => kv.Key.ToStringUtf8()).ToList();
+        cluster.Require(!keys.Intersect(_rejectedKeys).Any(), Law.Served, "a rejected put was applied");
+        await watcher.CheckAsync(keys, canceledWatches: isOversized ? 1 : 0);
+
+        _stalled.ForEach(static call => call.Dispose());
+        await cluster.RequireWithinAsync(
+            MemoryShare.MaxWait,
+            () => cluster.Host.Assemblies.All(static assembly => assembly.Member.Memory.UsedBytes == 0),
+            Law.NoLeak,
+            "an idle member still has reserved memory");
+    }
+
+    private string NextKey() => $"k/{++_keys:d3}";
+
+    /// <summary>Many clients write at once, at any member.</summary>
+    private Task FloodAsync()
+    {
+        return Task.WhenAll([.. cluster.World.Repeat("put", 24).Select(_ => PutAsync(cluster.DrawAsked(), NextKey()))]);
+
+        async Task PutAsync(ModeledMember member, string key)
+        {
+            var end = await cluster.TryPutAsync(member, key, Value.ToStringUtf8());
+            if (end is RpcException { StatusCode: StatusCode.ResourceExhausted })
+            {
+                _rejectedKeys.Add(key);
+            }
+        }
+    }
+
+    private async Task StallWatchesAsync()
+    {
+        foreach (var _ in cluster.World.Repeat("stalled watch", 12))
+        {
+            var call = new Watch.WatchClient(cluster.To(_member)).Watch();
+            _stalled.Add(call);
+            await call.RequestStream.WriteAsync(WatchOf("k"));
+        }
+    }
+
+    /// <summary>A client requests ranges, and receives nothing.</summary>
+    private Task StallRangesAsync()
+    {
+        var process = cluster.World.Scheduler.NewProcess($"stalled-{_stalled.Count}");
+        var client = new KV.KVClient(cluster.World.Network.Connect(process, _member.Name));
+        cluster.World.Network.SetExtraLatency(_member.Name, process.Name, TimeSpan.FromHours(1));
+        foreach (var _ in cluster.World.Repeat("stalled range", 6))
+        {
+            _stalled.Add(client.RangeStream(Range(cluster.Draw.OneOf("stalled keys", [3, 10]))));
+            _stalled.Add(client.RangeAsync(Range(limit: 3)));
+        }
+
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Clients give up while they wait for memory, or while their writes are committed.</summary>
+    private async Task CancelCallsAsync()
+    {
+        var replace = new PutRequest { Key = Bytes("replaced"), Value = Value, PrevKv = true };
+        var calls = cluster.World.Repeat("canceled put", 8).Select(_ => Kv.PutAsync(replace)).ToList();
+        await cluster.World.Delay(TimeSpan.FromMilliseconds(cluster.Draw.OneOf("patience", [1, 10, 100])));
+        calls.ForEach(static call => call.Dispose());
+    }
+
+    private async Task ReadAsync()
+    {
+        await cluster.World.Delay(cluster.Options.TickInterval);
+        var range = Range(limit: 1 + cluster.Draw.Below("read keys", 4));
+        var read = new RequestOp { RequestRange = range };
+        try
+        {
+            var response = cluster.Draw.Below("read kind", 3) switch
+            {
+                0 => await Kv.RangeAsync(range),
+                1 => (await Kv.TxnAsync(new() { Success = { read, read } })).Responses[1].ResponseRange,
+                _ => (await Kv.TxnAsync(new() { Success = { Put("replaced"), read } })).Responses[1].ResponseRange,
+            };
+            var values = response.Kvs.Count(static kv => kv.Value == Value);
+            cluster.Require(values == range.Limit, Law.Served, $"a read of {range.Limit} values returned {values}");
+        }
+        catch (RpcException failure)
+        {
+            cluster.Fail(Law.Served, $"a client that reads got {failure.Status}");
+        }
+    }
+
+    /// <summary>Deletes more at one revision than a response or a watch with previous values can return.</summary>
+    private async Task DeleteOversizedAsync()
+    {
+        var leader = new KV.KVClient(cluster.To(cluster.Elected));
+        foreach (var numbers in Enumerable.Range(0, OversizedCount).Chunk(6))
+        {
+            await leader.TxnAsync(new() { Success = { numbers.Select(static number => Put($"big/{number}")) } });
+        }
+
+        var delete = new DeleteRangeRequest { Key = Bytes("big/"), RangeEnd = Bytes("big0"), PrevKv = true };
+        var end = await cluster.CallsTo(cluster.Elected).EndOfAsync(call => leader.DeleteRangeAsync(delete, call));
+        var code = (end as RpcException)?.StatusCode;
+        cluster.Require(code == StatusCode.Unknown, Law.Served, $"an applied delete without a response got {code}");
+    }
+
+    private void CheckLogs(Lane lane)
+    {
+        if (cluster.Members.Find(member => member.Machine.Process == lane.Process) is { Host.Node.Log: var log } member)
+        {
+            var bytes = log.Slice(log.First, log.Last).Sum(static entry => entry.Size);
+            if (bytes > HeapBytes / 4)
+            {
+                cluster.Fail(Law.MemoryBounded, $"the entries of {member.Name} take {bytes} bytes, of {HeapBytes}");
+            }
+        }
+    }
+}
