@@ -80,7 +80,7 @@ internal static class ScheduleDocument
         if (setup.Workload is { } workload)
         {
             return workload.Clients.Count > 0
-                ? SuiteCatalog.For(workload)
+                ? SuiteCatalog.Find(setup.Suite) as WorkloadSuite ?? SuiteCatalog.For(workload)
                 : throw new ScheduleFormatException("Its workload has no clients.");
         }
 

@@ -197,11 +197,21 @@ internal static class SuiteCatalog
         IsSequential = true,
     };
 
+    /// <summary>One in-memory server, with the dense workloads of the three main properties.</summary>
+    public static WorkloadSuite Properties { get; } = new(
+        "Properties", new Dictionary<string, WorkloadScope> { [""] = new() })
+    {
+        GuidedShare = 90,
+        Executions = 1_500,
+        Cost = 1,
+        Generators = DenseGenerators.Scopes,
+    };
+
     /// <summary>All suites. Seeds of the coverage-guided search depend on the order.</summary>
     public static IReadOnlyList<Suite> All { get; } =
     [
         Server, Clusters, Raft, Storage, Client, Auth, Locks, Recipes, RangeStreams, Operators, Requests, Store,
-        Procedures, Users, Limits, Embedded, Freshness, LastingFaults, Overload,
+        Procedures, Users, Limits, Embedded, Freshness, LastingFaults, Overload, Properties,
     ];
 
     /// <summary>The names of all suites.</summary>

@@ -25,7 +25,7 @@ internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, Wo
         [.. Limits.Keys.Concat(Generators.Keys).Except([""]).Order(StringComparer.Ordinal)];
 
     /// <inheritdoc/>
-    public override string WidestScope => WorkloadScopes.Dense;
+    public override string WidestScope => Limits.ContainsKey(WorkloadScopes.Dense) ? WorkloadScopes.Dense : "";
 
     /// <inheritdoc/>
     public override int ShrinkExecutions => 20_000;

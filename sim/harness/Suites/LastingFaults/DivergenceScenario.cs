@@ -99,10 +99,13 @@ internal sealed class DivergenceScenario(SimWorld world)
         // The procedure of docs/recovering.md must end the dispute.
         async Task RemoveDamagedAsync()
         {
+            cluster.Kill(damaged);
+            damaged.Machine.Retire();
+            cluster.Kill(healthy);
+            cluster.Start(healthy);
+            await cluster.SettleAsync();
             await cluster.CallAsync(healthy, refusal: null, (server, call) =>
                 new Cluster.ClusterClient(server).MemberRemoveAsync(new() { ID = damaged.Id }, call));
-            cluster.Members.Remove(damaged);
-            damaged.Machine.Retire();
             await cluster.SettleAsync();
             AgreementCheck.Check(cluster.Host, compacts: false, cluster.Fail);
         }

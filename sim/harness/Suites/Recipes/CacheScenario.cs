@@ -29,7 +29,7 @@ internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRec
 
         var range = KeySelector.Prefix(worker.Shared("c/"));
         await using var cache = await worker.RepeatAsync(() => OpenAsync(worker, range));
-        var last = 0L;
+        var revisions = new StreamCheck<long>(world, "a cache", mayRepeat: true);
         foreach (var _ in world.Repeat("read", 2 + world.Choose("reads", 5)))
         {
             // Random faults rarely cut a worker off long enough for the history that it needs to be compacted.
@@ -39,17 +39,13 @@ internal sealed class CacheScenario(SimWorld world, VigilCluster cluster) : IRec
             cluster.CutOff(worker.Name, isCutOff: false);
             var wanted = _written;
             var view = await cache.WaitForAsync(wanted, CancellationToken.None);
-            if (view.Revision < Math.Max(last, wanted))
+            if (view.Revision < wanted)
             {
-                world.Fail("Current", $"a cache is at {view.Revision}, after {last}, but should be at {wanted}");
+                world.Fail("Current", $"a cache is at {view.Revision}, but should be at {wanted}");
             }
 
-            if (cache.Current.Revision < view.Revision)
-            {
-                world.Fail("Current", $"a cache went back from {view.Revision} to {cache.Current.Revision}");
-            }
-
-            last = view.Revision;
+            revisions.Add(view.Revision);
+            revisions.Add(cache.Current.Revision);
             await CompareAsync(worker, range, view);
         }
     }

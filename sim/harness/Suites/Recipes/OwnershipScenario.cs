@@ -215,23 +215,17 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
     /// <summary>Checks that an observer sees the leaders in order, and each leader's values in order.</summary>
     private async Task ObserveAsync(LeaderElection election, long lastLease, CancellationToken over)
     {
-        var last = (Led: 0L, Said: 0L);
+        var seen = new StreamCheck<(long Led, long Said)>(world, "an observer");
         try
         {
             await foreach (var said in election.ObserveAsync(over))
             {
-                var next = (said.CreateRevision, said.ModRevision);
-                if (next.CompareTo(last) <= 0)
-                {
-                    world.Fail("Ordered", $"{next} was reported after {last}");
-                }
-
-                if (cluster.IsCalm && last.Led < _settledLeader && _settledLeader < said.CreateRevision)
+                if (cluster.IsCalm && seen.Last.Led < _settledLeader && _settledLeader < said.CreateRevision)
                 {
                     world.Fail("Observed", $"an observer missed the leader with token {_settledLeader}");
                 }
 
-                last = next;
+                seen.Add((said.CreateRevision, said.ModRevision));
                 if (said.Lease == lastLease)
                 {
                     return;

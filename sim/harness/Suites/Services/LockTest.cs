@@ -26,6 +26,7 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
         if (cluster.IsCalm)
         {
             await world.Start("waiter", test.LoseLeaseAsync).Completion;
+            await world.Start("observer", test.ObserveAsync).Completion;
         }
 
         await cluster.CheckAtRestAsync();
@@ -33,6 +34,9 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
             cluster.Stores.All(static store => store.Range(new Core.RangeOp(Core.KeyRange.All)).Value.Count == 0),
             "All workers have ended, but a claim remains.");
     }
+
+    private Task ObserveAsync(MachineProcess process) =>
+        new ObserverScenario(world, process, process.Connect(cluster.Names[0])).RunAsync();
 
     private async Task WorkAsync(MachineProcess process)
     {
