@@ -90,6 +90,7 @@ internal static class Sizes
             ("fill, keys a second", await keys.FillAsync(Million, 256)),
             ("MB when filled", member.Megabytes),
             ("put p99.9, ms", await keys.MeasurePutsAsync(Seconds)),
+            ("MB before the lists", member.Megabytes),
         ];
         var (puts, lists) = (keys.MeasurePutsAsync(Seconds), new List<double>());
         while (!puts.IsCompleted)
@@ -99,7 +100,12 @@ internal static class Sizes
 
         rows.Add(("put p99.9 beside lists of 100,000 keys, ms", await puts));
         rows.Add(("such a list, ms", Plan.Median(lists)));
-        rows.Add(("MB after the lists", member.Megabytes));
+        for (var list = lists.Count; list < 50; list++)
+        {
+            await other.ListAsync(list % 9 * 100_000, 100_000);
+        }
+
+        rows.Add(("MB after at least 50 lists", member.Megabytes));
         foreach (var first in (int[])[0, Million - 1000])
         {
             lists.Clear();

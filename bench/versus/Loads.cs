@@ -9,12 +9,22 @@ namespace Vigil.Bench.Versus;
 /// <summary>What a load measures, and the server's processor time for each operation, in microseconds.</summary>
 internal readonly record struct Figure(double Value, double Cost);
 
+/// <summary>A row of the table.</summary>
+internal sealed record NamedLoad(string Name, Func<Loads, Task<Figure>> RunAsync)
+{
+    /// <summary>Whether a higher <see cref="Figure.Value"/> is better.</summary>
+    public bool IsRate { get; init; } = true;
+
+    /// <summary>Whether the <see cref="FloorServer"/> can serve the load.</summary>
+    public bool HasFloor { get; init; }
+}
+
 /// <summary>The loads for one server, with values of 256 bytes, through the stubs of gRPC and 10 connections.</summary>
 internal sealed class Loads(Durable.Server server) : IDisposable
 {
     private const int Keys = 10_000;
     private static readonly TimeSpan Time = TimeSpan.FromSeconds(2);
-    private static readonly ByteString Value = ByteString.CopyFromUtf8(new string('v', 256));
+    public static readonly ByteString Value = ByteString.CopyFromUtf8(new string('v', 256));
 
     private readonly GrpcChannel[] _channels = [.. Enumerable.Range(0, 10).Select(_ =>
         GrpcChannel.ForAddress(server.Url, new GrpcChannelOptions { MaxReceiveMessageSize = null }))];
@@ -23,21 +33,24 @@ internal sealed class Loads(Durable.Server server) : IDisposable
     private readonly Dictionary<string, long> _filled = [];
 
     /// <summary>All loads, by their names in the table.</summary>
-    public static IReadOnlyList<(string Name, bool IsRate, Func<Loads, Task<Figure>> Run)> All { get; } =
+    public static IReadOnlyList<NamedLoad> All { get; } =
     [
-        ("puts a second, 1 client", true, loads => loads.PutsAsync(1)),
-        ("puts a second, 16 clients", true, loads => loads.PutsAsync(16)),
-        ("puts a second, 100 clients", true, loads => loads.PutsAsync(100)),
-        ("reads of one key a second, 16 clients", true, loads => loads.GetsAsync()),
-        ("ranges of 100 keys a second, 16 clients", true, loads => loads.RangesAsync()),
-        ("events a second, 1,000 watchers on 10 streams", true, loads => loads.FanOutAsync(10, 100, 500)),
-        ("events a second, 10,000 watchers on 10 streams", true, loads => loads.FanOutAsync(10, 1000, 100)),
-        ("events a second, 1,000 watchers on 1,000 streams", true, loads => loads.FanOutAsync(1000, 1, 200)),
-        ("events a second, catching up over 100,000", true, loads => loads.CatchUpAsync(100_000)),
-        ("µs from the start of a put to its event", false, loads => loads.LatencyAsync()),
+        new("puts a second, 1 client", loads => loads.PutsAsync(1)),
+        new("puts a second, 16 clients", loads => loads.PutsAsync(16)),
+        new("puts a second, 100 clients", loads => loads.PutsAsync(100)),
+        new("reads of one key a second, 16 clients", loads => loads.GetsAsync()),
+        new("ranges of 100 keys a second, 16 clients", loads => loads.RangesAsync()),
+        FanOut("events a second, 1,000 watchers on 10 streams", streams: 10, watchersEach: 100, puts: 500),
+        FanOut("events a second, 10,000 watchers on 10 streams", streams: 10, watchersEach: 1000, puts: 100),
+        FanOut("events a second, 1,000 watchers on 1,000 streams", streams: 1000, watchersEach: 1, puts: 200),
+        new("events a second, catching up over 100,000", loads => loads.CatchUpAsync(100_000)),
+        new("µs from the start of a put to its event", loads => loads.LatencyAsync()) { IsRate = false },
     ];
 
     public void Dispose() => Array.ForEach(_channels, channel => channel.Dispose());
+
+    private static NamedLoad FanOut(string name, int streams, int watchersEach, int puts) =>
+        new(name, loads => loads.FanOutAsync(streams, watchersEach, puts)) { HasFloor = true };
 
     private static ByteString KeyOf(string text) => ByteString.CopyFromUtf8(text);
 
