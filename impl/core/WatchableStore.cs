@@ -187,12 +187,16 @@ public sealed class WatchableStore
     public Result<RangeResult> Range(RangeOp op) => Range(op, memory: null);
 
     /// <summary>Like the public overload, but reserves memory before it reads values.</summary>
+    /// <param name="op">The request.</param>
+    /// <param name="memory">Null for no limit.</param>
+    /// <param name="sink">Receives the pairs in place of the result. The range must not be sorted or filtered.</param>
     /// <exception cref="MemoryBusyException">The memory is in use.</exception>
-    internal Result<RangeResult> Range(RangeOp op, IResponseMemory? memory)
+    internal Result<RangeResult> Range(RangeOp op, IResponseMemory? memory, IPairSink? sink = null)
     {
         ArgumentNullException.ThrowIfNull(op);
         using var pin = Pins.Take();
         var size = new AnswerSize(_options, memory);
+        var values = new ValueReader();
         FoundRange? found = null;
         while (found is null or { Next: not null })
         {
@@ -210,14 +214,27 @@ public sealed class WatchableStore
                     }
 
                     found = begun.Value;
+                    found.IsStreamed = sink is not null;
+                    sink?.Reset();
+                    size.Reset();
                 }
 
                 _mvcc.Ranges.Collect(found, _options.Scale.CollectedAtOnce, size);
             }
+
+            if (sink is not null)
+            {
+                found.MoveTo(sink, values, size);
+            }
         }
 
-        var result = found.Arrange(new ValueReader(), size);
-        size.ThrowIfBusy();
+        var result = found.Arrange(values, size);
+        if (size.IsBusy)
+        {
+            sink?.Reset();
+            throw new MemoryBusyException();
+        }
+
         return result;
     }
 

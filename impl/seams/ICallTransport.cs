@@ -10,6 +10,9 @@ internal interface ICallTransport
     /// <summary>How long the call has waited for its client without progress; zero if it doesn't wait.</summary>
     TimeSpan StalledFor { get; }
 
+    /// <summary>The response stream; null if the responses are not sent as Protocol Buffers.</summary>
+    IMessageOutput? Output { get; }
+
     /// <summary>Resets the call and drops its buffers. The client sees a broken connection.</summary>
     void Abort();
 

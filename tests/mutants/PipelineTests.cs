@@ -37,6 +37,9 @@ public sealed class PipelineTests(ITestOutputHelper output)
         ["Limits"] = "KeepRefusedBytes",
         ["Embedded"] = "StartAtEnumeration",
         ["Freshness"] = "IgnoreLowerRevision",
+        ["LastingFaults"] = "ForgetWhoRaisedAlarm",
+        ["Overload"] = "AdmitAnyRequests",
+        ["Properties"] = "NeverFlushWatch",
     };
 
     private static readonly Dictionary<string, Lazy<Outcome>> Outcomes =

@@ -7,7 +7,9 @@ namespace Vigil.Core;
 internal sealed class AnswerSize(StoreOptions options, IResponseMemory? memory)
 {
     private long _bytes;
-    private bool _isBusy;
+
+    /// <summary>Whether a part was not read, because the memory for responses is in use.</summary>
+    public bool IsBusy { get; private set; }
 
     /// <summary>The bytes that the answer may still take.</summary>
     public long RoomBytes => options.AnswerBytesMax - _bytes;
@@ -24,22 +26,16 @@ internal sealed class AnswerSize(StoreOptions options, IResponseMemory? memory)
     }
 
     /// <summary>Counts a part of the answer.</summary>
-    /// <returns>False if the part must not be read. Count the rest, then call <see cref="ThrowIfBusy"/>.</returns>
+    /// <returns>False if the part must not be read. The other parts must still be counted.</returns>
     /// <exception cref="InsufficientMemoryException">There is no room for it.</exception>
     public bool TryAdd(long bytes)
     {
         Check(bytes);
         _bytes += bytes;
-        _isBusy |= memory?.TryReserve(bytes) == false;
-        return !_isBusy;
+        IsBusy |= memory?.TryReserve(bytes) == false;
+        return !IsBusy;
     }
 
-    /// <exception cref="MemoryBusyException">A part of the answer was not read.</exception>
-    public void ThrowIfBusy()
-    {
-        if (_isBusy)
-        {
-            throw new MemoryBusyException();
-        }
-    }
+    /// <summary>Forgets the parts that were counted, because the read begins again.</summary>
+    public void Reset() => _bytes = 0;
 }

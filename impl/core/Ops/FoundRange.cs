@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Vigil.Core;
 
 /// <summary>
@@ -31,6 +33,23 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
     /// <summary>Whether the limit must be applied after filtering and sorting.</summary>
     public static bool IsLimitedLate(RangeOp op) => op.IsSorted || op.IsFiltered;
 
+    /// <summary>Whether <see cref="MoveTo"/> empties <see cref="Entries"/> after each step.</summary>
+    public bool IsStreamed { get; set; }
+
+    /// <summary>Reads the versions that were found so far into a sink. They need no filtering or sorting.</summary>
+    public void MoveTo(IPairSink sink, ValueReader reader, AnswerSize size)
+    {
+        if (size.TryAdd(BytesOf(Entries, withValues: !Op.KeysOnly)))
+        {
+            foreach (ref var entry in CollectionsMarshal.AsSpan(Entries))
+            {
+                sink.Add(new PairView(entry, Op.KeysOnly ? default : reader.Borrow(entry)));
+            }
+        }
+
+        Entries.Clear();
+    }
+
     /// <summary>Copies a search that has not begun, so that it can be repeated.</summary>
     public FoundRange Copy() => new(op, now, before) { Beyond = Beyond };
 
@@ -41,7 +60,7 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
     public RangeResult Arrange(ValueReader reader, AnswerSize size)
     {
         var entries = Entries;
-        var more = !Op.CountOnly && Op.Limit > 0 && Count > entries.Count && !IsLimitedLate(Op);
+        var more = !Op.CountOnly && Op.Limit > 0 && Count > Op.Limit && !IsLimitedLate(Op);
         var counted = 0L;
         if ((Op.IsSorted || Op.IsFiltered) && !Op.CountOnly)
         {

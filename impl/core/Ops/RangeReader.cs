@@ -49,7 +49,8 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
         {
             // A list that grows by doubling would allocate up to four times as much.
             var expected = range.IsSingle || keep == 1 ? 1 : Math.Min(keep, keyspace.Keys.CountLive(range));
-            found.Entries.Capacity = (int)Math.Min(expected, size.RoomBytes / IndexEntry.OverheadBytes);
+            var most = found.IsStreamed ? maxKeys : size.RoomBytes / IndexEntry.OverheadBytes;
+            found.Entries.Capacity = (int)Math.Min(expected, most);
         }
 
         while (cursor.TryNext(out var index) && range.Contains(index.Key))

@@ -40,13 +40,8 @@ internal sealed class UnreadAnswer : IDisposable
         {
             var size = new AnswerSize(_options, memory);
             var result = Read(_result, new ValueReader(), size);
-            size.ThrowIfBusy();
-            return result;
-        }
-        catch (MemoryBusyException)
-        {
-            isBusy = true;
-            throw;
+            isBusy = size.IsBusy;
+            return isBusy ? throw new MemoryBusyException() : result;
         }
         catch (OutOfMemoryException e) when (Written is { } revision)
         {

@@ -15,6 +15,7 @@ internal sealed class ValueReader
     /// <summary>What was read ahead in that segment, and from where.</summary>
     private byte[] _window = [];
     private (long From, long To) _windowed;
+    private byte[] _borrowed = [];
 
     /// <summary>The number of values that were read from files.</summary>
     public long FileReads { get; private set; }
@@ -27,16 +28,37 @@ internal sealed class ValueReader
     /// <summary>Returns a value in an array of its own, for whoever may keep it for long.</summary>
     public Bytes CopyValue(in IndexEntry entry)
     {
-        var version = entry.Version;
-        if (version.Length == 0)
+        var length = entry.Version.Length;
+        return length == 0
+            ? default
+            : ReadInto(GC.AllocateUninitializedArray<byte>(ValueSegment.StoredBytes(length)), entry);
+    }
+
+    /// <summary>Returns a value that is only valid until the next call.</summary>
+    public ReadOnlySpan<byte> Borrow(scoped in IndexEntry entry)
+    {
+        if (entry.Version.Length == 0)
         {
             return default;
         }
 
-        var stored = GC.AllocateUninitializedArray<byte>(ValueSegment.StoredBytes(version.Length));
-        var value = Bytes.Slice(stored, 0, version.Length);
+        if (entry.Version.Segment.Slice(entry.Version) is { } inMemory)
+        {
+            return inMemory.Span;
+        }
+
+        var bytes = ValueSegment.StoredBytes(entry.Version.Length);
+        _borrowed = bytes > _borrowed.Length ? GC.AllocateUninitializedArray<byte>(bytes) : _borrowed;
+        return ReadInto(_borrowed, entry).Span;
+    }
+
+    private Bytes ReadInto(byte[] buffer, in IndexEntry entry)
+    {
+        var version = entry.Version;
+        var stored = buffer.AsSpan(0, ValueSegment.StoredBytes(version.Length));
+        var value = Bytes.Slice(buffer, 0, version.Length);
         Fill(version.Segment, version.Offset, stored);
-        var sum = BinaryPrimitives.ReadUInt32LittleEndian(stored.AsSpan(version.Length));
+        var sum = BinaryPrimitives.ReadUInt32LittleEndian(stored[version.Length..]);
         return sum == ValueSegment.SumOf(version.Revision, value.Span) ? value : throw version.Segment.Damaged(
             version.Offset, $"the checksum of the value of revision {version.Revision} is wrong", entry.Key);
     }

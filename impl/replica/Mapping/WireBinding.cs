@@ -60,8 +60,20 @@ internal static class WireBinding
     {
         var plain = method.RequestMarshaller;
         var request = Marshallers.Create(plain.ContextualSerializer, Read);
-        return new Method<TRequest, TResponse>(
-            method.Type, method.ServiceName, method.Name, request, method.ResponseMarshaller);
+        var response = Marshallers.Create(Write, method.ResponseMarshaller.ContextualDeserializer);
+        return new Method<TRequest, TResponse>(method.Type, method.ServiceName, method.Name, request, response);
+
+        void Write(TResponse message, SerializationContext context)
+        {
+            if (message is RangeResponse { EncodedKvs: { } pairs } range)
+            {
+                WriteRange(range, pairs, context);
+            }
+            else
+            {
+                method.ResponseMarshaller.ContextualSerializer(message, context);
+            }
+        }
 
         TRequest Read(DeserializationContext context)
         {
@@ -80,6 +92,17 @@ internal static class WireBinding
                 throw new RpcException(OutOfMemory);
             }
         }
+    }
+
+    /// <summary>Writes the fields in the order of their numbers, as the generated code does.</summary>
+    private static void WriteRange(RangeResponse range, IEncodedFields pairs, SerializationContext context)
+    {
+        context.SetPayloadLength(checked(range.CalculateSize() + pairs.Length));
+        var output = context.GetBufferWriter();
+        new RangeResponse { Header = range.Header }.WriteTo(output);
+        pairs.MoveTo(output);
+        new RangeResponse { More = range.More, Count = range.Count }.WriteTo(output);
+        context.Complete();
     }
 
     /// <summary>Binds methods so that they reject malformed messages.</summary>

@@ -87,6 +87,9 @@ internal sealed class LocalMember
     /// <inheritdoc cref="MemberSeams.Memory"/>
     public required MemoryAccount Memory { get; init; }
 
+    /// <inheritdoc cref="MemberSeams.EncodesResponses"/>
+    public bool EncodesResponses { get; init; }
+
     internal Supervisor Supervisor { get; }
 
     /// <summary>A response header with the store's current revision.</summary>

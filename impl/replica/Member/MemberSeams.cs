@@ -19,6 +19,9 @@ internal sealed record MemberSeams(
     /// <summary>The memory that clients can make the member hold.</summary>
     public MemoryAccount Memory { get; init; } = new(MemoryPlan.Unlimited, Time);
 
+    /// <summary>Whether events and ranges are sent without message objects. Interceptors need those.</summary>
+    public bool EncodesResponses { get; init; }
+
     /// <summary>Measures the watch streams; null for no measurement.</summary>
     public IWatchObserver? Watches { get; init; }
 }

@@ -76,6 +76,7 @@ internal class Replica : IDisposable
             store, cluster, lessor, identity, alarms, auth, authenticator, limits, _supervisor, seams.Time)
         {
             Memory = seams.Memory,
+            EncodesResponses = seams.EncodesResponses,
         };
         var corruption = Peers is not null && log is { Node.ComparesData: true }
             ? new CorruptionCheck(Peers.Node, Peers.Connector, seams.Time, EndAsCorrupt)

@@ -30,6 +30,8 @@ internal sealed class MemoryAccount(MemoryPlan plan, TimeProvider time, Action<s
     public MemoryShare LargeResponses { get; } =
         new(plan.LargeResponseBytes, time, kind => report?.Invoke("responses", kind));
 
+    public BlockPool Blocks { get; } = new(plan.PooledBytes);
+
     /// <summary>The bytes that are reserved in all shares.</summary>
     public long UsedBytes => Requests.UsedBytes + Proposals.UsedBytes + PeerEntries.UsedBytes + Responses.UsedBytes
         + LargeResponses.UsedBytes;

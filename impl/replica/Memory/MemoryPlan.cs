@@ -39,6 +39,9 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The share of larger responses. It is separate, so that they don't delay the other responses.</summary>
     public long LargeResponseBytes => HeapBytes / 16;
 
+    /// <summary>The size of the unused blocks that are kept for responses.</summary>
+    public long PooledBytes => Math.Min(64 << 20, HeapBytes / 32);
+
     /// <summary>The size up to which a response needs no reservation.</summary>
     public long SmallResponseBytes => HeapBytes / 16_384;
 

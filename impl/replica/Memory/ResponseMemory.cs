@@ -21,11 +21,17 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
     /// <summary>The time after which a wait for memory fails.</summary>
     public TimeSpan MaxWait { get; init; } = MemoryShare.MaxWait;
 
+    /// <inheritdoc cref="ICallTransport.Output"/>
+    public IMessageOutput? Output => IsMetered ? account.TransportOf(context)?.Output : null;
+
     /// <summary>The size of the responses that were requested since the last release.</summary>
     public long RequestedBytes { get; private set; }
 
     /// <summary>Whether a reservation has failed, so that the caller must call <see cref="WaitAsync"/>.</summary>
     public bool IsBusy { get; private set; }
+
+    /// <remarks>Locks and elections read single keys through the KV service, in calls that may never end.</remarks>
+    private bool IsMetered => context.Method.StartsWith("/etcdserverpb.", StringComparison.Ordinal);
 
     /// <inheritdoc/>
     public bool TryReserve(long bytes)
@@ -161,10 +167,9 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
     private MemoryShare ShareFor(long cost) =>
         cost <= account.Plan.ResponseBytes / 4 ? account.Responses : account.LargeResponses;
 
-    /// <remarks>Locks and elections read single keys through the KV service, in calls that may never end.</remarks>
     private ICallTransport? FindTransport()
     {
-        if (_transport is null && context.Method.StartsWith("/etcdserverpb.", StringComparison.Ordinal))
+        if (_transport is null && IsMetered)
         {
             _transport = account.TransportOf(context);
             _transport?.DisposeWhenSent(this);

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Google.Protobuf;
+using Grpc.AspNetCore.Server;
 using Grpc.Core;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -27,6 +28,7 @@ internal sealed partial class VigilMember(
     INodeObserver observer,
     OpenStreams streams,
     MemoryAccount memory,
+    IOptions<GrpcServiceOptions> grpc,
     IHostApplicationLifetime lifetime,
     ILoggerFactory loggers) : IHostedLifecycleService, IDisposable
 {
@@ -110,6 +112,7 @@ internal sealed partial class VigilMember(
             new MemberSeams(time, entropy, spawner, (what, e) => _logger.LogError(e, "{Task} failed", what))
             {
                 Memory = memory,
+                EncodesResponses = grpc.Value is { Interceptors.Count: 0, ResponseCompressionAlgorithm: null },
                 Watches = new WatchMetrics(Instruments.Of(meters), time),
             },
             identity with { SendsEtcdSnapshots = set.SendEtcdSnapshots },

@@ -54,7 +54,7 @@ public static class VigilServices
         services.AddSingleton<MalformedCalls>();
         services.AddSingleton<OutOfMemoryCalls>();
         services.AddSingleton<MemoryReporter>();
-        services.TryAddSingleton(static _ => new MemoryPlan(MemoryTrouble.Available));
+        services.AddSingleton(static _ => new MemoryPlan(MemoryTrouble.Available));
         services.AddSingleton(CreateMemoryAccount);
         services.AddSingleton<MeteredCalls>();
         services.AddSingleton<OpenStreams>();

@@ -37,8 +37,15 @@ internal sealed class KvService : KV.KVBase
             await _member.Cluster.ConfirmReadAsync(context.CancellationToken);
         }
 
-        var range = await ReadAsync(op, new ResponseMemory(_member.Memory, context), context);
-        return range.ToWire(_member.Header(range.Revision));
+        var memory = new ResponseMemory(_member.Memory, context);
+        var isList = !op.Range.IsSingle && !FoundRange.IsLimitedLate(op);
+        var pairs = isList && _member.EncodesResponses && memory.Output is not null
+            ? new EncodedPairs(_member.Memory.Blocks)
+            : null;
+        var range = (await ReadAsync(op, () => _store.Range(op, memory, pairs), memory, context)).ValueOrThrow();
+        var response = range.ToWire(_member.Header(range.Revision));
+        response.EncodedKvs = pairs;
+        return response;
     }
 
     /// <inheritdoc/>
@@ -55,7 +62,8 @@ internal sealed class KvService : KV.KVBase
         var memory = new ResponseMemory(_member.Memory, context);
         while (!parts.IsOver)
         {
-            var part = await ReadAsync(parts.Next, memory, context);
+            var op = parts.Next;
+            var part = (await ReadAsync(op, () => _store.Range(op, memory), memory, context)).ValueOrThrow();
             await responseStream.WriteAsync(
                 new RangeStreamResponse { RangeResponse = parts.Take(part, _member.Header) },
                 context.CancellationToken);
@@ -128,9 +136,6 @@ internal sealed class KvService : KV.KVBase
 
         return new CompactionResponse { Header = _member.Header(compact.Revision) };
     }
-
-    private async ValueTask<RangeResult> ReadAsync(RangeOp op, ResponseMemory memory, ServerCallContext context) =>
-        (await ReadAsync(op, () => _store.Range(op, memory), memory, context)).ValueOrThrow();
 
     private ValueTask<Result<TxnResult>> ReadAsync(TxnOp op, ServerCallContext context)
     {

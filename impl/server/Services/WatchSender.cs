@@ -1,5 +1,7 @@
 using Grpc.Core;
+using Vigil.Api;
 using Vigil.Core;
+using Vigil.Seams;
 using Vigil.Server.Mapping;
 using Vigil.Server.Memory;
 
@@ -18,50 +20,86 @@ internal sealed class WatchSender(
     IServerStreamWriter<Api.WatchResponse> responses,
     IWatchObserver? observer)
 {
-    /// <summary>The size from which on responses are flushed, even if more are ready.</summary>
-    private const int FlushBytes = 64 << 10;
-
     /// <summary>About the size of a response without its events.</summary>
     private const int ResponseBytes = 40;
 
     /// <summary>Sends responses until the store's stream is closed.</summary>
     public async Task RunAsync(CancellationToken ending)
     {
+        // Without an output, every write flushes.
+        var output = memory.Output;
+        responses.WriteOptions = output is null ? null : StreamWrites.Unflushed;
         while (await stream.WaitToReadAsync(ending))
         {
-            var hasSent = await SendReadyAsync(ending);
-            if (!hasSent && memory.IsBusy)
-            {
-                await WaitForMemoryAsync(ending);
-            }
-            else
+            var begin = observer?.Begin() ?? 0;
+            if (await WriteReadyAsync(output, ending) is { } events)
             {
                 stream.ReturnBorrowed();
-                memory.Release();
+                await (output?.FlushAsync(ending) ?? default);
+                observer?.Sent(begin, events);
             }
+            else if (memory.IsBusy)
+            {
+                await WaitForMemoryAsync(ending);
+                continue;
+            }
+
+            memory.Release();
         }
     }
 
-    /// <summary>Sends the responses that are ready, with one flush.</summary>
-    /// <returns>Whether there were any.</returns>
-    private async ValueTask<bool> SendReadyAsync(CancellationToken ending)
+    /// <summary>Writes the responses that are ready, until a flush is due.</summary>
+    /// <returns>The number of their events; null if there was no response.</returns>
+    private async ValueTask<int?> WriteReadyAsync(IMessageOutput? output, CancellationToken ending)
     {
-        var (begin, events, bytes) = (observer?.Begin() ?? 0, 0, 0L);
-        var next = Read(ref events, ref bytes);
-        while (next is var (response, isCut))
+        var header = member.Header(revision: 0);
+        var (events, bytes, maxBytes) = (0, 0L, output?.FlushBytes ?? 1);
+        while (bytes < maxBytes && stream.TryBorrow(out var response))
         {
-            // gRPC can only flush with a message, so the next message is read first to know which is the last.
-            next = bytes < FlushBytes ? Read(ref events, ref bytes) : null;
-            responses.WriteOptions = next is null ? null : StreamWrites.Unflushed;
-            await (isCut ? SendInPartsAsync(response, ending) : responses.SendAsync(response, ending));
+            // The stream may have ended because the client is no longer allowed to read.
+            ending.ThrowIfCancellationRequested();
+            events += response.Events.Length;
+            bytes += ResponseBytes + response.EventBytes;
+            if (output is null || !TryEncode(response, header, output))
+            {
+                await WriteMessagesAsync(response, ending);
+            }
         }
 
-        if (bytes > 0)
+        return bytes > 0 ? events : null;
+    }
+
+    private bool TryEncode(in Core.WatchResponse response, ResponseHeader header, IMessageOutput output)
+    {
+        if (response.Kind != WatchResponseKind.Events || !member.EncodesResponses)
         {
-            observer?.Sent(begin, events);
+            return false;
         }
 
-        return bytes > 0;
+        header.Revision = response.Revision;
+        var size = ResponseEncoder.SizeOf(response, header);
+        if (response.Watch is { Fragment: true } && size > member.Limits.FragmentBytes)
+        {
+            return false;
+        }
+
+        ResponseEncoder.Write(output.BeginMessage(size), response, header);
+        return true;
+    }
+
+    private async Task WriteMessagesAsync(Core.WatchResponse response, CancellationToken ending)
+    {
+        if (response.Kind == WatchResponseKind.Canceled)
+        {
+            stream.RevisionBytesMax = long.MaxValue;
+        }
+
+        var whole = response.ToWire(member);
+        var parts = response.Watch is { Fragment: true } ? Fragmenter.Cut(whole, member.Limits.FragmentBytes) : [whole];
+        foreach (var part in parts)
+        {
+            await responses.SendAsync(part, ending);
+        }
     }
 
     private async Task WaitForMemoryAsync(CancellationToken ending)
@@ -75,31 +113,6 @@ internal sealed class WatchSender(
         {
             // The next read cancels the watch that can't fit. The other watches continue.
             stream.RevisionBytesMax = bytes - 1;
-        }
-    }
-
-    /// <summary>Takes the next response, if there is one, and adds its events and its approximate size.</summary>
-    private (Api.WatchResponse Response, bool IsCut)? Read(ref int events, ref long bytes)
-    {
-        if (!stream.TryBorrow(out var response))
-        {
-            return null;
-        }
-
-        if (response.Kind == WatchResponseKind.Canceled)
-        {
-            stream.RevisionBytesMax = long.MaxValue;
-        }
-
-        (events, bytes) = (events + response.Events.Length, bytes + ResponseBytes + response.EventBytes);
-        return (response.ToWire(member), response.Watch is { Fragment: true });
-    }
-
-    private async Task SendInPartsAsync(Api.WatchResponse whole, CancellationToken ending)
-    {
-        foreach (var part in Fragmenter.Cut(whole, member.Limits.FragmentBytes))
-        {
-            await responses.SendAsync(part, ending);
         }
     }
 }

@@ -4,6 +4,7 @@ using Vigil.Seams.Hosting;
 using Vigil.Server;
 using Vigil.Server.Auth;
 using Vigil.Server.Node.Leading;
+using Vigil.Server.Node.Machine;
 using Vigil.Server.Node.Members;
 using Vigil.Server.Node.Peers;
 using Vigil.Server.Node.Waiting;
@@ -27,6 +28,8 @@ public sealed class MemberStateTests
         .Operation(Members, (alarms, id) => alarms.IsRaised(id, AlarmType.Nospace))
         .Operation(Members, (alarms, id) => alarms.IsRecovered(id, AlarmType.Nospace))
         .Operation(Members, (alarms, id) => alarms.Replace([new() { MemberID = id, Alarm = AlarmType.Nospace }]))
+        .Operation(Members, (alarms, id) => alarms.Raise(id, AlarmType.Nospace, isAutomatic: true))
+        .Operation(alarms => alarms.ListAutomatic())
         .Operation(alarms => alarms.MarkRecovered())
         .Operation(alarms => alarms.List(AlarmType.None))
         .Operation(alarms => alarms.IsNoSpace)
@@ -48,6 +51,20 @@ public sealed class MemberStateTests
         .Operation(members => members.List())
         .Operation(members => members.Removed)
         .Operation(members => members.Version)
+        .CheckAsync();
+
+    [Simulated(Executions = 500)]
+    [Covers(typeof(DataVerification))]
+    public Task The_verification_of_data_is_linearizable() => Concurrently.Test(() => new DataVerification())
+        .Operation(Revisions, (data, index) => data.NoteRecovered(index))
+        .Operation(Revisions, (data, index) => data.NoteCopy(index))
+        .Operation(Members, Members, (data, agreeing, differing) => data.NoteCompared([agreeing], [differing]))
+        .Operation(Members, (data, id) => data.IsUndisputed([id]))
+        .Operation(data => data.BeginComparison().CanBeCanceled)
+        .Operation(data => data.NoteDifference())
+        .Operation(data => data.NoteVerified())
+        .Operation(data => data.IsCopy)
+        .Operation(data => data.UnverifiedIndex)
         .CheckAsync();
 
     [Simulated(Executions = 500)]

@@ -17,7 +17,7 @@ public sealed class ServiceTests
     private static readonly ConcurrentTest<ConnectedMember> Members = Concurrently.Test(() => new ConnectedMember());
 
     [Simulated(Executions = 1000)]
-    [Covers(typeof(KvService), typeof(LeaseService), typeof(KeptValues), typeof(CallAdmission))]
+    [Covers(typeof(KvService), typeof(LeaseService), typeof(CallAdmission))]
     [Covers(typeof(LocalMember), typeof(MemoryCluster), typeof(VigilClient), typeof(Requests))]
     public Task Keys_and_leases_are_linearizable() => Members.WithKeys(member => member.Client)
         .Operation(Keys, (member, key) => member.Client.AttachAsync(key, lease: 1))

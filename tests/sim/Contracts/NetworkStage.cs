@@ -1,12 +1,17 @@
 using System.Net;
+using Grpc.AspNetCore.Server;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 using Vigil.Api;
 using Vigil.Client.Hosting;
+using Vigil.Server.Hosting;
+using Vigil.Server.Hosting.Transport;
+using Vigil.Server.Memory;
 using Vigil.Sim.Audit.Wires;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
@@ -37,8 +42,8 @@ internal sealed record NetworkStage(CallInvoker Client, Machine Machine, Action 
         builder.Services.AddSingleton(service.Calls);
         builder.Services.AddSingleton(service.Streams);
         await using var app = builder.Build();
-        app.MapGrpcService<ServiceCalls>();
-        app.MapGrpcService<ServiceStreams>();
+        app.MapGrpcService<ServiceCalls>().Add(Meter);
+        app.MapGrpcService<ServiceStreams>().Add(Meter);
         await app.StartAsync();
         var server = new Uri(app.Urls.Single());
         using var proxy = new TcpProxy(
@@ -52,6 +57,18 @@ internal sealed record NetworkStage(CallInvoker Client, Machine Machine, Action 
             new ClientTls(new VigilTlsOptions(), log: null));
         await Machine.RunAsync(Side.Real, machine => test(
             new NetworkStage(channel.CreateCallInvoker(), machine, () => proxy.Reset(null))));
+    }
+
+    /// <summary>Gives the calls of an endpoint the transport that Vigil's endpoints have.</summary>
+    private static void Meter(EndpointBuilder endpoint)
+    {
+        if (endpoint.RequestDelegate is { } serve
+            && endpoint.Metadata.OfType<GrpcMethodMetadata>().FirstOrDefault() is { Method: var method })
+        {
+            var memory = new MemoryAccount(new MemoryPlan(HeapBytes: 256 << 20), TimeProvider.System);
+            var metered = new MeteredCalls(memory, Options.Create(new VigilServerOptions()));
+            endpoint.RequestDelegate = metered.Around(serve, method);
+        }
     }
 
     private static async Task RunSimulatedAsync(Service service, Func<NetworkStage, Task> test)

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.WebUtilities;
 using Vigil.Server.Hosting.Transport;
+using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting.Gateway;
 
@@ -16,7 +17,7 @@ internal static class HttpAnswers
     /// <summary>Writes the response of a call.</summary>
     public static async Task WriteAsync(HttpContext http, IMessage message)
     {
-        using var text = new ResponseBuffer();
+        var text = TransportOf(http).CreateBuffer();
         JsonFormat.Build(text, writer => JsonFormat.Write(writer, message));
         AddMetadata(http);
         http.Response.ContentType = "application/json";
@@ -28,7 +29,7 @@ internal static class HttpAnswers
         else
         {
             await http.Response.StartAsync(http.RequestAborted);
-            await text.SendAsync(http.Response.BodyWriter, TransportOf(http), http.RequestAborted);
+            await TransportOf(http).SendAsync(text, http.Response.BodyWriter, http.RequestAborted);
         }
     }
 
@@ -71,7 +72,7 @@ internal static class HttpAnswers
             http.Response.ContentType = "application/json";
         }
 
-        using var line = new ResponseBuffer();
+        var line = TransportOf(http).CreateBuffer();
         JsonFormat.Build(line, writer =>
         {
             writer.WriteStartObject();
@@ -111,10 +112,12 @@ internal static class HttpAnswers
 
     /// <summary>Sends a text with one write, since clients take each HTTP chunk for one message.</summary>
     /// <remarks>The progress of that write is unknown, so the client gets a second for every 4 MiB.</remarks>
-    private static async Task SendWholeAsync(HttpContext http, ResponseBuffer text, CancellationToken cancellationToken)
+    private static async Task SendWholeAsync(HttpContext http, BlockBuffer text, CancellationToken cancellationToken)
     {
         var allowedSeconds = (int)(text.Length >> 22);
-        var write = http.Response.BodyWriter.WriteAsync(text.TakeAll(), cancellationToken);
+        var whole = new ArrayBufferWriter<byte>(checked((int)text.Length));
+        text.MoveTo(whole);
+        var write = http.Response.BodyWriter.WriteAsync(whole.WrittenMemory, cancellationToken);
         await TransportOf(http).WaitForClientAsync(write, allowedSeconds);
     }
 

@@ -1,5 +1,7 @@
+using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
 using Vigil.Seams;
+using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting.Transport;
 
@@ -17,6 +19,7 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
     /// <summary>Guards <see cref="_http"/>.</summary>
     private readonly object _gate = new();
     private readonly TimeProvider _time;
+    private readonly BlockPool _blocks;
 
     /// <summary>Null after the call, because Kestrel reuses the context for another request.</summary>
     private HttpContext? _http;
@@ -24,16 +27,20 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
     private long _waitingSince = NotWaiting;
 
     /// <summary>Creates the transport, and adds it to the features of a request.</summary>
-    public HttpTransport(HttpContext http, int responseCopies, TimeProvider time)
+    public HttpTransport(HttpContext http, int responseCopies, MemoryAccount memory)
     {
         _http = http;
-        _time = time;
+        _time = memory.Time;
+        _blocks = memory.Blocks;
         ResponseCopies = responseCopies;
         http.Features.Set(this);
     }
 
     /// <inheritdoc/>
     public int ResponseCopies { get; }
+
+    /// <inheritdoc/>
+    public IMessageOutput? Output { get; set; }
 
     /// <summary>Whether the call has reserved memory, so that its waits have to be measured.</summary>
     public bool HasReserved => _resources is not null;
@@ -46,6 +53,30 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
             var (since, now) = (Interlocked.Read(ref _waitingSince), _time.GetTimestamp());
             return since < now ? _time.GetElapsedTime(since, now) : TimeSpan.Zero;
         }
+    }
+
+    /// <summary>Creates a buffer for <see cref="SendAsync"/>.</summary>
+    public BlockBuffer CreateBuffer() => new(_blocks);
+
+    /// <summary>Empties a buffer into a response body one block at a time, as fast as the client reads.</summary>
+    /// <remarks>
+    /// Kestrel reports no progress within a write, so a slow client of a large write would look like a stalled client.
+    /// If a flush is canceled, the rest is written without waiting, so that the last message stays whole.
+    /// </remarks>
+    public async ValueTask<FlushResult> SendAsync(
+        BlockBuffer buffer, PipeWriter body, CancellationToken cancellationToken)
+    {
+        FlushResult result = default;
+        while (!result.IsCompleted && buffer.Length > 0)
+        {
+            buffer.MoveBlockTo(body);
+            if (!result.IsCanceled)
+            {
+                result = await WaitForClientAsync(body.FlushAsync(cancellationToken));
+            }
+        }
+
+        return result;
     }
 
     /// <summary>Awaits a read or a write that only the client can complete.</summary>

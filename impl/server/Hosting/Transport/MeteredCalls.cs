@@ -17,7 +17,7 @@ internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOpt
         http => IsGrpc(http.Request) ? ServeGrpcAsync(http, serve, method) : serve(http);
 
     /// <summary>Creates the transport of a JSON call.</summary>
-    public HttpTransport BeginJson(HttpContext http) => new(http, HttpTransport.JsonCopies, memory.Time);
+    public HttpTransport BeginJson(HttpContext http) => new(http, HttpTransport.JsonCopies, memory);
 
     /// <summary>Receives the body of a JSON call that has one request.</summary>
     /// <exception cref="RpcException">There are too many requests.</exception>
@@ -45,14 +45,15 @@ internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOpt
 
     private async Task ServeGrpcAsync(HttpContext http, RequestDelegate serve, IMethod method)
     {
-        using var transport = new HttpTransport(http, HttpTransport.GrpcCopies, memory.Time);
+        using var transport = new HttpTransport(http, HttpTransport.GrpcCopies, memory);
         if (HasOneRequest(method) && !await TryReceiveGrpcAsync(http, transport, method))
         {
             return;
         }
 
         var original = http.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
-        using var paced = new PacedResponse(original, transport);
+        var paced = new PacedResponse(original, transport);
+        transport.Output = paced;
         http.Features.Set<IHttpResponseBodyFeature>(paced);
         try
         {

@@ -1,24 +1,29 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
+using Vigil.Seams;
+using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting.Transport;
 
-/// <summary>A response body that sends large gRPC messages through a <see cref="ResponseBuffer"/>.</summary>
+/// <summary>A response body that sends large gRPC messages by <see cref="HttpTransport.SendAsync"/>.</summary>
 /// <param name="inner">Kestrel's response body.</param>
 /// <param name="transport">Measures the waits for the client.</param>
 internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTransport transport)
-    : PipeWriter, IHttpResponseBodyFeature, IDisposable
+    : PipeWriter, IHttpResponseBodyFeature, IMessageOutput
 {
     /// <summary>The bytes between two flushes that are written directly to Kestrel.</summary>
-    private const int DirectBytes = 2 * ResponseBuffer.BlockBytes;
+    private const int DirectBytes = BlockPool.BlockBytes;
 
     private readonly PipeWriter _body = inner.Writer;
-    private ResponseBuffer? _overflow;
+    private BlockBuffer? _overflow;
     private int _unflushedBytes;
 
     /// <summary>Whether there is unflushed data that Kestrel doesn't have, or for which memory is reserved.</summary>
     public bool NeedsFlush => HasOverflow || (_unflushedBytes > 0 && transport.HasReserved);
+
+    public int FlushBytes => BlockPool.BlockBytes;
 
     public Stream Stream => AsStream(leaveOpen: true);
 
@@ -26,7 +31,7 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
 
     private bool HasOverflow => _unflushedBytes >= DirectBytes;
 
-    private IBufferWriter<byte> Target => HasOverflow ? _overflow ??= new ResponseBuffer() : _body;
+    private IBufferWriter<byte> Target => HasOverflow ? _overflow ??= transport.CreateBuffer() : _body;
 
     public override Memory<byte> GetMemory(int sizeHint = 0) => Target.GetMemory(sizeHint);
 
@@ -41,11 +46,12 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
         _unflushedBytes = 0;
-        if (_overflow is { Length: > 0 })
+        if (_overflow is { Length: > BlockPool.BlockBytes })
         {
-            return _overflow.SendAsync(_body, transport, cancellationToken);
+            return transport.SendAsync(_overflow, _body, cancellationToken);
         }
 
+        _overflow?.MoveTo(_body);
         var flush = _body.FlushAsync(cancellationToken);
         return transport.HasReserved && !flush.IsCompleted ? transport.WaitForClientAsync(flush) : flush;
     }
@@ -63,5 +69,25 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
 
     Task IHttpResponseBodyFeature.CompleteAsync() => inner.CompleteAsync();
 
-    public void Dispose() => _overflow?.Dispose();
+    public IBufferWriter<byte> BeginMessage(int length)
+    {
+        // Kestrel takes a lock for every write, so small messages are collected first.
+        _unflushedBytes = DirectBytes;
+        var target = Target;
+        var prefix = target.GetSpan(RequestBodies.PrefixBytes);
+        prefix[0] = 0;
+        BinaryPrimitives.WriteInt32BigEndian(prefix[1..], length);
+        target.Advance(RequestBodies.PrefixBytes);
+        return target;
+    }
+
+    async ValueTask IMessageOutput.FlushAsync(CancellationToken ending)
+    {
+        // Kestrel would reset the stream if it had the token, and the client would not get the status.
+        var flush = FlushAsync(CancellationToken.None);
+        using var canceled = flush.IsCompleted
+            ? default
+            : ending.UnsafeRegister(static body => ((PipeWriter?)body)?.CancelPendingFlush(), _body);
+        await flush;
+    }
 }

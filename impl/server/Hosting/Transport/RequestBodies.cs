@@ -12,7 +12,7 @@ namespace Vigil.Server.Hosting.Transport;
 internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
 {
     /// <summary>A gRPC message begins with a compression flag and its length.</summary>
-    private const int PrefixBytes = 5;
+    public const int PrefixBytes = 5;
 
     /// <summary>The highest ratio of DEFLATE.</summary>
     private const int MaxCompression = 1032;

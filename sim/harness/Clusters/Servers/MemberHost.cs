@@ -368,6 +368,7 @@ internal sealed class MemberHost
             new MemberSeams(process.Clock, _plan.LeaseIds?.Of(process) ?? process, process, _plan.OnFailure)
             {
                 Memory = memory,
+                EncodesResponses = !_plan.UsesGateway,
             },
             Identity,
             new WatchableStore(_plan.Memory?.Limit(_plan.Store) ?? _plan.Store),

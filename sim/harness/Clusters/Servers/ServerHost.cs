@@ -124,7 +124,7 @@ internal sealed class ServerHost : IServers
         process.OnFailure = _onFailure;
         var server = new SimServer(process) { OnFailure = _onFailure };
         _assembly = new MemberAssembly(
-            new MemberSeams(process.Clock, process, process, _onFailure),
+            new MemberSeams(process.Clock, process, process, _onFailure) { EncodesResponses = !_usesGateway },
             _identity,
             Store,
             _limits,

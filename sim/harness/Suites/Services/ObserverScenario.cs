@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Core;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Harness.Suites.Services;

@@ -66,6 +66,9 @@ internal sealed class Pipe
 
     public bool IsBroken => _broken is not null;
 
+    /// <inheritdoc cref="LinkOptions.WindowBytes"/>
+    public int WindowBytes => _link.Options.WindowBytes;
+
     /// <summary>Whether no frame is in flight.</summary>
     public bool IsDrained => _flying.Count == 0;
 
@@ -82,7 +85,13 @@ internal sealed class Pipe
 
     /// <summary>Waits while the receiver has too much to read, and sends a frame.</summary>
     /// <exception cref="RpcException">The connection broke.</exception>
-    public async Task SendAsync(Frame frame, CancellationToken cancellationToken)
+    public Task SendAsync(Frame frame, CancellationToken cancellationToken) =>
+        WaitAndPutAsync(frame, cancellationToken);
+
+    /// <summary>Like <see cref="SendAsync"/>, for the buffered frames alone.</summary>
+    public Task FlushAsync(CancellationToken cancellationToken) => WaitAndPutAsync(last: null, cancellationToken);
+
+    private async Task WaitAndPutAsync(Frame? last, CancellationToken cancellationToken)
     {
         Touch();
         var hasWaited = false;
@@ -99,7 +108,11 @@ internal sealed class Pipe
             throw WriteFailure(status, hasWaited);
         }
 
-        Put(frame);
+        PutUnflushed();
+        if (last is { } frame)
+        {
+            Put(frame);
+        }
     }
 
     /// <summary>Keeps a frame until the next frame is sent, which is the longest that a transport may.</summary>
@@ -135,10 +148,9 @@ internal sealed class Pipe
             return;
         }
 
-        if (_unflushed is { } earlier && frame.Kind is not (FrameKind.Headers or FrameKind.Reset))
+        if (frame.Kind is not (FrameKind.Headers or FrameKind.Reset))
         {
-            _unflushed = null;
-            earlier.ForEach(Put);
+            PutUnflushed();
         }
 
         BeginWait();
@@ -266,6 +278,13 @@ internal sealed class Pipe
 
         _timer?.Dispose();
         OnDrained?.Invoke();
+    }
+
+    private void PutUnflushed()
+    {
+        var frames = _unflushed;
+        _unflushed = null;
+        frames?.ForEach(Put);
     }
 
     private void BeginWait() => _progressAt = IsWaiting ? _progressAt : _receivedBy.Scheduler.Now;

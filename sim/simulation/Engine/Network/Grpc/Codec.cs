@@ -34,7 +34,7 @@ internal static class Codec
     }
 
     /// <summary>Writes into an array of the right length, so that nothing is copied.</summary>
-    private sealed class ExactWriter(int length) : IBufferWriter<byte>
+    internal sealed class ExactWriter(int length) : IBufferWriter<byte>
     {
         private int _count;
 

@@ -14,6 +14,8 @@ internal sealed class SimServerCallContext(string method, Exchange exchange) : S
 
     public TimeSpan StalledFor => exchange.Responses.StalledFor;
 
+    public IMessageOutput Output => new MessageOutput(exchange.Responses);
+
     public void Abort() => exchange.AbortAtServer();
 
     public void DisposeWhenSent(IDisposable resource) => exchange.DisposeWhenSent(resource);

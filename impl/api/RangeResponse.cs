@@ -1,0 +1,8 @@
+namespace Vigil.Api;
+
+/// <content>The server's alternative to message objects for the pairs.</content>
+public sealed partial class RangeResponse
+{
+    /// <summary>Pairs that only the server's marshaller sends, in place of <see cref="Kvs"/>; usually null.</summary>
+    internal IEncodedFields? EncodedKvs { get; set; }
+}

@@ -1,0 +1,67 @@
+using System.Buffers;
+
+namespace Vigil.Server.Memory;
+
+/// <summary>A queue of bytes in pooled blocks. Not thread-safe.</summary>
+/// <remarks>If it is abandoned before it is empty, the garbage collector frees its blocks.</remarks>
+internal sealed class BlockBuffer(BlockPool pool) : IBufferWriter<byte>
+{
+    private readonly Queue<(byte[] Block, int Count)> _full = new();
+    private byte[] _current = [];
+    private int _written;
+
+    /// <summary>The bytes that were written and not moved.</summary>
+    public long Length { get; private set; }
+
+    /// <inheritdoc/>
+    public void Advance(int count)
+    {
+        _written += count;
+        Length += count;
+    }
+
+    /// <inheritdoc/>
+    public Memory<byte> GetMemory(int sizeHint = 0) => BlockWithRoom(sizeHint).AsMemory(_written);
+
+    /// <inheritdoc/>
+    public Span<byte> GetSpan(int sizeHint = 0) => BlockWithRoom(sizeHint).AsSpan(_written);
+
+    /// <summary>Moves the oldest block's bytes to another writer. The buffer must not be empty.</summary>
+    public void MoveBlockTo(IBufferWriter<byte> target)
+    {
+        CloseBlock();
+        var (block, count) = _full.Dequeue();
+        Length -= count;
+        target.Write(block.AsSpan(0, count));
+        pool.Return(block);
+    }
+
+    /// <summary>Moves all bytes to another writer.</summary>
+    public void MoveTo(IBufferWriter<byte> target)
+    {
+        while (Length > 0)
+        {
+            MoveBlockTo(target);
+        }
+    }
+
+    private byte[] BlockWithRoom(int bytes)
+    {
+        if (_current.Length - _written < Math.Max(1, bytes))
+        {
+            CloseBlock();
+            _current = pool.Rent(bytes);
+        }
+
+        return _current;
+    }
+
+    private void CloseBlock()
+    {
+        if (_written > 0)
+        {
+            _full.Enqueue((_current, _written));
+            (_current, _written) = ([], 0);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using Vigil.Server.Memory;
+
+namespace Vigil.Properties.Threads.Servers;
+
+/// <summary>The memory that all calls of a member share.</summary>
+[Trait("Category", "Long")]
+public sealed class MemoryTests
+{
+    private const int Capacity = 3;
+
+    [Simulated(Executions = 500)]
+    [Covers(typeof(MemoryShare))]
+    public Task Every_reservation_is_granted_within_the_capacity_and_released() => Concurrently
+        .Test(() => new MemoryShare(Capacity, new SteppedClock(), static _ => { }))
+        .Operation(Gen.Choose(1, Capacity), (share, bytes) => UseAsync(share, bytes), "Use")
+        .Operation(Gen.Choose(1, Capacity), (share, bytes) => GiveUpAsync(share, bytes), "GiveUp")
+        .Operation(share => share.TryReserve(bytes: 2, holder: null)?.Dispose(), "TryUse")
+        .CheckInvariantAsync(share => share.UsedBytes == 0);
+
+    [Simulated(Executions = 500)]
+    [Covers(typeof(BlockPool))]
+    public Task A_block_has_one_user_at_a_time() => Concurrently.Test(() => new BlockPool(2 * BlockPool.BlockBytes))
+        .Operation(Gen.Choose(1, 9), (pool, mark) => WriteAndRead(pool, (byte)mark), "WriteAndRead")
+        .CheckAsync();
+
+    private static async Task UseAsync(MemoryShare share, int bytes)
+    {
+        using var reservation = await share.ReserveAsync(bytes, holder: null, CancellationToken.None);
+        Assert.InRange(share.UsedBytes, bytes, Capacity);
+    }
+
+    private static async Task GiveUpAsync(MemoryShare share, int bytes)
+    {
+        using var caller = new CancellationTokenSource();
+        var waiting = share.ReserveAsync(bytes, holder: null, caller.Token).AsTask();
+        await caller.CancelAsync();
+        var failure = await Record.ExceptionAsync(async () => (await waiting).Dispose());
+        Assert.True(failure is null or OperationCanceledException);
+    }
+
+    private static byte WriteAndRead(BlockPool pool, byte mark)
+    {
+        var block = pool.Rent(minBytes: 1);
+        block[0] = mark;
+        var read = block[0];
+        pool.Return(block);
+        return read;
+    }
+}

@@ -1,0 +1,29 @@
+using System.Buffers;
+using Vigil.Seams;
+
+namespace Vigil.Sim.Engine.Network.Grpc;
+
+/// <summary>The simulated side of <see cref="IMessageOutput"/>. Nothing is sent before a flush.</summary>
+internal sealed class MessageOutput(Pipe pipe) : IMessageOutput
+{
+    public int FlushBytes => pipe.WindowBytes;
+
+    public IBufferWriter<byte> BeginMessage(int length)
+    {
+        var payload = new Codec.ExactWriter(length);
+        pipe.Buffer(Frame.Message(payload.Written, isLast: false));
+        return payload;
+    }
+
+    public async ValueTask FlushAsync(CancellationToken ending)
+    {
+        try
+        {
+            await pipe.FlushAsync(ending);
+        }
+        catch (OperationCanceledException) when (ending.IsCancellationRequested)
+        {
+            // The status of the call flushes the messages.
+        }
+    }
+}
