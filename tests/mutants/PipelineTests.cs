@@ -34,7 +34,7 @@ public sealed class PipelineTests(ITestOutputHelper output)
         ["Store"] = "SkipDeletedHistory",
         ["Procedures"] = "ShareOnePeerUrl",
         ["Users"] = "InheritTokens",
-        ["Limits"] = "KeepRefusedBytes",
+        ["Limits"] = "RejectLargestKeptValue",
         ["Embedded"] = "StartAtEnumeration",
         ["Freshness"] = "IgnoreLowerRevision",
         ["LastingFaults"] = "ForgetWhoRaisedAlarm",

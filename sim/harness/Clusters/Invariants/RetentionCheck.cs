@@ -21,11 +21,11 @@ internal sealed class RetentionCheck
     [
         // The content and its log, which other laws check.
         "MvccStore", "AuthState", "Alarms._raised", "Membership._removed", "RaftLog._entries", "LogAppender._segments",
-        "SnapshotFiles._whole", "Alarms._recovered", "MemberSnapshot", "ValueFiles._files",
+        "SnapshotFiles._whole", "Alarms._recovered", "Alarms._automatic", "MemberSnapshot", "ValueFiles._files",
 
-        // Heartbeats that have just arrived; a buffer that each write clears; tokens until the next login; a table with
-        // a limit of its own.
-        "Mailbox._mail", "WatcherGroup._matches", "SimpleTokens", "AuthenticatedCalls._callers",
+        // Heartbeats that have just arrived; a buffer that each write clears; tokens until the next login; a table and
+        // a pool with their own limits.
+        "Mailbox._mail", "WatcherGroup._matches", "SimpleTokens", "AuthenticatedCalls._callers", "BlockPool._unused",
 
         // Numbers that count nothing of clients: ticks, versions, background tasks, and positions in buffers.
         "RaftNode._electionElapsed", "RaftNode._electionTimeout", "RaftNode._heartbeatElapsed", "NodeLoop._newTicks",
