@@ -1,7 +1,4 @@
-using Vigil.Client.Concurrency;
-using Vigil.Server.Node.Waiting;
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 

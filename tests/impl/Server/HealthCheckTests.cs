@@ -10,6 +10,7 @@ using Vigil.Server;
 using Vigil.Server.Auth;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Pages;
+using Vigil.Server.Memory;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Server;
@@ -68,7 +69,10 @@ public sealed class HealthCheckTests
         var cluster = new RecordingCluster();
         var member = new LocalMember(
             one.Store, cluster, one.Lessor, one.Identity, one.Alarms, one.Auth, one.Authenticator, one.Limits,
-            one.Supervisor, TimeProvider.System);
+            one.Supervisor, TimeProvider.System)
+        {
+            Memory = new(MemoryPlan.Unlimited, TimeProvider.System),
+        };
         using var left = new CancellationTokenSource();
         Assert.Null(await new HealthChecks(member, _memory).RunAsync("linearizable_read", left.Token));
         Assert.Equal(left.Token, cluster.Token);

@@ -25,7 +25,7 @@ public sealed class ResponseEncoderTests
         var response = new WatchResponse(WatchResponseKind.Events, number, number)
         {
             Events = events,
-            Watch = new WatchOptions(KeyRange.All) { PrevKv = true },
+            Watch = new WatchOptions { Range = KeyRange.All, PrevKv = true },
         };
         var expected = new Api.WatchResponse { Header = header, WatchId = number };
         expected.Events.Add(events.Select(static change => new Api.Event

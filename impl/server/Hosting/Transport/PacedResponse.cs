@@ -31,16 +31,24 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
 
     private bool HasOverflow => _unflushedBytes >= DirectBytes;
 
-    private IBufferWriter<byte> Target => HasOverflow ? _overflow ??= transport.CreateBuffer() : _body;
+    private BlockBuffer Overflow => _overflow ??= transport.CreateBuffer();
 
-    public override Memory<byte> GetMemory(int sizeHint = 0) => Target.GetMemory(sizeHint);
+    public override Memory<byte> GetMemory(int sizeHint = 0) =>
+        HasOverflow ? Overflow.GetMemory(sizeHint) : _body.GetMemory(sizeHint);
 
-    public override Span<byte> GetSpan(int sizeHint = 0) => Target.GetSpan(sizeHint);
+    public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     public override void Advance(int bytes)
     {
-        Target.Advance(bytes);
-        _unflushedBytes += HasOverflow ? 0 : bytes;
+        if (HasOverflow)
+        {
+            Overflow.Advance(bytes);
+        }
+        else
+        {
+            _body.Advance(bytes);
+            _unflushedBytes += bytes;
+        }
     }
 
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
@@ -73,7 +81,7 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
     {
         // Kestrel takes a lock for every write, so small messages are collected first.
         _unflushedBytes = DirectBytes;
-        var target = Target;
+        var target = Overflow;
         var prefix = target.GetSpan(RequestBodies.PrefixBytes);
         prefix[0] = 0;
         BinaryPrimitives.WriteInt32BigEndian(prefix[1..], length);

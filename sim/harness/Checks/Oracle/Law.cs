@@ -96,7 +96,8 @@ public sealed class Law
 
     /// <summary>Memory for buffered events is bounded.</summary>
     public static Law MemoryBounded { get; } = new(
-        nameof(MemoryBounded), "Events that wait for readers never use more memory than configured.");
+        nameof(MemoryBounded),
+        "Requests, entries, and events that wait for readers never use more memory than configured.");
 
     /// <summary>A member applies its WAL before it admits clients.</summary>
     public static Law StartsWithData { get; } = new(

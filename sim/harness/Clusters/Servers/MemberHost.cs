@@ -112,12 +112,14 @@ internal sealed class MemberHost
 
     public SimProcess Process { get; private set; }
 
-    /// <summary>The parts of the running process; null until it has read its disk, as are the next three.</summary>
+    /// <summary>The parts of the running process; null until it has read its disk, as are the next four.</summary>
     public MemberAssembly? Assembly { get; private set; }
 
     public WatchableStore? Store => Assembly?.Member.Store;
 
     public ClusterNode? Node => Assembly?.Node;
+
+    public MemberNotes? Notes => Node?.Parts.Observer as MemberNotes;
 
     public AuthStore? Auth => Assembly?.Member.Auth;
 

@@ -12,6 +12,10 @@ namespace Vigil.Sim.Harness.Clusters.Servers;
 /// <param name="expiries">Is told of the member's elections and entries.</param>
 internal sealed class MemberNotes(ulong id, Action<Func<string>> note, ExpiryCheck expiries) : INodeObserver
 {
+    public bool HasReportedLoss { get; private set; }
+
+    public bool HasReportedDifference { get; private set; }
+
     public void LeaderChanged(long term, ulong leader)
     {
         if (leader == id)
@@ -36,10 +40,17 @@ internal sealed class MemberNotes(ulong id, Action<Func<string>> note, ExpiryChe
 
     public void SnapshotInstalled(long index, long bytes) => note(() => $"installs a snapshot at entry {index}");
 
-    public void EntriesLost(LogLoss loss) => note(() => $"reports that {loss.Node:x} has lost entry {loss.Index}");
+    public void EntriesLost(LogLoss loss)
+    {
+        HasReportedLoss = true;
+        note(() => $"reports that {loss.Node:x} has lost entry {loss.Index}");
+    }
 
-    public void DataDiffers(ulong member, long revision) =>
+    public void DataDiffers(ulong member, long revision)
+    {
+        HasReportedDifference = true;
         note(() => $"reports that the data of {member:x} differs at revision {revision}");
+    }
 
     public IDisposable? Proposing(ulong origin, ulong sequence) => null;
 

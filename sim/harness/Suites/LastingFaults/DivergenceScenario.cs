@@ -110,11 +110,19 @@ internal sealed class DivergenceScenario(SimWorld world)
             AgreementCheck.Check(cluster.Host, compacts: false, cluster.Fail);
         }
 
-        Task RequireAlarmAsync() => cluster.RequireWithinAsync(
-            Bound,
-            () => HasAlarm(healthy) || HasExited(healthy),
-            Law.Contained,
-            $"{damaged.Name} and {healthy.Name} have different data, and there is no alarm");
+        async Task RequireAlarmAsync()
+        {
+            await cluster.RequireWithinAsync(
+                Bound,
+                () => HasAlarm(healthy) || HasExited(healthy),
+                Law.Contained,
+                $"{damaged.Name} and {healthy.Name} have different data, and there is no alarm");
+            await cluster.RequireWithinAsync(
+                Bound,
+                () => healthy.Machine.Notes is { HasReportedDifference: true },
+                Law.Contained,
+                $"{healthy.Name} has not reported the difference");
+        }
     }
 
     private ClusterPlan Adapt(ClusterPlan plan) => plan with

@@ -1,6 +1,8 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Client;
+using Vigil.Client.Concurrency;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Probes;
@@ -33,7 +35,7 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
 
         if (world.Runs("leader failure"))
         {
-            await scenario.FailLeaderAsync();
+            await (world.Choose("session", 3) == 1 ? scenario.KeepSessionAsync() : scenario.FailLeaderAsync());
         }
     }
 
@@ -54,20 +56,41 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
         cluster.World.Faults.SetLatency([.. Names.SelectMany(name => Route.Outbound(name, Others(name)))], Latency);
         var begin = cluster.Now;
         using var stream = client.LeaseKeepAlive();
-        foreach (var (id, _) in leases)
-        {
-            await stream.RequestStream.WriteAsync(new() { ID = id });
-        }
-
-        foreach (var lease in leases)
-        {
-            await stream.ResponseStream.MoveNext();
-            var renewed = (stream.ResponseStream.Current.ID, stream.ResponseStream.Current.TTL);
-            cluster.Require(renewed == lease, Law.LeaseKept, $"the renewal of {lease} returned {renewed}");
-        }
-
+        await RenewAllAsync();
         var roundTrips = (int)((cluster.Now - begin) / (2 * Latency));
         cluster.Require(roundTrips <= 15, Law.Timely, $"{leases.Count} renewals took {roundTrips} round trips");
+
+        var logEnd = cluster.Elected.Machine.Node?.Status.LogEnd;
+        await RenewAllAsync();
+        var hasWritten = cluster.Elected.Machine.Node?.Status.LogEnd != logEnd;
+        cluster.World.Check(!hasWritten, "Only the first renewal after a checkpoint may write to the WAL.");
+
+        async Task RenewAllAsync()
+        {
+            foreach (var (id, _) in leases)
+            {
+                await stream.RequestStream.WriteAsync(new() { ID = id });
+            }
+
+            foreach (var lease in leases)
+            {
+                await stream.ResponseStream.MoveNext();
+                var renewed = (stream.ResponseStream.Current.ID, stream.ResponseStream.Current.TTL);
+                cluster.Require(renewed == lease, Law.LeaseKept, $"the renewal of {lease} returned {renewed}");
+            }
+        }
+    }
+
+    /// <summary>A client that knows all members must move its renewals to a healthy member within the TTL.</summary>
+    private async Task KeepSessionAsync()
+    {
+        var (world, options) = (cluster.World, new SessionOptions());
+        await using var client = new VigilClient(
+            [.. cluster.Members.Select(cluster.To)], new VigilClientOptions(), world.Clock, world.Test, world.Test);
+        await using var session = await Session.OpenAsync(client, options, CancellationToken.None);
+        await FailLeaderAsync();
+        await world.Delay(options.TimeToLive);
+        cluster.Require(!session.Lost.IsCancellationRequested, Law.Timely, "a session was lost beside a majority");
     }
 
     private async Task FailLeaderAsync()
@@ -75,9 +98,9 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
         var (leader, follower) = (cluster.Elected, cluster.DrawFollower());
         var watch = WatchWithLeaderAsync(leader);
         await cluster.World.Delay(cluster.Options.TickInterval);
-        var stillRuns = InjectFault(leader);
+        var noticed = InjectFault(leader);
         var calls = StartCalls(follower);
-        await Task.WhenAll(CheckFollowerAsync(), stillRuns ? CheckLeaderAsync() : Task.CompletedTask);
+        await Task.WhenAll(CheckFollowerAsync(), noticed is { } time ? CheckLeaderAsync(time) : Task.CompletedTask);
 
         async Task CheckFollowerAsync()
         {
@@ -93,32 +116,31 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
                 bound, () => call.End.IsCompleted, Law.Timely, $"{call.Name} still waits for the former leader")));
         }
 
-        // A leader steps down within two election timeouts, and ends such watches after one more.
-        Task CheckLeaderAsync() => cluster.RequireWithinAsync(
-            (3 * cluster.Options.ElectionTimeout) + (2 * cluster.Options.TickInterval),
-            () => watch.IsCompleted,
-            Law.Timely,
-            $"{leader.Name} still serves a watch that requires a leader");
+        Task CheckLeaderAsync(TimeSpan bound) => cluster.RequireWithinAsync(
+            bound, () => watch.IsCompleted, Law.Timely, $"{leader.Name} still serves a watch that requires a leader");
     }
 
-    /// <returns>Whether the leader's process can still respond to its clients.</returns>
-    private bool InjectFault(ModeledMember leader)
+    /// <returns>The time in which the member must notice that it has no leader; null if it need not.</returns>
+    private TimeSpan? InjectFault(ModeledMember leader)
     {
+        // A leader steps down within two election timeouts, and reports that after one more. A member that can only
+        // receive follows its successor, and so has a leader.
+        var usual = (3 * cluster.Options.ElectionTimeout) + (2 * cluster.Options.TickInterval);
         var faults = cluster.World.Faults;
-        (string Text, bool StillRuns, Action Inject)[] all =
+        (string Text, TimeSpan? Bound, Action Inject)[] all =
         [
-            ("is partitioned", true, () => faults.Block(Route.Between(leader.Name, Others(leader.Name)))),
-            ("can't send", true, () => faults.Block(Route.Outbound(leader.Name, Others(leader.Name)))),
-            ("can't receive", true, () => faults.Block(Route.Inbound(leader.Name, Others(leader.Name)))),
-            ("has a frozen disk", true, () => SimFaults.FreezeDisk(leader.Machine.Disk)),
-            ("is paused", false, () => faults.Pause(leader.Machine.Process)),
-            ("loses power", false, () => leader.Machine.Kill(isSilent: true)),
-            ("is killed", false, () => leader.Machine.Kill(isSilent: false)),
+            ("is partitioned", usual, () => faults.Block(Route.Between(leader.Name, Others(leader.Name)))),
+            ("can't send", null, () => faults.Block(Route.Outbound(leader.Name, Others(leader.Name)))),
+            ("can't receive", usual, () => faults.Block(Route.Inbound(leader.Name, Others(leader.Name)))),
+            ("has a frozen disk", usual, () => SimFaults.FreezeDisk(leader.Machine.Disk)),
+            ("is paused", null, () => faults.Pause(leader.Machine.Process)),
+            ("loses power", null, () => leader.Machine.Kill(isSilent: true)),
+            ("is killed", null, () => leader.Machine.Kill(isSilent: false)),
         ];
         var fault = cluster.Draw.OneOf("fault", all);
         cluster.Log($"{leader.Name} {fault.Text}");
         fault.Inject();
-        return fault.StillRuns;
+        return fault.Bound;
     }
 
     /// <summary>Starts a call of each kind that a follower can't serve without the leader.</summary>

@@ -1,3 +1,4 @@
+using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Invariants;
 using Vigil.Sim.Harness.Suites.Procedures;
 using Vigil.Sim.Harness.Workloads;
@@ -41,6 +42,11 @@ internal static class RollbackScenario
         cluster.Start(member);
         await cluster.SettleAsync();
         AgreementCheck.Check(cluster.Host, compacts: false, cluster.Fail);
+
+        // A snapshot may repair the member before the first heartbeat arrives.
+        var isReported = member.Machine.Notes is { HasReportedLoss: true };
+        var hasSnapshot = member.Machine.Node?.Stats.SnapshotsInstalled > 0;
+        cluster.Require(isReported || hasSnapshot, Law.Reported, $"{member.Name} has not reported its loss");
     }
 
     private static async Task WriteAsync(ModeledCluster cluster, string key, int least)
