@@ -1225,7 +1225,11 @@ internal sealed class RaftNode
     /// The last index to apply. Only entries that are durable on this node are applied, so that this can happen while
     /// later entries are written.
     /// </summary>
-    private long ApplyTo => _log.Pending is null ? Math.Min(_log.Committed, _log.Persisted) : _log.Applied;
+    private long ApplyTo =>
+        _log.Pending is null && !IsApplyingPaused ? Math.Min(_log.Committed, _log.Persisted) : _log.Applied;
+
+    /// <summary>Whether committed entries are withheld from the output.</summary>
+    public bool IsApplyingPaused { get; set; }
 
     /// <summary>Gets the output to process. No other method may be called before <see cref="Advance"/>.</summary>
     public Ready Ready()
@@ -1257,7 +1261,8 @@ internal sealed class RaftNode
     }
 
     /// <summary>Reports that the last <see cref="Ready"/> was processed: persisted, sent and applied.</summary>
-    public void Advance()
+    /// <param name="unapplied">The number of last committed entries that were left for a later output.</param>
+    public void Advance(int unapplied = 0)
     {
         var done = _pendingReady ?? throw Invariant.Unreachable("Advance was called without Ready.");
         _pendingReady = null;
@@ -1268,7 +1273,7 @@ internal sealed class RaftNode
 
         if (done.Committed.Count > 0)
         {
-            _log.AppliedTo(done.Committed[^1].Index);
+            _log.AppliedTo(done.Committed[^1].Index - unapplied);
         }
 
         if (done.Entries.Count > 0)

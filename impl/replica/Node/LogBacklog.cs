@@ -22,6 +22,10 @@ internal sealed class LogBacklog(RaftNode raft, SnapshotSaver snapshots, long ma
     /// <summary>Whether <see cref="TakeHeld"/> has something to return.</summary>
     public bool CanContinue => _held.Count > 0 && _roomBytes > 0;
 
+    /// <summary>Whether values must be flushed before more entries are applied.</summary>
+    /// <remarks>With <c>ignore_value</c>, a small entry writes large values.</remarks>
+    public bool IsStoreFull => snapshots.OverdueValueBytes >= maxBytes;
+
     /// <summary>Whether the loop may process a message now. Otherwise <see cref="TakeHeld"/> returns it.</summary>
     public bool TryAdmit(INodeMail mail)
     {
@@ -52,6 +56,7 @@ internal sealed class LogBacklog(RaftNode raft, SnapshotSaver snapshots, long ma
     /// <summary>Measures the room for the next iteration. Call it after a due snapshot has begun.</summary>
     public void Measure()
     {
+        raft.IsApplyingPaused = snapshots.IsSaving && IsStoreFull;
         _roomBytes = maxBytes - snapshots.OverdueBytes;
 
         // A follower may need further entries before it can commit those that it has.

@@ -307,9 +307,10 @@ internal sealed class NodeLoop
         var writing = ready.MustSync ? WriteAsync(ready) : ValueTask.CompletedTask;
 
         // Committed entries are already durable, so they are applied while the disk writes.
+        int applied;
         try
         {
-            Apply(ready.Committed);
+            applied = Apply(ready.Committed);
         }
         finally
         {
@@ -319,23 +320,27 @@ internal sealed class NodeLoop
         Links.Send(ready.MessagesAfterSync);
 
         Reads.Confirmed(ready.Reads);
-        Raft.Advance();
+        Raft.Advance(unapplied: ready.Committed.Count - applied);
     }
 
-    private void Apply(IReadOnlyList<Entry> committed)
+    /// <returns>The number of entries that were applied. The others wait for a snapshot to free memory.</returns>
+    private int Apply(IReadOnlyList<Entry> committed)
     {
         if (committed.Count == 0)
         {
-            return;
+            return 0;
         }
 
         var begin = _time.GetTimestamp();
-        foreach (var entry in committed)
+        var applied = 0;
+        do
         {
-            Applier.Apply(entry, _ticks);
+            Applier.Apply(committed[applied++], _ticks);
         }
+        while (applied < committed.Count && !Backlog.IsStoreFull);
 
         Observer?.TurnApplied(_time.GetElapsedTime(begin));
+        return applied;
     }
 
     private async ValueTask WriteAsync(Ready ready)

@@ -73,7 +73,7 @@ internal sealed partial class VigilMember(
             throw new StartException(
                 $"the newest snapshot in {set.DataDir} can't be used: {e.Message} Nothing was changed. Use the build"
                 + " that wrote it. Otherwise keep this directory, remove this member from its cluster, and add it again"
-                + " with a new directory",
+                + " with a new directory; or restore a backup if it is the only member",
                 e);
         }
         catch (Exception e) when (set.DataDir is not null && e is IOException or UnauthorizedAccessException)

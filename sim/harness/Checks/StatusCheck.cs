@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Server.Mapping;
 using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Sim.Harness.Checks;
@@ -17,7 +18,7 @@ internal static class StatusCheck
         if (outcome.IsUnknown && failure.StatusCode is not (
                 StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Cancelled
                 or StatusCode.ResourceExhausted)
-            && !IsOfLearner(failure))
+            && !IsOfLearner(failure) && !IsLostResponse(failure))
         {
             fail(Law.InvariantHeld, $"{what} ended with {failure.Status}.");
         }
@@ -34,4 +35,8 @@ internal static class StatusCheck
     /// </summary>
     public static bool IsOfLearner(RpcException failure) =>
         failure.Status.Detail == EtcdErrors.NotSupportedForLearner.Message;
+
+    /// <summary>Whether a write that may have been applied has run out of memory.</summary>
+    private static bool IsLostResponse(RpcException failure) => failure.StatusCode == StatusCode.Unknown
+        && failure.Status.Detail.StartsWith(WireBinding.OutOfMemory.Detail, StringComparison.Ordinal);
 }

@@ -1,5 +1,6 @@
 using Vigil.Cli;
 using Vigil.Server;
+using Vigil.Server.Memory;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Cli;
@@ -102,9 +103,10 @@ public sealed class ServeSettingsTests : IDisposable
         string line, long quota, long budget, long buffers)
     {
         var (options, _) = ServeReading.Of(line);
+        var store = (budget > 0 ? new MemoryPlan(budget) : MemoryPlan.Unlimited).Limit(options.Store);
         Assert.Equal(
             (quota, budget, buffers),
-            (options.Limits.QuotaBytes, options.Limits.MemoryBudgetBytes, options.Store.BuffersBytesMax));
+            (options.Limits.QuotaBytes, options.Limits.MemoryBudgetBytes, store.BuffersBytesMax));
     }
 
     [Fact]

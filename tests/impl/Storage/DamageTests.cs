@@ -94,7 +94,7 @@ public sealed class DamageTests
         image.Flip(segment, 8 * 600);
         var refused = OnDisk.Refused(image);
         Assert.Contains($"{segment} can't be used, at byte 512", refused.Message, StringComparison.Ordinal);
-        Assert.Contains("Restore the directory from a copy", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Keep this directory. Remove this member", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -5,27 +5,34 @@ using Vigil.Server.Memory;
 namespace Vigil.Server.Hosting.Observing;
 
 /// <summary>Counts every shortage of memory, and logs a bounded number of them.</summary>
-internal sealed partial class MemoryReporter(IMeterFactory meters, TimeProvider time, ILogger<MemoryReporter> logger)
+internal sealed partial class MemoryReporter
 {
-    private readonly Dictionary<Shortage, LineRate> _lines = Enum.GetValues<Shortage>()
-        .ToDictionary(static shortage => shortage, _ => new LineRate(time, maxLines: 1, TimeSpan.FromSeconds(10)));
+    private readonly ILogger _logger;
+    private readonly Dictionary<Shortage, Tally> _tallies;
 
-    private readonly Counter<long> _count = Instruments.Of(meters).CreateCounter<long>(
-        "vigil_memory_shortages_total", description: "Calls and messages that were given up for lack of memory.");
+    public MemoryReporter(IMeterFactory meters, TimeProvider time, ILogger<MemoryReporter> logger)
+    {
+        _logger = logger;
+        _tallies = new()
+        {
+            [Shortage.Rejected] = new("rejected", "a call was rejected", time),
+            [Shortage.Aborted] = new("aborted", "the call of a stalled client was ended", time),
+            [Shortage.Dropped] = new("dropped", "a message from another member was dropped", time),
+        };
+        Instruments.Of(meters).CreateObservableCounter(
+            "vigil_memory_shortages_total",
+            () => _tallies.Values.Select(static tally => tally.Measure()),
+            description: "Calls and messages that were given up for lack of memory.");
+    }
 
     /// <summary>Reports a shortage in a share of the memory.</summary>
     public void Report(string share, Shortage shortage)
     {
-        var (action, effect) = shortage switch
+        var tally = _tallies[shortage];
+        tally.Add();
+        if (tally.Lines.Take() is { } omitted)
         {
-            Shortage.Rejected => ("rejected", "a call was rejected"),
-            Shortage.Aborted => ("aborted", "the call of a stalled client was ended"),
-            _ => ("dropped", "a message from another member was dropped"),
-        };
-        _count.Add(1, new("share", share), new("action", action));
-        if (_lines[shortage].Take() is { } omitted)
-        {
-            Log(share, effect, omitted);
+            Log(share, tally.Effect, omitted);
         }
     }
 
@@ -34,4 +41,18 @@ internal sealed partial class MemoryReporter(IMeterFactory meters, TimeProvider 
         "The memory for {Share} is in use, so {Effect} ({Omitted} more since the last such line). Reduce the load, or"
         + " give the member more memory")]
     private partial void Log(string share, string effect, long omitted);
+
+    private sealed class Tally(string action, string effect, TimeProvider time)
+    {
+        private long _count;
+
+        public string Effect => effect;
+
+        public LineRate Lines { get; } = new(time, maxLines: 1, TimeSpan.FromSeconds(10));
+
+        public void Add() => Interlocked.Increment(ref _count);
+
+        public Measurement<long> Measure() =>
+            new(Interlocked.Read(ref _count), new KeyValuePair<string, object?>("action", action));
+    }
 }

@@ -39,6 +39,25 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
         }
     }
 
+    /// <summary>A renewal waits for its confirmation, and then for a frozen disk. Both share one timeout.</summary>
+    public static async Task RenewWithFrozenDiskAsync(SimWorld world)
+    {
+        var cluster = await ClusterSteps.StartAsync(world, new WorldOptions { Members = 3 });
+        var (leader, options) = (cluster.Elected, cluster.Options);
+        var leases = new Lease.LeaseClient(cluster.To(leader));
+        await leases.LeaseGrantAsync(new() { ID = 1, TTL = 60 });
+        await cluster.SettleAsync();
+
+        cluster.Log($"{leader.Name} has a frozen disk");
+        SimFaults.FreezeDisk(leader.Machine.Disk);
+        var partition = world.Faults.Block(Route.Inbound(leader.Name, cluster.Host.Names.Except([leader.Name])));
+        var renewal = ExpectedCalls.EndOfAsync(leases.LeaseKeepAlive(), new() { ID = 1 });
+        var bound = options.RequestTimeout + (2 * options.TickInterval);
+        await Task.WhenAll(
+            partition.HealAfterAsync(world.Delay(world.Choose("partition ticks", 4) * options.TickInterval)),
+            cluster.RequireWithinAsync(bound, () => renewal.IsCompleted, Law.Answered, "a renewal has not ended"));
+    }
+
     /// <summary>The time to renew the leases of one stream must not grow with their number.</summary>
     private async Task RenewOverSlowLinksAsync()
     {

@@ -12,6 +12,7 @@ internal static class LastingFaultTest
         ("Divergence", DivergenceScenario.RunAsync),
         ("Alarm", LaggingMemberScenarios.RaiseAlarmAsync),
         ("Join", LaggingMemberScenarios.JoinAsync),
+        ("FrozenDisk", FailoverScenario.RenewWithFrozenDiskAsync),
     ];
 
     /// <summary>The scenarios by name.</summary>

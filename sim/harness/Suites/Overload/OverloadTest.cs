@@ -62,14 +62,14 @@ internal sealed class OverloadTest(ModeledCluster cluster)
 
     private async Task RunAsync()
     {
-        cluster.World.Scheduler.OnStep += CheckLogs;
+        cluster.World.Scheduler.OnStep += CheckMemory;
         await Kv.TxnAsync(new() { Success = { Put(NextKey()), Put(NextKey()) } });
         await Kv.TxnAsync(new() { Success = { Put(NextKey()), Put(NextKey()) } });
         using var watcher = new HealthyWatcher(cluster, _member);
         await watcher.CreateAsync(WatchOf("k"));
         await watcher.CreateAsync(WatchOf("big", prevKv: true));
 
-        Func<Task>[] loads = [FloodAsync, StallWatchesAsync, StallRangesAsync, CancelCallsAsync];
+        Func<Task>[] loads = [FloodAsync, KeepValuesAsync, StallWatchesAsync, StallRangesAsync, CancelCallsAsync];
         foreach (var _ in cluster.World.Repeat("load", 3))
         {
             await cluster.Draw.OneOf("load kind", loads)();
@@ -110,6 +110,17 @@ internal sealed class OverloadTest(ModeledCluster cluster)
             {
                 _rejectedKeys.Add(key);
             }
+        }
+    }
+
+    /// <summary>Small requests make every member write a large value again and again.</summary>
+    private async Task KeepValuesAsync()
+    {
+        var leader = new KV.KVClient(cluster.To(cluster.Elected));
+        await leader.PutAsync(new() { Key = Bytes("kept"), Value = Bytes(new string('v', 8 * ValueBytes)) });
+        foreach (var _ in cluster.World.Repeat("kept value", 16))
+        {
+            await leader.PutAsync(new() { Key = Bytes("kept"), IgnoreValue = true });
         }
     }
 
@@ -184,14 +195,19 @@ internal sealed class OverloadTest(ModeledCluster cluster)
         cluster.Require(code == StatusCode.Unknown, Law.Served, $"an applied delete without a response got {code}");
     }
 
-    private void CheckLogs(Lane lane)
+    private void CheckMemory(Lane lane)
     {
-        if (cluster.Members.Find(member => member.Machine.Process == lane.Process) is { Host.Node.Log: var log } member)
+        if (cluster.Members.Find(member => member.Machine.Process == lane.Process) is { Host.Node: { } node })
         {
-            var bytes = log.Slice(log.First, log.Last).Sum(static entry => entry.Size);
+            Check("entries", node.Log.Slice(node.Log.First, node.Log.Last).Sum(static entry => entry.Size));
+            Check("unflushed values", node.Store.Segments.CountBytes().InMemory);
+        }
+
+        void Check(string what, long bytes)
+        {
             if (bytes > HeapBytes / 4)
             {
-                cluster.Fail(Law.MemoryBounded, $"the entries of {member.Name} take {bytes} bytes, of {HeapBytes}");
+                cluster.Fail(Law.MemoryBounded, $"the {what} of {lane.Process.Name} take {bytes} of {HeapBytes} bytes");
             }
         }
     }
