@@ -34,6 +34,7 @@ public sealed partial class SourceTests
             "impl/cli/Check/PutLoad.cs",
             "impl/core/Compaction/AutoCompactor.cs",
             "impl/core/Leases/LeaseExpiry.cs",
+            "impl/replica/Memory/MemoryShare.cs",
             "impl/replica/Node/ClusterNode.cs",
             "impl/replica/Node/Peers/Senders.cs",
             "impl/seams/LongTimers.cs",

@@ -24,7 +24,7 @@ internal sealed class LogBacklog(RaftNode raft, SnapshotSaver snapshots, long ma
 
     /// <summary>Whether values must be flushed before more entries are applied.</summary>
     /// <remarks>With <c>ignore_value</c>, a small entry writes large values.</remarks>
-    public bool IsStoreFull => snapshots.OverdueValueBytes >= maxBytes;
+    public bool IsStoreFull => snapshots.NewValueBytes >= Math.Max(maxBytes, snapshots.DueBytes);
 
     /// <summary>Whether the loop may process a message now. Otherwise <see cref="TakeHeld"/> returns it.</summary>
     public bool TryAdmit(INodeMail mail)

@@ -64,13 +64,14 @@ internal sealed class SnapshotSaver(
         }
     }
 
-    /// <summary>The bytes of values that were applied beyond the size at which a snapshot is due.</summary>
-    public long OverdueValueBytes => machine.Store.Segments.Backlog.AppendedBytes - DueBytes;
+    /// <summary>The bytes of values that were applied since the last snapshot began.</summary>
+    public long NewValueBytes => machine.Store.Segments.Backlog.AppendedBytes;
 
     /// <summary>The bytes that were logged beyond the size at which the snapshot under way became due.</summary>
     public long OverdueBytes => IsSaving ? Math.Max(0, storage.BytesSinceSnapshot - DueBytes) : 0;
 
-    private long DueBytes => Math.Max(_bytes, options.SnapshotAfterBytes);
+    /// <summary>The size of new entries or values at which a snapshot is due.</summary>
+    public long DueBytes => Math.Max(_bytes, options.SnapshotAfterBytes);
 
     /// <summary>A restart must not turn a copy into a witness, or a witness into a copy.</summary>
     private bool IsCopyMarkOutdated =>

@@ -4,6 +4,7 @@ using Vigil.Api;
 using Vigil.Server.Memory;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Suites.Procedures;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
@@ -16,8 +17,9 @@ namespace Vigil.Sim.Harness.Suites.Overload;
 /// </summary>
 internal sealed class OverloadTest(ModeledCluster cluster)
 {
-    /// <summary>With values of <see cref="ValueBytes"/>, this scales down a heap of 256 MiB and puts of 1 MB.</summary>
-    private const int HeapBytes = 512 << 10;
+    /// <summary>The factor by which the smallest heap, puts of 1 MB and the store's segments are scaled down.</summary>
+    private const int Scale = 512;
+    private const int HeapBytes = (256 << 20) / Scale;
     private const int ValueBytes = 2_000;
 
     /// <summary>More values than the largest response can have.</summary>
@@ -43,9 +45,15 @@ internal sealed class OverloadTest(ModeledCluster cluster)
             MemberSyncsMs = [.. Enumerable.Range(0, members).Select(_ => draw.OneOf("sync", [1, 5, 20]))],
             WindowBytes = 1_000,
         };
-        var cluster = await ClusterSteps.StartAsync(
-            world, options, static plan => plan with { Memory = new MemoryPlan(HeapBytes) });
+        var cluster = await ClusterSteps.StartAsync(world, options, ScaleDown);
         await new OverloadTest(cluster).RunAsync();
+    }
+
+    private static ClusterPlan ScaleDown(ClusterPlan plan)
+    {
+        var real = plan.Store.Scale;
+        var scaled = real with { SegmentBytes = real.SegmentBytes / Scale, MergedBytes = real.MergedBytes / Scale };
+        return plan with { Memory = new MemoryPlan(HeapBytes), Store = plan.Store with { Scale = scaled } };
     }
 
     private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
