@@ -33,6 +33,7 @@ public sealed class HostTests
     [Covers(typeof(MethodCalls), typeof(MetricsPage), typeof(WatchMetrics), typeof(GoAwayWriter), typeof(SentResets))]
     [Covers(typeof(Http1Listener), typeof(JsonGateway), typeof(ServerStreams), typeof(EndpointSync))]
     [Covers(typeof(ServerTls), typeof(ClientTls), typeof(CertificateTerm), typeof(RenewedFiles<>))]
+    [Covers(typeof(LastWrites))]
     public Task A_server_handles_concurrent_requests() => Declare(() => new HostedCluster(1, ConfigureServer))
         .Operation(Pages, (server, path) => server.GetPageAsync(path).MustSucceedAsync())
         .Operation(server => server.WriteAsJsonAsync().MustSucceedAsync())

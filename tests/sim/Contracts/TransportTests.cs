@@ -96,6 +96,41 @@ public sealed class TransportTests
 
     [Theory]
     [BothSides]
+    public Task A_flush_ends_with_its_token_and_its_messages_arrive_whole(Side side)
+    {
+        const int Count = 4;
+        var ended = new TaskCompletionSource();
+        return RunAsync(
+            side,
+            async (requests, responses, context) =>
+            {
+                await requests.MoveNext();
+                await responses.WriteAsync(new());
+                using var ending = new CancellationTokenSource();
+                for (var id = 1; id <= Count; id++)
+                {
+                    Encode(OutputOf(context), new WatchResponse(Large) { WatchId = id });
+                    var flush = OutputOf(context).FlushAsync(ending.Token);
+                    ending.Cancel();
+                    await flush;
+                }
+
+                ended.SetResult();
+            },
+            async (call, _) =>
+            {
+                ended = new TaskCompletionSource();
+                await call.RequestStream.CompleteAsync();
+                await ended.Task;
+                for (var id = 0; id <= Count; id++)
+                {
+                    Assert.Equal(id, await ReadIdAsync(call));
+                }
+            });
+    }
+
+    [Theory]
+    [BothSides]
     public Task A_large_request_and_a_large_response_arrive_whole(Side side) => NetworkStage.RunAsync(
         side,
         new NetworkStage.Service

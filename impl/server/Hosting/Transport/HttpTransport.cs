@@ -25,6 +25,7 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
     private HttpContext? _http;
     private List<IDisposable>? _resources;
     private long _waitingSince = NotWaiting;
+    private volatile bool _isEnding;
 
     /// <summary>Creates the transport, and adds it to the features of a request.</summary>
     public HttpTransport(HttpContext http, int responseCopies, MemoryAccount memory)
@@ -61,7 +62,7 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
     /// <summary>Empties a buffer into a response body one block at a time, as fast as the client reads.</summary>
     /// <remarks>
     /// Kestrel reports no progress within a write, so a slow client of a large write would look like a stalled client.
-    /// If a flush is canceled, the rest is written without waiting, so that the last message stays whole.
+    /// After <see cref="StopWaiting"/>, the rest is written at once, so that the last message stays whole.
     /// </remarks>
     public async ValueTask<FlushResult> SendAsync(
         BlockBuffer buffer, PipeWriter body, CancellationToken cancellationToken)
@@ -70,7 +71,7 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
         while (!result.IsCompleted && buffer.Length > 0)
         {
             buffer.MoveBlockTo(body);
-            if (!result.IsCanceled)
+            if (!_isEnding)
             {
                 result = await WaitForClientAsync(body.FlushAsync(cancellationToken));
             }
@@ -78,6 +79,9 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
 
         return result;
     }
+
+    /// <summary>Keeps <see cref="SendAsync"/> from waiting again. Kestrel doesn't report a canceled flush.</summary>
+    public void StopWaiting() => _isEnding = true;
 
     /// <summary>Awaits a read or a write that only the client can complete.</summary>
     /// <param name="transfer">The read or the write.</param>

@@ -58,12 +58,19 @@ internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOpt
         try
         {
             await serve(http);
-
-            // gRPC doesn't flush the response of a unary call.
-            if (paced.NeedsFlush)
+            if (method.Type != MethodType.Unary)
             {
+                paced.EndStream();
+            }
+            else if (paced.NeedsFlush)
+            {
+                // gRPC doesn't flush the response of a unary call.
                 await paced.FlushAsync();
             }
+        }
+        catch (InvalidOperationException) when (paced.IsCompleted)
+        {
+            // gRPC has completed the response at the call's deadline, so the rest is not sent.
         }
         finally
         {

@@ -19,9 +19,13 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
     private readonly PipeWriter _body = inner.Writer;
     private BlockBuffer? _overflow;
     private int _unflushedBytes;
+    private volatile bool _isCompleted;
 
     /// <summary>Whether there is unflushed data that Kestrel doesn't have, or for which memory is reserved.</summary>
     public bool NeedsFlush => HasOverflow || (_unflushedBytes > 0 && transport.HasReserved);
+
+    /// <summary>Whether the response was completed, so that nothing can be written.</summary>
+    public bool IsCompleted => _isCompleted;
 
     public int FlushBytes => BlockPool.BlockBytes;
 
@@ -64,7 +68,14 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
         return transport.HasReserved && !flush.IsCompleted ? transport.WaitForClientAsync(flush) : flush;
     }
 
-    public override void CancelPendingFlush() => _body.CancelPendingFlush();
+    public override void CancelPendingFlush()
+    {
+        transport.StopWaiting();
+        _body.CancelPendingFlush();
+    }
+
+    /// <summary>Passes the unflushed messages of a stream to Kestrel, without waiting for the client.</summary>
+    public void EndStream() => _overflow?.MoveTo(_body);
 
     public override void Complete(Exception? exception = null) => _body.Complete(exception);
 
@@ -75,7 +86,11 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
     public Task SendFileAsync(string path, long offset, long? count, CancellationToken cancellationToken = default) =>
         inner.SendFileAsync(path, offset, count, cancellationToken);
 
-    Task IHttpResponseBodyFeature.CompleteAsync() => inner.CompleteAsync();
+    Task IHttpResponseBodyFeature.CompleteAsync()
+    {
+        _isCompleted = true;
+        return inner.CompleteAsync();
+    }
 
     public IBufferWriter<byte> BeginMessage(int length)
     {
@@ -95,7 +110,7 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
         var flush = FlushAsync(CancellationToken.None);
         using var canceled = flush.IsCompleted
             ? default
-            : ending.UnsafeRegister(static body => ((PipeWriter?)body)?.CancelPendingFlush(), _body);
+            : ending.UnsafeRegister(static body => ((PipeWriter?)body)?.CancelPendingFlush(), this);
         await flush;
     }
 }

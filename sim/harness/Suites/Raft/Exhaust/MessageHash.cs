@@ -8,8 +8,8 @@ namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
 /// </summary>
 internal static class MessageHash
 {
-    /// <summary>The number of properties hashed below. A new property must be added to the hash too.</summary>
-    private const int Mixed = 14 + 5;
+    /// <summary>The number of properties hashed below, or derived from them. Hash a new property too.</summary>
+    private const int Mixed = 15 + 5;
 
     static MessageHash() => Invariant.Holds(
         typeof(Message).GetProperties().Length + typeof(Entry).GetProperties().Length == Mixed,

@@ -182,6 +182,7 @@ internal static class SmallScopes
     public static IReadOnlyList<string> MutantsInNone { get; } =
     [
         "InstallOld", "ForgetLostSnapshot", "TrustOldCommit", "CampaignUnapplied", "CommitByAll", "VoteUnsynced",
+        "ForwardEntriesTwice",
     ];
 
     /// <summary>Finds a scope by name; null when there is none.</summary>
