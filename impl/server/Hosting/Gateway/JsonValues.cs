@@ -66,7 +66,7 @@ internal static class JsonValues
     private static object Read(JsonElement value, FieldDescriptor field) => (field.FieldType, value.ValueKind) switch
     {
         (FieldType.Message, _) => Read(value, field.MessageType),
-        (FieldType.Bytes, JsonValueKind.String) => ReadBytes(value.GetString() ?? "") ?? throw Mismatch(value, field),
+        (FieldType.Bytes, JsonValueKind.String) => ReadBytes(value) ?? throw Mismatch(value, field),
         (FieldType.String, JsonValueKind.String) => value.GetString() ?? "",
         (FieldType.Bool, JsonValueKind.True or JsonValueKind.False) => value.GetBoolean(),
         (FieldType.Enum, JsonValueKind.String) =>
@@ -86,6 +86,11 @@ internal static class JsonValues
         var text = value.ValueKind == JsonValueKind.String ? value.GetString()?.Trim() : value.GetRawText();
         return T.TryParse(text, Whole, CultureInfo.InvariantCulture, out var number) ? number : null;
     }
+
+    /// <summary>Reads Base64. The standard form is decoded without a string, which would be a large copy.</summary>
+    private static ByteString? ReadBytes(JsonElement value) => value.TryGetBytesFromBase64(out var bytes)
+        ? UnsafeByteOperations.UnsafeWrap(bytes)
+        : ReadBytes(value.GetString() ?? "");
 
     /// <summary>Reads Base64, also of the variant for URLs, with or without padding; null if it is neither.</summary>
     private static ByteString? ReadBytes(string text)
