@@ -1,5 +1,6 @@
 using System.Buffers;
 using Google.Protobuf;
+using Grpc.AspNetCore.Server.Model;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -13,8 +14,7 @@ namespace Vigil.Bench.Versus;
 /// The cost of the transport alone: a bare Kestrel gRPC service without a store or a disk. For each put, it sends one
 /// pre-encoded response of the real size to every watcher.
 /// </summary>
-[BindServiceMethod(typeof(FloorServer), nameof(Bind))]
-internal sealed class FloorServer
+internal sealed class FloorServer : IServiceMethodProvider<FloorServer>
 {
     private static readonly ResponseHeader Header =
         new() { ClusterId = ulong.MaxValue, MemberId = ulong.MaxValue, Revision = 100_000, RaftTerm = 2 };
@@ -37,22 +37,25 @@ internal sealed class FloorServer
             kestrel.Limits.Http2.MaxStreamsPerConnection = 10_000;
             kestrel.Limits.MinResponseDataRate = null;
         });
-        builder.Services.AddSingleton<FloorServer>().AddGrpc();
+        var server = new FloorServer();
+        builder.Services.AddSingleton(server).AddSingleton<IServiceMethodProvider<FloorServer>>(server).AddGrpc();
         var app = builder.Build();
         app.MapGrpcService<FloorServer>();
         return app.RunAsync(flags[Array.IndexOf(flags, "--listen-client-urls") + 1]);
     }
 
-    /// <summary>Called by ASP.NET Core, which finds the handlers by their names.</summary>
-    public static void Bind(ServiceBinderBase binder, FloorServer? service)
+    /// <inheritdoc/>
+    public void OnServiceMethodDiscovery(ServiceMethodProviderContext<FloorServer> context)
     {
         var bytes = Marshallers.Create<byte[]>(Serialize, static _ => []);
-        binder.AddMethod(
-            new Method<byte[], byte[]>(MethodType.Unary, "etcdserverpb.KV", nameof(Put), bytes, bytes),
-            service is null ? null : new UnaryServerMethod<byte[], byte[]>(service.Put));
-        binder.AddMethod(
-            new Method<byte[], byte[]>(MethodType.DuplexStreaming, "etcdserverpb.Watch", nameof(Watch), bytes, bytes),
-            service is null ? null : new DuplexStreamingServerMethod<byte[], byte[]>(service.Watch));
+        context.AddUnaryMethod(
+            new Method<byte[], byte[]>(MethodType.Unary, "etcdserverpb.KV", "Put", bytes, bytes),
+            metadata: [],
+            static (server, _, _) => server.PutAsync());
+        context.AddDuplexStreamingMethod(
+            new Method<byte[], byte[]>(MethodType.DuplexStreaming, "etcdserverpb.Watch", "Watch", bytes, bytes),
+            metadata: [],
+            static (server, requests, responses, call) => server.WatchAsync(requests, responses, call));
 
         static void Serialize(byte[] message, SerializationContext context)
         {
@@ -62,7 +65,7 @@ internal sealed class FloorServer
         }
     }
 
-    public Task<byte[]> Put(byte[] request, ServerCallContext context)
+    private Task<byte[]> PutAsync()
     {
         lock (_subscribers)
         {
@@ -76,7 +79,7 @@ internal sealed class FloorServer
     }
 
     /// <remarks>The benchmark creates all watchers before the first put.</remarks>
-    public async Task Watch(
+    private async Task WatchAsync(
         IAsyncStreamReader<byte[]> requests, IServerStreamWriter<byte[]> responses, ServerCallContext context)
     {
         var subscriber = new Subscriber(responses);
