@@ -36,6 +36,8 @@ public sealed class StartRefusalTests : IDisposable
         "cannot fetch cluster info from peer urls",
         "--initial-cluster-state", "existing", "--initial-cluster",
         "default=http://127.0.0.1:2380,x=http://127.0.0.1:1")]
+    [InlineData(
+        "--name (name in a configuration file) is \"a,b\"; choose a name without ',' and '='", "--name", "a,b")]
     public async Task Contradictory_flags_are_refused(string message, params string[] flags)
     {
         var directory = _directory.In("data");
