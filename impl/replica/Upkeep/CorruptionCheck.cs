@@ -56,7 +56,8 @@ internal sealed class CorruptionCheck(
     private async Task CheckAsync(CancellationToken ending)
     {
         var differences = 0;
-        for (var attempt = 0; attempt < MaxAttempts; attempt++)
+        var attempt = 0;
+        while (attempt < MaxAttempts)
         {
             // A leader may have to send a snapshot before it can confirm a read, and must compare before that.
             var isCurrent = await TryCatchUpAsync(ending);
@@ -73,7 +74,9 @@ internal sealed class CorruptionCheck(
                     return;
                 }
 
-                var isLastChance = comparison.IsComplete || attempt == MaxAttempts - 1;
+                // Only comparisons count as attempts, because no snapshot is sent before the first comparison.
+                attempt++;
+                var isLastChance = comparison.IsComplete || attempt == MaxAttempts;
                 var isAlarmDue = comparison is { IsVerified: false, Differing.Count: > 0 }
                     && (++differences >= AttemptsBeforeAlarm || isLastChance);
                 if (isAlarmDue && await TryRaiseAlarmAsync(ending))
