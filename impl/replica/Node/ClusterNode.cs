@@ -399,9 +399,8 @@ internal sealed class ClusterNode : ICluster
             ElectionTicks = options.ElectionTicks,
             ReadMode = options.ReadMode,
             MaxCommittedBytes = options.AppliedBytesMax,
-
-            // What is under way to a follower must fit into its share, even with the largest entries.
-            MaxInflight = (int)Math.Clamp(parts.Memory.Plan.PeerEntryBytes / (2 * PeerBounds.BatchBytes), 2, 256),
+            MaxMessageBytes = parts.Memory.Plan.AppendBytes,
+            MaxInflight = parts.Memory.Plan.MaxInflightAppends,
         },
         parts.Entropy,
         recovered.HardState,

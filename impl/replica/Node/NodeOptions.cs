@@ -50,9 +50,7 @@ internal sealed record NodeOptions
     /// </summary>
     internal long KeepBytes { get; init; } = 16 << 20;
 
-    /// <summary>
-    /// The most bytes of entries that a leader keeps for a follower that is behind, and at most an eighth of the store.
-    /// </summary>
+    /// <summary>The most bytes of entries that a leader keeps for a follower that is behind.</summary>
     internal long MaxCatchUpBytes { get; init; } = 256 << 20;
 
     /// <summary>The size of the chunks in which a snapshot is sent to another member, in bytes. At least 1.</summary>

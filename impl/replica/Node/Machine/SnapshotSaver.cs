@@ -243,15 +243,23 @@ internal sealed class SnapshotSaver(
     /// <summary>The first entry to keep after a snapshot at <paramref name="index"/>.</summary>
     private long KeepFrom(long index)
     {
-        var usual = KeepFrom(index, index + 1 - options.KeepEntries, options.KeepBytes);
-
-        // A follower that is sent a large store must find the entries after it, or it would need another snapshot.
-        var maxBytes = Math.Min(options.MaxCatchUpBytes, machine.Store.SizeBytes / 8);
+        var firstRecent = index + 1 - options.KeepEntries;
+        var usual = KeepFrom(index, firstRecent, options.KeepBytes);
         return raft.Conf.Voters.Concat(raft.Conf.Learners).Select(raft.ProgressOf).OfType<Progress>()
             .Select(static one => one.State == ProgressState.Replicate ? one.Match + 1
                 : Math.Max(one.Next, one.PendingSnapshot + 1))
-            .Where(needed => needed < usual && KeepFrom(index, needed, maxBytes) == needed)
+            .Where(needed => needed < usual && KeepFrom(index, needed, AllowedLagBytes(needed)) == needed)
             .Append(usual).Min();
+
+        long AllowedLagBytes(long needed)
+        {
+            // A follower that is sent a large store must find the entries after it, or it would need another snapshot.
+            var afterSnapshot = machine.Store.SizeBytes / 8;
+
+            // A snapshot has no results, so the writes that a follower has forwarded during a burst would time out.
+            var duringBurst = needed >= firstRecent ? 4 * options.KeepBytes : 0;
+            return Math.Min(options.MaxCatchUpBytes, Math.Max(afterSnapshot, duringBurst));
+        }
     }
 
     /// <summary>The first entry from <paramref name="wanted"/> on after which at most so many bytes follow.</summary>

@@ -77,7 +77,10 @@ internal sealed class OverloadTest(ModeledCluster cluster)
         await watcher.CreateAsync(WatchOf("k"));
         await watcher.CreateAsync(WatchOf("big", prevKv: true));
 
-        Func<Task>[] loads = [FloodAsync, KeepValuesAsync, StallWatchesAsync, StallRangesAsync, CancelCallsAsync];
+        Func<Task>[] loads =
+        [
+            FloodAsync, KeepValuesAsync, StallWatchesAsync, StallRangesAsync, CancelCallsAsync, WriteWhileLaggingAsync,
+        ];
         foreach (var _ in cluster.World.Repeat("load", 3))
         {
             await cluster.Draw.OneOf("load kind", loads)();
@@ -107,17 +110,41 @@ internal sealed class OverloadTest(ModeledCluster cluster)
     private string NextKey() => $"k/{++_keys:d3}";
 
     /// <summary>Many clients write at once, at any member.</summary>
-    private Task FloodAsync()
+    private async Task FloodAsync()
     {
-        return Task.WhenAll([.. cluster.World.Repeat("put", 24).Select(_ => PutAsync(cluster.DrawAsked(), NextKey()))]);
+        await cluster.SettleAsync();
+        await Task.WhenAll([.. cluster.World.Repeat("put", 24).Select(_ => PutAsync(cluster.DrawAsked()))]);
+    }
 
-        async Task PutAsync(ModeledMember member, string key)
+    /// <summary>A client writes at a member that lags by less than <see cref="MemoryPlan.CatchUpBytes"/>.</summary>
+    private async Task WriteWhileLaggingAsync()
+    {
+        await cluster.SettleAsync();
+        var (leader, lagging) = (cluster.Elected, cluster.DrawAsked());
+        cluster.World.Network.SetExtraLatency(leader.Name, lagging.Name, cluster.Options.ElectionTimeout / 4);
+        var forwarded = Task.CompletedTask;
+        foreach (var number in cluster.World.Repeat("put at leader", 28))
         {
-            var end = await cluster.TryPutAsync(member, key, Value.ToStringUtf8());
-            if (end is RpcException { StatusCode: StatusCode.ResourceExhausted })
-            {
-                _rejectedKeys.Add(key);
-            }
+            forwarded = number == 3 ? PutAsync(lagging) : forwarded;
+            await PutAsync(leader);
+        }
+
+        await forwarded;
+        cluster.World.Network.SetExtraLatency(leader.Name, lagging.Name, TimeSpan.Zero);
+    }
+
+    /// <summary>Puts a new key. The put must succeed, or be rejected without an effect.</summary>
+    private async Task PutAsync(ModeledMember member)
+    {
+        var key = NextKey();
+        var end = await cluster.TryPutAsync(member, key, Value.ToStringUtf8());
+        if (end is RpcException { StatusCode: StatusCode.ResourceExhausted })
+        {
+            _rejectedKeys.Add(key);
+        }
+        else if (end is RpcException failure)
+        {
+            cluster.Fail(Law.Served, $"a put at {member.Name} was neither served nor rejected: {failure.Status}");
         }
     }
 
