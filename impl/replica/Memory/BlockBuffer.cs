@@ -24,7 +24,7 @@ internal sealed class BlockBuffer(BlockPool pool) : IBufferWriter<byte>
     public Memory<byte> GetMemory(int sizeHint = 0) => BlockWithRoom(sizeHint).AsMemory(_written);
 
     /// <inheritdoc/>
-    public Span<byte> GetSpan(int sizeHint = 0) => BlockWithRoom(sizeHint).AsSpan(_written);
+    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     /// <summary>Moves the oldest block's bytes to another writer. The buffer must not be empty.</summary>
     public void MoveBlockTo(IBufferWriter<byte> target)

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Grpc.Core.Interceptors;
 using Vigil.Core;
 using Vigil.Server;
 using Vigil.Server.Memory;
@@ -49,6 +50,12 @@ internal sealed record ClusterPlan(
 
     /// <summary>The memory of each member; null for no limit.</summary>
     public MemoryPlan? Memory { get; init; }
+
+    /// <inheritdoc cref="MemoryAccount.UsesAtMost"/>
+    public Func<long, bool> UsesAtMost { get; init; } = static _ => true;
+
+    /// <summary>Intercept the calls that members send to each other.</summary>
+    public Interceptor[] PeerInterceptors { get; init; } = [];
 
     /// <summary>Whether authentication may be enabled.</summary>
     public bool HasUsers { get; init; }

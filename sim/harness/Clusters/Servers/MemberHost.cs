@@ -365,7 +365,10 @@ internal sealed class MemberHost
         var memory = new MemoryAccount(
             _plan.Memory ?? MemoryPlan.Unlimited,
             process.Clock,
-            (share, shortage) => Note(() => $"lacks memory for {share}: {shortage}"));
+            (share, shortage) => Note(() => $"lacks memory for {share}: {shortage}"))
+        {
+            UsesAtMost = _plan.UsesAtMost,
+        };
         var assembly = new MemberAssembly(
             new MemberSeams(process.Clock, _plan.LeaseIds?.Of(process) ?? process, process, _plan.OnFailure)
             {

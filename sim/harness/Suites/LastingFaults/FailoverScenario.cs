@@ -27,10 +27,14 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
     public static async Task RunAsync(SimWorld world)
     {
         var options = new WorldOptions { Members = 3, HasPeerSecret = world.Choose("secret", 4) == 1 };
-        var scenario = new FailoverScenario(await ClusterSteps.StartAsync(world, options));
+        var hasEarlierLeader = !options.HasPeerSecret && world.Choose("earlier release", 3) == 1;
+        var cluster = await ClusterSteps.StartAsync(
+            world, options, plan => hasEarlierLeader ? plan with { PeerInterceptors = [new SingleRenewals()] } : plan);
+        var scenario = new FailoverScenario(cluster);
         if (world.Runs("renewals"))
         {
-            await scenario.RenewOverSlowLinksAsync();
+            // A batch takes two rounds of forwarded calls if the leader reads only its first lease.
+            await scenario.RenewOverSlowLinksAsync(maxTrips: hasEarlierLeader ? 30 : 15);
         }
 
         if (world.Runs("leader failure"))
@@ -59,7 +63,7 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
     }
 
     /// <summary>The time to renew the leases of one stream must not grow with their number.</summary>
-    private async Task RenewOverSlowLinksAsync()
+    private async Task RenewOverSlowLinksAsync(int maxTrips)
     {
         var member = cluster.DrawAsked();
         var client = new Lease.LeaseClient(cluster.To(member));
@@ -77,7 +81,7 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
         using var stream = client.LeaseKeepAlive();
         await RenewAllAsync();
         var roundTrips = (int)((cluster.Now - begin) / (2 * Latency));
-        cluster.Require(roundTrips <= 15, Law.Timely, $"{leases.Count} renewals took {roundTrips} round trips");
+        cluster.Require(roundTrips <= maxTrips, Law.Timely, $"{leases.Count} renewals took {roundTrips} round trips");
 
         var logEnd = cluster.Elected.Machine.Node?.Status.LogEnd;
         await RenewAllAsync();
@@ -104,8 +108,11 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
     private async Task KeepSessionAsync()
     {
         var (world, options) = (cluster.World, new SessionOptions());
+
+        // A client with credentials tries to log in at each member, even though authentication is off.
+        VigilClientOptions settings = world.Choose("login", 2) == 1 ? new() { User = "u", Password = "p" } : new();
         await using var client = new VigilClient(
-            [.. cluster.Members.Select(cluster.To)], new VigilClientOptions(), world.Clock, world.Test, world.Test);
+            [.. cluster.Members.Select(cluster.To)], settings, world.Clock, world.Test, world.Test);
         await using var session = await Session.OpenAsync(client, options, CancellationToken.None);
         await FailLeaderAsync();
         await world.Delay(options.TimeToLive);

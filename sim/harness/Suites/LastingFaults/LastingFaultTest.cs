@@ -13,6 +13,8 @@ internal static class LastingFaultTest
         ("Alarm", LaggingMemberScenarios.RaiseAlarmAsync),
         ("Join", LaggingMemberScenarios.JoinAsync),
         ("FrozenDisk", FailoverScenario.RenewWithFrozenDiskAsync),
+        ("HandOver", LeaderChangeScenarios.HandOverAsync),
+        ("LostAlarm", LeaderChangeScenarios.ClearAlarmAsync),
     ];
 
     /// <summary>The scenarios by name.</summary>

@@ -8,6 +8,8 @@ namespace Vigil.Sim.Harness.Suites.Overload;
 /// <summary>A client that reads its watch stream at once. The server must never end that stream.</summary>
 internal sealed class HealthyWatcher : IDisposable
 {
+    private static readonly TimeSpan Bound = TimeSpan.FromMinutes(1);
+
     private readonly ModeledCluster _cluster;
     private readonly AsyncDuplexStreamingCall<WatchRequest, WatchResponse> _call;
 
@@ -26,15 +28,13 @@ internal sealed class HealthyWatcher : IDisposable
     /// <summary>Adds a watch to the stream.</summary>
     public Task CreateAsync(WatchRequest request) => _call.RequestStream.WriteAsync(request);
 
-    /// <summary>Checks that the first watch receives all its events, and how many watches are canceled.</summary>
-    public async Task CheckAsync(IReadOnlyList<string> keys, int canceledWatches)
-    {
-        var bound = TimeSpan.FromMinutes(1);
-        await _cluster.RequireWithinAsync(
-            bound, () => _keys.SequenceEqual(keys), Law.Served, $"a healthy watch lacks some of {keys.Count} events");
-        await _cluster.RequireWithinAsync(
-            bound, () => _canceled == canceledWatches, Law.Served, $"not exactly {canceledWatches} watches ended");
-    }
+    /// <summary>Checks that the first watch receives all its events.</summary>
+    public Task CheckEventsAsync(IReadOnlyList<string> keys) => _cluster.RequireWithinAsync(
+        Bound, () => _keys.SequenceEqual(keys), Law.Served, $"a healthy watch lacks some of {keys.Count} events");
+
+    /// <summary>Checks how many watches are canceled.</summary>
+    public Task CheckCanceledAsync(int watches) => _cluster.RequireWithinAsync(
+        Bound, () => _canceled == watches, Law.Served, $"not exactly {watches} watches ended");
 
     public void Dispose()
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
@@ -15,7 +16,7 @@ namespace Vigil.Sim.Harness.Suites.Overload;
 /// Members with little memory face floods of writes and clients that stop reading. A client that reads must be served,
 /// and memory must stay bounded.
 /// </summary>
-internal sealed class OverloadTest(ModeledCluster cluster)
+internal sealed class OverloadTest(ModeledCluster cluster, StrongBox<bool> isHeapFull)
 {
     /// <summary>The factor by which the smallest heap, puts of 1 MB and the store's segments are scaled down.</summary>
     private const int Scale = 512;
@@ -24,6 +25,9 @@ internal sealed class OverloadTest(ModeledCluster cluster)
 
     /// <summary>More values than the largest response can have.</summary>
     private const int OversizedCount = 90;
+
+    /// <summary>More values than the share of large responses holds. They fit only if the heap has room.</summary>
+    private const int LargeCount = 18;
 
     private static readonly ByteString Value = ByteString.CopyFromUtf8(new string('v', ValueBytes));
 
@@ -45,8 +49,10 @@ internal sealed class OverloadTest(ModeledCluster cluster)
             MemberSyncsMs = [.. Enumerable.Range(0, members).Select(_ => draw.OneOf("sync", [1, 5, 20]))],
             WindowBytes = 1_000,
         };
-        var cluster = await ClusterSteps.StartAsync(world, options, ScaleDown);
-        await new OverloadTest(cluster).RunAsync();
+        var isHeapFull = new StrongBox<bool>();
+        var cluster = await ClusterSteps.StartAsync(
+            world, options, plan => ScaleDown(plan) with { UsesAtMost = _ => !isHeapFull.Value });
+        await new OverloadTest(cluster, isHeapFull).RunAsync();
     }
 
     private static ClusterPlan ScaleDown(ClusterPlan plan)
@@ -90,14 +96,18 @@ internal sealed class OverloadTest(ModeledCluster cluster)
         var isOversized = cluster.Draw.Chance("oversized revision", 20);
         if (isOversized)
         {
-            await DeleteOversizedAsync();
+            isHeapFull.Value = cluster.Draw.Chance("full heap", 50);
+            await DeleteOversizedAsync(isHeapFull.Value ? LargeCount : OversizedCount);
+            await watcher.CheckCanceledAsync(watches: 1);
+            isHeapFull.Value = false;
         }
 
         await cluster.TryPutAsync(cluster.Elected, NextKey());
         var all = await Kv.RangeAsync(new RangeRequest(Range(limit: 0)) { KeysOnly = true });
         var keys = all.Kvs.OrderBy(static kv => kv.ModRevision).Select(static kv => kv.Key.ToStringUtf8()).ToList();
         cluster.Require(!keys.Intersect(_rejectedKeys).Any(), Law.Served, "a rejected put was applied");
-        await watcher.CheckAsync(keys, canceledWatches: isOversized ? 1 : 0);
+        await watcher.CheckEventsAsync(keys);
+        await watcher.CheckCanceledAsync(watches: isOversized ? 1 : 0);
 
         _stalled.ForEach(static call => call.Dispose());
         await cluster.RequireWithinAsync(
@@ -216,10 +226,10 @@ internal sealed class OverloadTest(ModeledCluster cluster)
     }
 
     /// <summary>Deletes more at one revision than a response or a watch with previous values can return.</summary>
-    private async Task DeleteOversizedAsync()
+    private async Task DeleteOversizedAsync(int count)
     {
         var leader = new KV.KVClient(cluster.To(cluster.Elected));
-        foreach (var numbers in Enumerable.Range(0, OversizedCount).Chunk(6))
+        foreach (var numbers in Enumerable.Range(0, count).Chunk(6))
         {
             await leader.TxnAsync(new() { Success = { numbers.Select(static number => Put($"big/{number}")) } });
         }

@@ -165,11 +165,16 @@ internal sealed class Disasters(ModeledCluster cluster)
         cluster.Members.FindAll(one => one != survivor).ForEach(static one => one.Host?.Retire());
         cluster.Members.RemoveAll(one => one != survivor);
         (survivor.AbsentSince, survivor.IsLearner) = (null, false);
-        survivor.Host?.Kill(isSilent: false);
-        survivor.Host?.ForcesNewCluster = true;
-        survivor.Host?.Start();
-        await cluster.SettleAsync();
-        cluster.Require(survivor.Host?.Node?.Members.Count == 1, Law.Reported, $"{survivor.Name} is not alone");
+
+        // An operator may forget to remove the flag before the next start.
+        for (var starts = 1 + cluster.Draw.Below("forced restarts", 2); starts > 0; starts--)
+        {
+            survivor.Host?.Kill(isSilent: false);
+            survivor.Host?.ForcesNewCluster = true;
+            survivor.Host?.Start();
+            await cluster.SettleAsync();
+            cluster.Require(survivor.Host?.Node?.Members.Count == 1, Law.Reported, $"{survivor.Name} is not alone");
+        }
     }
 
     /// <summary>Makes the checks of the flag with the directory of a member that is idle, and writes nothing.</summary>

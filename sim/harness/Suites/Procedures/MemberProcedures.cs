@@ -238,6 +238,7 @@ internal sealed class MemberProcedures(ModeledCluster cluster)
             ("the state new", () => new FirstStart(name, urls, initial, "", query).DecideAsync(true, default)),
             ($"the flags of {old.Name}", () => JoinAsync(old.Name, old.PeerUrls, initial)),
             ("the data of another member", withOtherData),
+            ("a comma in its name", () => JoinAsync($"{name},", urls, initial)),
         ];
         var (what, start) = cluster.Draw.OneOf("mistake", mistakes);
         try

@@ -103,8 +103,10 @@ internal sealed class StoreTest
     private void Put()
     {
         var put = _schema.Draw<Api.PutRequest>();
-        Call(ModelMapping.FromApi(put), () => _store.Put(Logged(put.ToOp())), static (one, head) =>
-            ModelMapping.FromApi(one.ToWire(head)));
+        Call(ModelMapping.FromApi(put), Execute, static (one, head) => ModelMapping.FromApi(one.ToWire(head)));
+
+        Result<PutResult> Execute() =>
+            _isLogged ? _store.Apply(new WriteCommand(Logged(put.ToOp()))).As<PutResult>() : _store.Put(put.ToOp());
     }
 
     private void Delete()

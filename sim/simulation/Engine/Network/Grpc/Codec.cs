@@ -40,11 +40,15 @@ internal static class Codec
 
         public byte[] Written { get; } = new byte[length];
 
+        /// <summary>The size of the buffers that are handed out, unless the caller requests more.</summary>
+        public int SegmentBytes { get; init; } = int.MaxValue;
+
         public void Advance(int count) => _count += count;
 
-        public Memory<byte> GetMemory(int sizeHint = 0) => Written.AsMemory(_count);
+        public Memory<byte> GetMemory(int sizeHint = 0) =>
+            Written.AsMemory(_count, Math.Min(Written.Length - _count, Math.Max(sizeHint, SegmentBytes)));
 
-        public Span<byte> GetSpan(int sizeHint = 0) => Written.AsSpan(_count);
+        public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
     }
 
     private sealed class Decoding(byte[] payload) : DeserializationContext

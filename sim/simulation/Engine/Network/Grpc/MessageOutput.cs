@@ -10,7 +10,8 @@ internal sealed class MessageOutput(Pipe pipe) : IMessageOutput
 
     public IBufferWriter<byte> BeginMessage(int length)
     {
-        var payload = new Codec.ExactWriter(length);
+        // A real buffer can end anywhere in a message.
+        var payload = new Codec.ExactWriter(length) { SegmentBytes = 16 };
         pipe.Buffer(Frame.Message(payload.Written, isLast: false));
         return payload;
     }
