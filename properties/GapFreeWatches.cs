@@ -77,7 +77,7 @@ public sealed class GapFreeWatches
     public static Property On_three_members_in_a_long_search() => HoldsOnThreeMembers(Case.Vigil, schedules: 5);
 
     [Fact]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public Task Catches_a_failover_that_leaves_a_gap() =>
         DeliberateBug.MustBeCaughtAsync("ResumeFromNow", On_three_members, nameof(CheckGapFree), maxSteps: 12);
 

@@ -13,13 +13,8 @@ namespace Vigil.Properties.Locks;
 public sealed class RecipeLaws
 {
     [Fact]
-    [Trait("Category", "Slow")]
-    public void Recipes_keep_their_guarantees() =>
-        SuiteCatalog.Recipes.Check(200).MustReach(RecipeTest.Used, perExecution: 1);
-
-    [Fact]
     [Trait("Category", "Long")]
-    public void Recipes_keep_their_guarantees_in_a_long_search() =>
+    public void Recipes_keep_their_guarantees() =>
         SuiteCatalog.Recipes.Check(600).MustReach(RecipeTest.Used, perExecution: 1);
 
     [Theory]

@@ -63,6 +63,7 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_cluster_that_is_restored_with_the_same_flags_has_another_id()
     {
         var file = _directory.In("backup.db");

@@ -7,6 +7,7 @@ namespace Vigil.Scenarios.Cluster;
 public sealed class MembershipTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_learner_can_be_added_and_promoted_and_a_member_removed()
     {
         using var cluster = await TestCluster.StartAsync();

@@ -15,6 +15,7 @@ public sealed class SingleMemberTests : IDisposable
     private readonly DataDirectory _directory = new();
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Acknowledged_writes_survive_a_kill()
     {
         using var member = new TestMember("a", _directory.In("a"));

@@ -28,27 +28,21 @@ public sealed class CorpusTests
 
     [Theory]
     [MemberData(nameof(Fixed))]
-    public void Past_bugs_stay_fixed_in_similar_orders(string name) => AssertGone(name, attempts: 20);
-
-    [Theory]
-    [MemberData(nameof(Fixed))]
     [Trait("Category", "Long")]
-    public void Past_bugs_stay_fixed_in_other_orders(string name) => AssertGone(name, ReplayRule.MaxAttempts);
-
-    /// <summary>Whether a file has a finding in real code, and not a seeded bug that a search must find.</summary>
-    internal static bool IsPastFinding(string name) => !DeliberateBugs.CasesOf(name.Split('.')[0]).Any();
-
-    private static Schedule Read(string name) => Schedule.Read(File.ReadAllText(Path.Combine(Folder, name)));
-
-    private static void AssertGone(string name, int attempts)
+    public void Past_bugs_stay_fixed_in_other_orders(string name)
     {
         // A compact file has no order of events, so the schedule is recorded again first.
         var stored = Read(name);
         var complete = ReplayResult.Of(stored, ReplayRule.AdaptedAttempts).Schedule;
-        var found = ReplayResult.Of(complete with { Mutant = "", Law = stored.Law }, attempts);
+        var found = ReplayResult.Of(complete with { Mutant = "", Law = stored.Law }, ReplayRule.MaxAttempts);
         if (!found.Report.Holds)
         {
             Assert.Fail(FailureText.Write(found.Report, found.Schedule, found.Report.Steps, path: null));
         }
     }
+
+    /// <summary>Whether a file has a finding in real code, and not a seeded bug that a search must find.</summary>
+    internal static bool IsPastFinding(string name) => !DeliberateBugs.CasesOf(name.Split('.')[0]).Any();
+
+    private static Schedule Read(string name) => Schedule.Read(File.ReadAllText(Path.Combine(Folder, name)));
 }

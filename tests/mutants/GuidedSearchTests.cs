@@ -31,13 +31,10 @@ public sealed class GuidedSearchTests : IDisposable
         }
     }
 
-    [Fact]
-    [Trait("Category", "Long")]
-    public void A_finding_of_a_test_suite_replays_too() =>
-        A_finding_replays_from_its_file_without_the_instrumentation("PrevKvKeepsNamespace", "Requests");
-
     [Theory]
     [InlineData("RepeatAfterSync", "Server")]
+    [InlineData("PrevKvKeepsNamespace", "Requests")]
+    [Trait("Category", "Long")]
     public void A_finding_replays_from_its_file_without_the_instrumentation(string mutant, string suite)
     {
         var corpus = Write(string.Concat(Enumerable.Range(1, 1000).Select(seed => $"{suite},{seed}\n")));

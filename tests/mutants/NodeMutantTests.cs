@@ -27,7 +27,7 @@ public sealed class NodeMutantTests
     [Theory]
     [InlineData("HashAnyHistory")]
     [InlineData("BelieveAnybody")]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void Every_corruption_check_mutant_is_caught(string mutant)
     {
         using var bug = ActiveMutant.SwitchOn(mutant);

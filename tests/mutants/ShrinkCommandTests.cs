@@ -55,7 +55,7 @@ public sealed class ShrinkCommandTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void An_unwritable_output_path_is_named()
     {
         using var file = TemporaryFile.With(Find().Write());

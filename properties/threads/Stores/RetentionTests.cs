@@ -49,6 +49,7 @@ public sealed class RetentionTests
     /// <summary>In a longer scenario, a later call usually corrects the timer.</summary>
     [Simulated(Executions = 500)]
     [Covers(typeof(LeaseExpiry))]
+    [Trait("Category", "Long")]
     public Task The_timer_is_set_after_single_calls() =>
         Expiry.WithMaxCalls(before: 0, perThread: 1, after: 0).CheckInvariantAsync(leases => leases.IsTimerInTime);
 

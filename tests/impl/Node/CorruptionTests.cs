@@ -23,12 +23,8 @@ public sealed class CorruptionTests
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     [Fact]
-    [Trait("Category", "Slow")]
-    public void Only_the_member_that_differs_from_the_majority_stops() => Search(Executions / 4);
-
-    [Fact]
     [Trait("Category", "Long")]
-    public void Only_the_member_that_differs_stops_in_a_long_search() => Search(Executions);
+    public void Only_the_member_that_differs_from_the_majority_stops() => Search(Executions);
 
     /// <summary>
     /// With two members nobody can tell which one is right: writes stop until an operator has decided.

@@ -18,7 +18,7 @@ public sealed class ReductionTests
     [InlineData("stringbuffer")]
     [InlineData("sync01")]
     [InlineData("token_ring")]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void The_reduced_search_runs_each_class_exactly_once(string name)
     {
         var all = Search(name, reduces: false);

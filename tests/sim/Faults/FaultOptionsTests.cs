@@ -38,6 +38,7 @@ public sealed class FaultOptionsTests
     /// <summary>A fault that makes choices of its own must not cost a failure its schedule.</summary>
     [Theory]
     [MemberData(nameof(Kinds))]
+    [Trait("Category", "Long")]
     public void An_execution_with_any_kind_of_fault_replays_from_its_schedule(FaultKind kind)
     {
         var scope = WorkloadScope.OfCluster(3) with { Faults = FaultOptions.Cluster with { Kinds = [kind] } };

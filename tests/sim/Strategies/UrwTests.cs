@@ -11,6 +11,7 @@ public sealed class UrwTests
     [InlineData(2, 6)]
     [InlineData(1, 9)]
     [InlineData(2, 2, 2)]
+    [Trait("Category", "Long")]
     public void All_interleavings_are_equally_likely(params int[] writes)
     {
         var program = Planted.Writers(writes);

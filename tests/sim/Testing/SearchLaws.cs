@@ -47,7 +47,7 @@ public sealed class SearchLaws
 
     [Theory]
     [MemberData(nameof(Strategies))]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void A_seed_determines_all_executions(Strategy strategy)
     {
         var options = new SimulationOptions { Strategy = strategy, Executions = 60, Seed = 7 };
@@ -91,6 +91,7 @@ public sealed class SearchLaws
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void The_fixed_service_passes_the_schedule_of_the_failure()
     {
         var failure = Simulation.Search(new SimulationOptions(), Broken.RunAsync).Failure;

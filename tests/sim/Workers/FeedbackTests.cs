@@ -93,6 +93,7 @@ public sealed class FeedbackTests
 
     /// <summary>Without the delay, the choices would depend on which executions have ended.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public void Without_the_feedback_delay_results_would_depend_on_the_workers() => Assert.NotEqual(
         Hashes(new Hasty(), OneWorker.Instance),
         Hashes(new Hasty(), new EagerWorkers()));
