@@ -3,7 +3,7 @@ using Vigil.Server.Auth;
 namespace Vigil.Server.Hosting;
 
 /// <summary>
-/// Runs password hashing on at most half of the processors, so that login attempts can't starve other requests.
+/// Runs CPU-bound work on at most half of the processors, so that it can't starve heartbeats and other requests.
 /// Waiting calls do not block a thread. Thread-safe.
 /// </summary>
 internal sealed class BoundedWork : IPasswordWork, IDisposable

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
@@ -17,8 +18,7 @@ internal static class HttpAnswers
     /// <summary>Writes the response of a call.</summary>
     public static async Task WriteAsync(HttpContext http, IMessage message)
     {
-        var text = TransportOf(http).CreateBuffer();
-        JsonFormat.Build(text, writer => JsonFormat.Write(writer, message));
+        var text = await EncodeAsync(http, message, JsonFormat.Write, http.RequestAborted);
         AddMetadata(http);
         http.Response.ContentType = "application/json";
         http.Response.ContentLength = text.Length;
@@ -72,14 +72,7 @@ internal static class HttpAnswers
             http.Response.ContentType = "application/json";
         }
 
-        var line = TransportOf(http).CreateBuffer();
-        JsonFormat.Build(line, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WritePropertyName("result");
-            JsonFormat.Write(writer, message);
-            writer.WriteEndObject();
-        });
+        var line = await EncodeAsync(http, message, WriteResult, cancellationToken);
         line.Write("\n"u8);
         await SendWholeAsync(http, line, cancellationToken);
     }
@@ -108,6 +101,30 @@ internal static class HttpAnswers
                 writer.WriteEndObject();
             }),
             http.RequestAborted);
+    }
+
+    private static void WriteResult(Utf8JsonWriter writer, IMessage message)
+    {
+        writer.WriteStartObject();
+        writer.WritePropertyName("result");
+        JsonFormat.Write(writer, message);
+        writer.WriteEndObject();
+    }
+
+    /// <remarks>Many large responses at once would occupy the thread pool for an election timeout.</remarks>
+    private static async ValueTask<BlockBuffer> EncodeAsync(
+        HttpContext http, IMessage message, Action<Utf8JsonWriter, IMessage> write, CancellationToken cancellationToken)
+    {
+        var transport = TransportOf(http);
+        var isLarge = message.CalculateSize() > BlockPool.BlockBytes;
+        return isLarge && transport.EncodingWork is { } work ? await work.DoAsync(Encode, cancellationToken) : Encode();
+
+        BlockBuffer Encode()
+        {
+            var text = transport.CreateBuffer();
+            JsonFormat.Build(text, writer => write(writer, message));
+            return text;
+        }
     }
 
     /// <summary>Sends a text with one write, since clients take each HTTP chunk for one message.</summary>

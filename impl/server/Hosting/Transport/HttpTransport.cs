@@ -43,6 +43,9 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
     /// <inheritdoc/>
     public IMessageOutput? Output { get; set; }
 
+    /// <summary>Runs the encoding of large responses; null if their encoding is cheap.</summary>
+    public BoundedWork? EncodingWork { get; init; }
+
     /// <summary>Whether the call has reserved memory, so that its waits have to be measured.</summary>
     public bool HasReserved => _resources is not null;
 

@@ -7,8 +7,9 @@ using Vigil.Server.Memory;
 namespace Vigil.Server.Hosting.Transport;
 
 /// <summary>Connects the calls of a host to the member's <see cref="MemoryAccount"/>.</summary>
-internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOptions> options)
+internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOptions> options) : IDisposable
 {
+    private readonly BoundedWork _jsonWork = new();
     private readonly RequestBodies _bodies =
         new(memory, (long)options.Value.Limits.RequestBytesMax + ServerLimits.GrpcOverheadBytes);
 
@@ -17,7 +18,8 @@ internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOpt
         http => IsGrpc(http.Request) ? ServeGrpcAsync(http, serve, method) : serve(http);
 
     /// <summary>Creates the transport of a JSON call.</summary>
-    public HttpTransport BeginJson(HttpContext http) => new(http, HttpTransport.JsonCopies, memory);
+    public HttpTransport BeginJson(HttpContext http) =>
+        new(http, HttpTransport.JsonCopies, memory) { EncodingWork = _jsonWork };
 
     /// <summary>Receives the body of a JSON call that has one request.</summary>
     /// <exception cref="RpcException">There are too many requests.</exception>
@@ -28,6 +30,9 @@ internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOpt
             ReleaseIfLongLived(await _bodies.ReceiveJsonAsync(http, transport), method);
         }
     }
+
+    /// <inheritdoc/>
+    public void Dispose() => _jsonWork.Dispose();
 
     private static bool IsGrpc(HttpRequest request) =>
         request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase) == true;
