@@ -105,7 +105,27 @@ internal static class Overload
             Console.Error.WriteLine($"FAILED {count} times: {error}");
         }
 
+        if (failures.Count > 0)
+        {
+            await PrintCausesAsync(cluster);
+        }
+
         return served > 0 && failures.Count == 0 && peak <= BudgetBytes;
+    }
+
+    /// <summary>Prints the counters of the events that can make a write fail.</summary>
+    private static async Task PrintCausesAsync(Cluster cluster)
+    {
+        string[] causes = ["leader_changes", "snapshots_installed", "memory_shortages", "_failures"];
+        using var http = new HttpClient();
+        foreach (var member in cluster.Members.Where(static member => !member.HasEnded))
+        {
+            var metrics = await http.GetStringAsync(new Uri($"{member.Url}/metrics"));
+            foreach (var line in metrics.Split('\n').Where(line => !line.StartsWith('#') && causes.Any(line.Contains)))
+            {
+                Console.Error.WriteLine($"{member.Name}: {line}");
+            }
+        }
     }
 
     /// <summary>Watches all keys on one stream, and counts consecutive revisions until the last key is put.</summary>
