@@ -11,7 +11,7 @@ public sealed class MemoryTests
     [Simulated(Executions = 500)]
     [Covers(typeof(MemoryShare))]
     public Task Every_reservation_is_granted_within_the_capacity_and_released() => Concurrently
-        .Test(() => new MemoryShare(Capacity, new SteppedClock(), static _ => { }))
+        .Test(() => new MemoryShare(Capacity, TimeProvider.System, static _ => { }))
         .Operation(Gen.Choose(1, Capacity), (share, bytes) => UseAsync(share, bytes), "Use")
         .Operation(Gen.Choose(1, Capacity), (share, bytes) => GiveUpAsync(share, bytes), "GiveUp")
         .Operation(share => share.TryReserve(bytes: 2, holder: null)?.Dispose(), "TryUse")
