@@ -17,6 +17,9 @@ public sealed class PipelineTests(ITestOutputHelper output)
 {
     private const int MaxMedianTraceLines = 20;
 
+    /// <summary>A failure in the first operation leaves nothing to shrink, so the search continues.</summary>
+    private const int MinFoundTraceLines = 10;
+
     /// <summary>A seeded bug of each suite. A new suite fails these tests until it has an entry.</summary>
     private static readonly Dictionary<string, string> Bugs = new()
     {
@@ -102,14 +105,20 @@ public sealed class PipelineTests(ITestOutputHelper output)
         Assert.InRange(lengths[lengths.Count / 2], 1, MaxMedianTraceLines);
     }
 
-    private static Outcome Run(Suite suite)
+    private static Outcome Run(Suite suite, ulong seed = 1)
     {
         var mutant = DeliberateBugs.CaseOf(Bugs[suite.Name], suite);
         Assert.NotNull(mutant);
-        var loop = new SearchLoop(Strategy.Random, Seed: 1, mutant.MaxExecutions, TimeProvider.System);
+        var loop = new SearchLoop(Strategy.Random, seed, mutant.MaxExecutions, TimeProvider.System);
         var search = new SuiteSearch(mutant.Setup, loop);
         var result = search.Run();
         Assert.NotNull(result.Failure);
+        var found = Schedule.Of(result.Failure, result.Seed, $"{loop.Strategy}");
+        if (found.Run(keepsTrace: true).Trace.Count < MinFoundTraceLines)
+        {
+            Assert.InRange(result.Seed, seed, (ulong)mutant.MaxExecutions);
+            return Run(suite, result.Seed + 1);
+        }
 
         var files = new List<string>();
         var pipeline = new FailurePipeline("vigil-sim", Save, Announce: static _ => { });
