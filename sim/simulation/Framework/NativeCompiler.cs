@@ -50,8 +50,13 @@ internal sealed class NativeCompiler(InstalledRuntime runtime, string scratch)
                 <PackageDownload Include="{Package}" Version="[{runtime.Version}]" />
               </ItemGroup>
               <Target Name="Find">
+                <!-- NuGet doesn't copy a package from a fallback folder to the user's cache. -->
+                <ItemGroup>
+                  <Root Include="$(NuGetPackageFolders)" />
+                  <Candidate Include="@(Root->'%(FullPath)/{Package}/{runtime.Version}')" />
+                </ItemGroup>
                 <PropertyGroup>
-                  <Folder>$(NuGetPackageRoot)/{Package}/{runtime.Version}</Folder>
+                  <Folder Condition="Exists('%(Candidate.Identity)')">%(Candidate.Identity)</Folder>
                 </PropertyGroup>
               </Target>
             </Project>
