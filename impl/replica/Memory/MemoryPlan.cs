@@ -28,10 +28,10 @@ internal sealed record MemoryPlan(long HeapBytes)
     public long PeerEntryBytes => HeapBytes / 16;
 
     /// <summary>The size of the entries in one message to a follower, unless a single entry is larger.</summary>
-    public long AppendBytes => Math.Min(1 << 20, PeerEntryBytes / 16);
+    public long AppendBytes { get; init; } = 1 << 20;
 
     /// <summary>The number of unacknowledged messages that fit into a follower's share, with large entries.</summary>
-    public int MaxInflightAppends => (int)Math.Min(256, PeerEntryBytes / (2 * AppendBytes));
+    public int MaxInflightAppends => (int)Math.Clamp(PeerEntryBytes / (2 * AppendBytes), 2, 256);
 
     /// <summary>The limit on uncommitted entries, and on the entries that wait for a snapshot to be saved.</summary>
     public long BacklogBytes => HeapBytes / 32;

@@ -59,7 +59,8 @@ internal sealed class OverloadTest(ModeledCluster cluster, StrongBox<bool> isHea
     {
         var real = plan.Store.Scale;
         var scaled = real with { SegmentBytes = real.SegmentBytes / Scale, MergedBytes = real.MergedBytes / Scale };
-        return plan with { Memory = new MemoryPlan(HeapBytes), Store = plan.Store with { Scale = scaled } };
+        var memory = new MemoryPlan(HeapBytes) { AppendBytes = MemoryPlan.Unlimited.AppendBytes / Scale };
+        return plan with { Memory = memory, Store = plan.Store with { Scale = scaled } };
     }
 
     private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
