@@ -60,6 +60,8 @@ internal sealed class NodeLoop
 
     public required LogBacklog Backlog { get; init; }
 
+    public required FollowerPacing Pacing { get; init; }
+
     public required Defragmenter Defragmenter { get; init; }
 
     public required Leadership Leadership { get; init; }
@@ -196,7 +198,7 @@ internal sealed class NodeLoop
             case PendingRead read: _read.Add(read); break;
             case PeerMessage peer: Step(peer); break;
             case PeerMet met: Links.Meet(met.Peer); break;
-            case PeerUnreachable lost: Raft.ReportUnreachable(lost.Member); break;
+            case PeerUnreachable lost: ReportUnreachable(lost.Member); break;
             case SnapshotSent sent: End(sent); break;
             case StorageFailed failed: throw failed.ToException();
             case SegmentsCompacted: Snapshots.Prepared(); break;
@@ -214,6 +216,12 @@ internal sealed class NodeLoop
             case ReconfigQuestion question: Reconfig.Ask(question); break;
             default: throw Invariant.Unreachable("The message to the loop is of an unknown kind.");
         }
+    }
+
+    private void ReportUnreachable(ulong member)
+    {
+        Raft.ReportUnreachable(member);
+        Pacing.Remove(member);
     }
 
     /// <remarks>A report from an earlier term is ignored: another snapshot may be on its way by now.</remarks>
@@ -254,6 +262,10 @@ internal sealed class NodeLoop
         {
             Refusals.Add(reason, isForged: true);
             mail.Stream?.Refuse(reason);
+        }
+        else if (mail.Message.Kind == MessageKind.Propose)
+        {
+            Pacing.Add(mail.Message.From);
         }
     }
 

@@ -53,6 +53,9 @@ internal sealed record NodeOptions
     /// <summary>The most bytes of entries that a leader keeps for a follower that is behind.</summary>
     internal long MaxCatchUpBytes { get; init; } = 256 << 20;
 
+    /// <summary>The bytes of entries that a leader keeps for a follower within <see cref="KeepEntries"/>.</summary>
+    internal long BurstLagBytes => Math.Min(MaxCatchUpBytes, 4 * KeepBytes);
+
     /// <summary>The size of the chunks in which a snapshot is sent to another member, in bytes. At least 1.</summary>
     public int ChunkBytes { get; init; } = 1 << 20;
 

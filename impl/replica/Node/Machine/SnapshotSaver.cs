@@ -257,7 +257,7 @@ internal sealed class SnapshotSaver(
             var afterSnapshot = machine.Store.SizeBytes / 8;
 
             // A snapshot has no results, so the writes that a follower has forwarded during a burst would time out.
-            var duringBurst = needed >= firstRecent ? 4 * options.KeepBytes : 0;
+            var duringBurst = needed >= firstRecent ? options.BurstLagBytes : 0;
             return Math.Min(options.MaxCatchUpBytes, Math.Max(afterSnapshot, duringBurst));
         }
     }

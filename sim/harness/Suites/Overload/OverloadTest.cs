@@ -87,6 +87,7 @@ internal sealed class OverloadTest(ModeledCluster cluster, StrongBox<bool> isHea
         Func<Task>[] loads =
         [
             FloodAsync, KeepValuesAsync, StallWatchesAsync, StallRangesAsync, CancelCallsAsync, WriteWhileLaggingAsync,
+            WriteWhileSilentAsync,
         ];
         foreach (var _ in cluster.World.Repeat("load", 3))
         {
@@ -127,21 +128,45 @@ internal sealed class OverloadTest(ModeledCluster cluster, StrongBox<bool> isHea
         await Task.WhenAll([.. cluster.World.Repeat("put", 24).Select(_ => PutAsync(cluster.DrawAsked()))]);
     }
 
-    /// <summary>A client writes at a member that lags by less than <see cref="MemoryPlan.CatchUpBytes"/>.</summary>
+    /// <summary>
+    /// A client writes at a lagging member, during a burst that is larger than <see cref="MemoryPlan.CatchUpBytes"/>.
+    /// </summary>
     private async Task WriteWhileLaggingAsync()
     {
         await cluster.SettleAsync();
         var (leader, lagging) = (cluster.Elected, cluster.DrawAsked());
         cluster.World.Network.SetExtraLatency(leader.Name, lagging.Name, cluster.Options.ElectionTimeout / 4);
-        var forwarded = Task.CompletedTask;
-        foreach (var number in cluster.World.Repeat("put at leader", 28))
+        await WriteBurstAsync(leader, () => PutAsync(lagging));
+        cluster.World.Network.SetExtraLatency(leader.Name, lagging.Name, TimeSpan.Zero);
+    }
+
+    /// <summary>A follower forwards writes and receives nothing. The leader must still serve its own clients.</summary>
+    private async Task WriteWhileSilentAsync()
+    {
+        await cluster.SettleAsync();
+        var (leader, silent) = (cluster.Elected, cluster.DrawAsked());
+        var silence = 2 * cluster.Options.RequestTimeout;
+        cluster.World.Network.SetExtraLatency(leader.Name, silent.Name, silence);
+        await WriteBurstAsync(leader, () => cluster.TryPutAsync(silent, "unanswered"));
+        cluster.World.Network.SetExtraLatency(leader.Name, silent.Name, TimeSpan.Zero);
+        await cluster.World.Delay(2 * silence);
+    }
+
+    /// <summary>Puts many keys at the leader, and starts two other writes early in that burst.</summary>
+    private async Task WriteBurstAsync(ModeledMember leader, Func<Task> otherWrite)
+    {
+        List<Task> others = [];
+        foreach (var number in cluster.World.Repeat("put at leader", 48))
         {
-            forwarded = number == 3 ? PutAsync(lagging) : forwarded;
+            if (number is 3 or 20)
+            {
+                others.Add(otherWrite());
+            }
+
             await PutAsync(leader);
         }
 
-        await forwarded;
-        cluster.World.Network.SetExtraLatency(leader.Name, lagging.Name, TimeSpan.Zero);
+        await Task.WhenAll(others);
     }
 
     /// <summary>Puts a new key. The put must succeed, or be rejected without an effect.</summary>
