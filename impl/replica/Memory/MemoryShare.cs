@@ -23,6 +23,9 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>A longer time between two checks means that the member itself was paused.</summary>
+    private static readonly TimeSpan PauseTime = StallTime / 2;
+
     /// <summary>Guards the fields below; no other lock of the member is taken while it is held.</summary>
     private readonly object _gate = new();
     private readonly LinkedList<Reservation> _holders = new();
@@ -35,6 +38,8 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
 
     /// <summary>Looks for stalled holders; null while no call waits.</summary>
     private ITimer? _timer;
+    private long _checkedAt;
+    private long? _resumedAt;
 
     /// <summary>The number of calls that may wait.</summary>
     public int MaxWaiting { get; init; } = int.MaxValue;
@@ -131,7 +136,12 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
 
             reservation.Tag = (_virtualTime + reservation.Bytes, ++_arrivals);
             _waiting.Add(reservation.Tag, reservation);
-            _timer ??= time.CreateTimer(_ => AbortStalled(), null, CheckInterval, CheckInterval);
+            if (_timer is null)
+            {
+                _checkedAt = time.GetTimestamp();
+                _timer = time.CreateTimer(_ => AbortStalled(), null, CheckInterval, CheckInterval);
+            }
+
             GrantWaiting();
             return true;
         }
@@ -185,7 +195,8 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
     {
         lock (_gate)
         {
-            var needed = _waiting.Values.Sum(static waiting => waiting.Bytes);
+            // After a pause of the member, all clients look stalled until the member has served their connections.
+            var needed = HasJustResumed() ? 0 : _waiting.Values.Sum(static waiting => waiting.Bytes);
             var live = _holders.Where(static held => !held.IsAborted).ToList();
             var missing = needed == 0 ? 0 : needed + live.Sum(static held => held.Bytes) - capacity;
             var stalled = new List<ICallTransport>();
@@ -201,6 +212,15 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
 
             return [.. stalled.Distinct()];
         }
+    }
+
+    /// <summary>Records a check, and returns whether a pause has ended within <see cref="PauseTime"/>.</summary>
+    private bool HasJustResumed()
+    {
+        var now = time.GetTimestamp();
+        _resumedAt = time.GetElapsedTime(_checkedAt, now) > PauseTime ? now : _resumedAt;
+        _checkedAt = now;
+        return _resumedAt is { } resumedAt && time.GetElapsedTime(resumedAt, now) < PauseTime;
     }
 
     /// <summary>Guarded by the lock of its share.</summary>

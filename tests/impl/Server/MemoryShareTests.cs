@@ -62,6 +62,21 @@ public sealed class MemoryShareTests
     }
 
     [Fact]
+    public void Clients_get_time_to_continue_after_a_pause_of_the_member()
+    {
+        var pause = 2 * MemoryShare.StallTime;
+        var client = new Client(StalledFor: pause);
+        using var held = _share.TryReserve(10, client);
+        _ = ReserveAsync(1);
+
+        _time.Advance(pause);
+        Assert.Equal(0, client.Aborts);
+
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(1, client.Aborts);
+    }
+
+    [Fact]
     public async Task Calls_are_rejected_when_too_many_wait_or_when_they_wait_too_long()
     {
         using var all = await ReserveAsync(10);
