@@ -119,6 +119,15 @@ internal sealed class Hooks(
             return Passes;
         }
 
+        if (switches.CountLock())
+        {
+            Do(polling =>
+            {
+                switches.InterruptPolling(polling);
+                return 1;
+            });
+        }
+
         if (monitor is Lock)
         {
             me.Entering = monitor;

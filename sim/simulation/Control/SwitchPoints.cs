@@ -24,6 +24,12 @@ internal sealed class SwitchPoints
     /// </summary>
     private const int UsesPerSpin = 100_000;
 
+    /// <summary>
+    /// After this many locks in one step, code that isn't instrumented may be polling. The number is high because the
+    /// locks that .NET takes depend on its caches, and must not change the steps of other code.
+    /// </summary>
+    private const int LocksPerSpin = 1_000_000;
+
     /// <summary>The number of uses that a call of <c>Thread.SpinWait</c> counts as.</summary>
     private const int UsesPerSpinWait = 10_000;
 
@@ -47,6 +53,7 @@ internal sealed class SwitchPoints
     private SharedUse? _lastPoll;
     private int _paused;
     private int _locks;
+    private (int Step, int Count) _stepLocks;
     private int _spins;
     private int _step;
     private int _uses;
@@ -91,6 +98,24 @@ internal sealed class SwitchPoints
         }
 
         _scheduler.Footprints.Enter(me, monitor);
+    }
+
+    /// <summary>Counts any lock, and returns whether the caller must call <see cref="InterruptPolling"/>.</summary>
+    public bool CountLock()
+    {
+        var step = _scheduler.Scheduler.Steps;
+        var count = step == _stepLocks.Step ? _stepLocks.Count + 1 : 1;
+        _stepLocks = (step, count % LocksPerSpin);
+        return count == LocksPerSpin;
+    }
+
+    /// <summary>Lets other threads run, because this thread may be waiting for them in a loop.</summary>
+    public void InterruptPolling(ControlledThread me)
+    {
+        if (!TypeInitializers.IsRunning(me))
+        {
+            Count(me, UsesPerSpin);
+        }
     }
 
     /// <summary>Called when a thread spins for a moment.</summary>

@@ -64,6 +64,7 @@ public sealed class EscalationTests
     [InlineData("Data_is_found_beside_the_assembly")]
     [InlineData("Spin_until_another_thread_is_ready")]
     [InlineData("Spin_lock")]
+    [InlineData("Library_that_polls_under_a_lock")]
     [InlineData("Static_worker_that_is_replaced")]
     [InlineData("Worker_that_ends_the_process_on_any_exception")]
     [InlineData("Abandoned_mutex")]

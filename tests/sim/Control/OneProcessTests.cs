@@ -27,9 +27,10 @@ public sealed class OneProcessTests
     {
         var tests = await Opened.Value;
         var name = $"{Tests}.OneProcessTests.{test}";
-        Assert.Null((await tests.SearchAsync(name, Executions)).Failure?.Text);
+        var result = await tests.SearchAsync(name, Executions);
+        Assert.True(result.Failure is null, result.Failure?.Text);
         var races = await tests.SearchAsync(name, ExecutionsWithRaces, findsRaces: true);
-        Assert.Null(races.Failure?.Text);
+        Assert.True(races.Failure is null, races.Failure?.Text);
         Assert.Empty(races.Races);
     }
 }
