@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Vigil.Seams.Hosting;
 
 /// <summary>The disk of a real program: a directory in the file system. Thread-safe.</summary>
-/// <remarks>Waiting for the device blocks a thread-pool thread, never the caller.</remarks>
+/// <remarks>Waiting for the device blocks neither the caller nor the whole thread pool.</remarks>
 public sealed class FileDisk : IDisk
 {
     /// <summary>
@@ -18,6 +18,7 @@ public sealed class FileDisk : IDisk
     private const int ReadOnlyFileSystem = 30;
 
     private readonly string _path;
+    private readonly BlockingCalls _syncs = new();
 
     /// <summary>Opens a directory. If it does not exist, creates it with access for its owner only.</summary>
     /// <param name="path">Not empty. A relative path is resolved immediately.</param>
@@ -40,7 +41,7 @@ public sealed class FileDisk : IDisk
     public string? LockTrouble { get; private set; }
 
     /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<string>> ListAsync() => OnPool<IReadOnlyList<string>>(() =>
+    public ValueTask<IReadOnlyList<string>> ListAsync() => RunAsync<IReadOnlyList<string>>(() =>
     [
         .. Directory.EnumerateFiles(_path)
             .Select(path => Path.GetFileName(path))
@@ -49,7 +50,7 @@ public sealed class FileDisk : IDisk
     ]);
 
     /// <inheritdoc/>
-    public ValueTask<IDiskFile> OpenAsync(string name, bool create) => OnPool<IDiskFile>(() =>
+    public ValueTask<IDiskFile> OpenAsync(string name, bool create) => RunAsync<IDiskFile>(() =>
     {
         var path = PathOf(name);
         if (create && !File.Exists(path))
@@ -57,22 +58,22 @@ public sealed class FileDisk : IDisk
             Make(path);
         }
 
-        return new FileDiskFile(Open(path), path);
+        return new FileDiskFile(Open(path), path, _syncs);
     });
 
     /// <inheritdoc/>
     public ValueTask RenameAsync(string from, string to) =>
-        OnPool(() => File.Move(PathOf(from), PathOf(to), overwrite: true));
+        RunAsync(() => File.Move(PathOf(from), PathOf(to), overwrite: true));
 
     /// <inheritdoc/>
-    public ValueTask DeleteAsync(string name) => OnPool(() => File.Delete(PathOf(name)));
+    public ValueTask DeleteAsync(string name) => RunAsync(() => File.Delete(PathOf(name)));
 
     /// <inheritdoc/>
-    public ValueTask SyncAsync() => OnPool(() => Durable.SyncDirectory(_path));
+    public ValueTask SyncAsync() => RunAsync(() => Durable.SyncDirectory(_path));
 
     /// <inheritdoc/>
     /// <remarks>Uses an advisory lock on a file, which the system releases whenever the process ends.</remarks>
-    public ValueTask<IDisposable?> LockAsync() => OnPool<IDisposable?>(() =>
+    public ValueTask<IDisposable?> LockAsync() => RunAsync<IDisposable?>(() =>
     {
         var path = Path.Combine(_path, LockFile);
         try
@@ -96,7 +97,7 @@ public sealed class FileDisk : IDisk
     internal static string? FindForeignDirectory(string path) =>
         Directory.EnumerateDirectories(path).Select(Path.GetFileName).FirstOrDefault(name => name != LostAndFound);
 
-    internal static async ValueTask OnPool(Action action) => await Task.Run(() => Refused(action));
+    internal static async ValueTask RunAsync(Action action) => await BlockingCalls.RunAsync(() => Refused(action));
 
     internal static void Refused(Action action) => Refused(() =>
     {
@@ -104,7 +105,8 @@ public sealed class FileDisk : IDisk
         return true;
     });
 
-    private static async ValueTask<T> OnPool<T>(Func<T> action) => await Task.Run(() => Refused(action));
+    private static async ValueTask<T> RunAsync<T>(Func<T> action) =>
+        await BlockingCalls.RunAsync(() => Refused(action));
 
     /// <summary>Converts exceptions, so that callers only need to handle <see cref="IOException"/>.</summary>
     private static T Refused<T>(Func<T> action)

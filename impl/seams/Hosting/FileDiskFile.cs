@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Vigil.Seams.Hosting;
 
 /// <summary>An open file of a <see cref="FileDisk"/>.</summary>
-internal sealed class FileDiskFile(SafeFileHandle handle, string path) : IDiskFile
+internal sealed class FileDiskFile(SafeFileHandle handle, string path, BlockingCalls syncs) : IDiskFile
 {
     public long Length => RandomAccess.GetLength(handle);
 
@@ -42,9 +42,10 @@ internal sealed class FileDiskFile(SafeFileHandle handle, string path) : IDiskFi
         return ValueTask.CompletedTask;
     }
 
-    public ValueTask SyncAsync() => FileDisk.OnPool(() => Durable.Sync(handle, path));
+    public ValueTask SyncAsync() =>
+        new(syncs.RunFrequentAsync(() => FileDisk.Refused(() => Durable.Sync(handle, path))));
 
-    public ValueTask TruncateAsync(long length) => FileDisk.OnPool(() => RandomAccess.SetLength(handle, length));
+    public ValueTask TruncateAsync(long length) => FileDisk.RunAsync(() => RandomAccess.SetLength(handle, length));
 
     public void Dispose() => handle.Dispose();
 }

@@ -94,6 +94,32 @@ internal static class DiskLaws
         await sync;
     }
 
+    /// <summary>Otherwise a slow disk would delay heartbeats, and the other members would elect a new leader.</summary>
+    public static async Task Calls_that_hang_leave_a_thread_for_other_work(IDisk disk, IDiskTrouble trouble)
+    {
+        var files = new List<IDiskFile>();
+        for (var number = 0; number < 2 * DiskProcess.PoolThreads; number++)
+        {
+            files.Add(await disk.OpenAsync($"file{number}", create: true));
+        }
+
+        var syncs = new List<Task>();
+        using (trouble.Freeze())
+        {
+            foreach (var file in files)
+            {
+                syncs.AddRange(file.SyncAsync().AsTask(), disk.SyncAsync().AsTask());
+                await Task.Yield();
+            }
+
+            Assert.Equal(files.Count, (await disk.ListAsync()).Count);
+            Assert.DoesNotContain(syncs, static sync => sync.IsCompleted);
+        }
+
+        await Task.WhenAll(syncs);
+        files.ForEach(static file => file.Dispose());
+    }
+
     public static async Task The_lock_has_one_holder(IDisk disk, IDiskTrouble trouble)
     {
         var held = Assert.IsAssignableFrom<IDisposable>(await disk.LockAsync());

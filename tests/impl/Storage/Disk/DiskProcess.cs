@@ -15,6 +15,9 @@ internal static class DiskProcess
     /// <summary>The directory in which <c>faults.c</c> looks for errors.</summary>
     public const string Faults = "DISK_FAULTS";
 
+    /// <summary>The size of the thread pool. It is fixed, so that a starved pool makes the test hang.</summary>
+    public const int PoolThreads = 2;
+
     /// <summary>Compiles <c>faults.c</c>, and adds it to a process that will be started.</summary>
     /// <param name="start">The process.</param>
     /// <param name="folder">An existing folder for the library and the errors.</param>
@@ -38,6 +41,8 @@ internal static class DiskProcess
         {
             var start = new ProcessStartInfo("dotnet", ArgumentsFor(law, folder.FullName));
             Preload(start, folder.FullName);
+            start.Environment["DOTNET_ThreadPool_ForceMinWorkerThreads"] = $"{PoolThreads}";
+            start.Environment["DOTNET_ThreadPool_ForceMaxWorkerThreads"] = $"{PoolThreads}";
             Check(start);
         }
         finally
