@@ -22,7 +22,7 @@ public sealed class ServiceLaws
         .Check(100).MustReach(RangeStreamTest.SeveralParts, perExecution: 2);
 
     [Fact]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void Members_agree_on_all_that_operators_change() =>
         SuiteCatalog.Operators.Check(60).MustReach(OperatorTest.Changed, perExecution: 5);
 

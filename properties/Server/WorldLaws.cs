@@ -34,7 +34,7 @@ public sealed class WorldLaws
 
     /// <summary>A new method of the API fails this test until a simulation calls it.</summary>
     [Fact]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void Every_method_of_the_API_is_called_in_a_simulation()
     {
         Func<SimWorld, Task>[] tests =

@@ -14,6 +14,7 @@ public sealed class PeerSecretTests : IDisposable
     private readonly DataDirectory _directory = new();
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Members_with_the_same_peer_secret_form_a_cluster()
     {
         var secret = await WriteAsync("secret", "0123456789abcdef0123456789abcdef");

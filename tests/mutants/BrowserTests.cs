@@ -67,6 +67,7 @@ public sealed class BrowserTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     [Trait("Category", "Tools")]
     public async Task Without_a_certified_order_the_page_shows_the_claimed_revisions()
     {

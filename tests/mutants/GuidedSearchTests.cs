@@ -58,6 +58,7 @@ public sealed class GuidedSearchTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_corpus_with_something_else_in_it_is_refused()
     {
         var (code, _, errors) = Run("run", "--guided", "--corpus", Write("# mine\r\nServer,0x1\r\nServers,0x1\r\n"));

@@ -9,6 +9,7 @@ public sealed class PasswordTests
 {
     /// <summary>Separate processes, since a command checks whether its input is a terminal.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     [Trait("Category", "Tools")]
     public async Task The_password_is_read_once_for_any_number_of_connections()
     {

@@ -78,6 +78,7 @@ public sealed class ReleasedTests
 
     /// <summary>The samples of each release, as they were written for it.</summary>
     [Theory]
+    [Trait("Category", "Long")]
     [InlineData("51b6af34", "client")]
     [InlineData("51b6af34", "embedded")]
     [InlineData("6c0211c8", "client")]

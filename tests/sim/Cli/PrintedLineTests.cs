@@ -18,6 +18,7 @@ public sealed class PrintedLineTests : IDisposable
     }
 
     [Theory]
+    [Trait("Category", "Long")]
     [InlineData("run --mutant RepeatAfterSync")]
     [InlineData("run --suite Storage --mutant SkipSync")]
     public void A_failure_leaves_one_file_and_both_lines_tell_the_same_story(string line)

@@ -27,6 +27,7 @@ public sealed class SignalTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_failure_that_is_being_shrunk_is_kept()
     {
         // With clusters, shrinking takes many seconds.

@@ -87,6 +87,7 @@ public sealed class CommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_known_failure_does_not_fail_the_run_and_an_unsearched_test_fails_a_strict_one()
     {
         File.WriteAllText(
@@ -152,6 +153,7 @@ public sealed class CommandTests : IDisposable
     }
 
     [Theory]
+    [Trait("Category", "Long")]
     [InlineData("", "--races")]
     [InlineData(KnownRaces.Strict)]
     public void A_race_on_a_field_fails_on_request_unless_it_is_listed(string mode, params string[] options)

@@ -13,6 +13,7 @@ public sealed class FrameworkTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_runtime_without_a_hooked_method_is_refused()
     {
         var other = Path.Combine(_folder, "other.dll");

@@ -15,6 +15,7 @@ public sealed class VerdictTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Each_test_has_the_verdict_of_its_framework()
     {
         var assembly = TestAssembly.PathOf("Vigil.Fixtures.Verdicts");

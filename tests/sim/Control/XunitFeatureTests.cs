@@ -89,6 +89,7 @@ public sealed class XunitFeatureTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Failures_of_tests_with_long_names_are_saved_to_separate_files()
     {
         var folder = Directory.CreateTempSubdirectory("vigil-kinds-");

@@ -36,7 +36,7 @@ public sealed class SweepWorkerTests
     [InlineData(Strategy.Pct3)]
     [InlineData(Strategy.Urw)]
     [InlineData(Strategy.Mutation)]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void A_Raft_sweep_has_the_same_result_with_several_workers(Strategy strategy) => CheckRaft("", strategy);
 
     /// <summary>Compares one worker with two, with a deliberate bug or without.</summary>
@@ -79,7 +79,7 @@ public sealed class SweepWorkerTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void The_hash_option_uses_the_selected_strategy()
     {
         var hashes = SimProcessRun.Run("run", "--hash", "-n", "20", "--strategy", "Pos").Output;
