@@ -79,7 +79,7 @@ public sealed class CompactionErrors
     public static Property On_three_members_in_a_long_search() => HoldsOnThreeMembers(Case.Vigil, schedules: 5);
 
     [Fact]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public Task Catches_a_member_that_skips_compacted_history() =>
         DeliberateBug.MustBeCaughtAsync("SkipCompacted", On_three_members, nameof(CheckOnCluster), maxSteps: 12);
 

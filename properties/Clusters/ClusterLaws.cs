@@ -21,10 +21,6 @@ public sealed class ClusterLaws(ITestOutputHelper output)
     private const int Schedules = 3;
 
     [Fact]
-    [Trait("Category", "Slow")]
-    public void Every_law_holds_on_clusters() => CheckSweep(150, Strategy.Random);
-
-    [Fact]
     [Trait("Category", "Long")]
     public void Every_law_holds_on_clusters_in_a_long_search() => CheckSweep(900, Strategy.Random);
 

@@ -9,6 +9,7 @@ public sealed class RecoveryTests
     private const string Force = "--force-new-cluster";
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task The_last_member_continues_alone_and_a_lost_one_that_returns_is_told_of_its_removal()
     {
         using var cluster = await TestCluster.StartAsync();

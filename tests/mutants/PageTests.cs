@@ -87,7 +87,7 @@ public sealed class PageTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void The_explain_command_writes_the_page_next_to_the_schedule()
     {
         using var file = TemporaryFile.With(Duplicate.Value.Write(), ".schedule.json");

@@ -39,6 +39,7 @@ public sealed class HeldKeyTests : IDisposable
 
     /// <summary>Separate processes, which can receive signals.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     [Trait("Category", "Tools")]
     public async Task A_second_signal_ends_a_command_whose_server_is_gone()
     {

@@ -38,6 +38,7 @@ public sealed class AuditOutputTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     [Trait("Category", "Tools")]
     public async Task Lines_are_lost_and_counted_when_the_reader_of_the_output_has_left()
     {

@@ -41,6 +41,7 @@ public sealed class CommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_test_that_is_not_searched_does_not_fail_the_run_and_check_names_it()
     {
         Assert.Equal(0, Run("run", Assembly, "--filter", "NUnitTests.Skips").ExitCode);
@@ -73,6 +74,7 @@ public sealed class CommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void The_tests_of_a_project_get_its_settings_and_are_divided_among_shards()
     {
         string[] arguments =

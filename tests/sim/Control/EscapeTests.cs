@@ -68,6 +68,7 @@ public sealed class EscapeTests
 
     /// <summary>The fresh process that confirms a failure resets them as well.</summary>
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_failure_that_needs_fresh_static_fields_is_reproduced()
     {
         var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(() => StrictSearch.CheckAsync(

@@ -69,6 +69,7 @@ public sealed class ExhaustTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_fixed_sample_passes_under_all_schedules()
     {
         var held = await (await Samples.Value).ExhaustAsync(NameOf(isFixed: true), Options);

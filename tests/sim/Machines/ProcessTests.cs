@@ -149,6 +149,7 @@ public sealed class ProcessTests
     });
 
     [Fact]
+    [Trait("Category", "Long")]
     public Task A_program_has_its_own_statics_if_the_test_asks() => OnMachines.CheckAsync(
         static async world =>
         {
