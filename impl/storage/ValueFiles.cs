@@ -12,8 +12,10 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
     /// <summary>Guards the fields below; no other lock is taken while it is held.</summary>
     private readonly object _gate = new();
     private readonly SortedDictionary<long, ValueFile> _files = [];
+
+    /// <summary>The numbers of the files that are being written.</summary>
+    private readonly List<long> _writing = [];
     private long _last;
-    private int _writing;
 
     /// <summary>The files that were closed, and are not deleted yet.</summary>
     private int _closed;
@@ -42,7 +44,7 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
         var named = latest.Segments.Select(static state => state.Segment.Number).ToHashSet();
         lock (_gate)
         {
-            return _closed > 0 || _files.Keys.Any(number => number <= last && !named.Contains(number));
+            return _closed > 0 || _files.Keys.Concat(_writing).Any(number => number <= last && !named.Contains(number));
         }
     }
 
@@ -109,7 +111,7 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
             }
             finally
             {
-                EndWrite();
+                EndWrite(number);
             }
         }
     }
@@ -175,7 +177,7 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
         lock (_gate)
         {
             _stopped ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            return _writing == 0 ? Task.CompletedTask : _stopped.Task;
+            return _writing.Count == 0 ? Task.CompletedTask : _stopped.Task;
         }
     }
 
@@ -215,17 +217,23 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
     {
         lock (_gate)
         {
-            _writing += _stopped is null ? 1 : throw new OperationCanceledException($"{disk.Name} is being closed.");
-            return ++_last;
+            if (_stopped is not null)
+            {
+                throw new OperationCanceledException($"{disk.Name} is being closed.");
+            }
+
+            _writing.Add(++_last);
+            return _last;
         }
     }
 
-    private void EndWrite()
+    private void EndWrite(long number)
     {
         TaskCompletionSource? stopped;
         lock (_gate)
         {
-            stopped = --_writing == 0 ? _stopped : null;
+            _writing.Remove(number);
+            stopped = _writing.Count == 0 ? _stopped : null;
         }
 
         stopped?.TrySetResult();

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Vigil.Seams.Hosting;
 
 /// <summary>The disk of a real program: a directory in the file system. Thread-safe.</summary>
-/// <remarks>Waiting for the device blocks neither the caller nor the whole thread pool.</remarks>
+/// <remarks>Syncs, renames and deletions block neither the caller nor the whole thread pool.</remarks>
 public sealed class FileDisk : IDisk
 {
     /// <summary>

@@ -45,12 +45,14 @@ public sealed class PeerTests
     private static SnapshotIntake CreateIntake()
     {
         var disk = new FileDisk(Path.GetTempPath());
-        return new SnapshotIntake(new ValueFiles(disk, new AtomicFileWriter(disk, new())), StoreScale.Small);
+        var files = new ValueFiles(disk, new AtomicFileWriter(disk, new()));
+        return new SnapshotIntake(files, StoreScale.Small, readApplied: static () => 0);
     }
 
     private static async Task ReceiveStalledAsync(SnapshotIntake intake, CancellationToken token)
     {
-        var end = await Record.ExceptionAsync(() => intake.TakeAsync(new MessagePipe<SnapshotChunk>(), 100, token));
+        var head = new SnapshotChunk { Index = 1, Size = 100 };
+        var end = await Record.ExceptionAsync(() => intake.TakeAsync(new MessagePipe<SnapshotChunk>(), head, token));
         Assert.True(end is RpcException or OperationCanceledException, $"{end}");
     }
 

@@ -8,7 +8,7 @@ using Vigil.Storage;
 
 namespace Vigil.Sim.Harness.Checks;
 
-/// <summary>Checks that a member has no compacted value on its disk when it confirms a defragmentation.</summary>
+/// <summary>Checks that a member has no compacted value on its disk after it confirms a defragmentation.</summary>
 /// <param name="member">The member.</param>
 /// <param name="disk">Its disk.</param>
 /// <param name="puts">The puts that any member has confirmed; this check adds to them.</param>
@@ -16,6 +16,9 @@ namespace Vigil.Sim.Harness.Checks;
 internal sealed class DefragmentCheck(
     LocalMember member, DiskImage disk, List<(PutRequest Put, long Revision)> puts, Action<Law, string> fail)
 {
+    /// <summary>The compacted revision at the start of the last confirmed defragmentation.</summary>
+    private long _removed;
+
     /// <summary>Called before a unary call is served; the result is called with its response or refusal.</summary>
     public Action<object>? OnCalled(object request)
     {
@@ -30,17 +33,19 @@ internal sealed class DefragmentCheck(
             }
             else if (answer is DefragmentResponse)
             {
-                CheckValues(compacted);
+                _removed = Math.Max(_removed, compacted);
+                CheckValues();
                 CheckLog(applied);
             }
         };
     }
 
-    private void CheckValues(long compacted)
+    /// <summary>Checks that no file contains a value that a confirmed defragmentation had to remove.</summary>
+    public void CheckValues()
     {
         // A put is not needed once another one of its key is compacted too.
         var dead = puts.Where(one => puts.Exists(
-            later => later.Put.Key == one.Put.Key && later.Revision > one.Revision && later.Revision <= compacted));
+            later => later.Put.Key == one.Put.Key && later.Revision > one.Revision && later.Revision <= _removed));
         foreach (var (put, revision) in dead)
         {
             byte[] stored = [.. put.Value.Span, .. new byte[ValueSegment.SumBytes]];

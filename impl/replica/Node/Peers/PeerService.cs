@@ -20,7 +20,8 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
     /// <summary>etcd's error text for a removed member.</summary>
     internal const string Removed = "etcdserver: the member has been permanently removed from the cluster";
 
-    private readonly SnapshotIntake _snapshots = new(node.Parts.Storage.Values, node.Store.Scale);
+    private readonly SnapshotIntake _snapshots =
+        new(node.Parts.Storage.Values, node.Store.Scale, () => node.Status.Applied);
 
     /// <inheritdoc/>
     public override async Task<RaftAck> Send(IAsyncStreamReader<RaftBatch> requestStream, ServerCallContext context)
@@ -92,9 +93,15 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
                 throw new InvalidDataException($"A message of kind {message.Kind} has no snapshot.");
             }
 
-            var state = await _snapshots.TakeAsync(requestStream, head.Size, ending.Token);
-            var conf = new ConfState([.. head.Voters], [.. head.Learners]);
+            var state = await _snapshots.TakeAsync(requestStream, head, ending.Token);
             node.Parts.Observer?.SnapshotReceived(from, head.Size);
+            if (state is null)
+            {
+                // After a success, the leader sends the next entries. After an error, it would repeat the snapshot.
+                return new RaftAck();
+            }
+
+            var conf = new ConfState([.. head.Voters], [.. head.Learners]);
             var snapshot = new Snapshot(head.Index, head.Term, conf, default) { State = state };
             MemberSnapshot.Of(snapshot).Head.IsCopy = true;
             var revision = PeerRules.Prepare(message, snapshot, node.Store, node.Options);

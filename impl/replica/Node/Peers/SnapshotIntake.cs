@@ -13,7 +13,12 @@ namespace Vigil.Server.Node.Peers;
 /// </summary>
 /// <param name="files">The member's files of values.</param>
 /// <param name="scale">The sizes of segments.</param>
-internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale)
+/// <param name="readApplied">Returns the index of the last entry that the member has applied.</param>
+/// <remarks>
+/// A snapshot that is older than the member's state is obsolete, and is not written to the disk. It can contain values
+/// that a defragmentation has already removed.
+/// </remarks>
+internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale, Func<long> readApplied)
 {
     /// <summary>The maximum size of a snapshot in bytes: a terabyte.</summary>
     private const long MaxBytes = 1L << 40;
@@ -22,17 +27,19 @@ internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale)
 
     /// <summary>Receives the state in a snapshot. The caller holds a pin for its files.</summary>
     /// <param name="parts">The chunks after the first one, which announced the snapshot.</param>
-    /// <param name="size">The announced size in bytes.</param>
+    /// <param name="head">The first chunk, with the index and the size of the snapshot.</param>
     /// <param name="ending">Cancels the transfer.</param>
+    /// <returns>The state, or null if the snapshot is obsolete.</returns>
     /// <exception cref="InvalidDataException">
     /// The snapshot is too large, longer than announced, or damaged.
     /// </exception>
     /// <exception cref="RpcException">
     /// The snapshot was truncated, its sender has disconnected, or another one has started.
     /// </exception>
-    public async Task<ISnapshotState> TakeAsync(
-        IAsyncStreamReader<SnapshotChunk> parts, long size, CancellationToken ending)
+    public async Task<ISnapshotState?> TakeAsync(
+        IAsyncStreamReader<SnapshotChunk> parts, SnapshotChunk head, CancellationToken ending)
     {
+        var size = head.Size;
         if (size < 0 || size > MaxBytes)
         {
             throw new InvalidDataException($"No snapshot has {size} bytes; the most is {MaxBytes}.");
@@ -42,7 +49,7 @@ internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale)
         Interlocked.Exchange(ref _current, stream)?.Refuse("another snapshot has begun");
         try
         {
-            return await TakeAsync(parts, size, stream);
+            return await TakeAsync(parts, head.Index, size, stream);
         }
         catch (OperationCanceledException)
         {
@@ -55,8 +62,8 @@ internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale)
         }
     }
 
-    private async Task<ISnapshotState> TakeAsync(
-        IAsyncStreamReader<SnapshotChunk> parts, long size, PeerStream stream)
+    private async Task<ISnapshotState?> TakeAsync(
+        IAsyncStreamReader<SnapshotChunk> parts, long index, long size, PeerStream stream)
     {
         // The announced size is not trusted: memory is only used for what was received.
         var import = new SnapshotImport(scale);
@@ -74,6 +81,12 @@ internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale)
             reader.Add(part.Span);
             while (import.Full.TryDequeue(out var full))
             {
+                if (IsObsolete(index))
+                {
+                    await DiscardAsync(parts, stream.Ending);
+                    return null;
+                }
+
                 await FlushAsync(full);
             }
         }
@@ -81,15 +94,34 @@ internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale)
         var state = left == 0
             ? (MemberSnapshot)reader.End()
             : throw new RpcException(new Status(StatusCode.Aborted, "vigil: the snapshot was cut short"));
-        await FlushAsync(state.Store.Unflushed);
+        foreach (var segment in state.Store.Unflushed)
+        {
+            if (IsObsolete(index))
+            {
+                return null;
+            }
+
+            await FlushAsync(segment);
+        }
+
         return state;
     }
 
-    private async Task FlushAsync(params IEnumerable<ValueSegment> segments)
+    /// <summary>Reads the remaining chunks, so that the sender sees a complete transfer.</summary>
+    private static async Task DiscardAsync(IAsyncStreamReader<SnapshotChunk> parts, CancellationToken ending)
+    {
+        while (await parts.ReadAsync(ending))
+        {
+        }
+    }
+
+    private bool IsObsolete(long index) => index >= RaftNode.FoundingIndex && index < readApplied();
+
+    private async Task FlushAsync(ValueSegment segment)
     {
         try
         {
-            await files.FlushAsync(segments);
+            await files.FlushAsync(segment);
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {

@@ -415,6 +415,7 @@ internal sealed class MemberHost
             node.AbsentAlarms.OnDisarming = (type, absent) => _plan.Alarms.MayBeDisarmed((type, absent));
             var answers = new AnswerCheck(Name, member, _plan.Written, _plan.OnBroken);
             var files = new DefragmentCheck(member, Disk, _plan.Puts, _plan.OnBroken);
+            Notes?.OnSnapshotReceived = files.CheckValues;
             server.OnCalled = (method, request) =>
                 quota.OnCalled(method, request) + answers.OnCalled(method, request) + files.OnCalled(request);
         }

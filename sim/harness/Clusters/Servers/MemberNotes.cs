@@ -16,6 +16,9 @@ internal sealed class MemberNotes(ulong id, Action<Func<string>> note, ExpiryChe
 
     public bool HasReportedDifference { get; private set; }
 
+    /// <summary>Called when the transfer of a snapshot to this member is complete.</summary>
+    public Action? OnSnapshotReceived { get; set; }
+
     public void LeaderChanged(long term, ulong leader)
     {
         if (leader == id)
@@ -72,6 +75,8 @@ internal sealed class MemberNotes(ulong id, Action<Func<string>> note, ExpiryChe
 
     public void SnapshotReceived(ulong member, long bytes)
     {
+        note(() => $"has received a snapshot of {bytes} bytes");
+        OnSnapshotReceived?.Invoke();
     }
 
     public void BrokenOff(ulong member)
