@@ -379,6 +379,7 @@ internal sealed class NodeLoop
         {
             // Proposals that were held while there was no leader go out in the next iteration.
             Proposals.ProposeHeld();
+            Reads.LeaderFound();
         }
     }
 

@@ -26,6 +26,7 @@ internal sealed class LeaderOperations(
     /// <inheritdoc cref="ICluster.RenewAsync"/>
     public async ValueTask<long[]> RenewAsync(long[] ids, CancellationToken cancellationToken)
     {
+        await WaitForElectionAsync(cancellationToken);
         if (OtherLeader() is not { } leader)
         {
             return await RenewHereAsync(ids, cancellationToken);
@@ -48,6 +49,7 @@ internal sealed class LeaderOperations(
     /// <inheritdoc cref="ICluster.FindLeaseAsync"/>
     public async ValueTask<(long Granted, long Remaining)?> FindLeaseAsync(long id, CancellationToken cancellationToken)
     {
+        await WaitForElectionAsync(cancellationToken);
         if (OtherLeader() is not { } leader)
         {
             return await FindLeaseHereAsync(id, cancellationToken);
@@ -60,6 +62,7 @@ internal sealed class LeaderOperations(
     /// <inheritdoc cref="ICluster.PromoteMemberAsync"/>
     public async ValueTask PromoteAsync(ulong id, CancellationToken cancellationToken)
     {
+        await WaitForElectionAsync(cancellationToken);
         if (OtherLeader() is { } leader)
         {
             var call = new PromoteCall { Cluster = node.ClusterId, Id = id };
@@ -217,6 +220,27 @@ internal sealed class LeaderOperations(
             // This member led when it was called. These errors tell the caller that it may retry; "not leader" would
             // not.
             throw (leader == 0 ? EtcdErrors.NoLeader : EtcdErrors.LeaderChanged).ToException();
+        }
+    }
+
+    /// <summary>Waits for the end of an election, so that a client doesn't use up its attempts meanwhile.</summary>
+    /// <exception cref="RpcException">There has been no leader for an election timeout.</exception>
+    private async ValueTask WaitForElectionAsync(CancellationToken cancellationToken)
+    {
+        var leaderless = node.Leaderless;
+        if (node.Status.Leader != 0 || leaderless.IsCancellationRequested)
+        {
+            return;
+        }
+
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(leaderless, cancellationToken);
+        try
+        {
+            await reads.ConfirmAsync(either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw EtcdErrors.NoLeader.ToException();
         }
     }
 

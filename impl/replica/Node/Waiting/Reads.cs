@@ -145,6 +145,15 @@ internal sealed class Reads
         }
     }
 
+    /// <summary>Repeats the requests that Raft dropped while there was no leader.</summary>
+    public void LeaderFound()
+    {
+        foreach (var number in _unconfirmed.Keys)
+        {
+            _raft.ReadIndex(number);
+        }
+    }
+
     /// <summary>Fails the unconfirmed reads after a loss of the leader, which will not answer any more.</summary>
     public void LeaderLost()
     {
