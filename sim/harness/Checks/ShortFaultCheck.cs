@@ -32,6 +32,12 @@ internal static class ShortFaultCheck
             return;
         }
 
+        // There is no leader during a transfer. As in etcd, a call that requires a leader is then rejected at once.
+        if (workload.World.RequiresLeader && steps.Exists(static step => step is MoveLeaderStep))
+        {
+            return;
+        }
+
         var failed = CallsWithLeader(workload.World, history)
             .FirstOrDefault(call => call.Outcome.IsUnknown && MustSucceed(call));
         if (failed is not null)
