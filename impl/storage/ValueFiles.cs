@@ -217,13 +217,11 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
     {
         lock (_gate)
         {
-            if (_stopped is not null)
-            {
-                throw new OperationCanceledException($"{disk.Name} is being closed.");
-            }
-
-            _writing.Add(++_last);
-            return _last;
+            var number = _stopped is null
+                ? ++_last
+                : throw new OperationCanceledException($"{disk.Name} is being closed.");
+            _writing.Add(number);
+            return number;
         }
     }
 

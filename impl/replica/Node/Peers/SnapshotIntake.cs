@@ -69,6 +69,7 @@ internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale, Func<lo
         var import = new SnapshotImport(scale);
         var reader = new MemberSnapshotReader(size, import, isOwn: false);
         var left = size;
+        var isObsolete = false;
         while (await parts.ReadAsync(stream.Ending))
         {
             var part = parts.Current.Data;
@@ -78,50 +79,38 @@ internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale, Func<lo
                 throw new InvalidDataException("The snapshot is longer than announced.");
             }
 
-            reader.Add(part.Span);
-            while (import.Full.TryDequeue(out var full))
+            // The rest of an obsolete snapshot is discarded, so that the sender sees a complete transfer.
+            if (!isObsolete)
             {
-                if (IsObsolete(index))
-                {
-                    await DiscardAsync(parts, stream.Ending);
-                    return null;
-                }
-
-                await FlushAsync(full);
+                reader.Add(part.Span);
+                isObsolete = !await TryFlushAsync(index, import.Full);
             }
         }
 
-        var state = left == 0
-            ? (MemberSnapshot)reader.End()
-            : throw new RpcException(new Status(StatusCode.Aborted, "vigil: the snapshot was cut short"));
-        foreach (var segment in state.Store.Unflushed)
-        {
-            if (IsObsolete(index))
-            {
-                return null;
-            }
-
-            await FlushAsync(segment);
-        }
-
-        return state;
+        var state = isObsolete ? null : Complete(reader, left);
+        return state is not null && await TryFlushAsync(index, new(state.Store.Unflushed)) ? state : null;
     }
 
-    /// <summary>Reads the remaining chunks, so that the sender sees a complete transfer.</summary>
-    private static async Task DiscardAsync(IAsyncStreamReader<SnapshotChunk> parts, CancellationToken ending)
-    {
-        while (await parts.ReadAsync(ending))
-        {
-        }
-    }
+    private static MemberSnapshot Complete(MemberSnapshotReader reader, long missingBytes) => missingBytes == 0
+        ? (MemberSnapshot)reader.End()
+        : throw new RpcException(new Status(StatusCode.Aborted, "vigil: the snapshot was cut short"));
 
-    private bool IsObsolete(long index) => index >= RaftNode.FoundingIndex && index < readApplied();
-
-    private async Task FlushAsync(ValueSegment segment)
+    /// <summary>Writes segments of a snapshot to the disk. Returns false as soon as the snapshot is obsolete.</summary>
+    private async Task<bool> TryFlushAsync(long index, Queue<ValueSegment> segments)
     {
         try
         {
-            await files.FlushAsync(segment);
+            while (segments.TryDequeue(out var segment))
+            {
+                if (index >= RaftNode.FoundingIndex && index < readApplied())
+                {
+                    return false;
+                }
+
+                await files.FlushAsync(segment);
+            }
+
+            return true;
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
