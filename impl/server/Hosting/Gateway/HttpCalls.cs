@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Google.Protobuf.Reflection;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Vigil.Server.Hosting.Observing;
@@ -27,9 +28,10 @@ internal sealed class HttpCalls(CallWatch watch, MeteredCalls metered, AuditInte
     {
         if (handler is not null)
         {
+            var kind = DescriptorOf<TRequest>();
             _all[method.FullName] = http => AnswerAsync(http, method, async () =>
             {
-                var request = await ReadAsync<TRequest>(http);
+                var request = await ReadAsync<TRequest>(http, kind);
                 var call = new HttpCall(http, method.FullName);
                 await HttpAnswers.WriteAsync(http, (IMessage)await (audit is null
                     ? handler(request, call)
@@ -44,10 +46,11 @@ internal sealed class HttpCalls(CallWatch watch, MeteredCalls metered, AuditInte
     {
         if (handler is not null)
         {
+            var kind = DescriptorOf<TRequest>();
             _all[method.FullName] = http => AnswerAsync(http, method, async () =>
             {
-                var request = await ReadAsync<TRequest>(http);
-                var stream = new JsonStream<TRequest, TResponse>(http, RequestsOf<TRequest>(http));
+                var request = await ReadAsync<TRequest>(http, kind);
+                var stream = new JsonStream<TRequest, TResponse>(http, RequestsOf(http, kind));
                 return await StreamAsync(http, () => handler(request, stream, new HttpCall(http, method.FullName)));
             });
         }
@@ -58,10 +61,11 @@ internal sealed class HttpCalls(CallWatch watch, MeteredCalls metered, AuditInte
     {
         if (handler is not null)
         {
+            var kind = DescriptorOf<TRequest>();
             Duplex.Add(method.FullName);
             _all[method.FullName] = http => AnswerAsync(http, method, async () =>
             {
-                var stream = new JsonStream<TRequest, TResponse>(http, RequestsOf<TRequest>(http));
+                var stream = new JsonStream<TRequest, TResponse>(http, RequestsOf(http, kind));
                 await stream.BeginAsync();
                 return await StreamAsync(http, () => handler(stream, stream, new HttpCall(http, method.FullName)));
             });
@@ -125,12 +129,14 @@ internal sealed class HttpCalls(CallWatch watch, MeteredCalls metered, AuditInte
         }
     }
 
-    private async Task<TRequest> ReadAsync<TRequest>(HttpContext http)
+    private async Task<TRequest> ReadAsync<TRequest>(HttpContext http, MessageDescriptor kind)
         where TRequest : class =>
-        (TRequest?)await RequestsOf<TRequest>(http).NextAsync(isAlone: true, http.RequestAborted)
+        (TRequest?)await RequestsOf(http, kind).NextAsync(isAlone: true, http.RequestAborted)
         ?? Activator.CreateInstance<TRequest>();
 
-    private JsonRequests RequestsOf<TRequest>(HttpContext http)
-        where TRequest : class =>
-        new(http.Request.BodyReader, ((IMessage)Activator.CreateInstance<TRequest>()).Descriptor, maxBytes);
+    private static MessageDescriptor DescriptorOf<TRequest>()
+        where TRequest : class => ((IMessage)Activator.CreateInstance<TRequest>()).Descriptor;
+
+    private JsonRequests RequestsOf(HttpContext http, MessageDescriptor kind) =>
+        new(http.Request.BodyReader, kind, maxBytes);
 }

@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
+using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting.Observing;
 using Vigil.Server.Hosting.Transport;
 using Vigil.Server.Mapping;
@@ -23,7 +24,12 @@ internal sealed class JsonGateway
     private readonly IReadOnlyList<string> _origins;
     private readonly bool _isOpen;
     private readonly TimeProvider _time;
-    private readonly Lazy<HttpCalls> _calls;
+
+    /// <summary>
+    /// Loading the descriptors of all messages takes hundreds of milliseconds. The first requests await that work,
+    /// because blocked pool threads would delay heartbeats.
+    /// </summary>
+    private readonly Lazy<Task<HttpCalls>> _calls;
 
     /// <param name="host">The member; its services exist when the first request arrives.</param>
     /// <param name="streams">Tracks streams, which have to end before the host does.</param>
@@ -45,7 +51,7 @@ internal sealed class JsonGateway
     {
         _time = time;
         (_streams, _origins, _isOpen) = (streams, options.Value.Cors, options.Value.Http.HasJsonGateway);
-        _calls = new Lazy<HttpCalls>(() =>
+        _calls = new Lazy<Task<HttpCalls>>(() => BlockingCalls.RunAsync(() =>
         {
             var calls = new HttpCalls(
                 watch,
@@ -54,7 +60,7 @@ internal sealed class JsonGateway
                 (long)options.Value.Limits.RequestBytesMax + ServerLimits.GrpcOverheadBytes);
             host.Assembly.Bind(new InterceptedBinder(calls, memory));
             return calls;
-        });
+        }));
     }
 
     /// <summary>Serves a request.</summary>
@@ -88,9 +94,13 @@ internal sealed class JsonGateway
             : HttpAnswers.WriteAsync(http, StatusCodes.Status403Forbidden, "Origin not allowed\n");
     }
 
-    private Task CallAsync(HttpContext http, string call) => http.WebSockets.IsWebSocketRequest
-        ? WebSocketCall.ServeAsync(http, _calls.Value.Duplex.Contains(call), _calls.Value.All[call], _time)
-        : _calls.Value.All[call](http);
+    private async Task CallAsync(HttpContext http, string call)
+    {
+        var calls = await _calls.Value;
+        await (http.WebSockets.IsWebSocketRequest
+            ? WebSocketCall.ServeAsync(http, calls.Duplex.Contains(call), calls.All[call], _time)
+            : calls.All[call](http));
+    }
 
     /// <summary>
     /// Whether a web page may call from its origin; true for clients that are not web pages. Browsers send simple
