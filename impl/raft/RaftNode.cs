@@ -142,6 +142,9 @@ internal sealed class RaftNode
     public bool HearsNobody =>
         !Conf.IsVoter(Id) && _electionElapsed > 0 && _electionElapsed % _options.ElectionTicks == 0;
 
+    /// <summary>Whether the node has heard from its leader since the last tick.</summary>
+    public bool HasJustHeardLeader => Role == RaftRole.Follower && Leader != 0 && _electionElapsed == 0;
+
     private bool IsPromotable => Conf.IsVoter(Id) && _log.Pending is null;
 
     /// <summary>Advances the node's clock by one tick.</summary>
@@ -166,6 +169,27 @@ internal sealed class RaftNode
                 Leader = 0;
             }
         }
+    }
+
+    /// <summary>Counts a node as alive, like a heartbeat or its reply, but without any effect on replication.</summary>
+    /// <param name="node">The leader or a follower. Any other node is ignored.</param>
+    /// <param name="term">The node's term. A contact from another term is ignored.</param>
+    /// <returns>Whether the node is this node's leader, which expects a contact in return.</returns>
+    public bool ReportContact(ulong node, long term)
+    {
+        EnsureNoPendingReady();
+        if (term == _term && node == Leader)
+        {
+            _electionElapsed = 0;
+            return true;
+        }
+
+        if (term == _term && ProgressOf(node) is { } progress)
+        {
+            progress.RecentActive = true;
+        }
+
+        return false;
     }
 
     private void TickLeader()

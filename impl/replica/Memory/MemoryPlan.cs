@@ -30,6 +30,9 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The size of the entries in one message to a follower, unless a single entry is larger.</summary>
     public long AppendBytes { get; init; } = 1 << 20;
 
+    /// <summary>The size from which entries can delay a heartbeat. It equals the smallest window of a stream.</summary>
+    public long DelayingBytes => AppendBytes / 16;
+
     /// <summary>The number of unacknowledged messages that fit into a follower's share, with large entries.</summary>
     public int MaxInflightAppends => (int)Math.Clamp(PeerEntryBytes / (2 * AppendBytes), 2, 256);
 

@@ -361,6 +361,9 @@ internal sealed class ClusterNode : ICluster
     /// <summary>The member's configuration.</summary>
     internal NodeOptions Options => _options;
 
+    /// <summary>Passes a contact to the loop, unless the loop is too far behind.</summary>
+    internal void ReceiveContact(PeerContact contact) => _mailbox.Add(contact, _options.MaxMessages);
+
     /// <summary>Passes a message from another member to the loop.</summary>
     /// <param name="mail">A message that <see cref="PeerRules"/> has accepted.</param>
     /// <returns>False if it was dropped.</returns>

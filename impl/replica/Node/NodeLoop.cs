@@ -197,6 +197,7 @@ internal sealed class NodeLoop
             case PendingProposal proposal: _proposed.Add(proposal); break;
             case PendingRead read: _read.Add(read); break;
             case PeerMessage peer: Step(peer); break;
+            case PeerContact contact: Answer(contact); break;
             case PeerMet met: Links.Meet(met.Peer); break;
             case PeerUnreachable lost: ReportUnreachable(lost.Member); break;
             case SnapshotSent sent: End(sent); break;
@@ -215,6 +216,14 @@ internal sealed class NodeLoop
             case SenderQuestion question: question.TrySetResult(PeerAdmission.FindInLog(question.Sender)); break;
             case ReconfigQuestion question: Reconfig.Ask(question); break;
             default: throw Invariant.Unreachable("The message to the loop is of an unknown kind.");
+        }
+    }
+
+    private void Answer(PeerContact contact)
+    {
+        if (Raft.ReportContact(contact.Member, contact.Term))
+        {
+            Links.Contact(contact.Member, contact.Term);
         }
     }
 
@@ -271,9 +280,11 @@ internal sealed class NodeLoop
 
     private void Count(int ticks)
     {
-        for (var i = 0; i < ticks; i++)
+        // The ticks of a stall came before the messages that were just read, so they aren't silence of the leader.
+        var raftTicks = Raft.HasJustHeardLeader ? 1 : ticks;
+        _ticks += ticks;
+        for (var i = 0; i < raftTicks; i++)
         {
-            _ticks++;
             Raft.Tick();
             if (Raft.HearsNobody)
             {

@@ -34,6 +34,9 @@ internal sealed record PeerMessage(Message Message, PeerStream? Stream, long Rev
 /// <summary>A member that this one's log may not list yet has sent messages, or was configured.</summary>
 internal sealed record PeerMet(Api.Member Peer) : INodeMail;
 
+/// <summary>Another member is alive in a term. See <see cref="PeerLinks"/>.</summary>
+internal sealed record PeerContact(ulong Member, long Term) : INodeMail;
+
 /// <summary>Messages to a member were lost.</summary>
 internal sealed record PeerUnreachable(ulong Member) : INodeMail;
 

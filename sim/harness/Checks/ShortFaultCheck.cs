@@ -32,12 +32,6 @@ internal static class ShortFaultCheck
             return;
         }
 
-        // There is no leader during a transfer. As in etcd, a call that requires a leader is then rejected at once.
-        if (workload.World.RequiresLeader && steps.Exists(static step => step is MoveLeaderStep))
-        {
-            return;
-        }
-
         var failed = CallsWithLeader(workload.World, history)
             .FirstOrDefault(call => call.Outcome.IsUnknown && MustSucceed(call));
         if (failed is not null)
@@ -86,6 +80,10 @@ internal static class ShortFaultCheck
         var leaderKnownAt = firstWrite.ReturnedAt + TimeSpan.FromMilliseconds(ShortMs);
         return history.Operations
             .Where(call => call.IsOfClient && call.Invoked > firstWrite.Returned)
-            .Where(call => !world.RequiresLeader || call.InvokedAt > leaderKnownAt);
+            .Where(call => !world.RequiresLeader || (call.InvokedAt > leaderKnownAt && !MeetsTransfer(call)));
+
+        // There is no leader during a transfer. As in etcd, a call that requires a leader is then rejected at once.
+        bool MeetsTransfer(Operation call) => history.Transfers.Any(transfer =>
+            !(call.ReturnedAt < transfer.Begin) && call.InvokedAt <= transfer.End + TimeSpan.FromMilliseconds(ShortMs));
     }
 }

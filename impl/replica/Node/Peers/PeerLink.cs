@@ -18,8 +18,8 @@ internal sealed class PeerLink(
     /// <summary>The maximum number of waiting messages; more only accumulate for a member that is down.</summary>
     private const int MaxMessages = 4096;
 
-    /// <summary>A placeholder that makes the link send a batch without messages.</summary>
-    private static readonly Message Greeting = new() { Kind = default, To = 0 };
+    /// <summary>The kind of a placeholder that makes the link send a batch without messages.</summary>
+    private const MessageKind Placeholder = default;
 
     private readonly Peer.PeerClient _client = new(invoker);
     private readonly CancellationTokenSource _ending = new();
@@ -32,7 +32,12 @@ internal sealed class PeerLink(
     /// <summary>The size of the entries that wait to be sent.</summary>
     private long _entryBytes;
 
+    /// <summary>The size of the entries that the current write waits for.</summary>
+    private long _writingBytes;
+
     public Api.Member Member => member;
+
+    public CallInvoker Invoker => invoker;
 
     /// <inheritdoc cref="ReplicatedState.HasRun"/>
     public bool HasRun
@@ -45,13 +50,13 @@ internal sealed class PeerLink(
     public required DataVerification Verification { get; init; }
 
     /// <summary>Called when the other member can't be reached and messages were lost.</summary>
-    public required Action OnUnreachable { get; init; }
+    public Action? OnUnreachable { get; init; }
 
     /// <summary>Called when a stream had ended before this side noticed: the last messages may be lost.</summary>
-    public required Action OnDoubt { get; init; }
+    public Action? OnDoubt { get; init; }
 
     /// <summary>Called when the other member reports that this one was removed.</summary>
-    public required Action OnRemoved { get; init; }
+    public Action? OnRemoved { get; init; }
 
     /// <summary>
     /// Called when the other member refuses this one's messages, with the reason; null for no callback.
@@ -65,7 +70,10 @@ internal sealed class PeerLink(
     public CancellationToken Ending => _ending.Token;
 
     /// <summary>The size of the waiting entries from which on further entries are dropped.</summary>
-    public required long MaxEntryBytes { get; init; }
+    public long MaxEntryBytes { get; init; }
+
+    /// <summary>The size of the entries that a new message would have to wait for.</summary>
+    public long BytesAhead => Interlocked.Read(ref _entryBytes) + Interlocked.Read(ref _writingBytes);
 
     public void Add(Message message)
     {
@@ -78,7 +86,10 @@ internal sealed class PeerLink(
     }
 
     /// <summary>Sends an empty batch: if this member was removed, the other one answers so.</summary>
-    public void Greet() => _waiting.Add(Greeting, MaxMessages);
+    public void Greet() => _waiting.Add(new Message { Kind = Placeholder, To = 0 }, MaxMessages);
+
+    /// <summary>Sends an empty batch with a term, unless a message is already waiting.</summary>
+    public void Contact(long term) => _waiting.Add(new Message { Kind = Placeholder, To = 0, Term = term }, limit: 1);
 
     public void Stop()
     {
@@ -94,14 +105,14 @@ internal sealed class PeerLink(
             switch (await SendAllAsync())
             {
                 case StreamEnd.Idle:
-                    OnDoubt();
+                    OnDoubt?.Invoke();
                     await PauseAsync();
                     break;
                 case StreamEnd.Broken:
                     var lost = _waiting.Take().Concat(_taken);
                     Interlocked.Add(ref _entryBytes, -lost.Sum(static message => message.EntryBytes));
                     _taken.Clear();
-                    OnUnreachable();
+                    OnUnreachable?.Invoke();
                     await PauseAsync();
                     break;
                 default:
@@ -159,14 +170,19 @@ internal sealed class PeerLink(
     private async Task<StreamEnd> SendAllAsync()
     {
         using var call = _client.Send(cancellationToken: _ending.Token);
+        var previousBytes = 0L;
         try
         {
             while (!_ending.IsCancellationRequested)
             {
-                if (TakeBatch() is { } batch)
+                if (TakeBatch(out var entryBytes) is { } batch)
                 {
+                    // The previous batch may still fill the stream's window.
+                    Interlocked.Exchange(ref _writingBytes, previousBytes + entryBytes);
+                    previousBytes = entryBytes;
                     Observer?.Sending(member.ID, batch);
                     await call.RequestStream.WriteAsync(batch, _ending.Token);
+                    Interlocked.Exchange(ref _writingBytes, 0);
                 }
                 else
                 {
@@ -183,6 +199,7 @@ internal sealed class PeerLink(
         }
         catch (Exception e) when (IsBroken(e))
         {
+            Interlocked.Exchange(ref _writingBytes, 0);
             await ReadRefusalAsync(call);
             return _ending.IsCancellationRequested ? StreamEnd.Stopped : StreamEnd.Broken;
         }
@@ -197,7 +214,7 @@ internal sealed class PeerLink(
         }
         catch (RpcException e) when (e.Status.Detail == PeerService.Removed)
         {
-            OnRemoved();
+            OnRemoved?.Invoke();
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.FailedPrecondition or StatusCode.Unauthenticated)
         {
@@ -209,8 +226,9 @@ internal sealed class PeerLink(
         }
     }
 
-    private RaftBatch? TakeBatch()
+    private RaftBatch? TakeBatch(out long entryBytes)
     {
+        entryBytes = 0;
         foreach (var message in _waiting.Take())
         {
             _taken.Enqueue(message);
@@ -225,17 +243,18 @@ internal sealed class PeerLink(
         batch.UnverifiedIndex = options.ComparesData ? Verification.UnverifiedIndex : 0;
         for (var bytes = 0L; bytes < PeerBounds.BatchBytes && _taken.TryDequeue(out var message);)
         {
-            if (ReferenceEquals(message, Greeting))
+            if (message.Kind == Placeholder)
             {
+                batch.ContactTerm = message.Term;
                 continue;
             }
 
             batch.Messages.Add(message.ToWire());
-            var entryBytes = message.EntryBytes;
-            Interlocked.Add(ref _entryBytes, -entryBytes);
-            bytes += 64 + entryBytes;
+            entryBytes += message.EntryBytes;
+            bytes = (64L * batch.Messages.Count) + entryBytes;
         }
 
+        Interlocked.Add(ref _entryBytes, -entryBytes);
         return batch;
     }
 

@@ -12,6 +12,11 @@ namespace Vigil.Server.Node.Peers;
 /// The links to the other members. Used by the node's loop only, except for <see cref="Stop"/>, which is called after
 /// the loop has ended.
 /// </summary>
+/// <remarks>
+/// Large entries can delay the heartbeats of their stream for longer than an election timeout. A heartbeat or reply
+/// that has to wait is therefore accompanied by a <i>contact</i> on a second stream, which only says that its sender is
+/// alive. The heartbeat itself stays in order, because an early reply would make the leader repeat the entries.
+/// </remarks>
 internal sealed class PeerLinks(
     ulong cluster,
     NodeParts parts,
@@ -29,6 +34,9 @@ internal sealed class PeerLinks(
     };
 
     private readonly SortedDictionary<ulong, PeerLink> _links = [];
+
+    /// <summary>The links for contacts, which are opened when they are first needed.</summary>
+    private readonly SortedDictionary<ulong, PeerLink> _contactLinks = [];
 
     /// <summary>
     /// Members that this one's log does not list: those that it was configured with when it joined, and those that
@@ -110,6 +118,12 @@ internal sealed class PeerLinks(
                 link.HasRun = machine.HasRun(message.To);
             }
 
+            var isHeartbeat = message.Kind is MessageKind.Heartbeat or MessageKind.HeartbeatReply;
+            if (isHeartbeat && link?.BytesAhead >= parts.Memory.Plan.DelayingBytes)
+            {
+                Contact(message.To, message.Term);
+            }
+
             if (message.Snapshot is null)
             {
                 link?.Add(message);
@@ -127,7 +141,24 @@ internal sealed class PeerLinks(
         }
     }
 
-    /// <summary>Contacts all other members to find out whether this one was removed.</summary>
+    /// <summary>Tells a member that this member is alive in a term, ahead of the entries that wait.</summary>
+    public void Contact(ulong id, long term)
+    {
+        if (!_contactLinks.ContainsKey(id) && _links.TryGetValue(id, out var main))
+        {
+            var link = new PeerLink(cluster, _self, main.Member, main.Invoker, options, parts.Time)
+            {
+                Verification = machine.Verification,
+                Observer = parts.Observer,
+            };
+            _contactLinks.Add(id, link);
+            supervisor.Keep("peer.contact", link.RunAsync, options.ElectionTimeout, parts.Time, link.Ending);
+        }
+
+        _contactLinks.GetValueOrDefault(id)?.Contact(term);
+    }
+
+    /// <summary>Greets all other members to find out whether this one was removed.</summary>
     public void Greet()
     {
         foreach (var link in _links.Values)
@@ -189,6 +220,8 @@ internal sealed class PeerLinks(
     {
         _links.Remove(link.Member.ID);
         link.Stop();
+        _contactLinks.Remove(link.Member.ID, out var contactLink);
+        contactLink?.Stop();
     }
 
     private async Task InstallAsync(PeerLink link, Message message, Snapshot snapshot, IDisposable pin)

@@ -39,6 +39,11 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
                 await AdmitAsync(batch.Sender, stream.Ending);
                 sender = batch.Sender.ID;
                 node.Parts.Observer?.Received(sender, batch);
+                if (batch.ContactTerm != 0)
+                {
+                    node.ReceiveContact(new PeerContact(sender, batch.ContactTerm));
+                }
+
                 foreach (var message in batch.Messages)
                 {
                     var read = Read(message, batch.Sender.ID, MessageKind.InstallSnapshot);

@@ -34,7 +34,7 @@ internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale, Func<lo
     /// The snapshot is too large, longer than announced, or damaged.
     /// </exception>
     /// <exception cref="RpcException">
-    /// The snapshot was truncated, its sender has disconnected, or another one has started.
+    /// The sender has disconnected, another snapshot has started, or a snapshot that isn't obsolete was truncated.
     /// </exception>
     public async Task<ISnapshotState?> TakeAsync(
         IAsyncStreamReader<SnapshotChunk> parts, SnapshotChunk head, CancellationToken ending)
@@ -102,6 +102,7 @@ internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale, Func<lo
         {
             while (segments.TryDequeue(out var segment))
             {
+                // A snapshot with an invalid index must not be acknowledged: PeerRules rejects it later.
                 if (index >= RaftNode.FoundingIndex && index < readApplied())
                 {
                     return false;

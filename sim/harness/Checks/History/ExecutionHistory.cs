@@ -28,6 +28,9 @@ public sealed record ExecutionHistory(
     /// <summary>What else helps to read its story, such as what servers did. No law looks at it.</summary>
     internal IReadOnlyList<HistoryNote> Notes { get; init; } = [];
 
+    /// <summary>The periods in which an operator waited for a transfer of leadership.</summary>
+    internal IReadOnlyList<(TimeSpan Begin, TimeSpan End)> Transfers { get; init; } = [];
+
     /// <summary>How often a user of a watch crashed and resumed from a saved position.</summary>
     public int Revivals { get; init; }
 

@@ -19,6 +19,7 @@ public sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
     private readonly List<SnapshotRecord> _snapshots = [];
     private readonly List<HashRecord> _hashes = [];
     private readonly List<HistoryNote> _notes = [];
+    private readonly List<(TimeSpan Begin, TimeSpan End)> _transfers = [];
     private int _revivals;
     private int _recreations;
     private readonly long _start = time.GetTimestamp();
@@ -144,6 +145,7 @@ public sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
             Snapshots = _snapshots,
             Hashes = _hashes,
             Notes = _notes,
+            Transfers = _transfers,
             Revivals = _revivals,
             Recreations = _recreations,
         };
@@ -162,6 +164,14 @@ public sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
     /// Returns the next sequence number. Leases whose guaranteed TTL is over by now are recorded first, as
     /// revocations that the store may perform on its own at any later time.
     /// </summary>
+    /// <summary>Runs a transfer of leadership, and records its period.</summary>
+    internal async Task RecordTransferAsync(Func<Task> transfer)
+    {
+        var begin = Now;
+        await transfer();
+        _transfers.Add((begin, Now));
+    }
+
     private long Next()
     {
         foreach (var lease in _leases.TakeExpired(Now))

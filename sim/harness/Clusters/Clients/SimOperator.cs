@@ -30,7 +30,7 @@ internal sealed class SimOperator(
     public Task TakeAsync(ScriptStep step, long newest) => step switch
     {
         StatusStep look => inspector.CheckAsync(look),
-        MoveLeaderStep move => moveLeader(move.Member),
+        MoveLeaderStep move => history.RecordTransferAsync(() => moveLeader(move.Member)),
         AlarmStep { Act: AlarmAct.DisarmAll } => DisarmAllAsync(),
         AlarmStep alarm => ChangeAsync(
             alarm.Act switch

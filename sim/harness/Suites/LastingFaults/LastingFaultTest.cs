@@ -15,6 +15,8 @@ internal static class LastingFaultTest
         ("FrozenDisk", FailoverScenario.RenewWithFrozenDiskAsync),
         ("HandOver", LeaderChangeScenarios.HandOverAsync),
         ("LostAlarm", LeaderChangeScenarios.ClearAlarmAsync),
+        ("NarrowLinks", StableLeaderScenarios.WriteOverNarrowLinksAsync),
+        ("StalledFollower", StableLeaderScenarios.StallFollowerAsync),
     ];
 
     /// <summary>The scenarios by name.</summary>

@@ -29,6 +29,9 @@ internal sealed class Link(SimNetwork network, string from, string to)
     /// <summary>The latency that is added to each message.</summary>
     public TimeSpan Extra { get; set; }
 
+    /// <summary>The bandwidth of each gRPC stream; null for no limit.</summary>
+    public int? BytesPerSecond { get; set; }
+
     /// <summary>
     /// Creates a lane for this link. The full name is cached, because all calls of a method share it.
     /// </summary>
@@ -42,6 +45,10 @@ internal sealed class Link(SimNetwork network, string from, string to)
 
         return network.NewLane(full);
     }
+
+    /// <summary>Returns the time that the bandwidth adds to the latency of a message.</summary>
+    public TimeSpan TransferTimeOf(int bytes) =>
+        BytesPerSecond is { } rate ? TimeSpan.FromMilliseconds(1000L * bytes / rate) : TimeSpan.Zero;
 
     public TimeSpan DrawLatency() =>
         Extra + Options.LatencyMin

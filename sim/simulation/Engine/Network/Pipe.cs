@@ -338,7 +338,7 @@ internal sealed class Pipe
         }
 
         _isArriving = true;
-        var latency = _link.DrawLatency();
+        var latency = _link.DrawLatency() + _link.TransferTimeOf(_flying.Peek().WindowBytes);
         if (latency == TimeSpan.Zero)
         {
             Enable();
