@@ -14,6 +14,7 @@ internal interface ICallTransport
     IMessageOutput? Output { get; }
 
     /// <summary>Resets the call and drops its buffers. The client sees a broken connection.</summary>
+    /// <remarks>A call whose request is still being received is rejected with a status instead.</remarks>
     void Abort();
 
     /// <summary>Disposes an object when the call has ended and its responses no longer take memory.</summary>

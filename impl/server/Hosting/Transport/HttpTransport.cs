@@ -16,13 +16,16 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
 
     private const long NotWaiting = long.MaxValue;
 
-    /// <summary>Guards <see cref="_http"/>.</summary>
+    /// <summary>Guards <see cref="_http"/> and <see cref="_upload"/>.</summary>
     private readonly object _gate = new();
     private readonly TimeProvider _time;
     private readonly BlockPool _blocks;
 
     /// <summary>Null after the call, because Kestrel reuses the context for another request.</summary>
     private HttpContext? _http;
+
+    /// <summary>The request body while it is received; otherwise null.</summary>
+    private PipeReader? _upload;
     private List<IDisposable>? _resources;
     private long _waitingSince = NotWaiting;
     private volatile bool _isEnding;
@@ -102,12 +105,39 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
         }
     }
 
+    /// <summary>Makes <see cref="Abort"/> cancel the reads of a request body instead of resetting the call.</summary>
+    public void BeginUpload(PipeReader body)
+    {
+        lock (_gate)
+        {
+            _upload = body;
+        }
+    }
+
+    /// <summary>Ends <see cref="BeginUpload"/>, and returns false if the call was aborted meanwhile.</summary>
+    public bool TryEndUpload()
+    {
+        lock (_gate)
+        {
+            (var body, _upload) = (_upload, null);
+            return body is not null;
+        }
+    }
+
     /// <inheritdoc/>
     public void Abort()
     {
         lock (_gate)
         {
-            _http?.Abort();
+            if (_upload is { } body)
+            {
+                _upload = null;
+                body.CancelPendingRead();
+            }
+            else
+            {
+                _http?.Abort();
+            }
         }
     }
 
@@ -119,7 +149,7 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
     {
         lock (_gate)
         {
-            _http = null;
+            (_http, _upload) = (null, null);
         }
 
         _resources?.ForEach(static resource => resource.Dispose());

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
+using Vigil.Api;
 using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting.Transport;
@@ -52,7 +53,7 @@ internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
     }
 
     /// <summary>Waits until the reader has a number of bytes.</summary>
-    /// <returns>False if the body is shorter.</returns>
+    /// <returns>False if the body is shorter, or the read was canceled.</returns>
     private static async ValueTask<bool> TryBufferAsync(HttpContext http, HttpTransport transport, long bytes)
     {
         var body = http.Request.BodyReader;
@@ -61,7 +62,7 @@ internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
         {
             var read = await transport.WaitForClientAsync(body.ReadAsync(http.RequestAborted));
             var length = read.Buffer.Length;
-            if (length >= bytes || read.IsCompleted)
+            if (length >= bytes || read.IsCompleted || read.IsCanceled)
             {
                 // The last part stays unexamined, so that the parser's read doesn't wait for more.
                 body.AdvanceTo(read.Buffer.Start, read.Buffer.GetPosition(examined));
@@ -77,12 +78,16 @@ internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
         HttpContext http, HttpTransport transport, long requestBytes, long bodyBytes)
     {
         var reservation = await memory.ReserveRequestAsync(requestBytes, transport, http.RequestAborted);
-        if (reservation is not null)
+        if (reservation is null)
         {
-            transport.DisposeWhenSent(reservation);
-            await TryBufferAsync(http, transport, bodyBytes);
+            return null;
         }
 
-        return reservation;
+        transport.DisposeWhenSent(reservation);
+        transport.BeginUpload(http.Request.BodyReader);
+        await TryBufferAsync(http, transport, bodyBytes);
+
+        // Unlike a reset, this status tells the client of a stalled upload that nothing was applied.
+        return transport.TryEndUpload() ? reservation : throw EtcdErrors.RequestTooManyRequests.ToException();
     }
 }

@@ -1,0 +1,44 @@
+using System.IO.Pipelines;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Time.Testing;
+using Vigil.Server.Hosting.Transport;
+using Vigil.Server.Memory;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Server;
+
+/// <summary>The reservations for request bodies.</summary>
+public sealed class RequestBodiesTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_stalled_upload_is_rejected_as_not_applied(bool isJson)
+    {
+        var time = new FakeTimeProvider();
+        var memory = new MemoryAccount(new MemoryPlan(HeapBytes: 1 << 20), time);
+        var bodies = new RequestBodies(memory, maxBytes: 1 << 20);
+        var upload = new Pipe();
+        var http = new DefaultHttpContext { Request = { ContentLength = 1 << 16 } };
+        http.Features.Set<IRequestBodyPipeFeature>(new Body(upload.Reader));
+        using var transport = new HttpTransport(http, HttpTransport.GrpcCopies, memory);
+        byte[] prefixOf64KiB = [0, 0, 1, 0, 0];
+        await upload.Writer.WriteAsync(prefixOf64KiB);
+        var stalled = isJson ? bodies.ReceiveJsonAsync(http, transport) : bodies.ReceiveGrpcAsync(http, transport);
+
+        var waiting = memory.ReserveRequestAsync(1 << 16, transport: null, CancellationToken.None);
+        time.Advance(MemoryShare.StallTime);
+        time.Advance(MemoryShare.StallTime / 2);
+
+        await ServedMember.AssertFailsAsync(
+            StatusCode.ResourceExhausted,
+            "etcdserver: too many requests",
+            stalled.AsTask().WaitAsync(TimeSpan.FromMinutes(1)));
+        transport.Dispose();
+        Assert.NotNull(await waiting);
+    }
+
+    private sealed record Body(PipeReader Reader) : IRequestBodyPipeFeature;
+}
