@@ -49,6 +49,28 @@ internal static class LaggingMemberScenarios
         bool HasAlarm() => leader.Machine.Alarms.Count > 0;
     }
 
+    /// <summary>
+    /// A member is replaced under its peer URL, and receives only a snapshot that still lists the former ID. The new
+    /// member then reaches itself, which it must not report as an attack.
+    /// </summary>
+    public static async Task ReturnAsync(SimWorld world)
+    {
+        var cluster = await ClusterSteps.StartAsync(world, new WorldOptions { Members = 3 });
+        var (leader, replaced) = (cluster.Elected, cluster.DrawFollower());
+        var client = new Cluster.ClusterClient(cluster.To(leader));
+        await client.MemberRemoveAsync(new() { ID = replaced.Id });
+        replaced.Machine.Retire();
+        var added = await client.MemberAddAsync(new() { PeerURLs = { replaced.PeerUrls }, IsLearner = true });
+
+        cluster.Log($"{replaced.Name} returns with a new ID");
+        var returned = cluster.Host.Join(added.Member.ID, [.. added.Members], replaced.Name);
+        world.Scheduler.OnStep += _ =>
+            world.Network.SetBlocked(leader.Name, returned.Name, isBlocked: returned.Node?.Status.Applied > 0);
+        returned.Start();
+        await world.Delay(4 * cluster.Options.ElectionTimeout);
+        cluster.Require(returned.IsRunning, Law.Available, $"{returned.Name} has exited after its return");
+    }
+
     /// <summary>A member is replaced under its peer URL, while a lagging member still lists the former ID.</summary>
     public static async Task JoinAsync(SimWorld world)
     {

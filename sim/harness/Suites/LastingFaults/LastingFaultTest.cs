@@ -17,6 +17,7 @@ internal static class LastingFaultTest
         ("LostAlarm", LeaderChangeScenarios.ClearAlarmAsync),
         ("NarrowLinks", StableLeaderScenarios.WriteOverNarrowLinksAsync),
         ("StalledFollower", StableLeaderScenarios.StallFollowerAsync),
+        ("Return", LaggingMemberScenarios.ReturnAsync),
     ];
 
     /// <summary>The scenarios by name.</summary>
