@@ -297,6 +297,7 @@ internal sealed class NodeLoop
         Leadership.Tick(_ticks);
         AbsentAlarms.Tick(_ticks);
         Links.CloseRemoved(_ticks);
+        Links.CloseIdleContacts();
         Leases.EndDue();
 
         // Others take the attributes for proof that this member has had entries on its disk.

@@ -37,7 +37,8 @@ internal sealed class PeerLink(
 
     public Api.Member Member => member;
 
-    public CallInvoker Invoker => invoker;
+    /// <summary>The connection for this member's contacts, once it was needed. Used by the node's loop only.</summary>
+    public CallInvoker? ContactInvoker { get; set; }
 
     /// <inheritdoc cref="ReplicatedState.HasRun"/>
     public bool HasRun

@@ -35,8 +35,8 @@ internal sealed class PeerLinks(
 
     private readonly SortedDictionary<ulong, PeerLink> _links = [];
 
-    /// <summary>The links for contacts, which are opened when they are first needed.</summary>
-    private readonly SortedDictionary<ulong, PeerLink> _contactLinks = [];
+    /// <summary>The links for contacts, which are only open while they are needed.</summary>
+    private readonly SortedDictionary<ulong, ContactLink> _contactLinks = [];
 
     /// <summary>
     /// Members that this one's log does not list: those that it was configured with when it joined, and those that
@@ -146,16 +146,33 @@ internal sealed class PeerLinks(
     {
         if (!_contactLinks.ContainsKey(id) && _links.TryGetValue(id, out var main))
         {
-            var link = new PeerLink(cluster, _self, main.Member, main.Invoker, options, parts.Time)
+            main.ContactInvoker ??= parts.Connector.Connect(main.Member);
+            var link = new PeerLink(cluster, _self, main.Member, main.ContactInvoker, options, parts.Time)
             {
                 Verification = machine.Verification,
                 Observer = parts.Observer,
             };
-            _contactLinks.Add(id, link);
+            _contactLinks.Add(id, new ContactLink(link));
             supervisor.Keep("peer.contact", link.RunAsync, options.ElectionTimeout, parts.Time, link.Ending);
         }
 
-        _contactLinks.GetValueOrDefault(id)?.Contact(term);
+        if (_contactLinks.TryGetValue(id, out var contact))
+        {
+            contact.IdleTicks = 0;
+            contact.Link.Contact(term);
+        }
+    }
+
+    /// <summary>Counts a tick, and closes the links that had no contact to send for an election timeout.</summary>
+    public void CloseIdleContacts()
+    {
+        foreach (var (id, contact) in _contactLinks.ToList())
+        {
+            if (++contact.IdleTicks > options.ElectionTicks)
+            {
+                EndContacts(id);
+            }
+        }
     }
 
     /// <summary>Greets all other members to find out whether this one was removed.</summary>
@@ -220,8 +237,13 @@ internal sealed class PeerLinks(
     {
         _links.Remove(link.Member.ID);
         link.Stop();
-        _contactLinks.Remove(link.Member.ID, out var contactLink);
-        contactLink?.Stop();
+        EndContacts(link.Member.ID);
+    }
+
+    private void EndContacts(ulong id)
+    {
+        _contactLinks.Remove(id, out var contact);
+        contact?.Link.Stop();
     }
 
     private async Task InstallAsync(PeerLink link, Message message, Snapshot snapshot, IDisposable pin)
@@ -241,5 +263,12 @@ internal sealed class PeerLinks(
             pin.Dispose();
             mailbox.Add(new SnapshotSent(link.Member.ID, message.Term, hasArrived));
         }
+    }
+
+    private sealed class ContactLink(PeerLink link)
+    {
+        public PeerLink Link => link;
+
+        public int IdleTicks { get; set; }
     }
 }

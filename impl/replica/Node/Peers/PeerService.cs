@@ -37,13 +37,15 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
                 var batch = requestStream.Current;
                 Check(batch.Cluster);
                 await AdmitAsync(batch.Sender, stream.Ending);
-                sender = batch.Sender.ID;
-                node.Parts.Observer?.Received(sender, batch);
+                node.Parts.Observer?.Received(batch.Sender.ID, batch);
                 if (batch.ContactTerm != 0)
                 {
-                    node.ReceiveContact(new PeerContact(sender, batch.ContactTerm));
+                    // The sender cancels an idle stream of contacts, which must not count as a failure.
+                    node.ReceiveContact(new PeerContact(batch.Sender.ID, batch.ContactTerm));
+                    continue;
                 }
 
+                sender = batch.Sender.ID;
                 foreach (var message in batch.Messages)
                 {
                     var read = Read(message, batch.Sender.ID, MessageKind.InstallSnapshot);
