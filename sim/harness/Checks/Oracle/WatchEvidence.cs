@@ -19,7 +19,8 @@ internal sealed class WatchEvidence
             Add(watch, convergedRevision);
         }
 
-        _observations.Sort(static (left, right) => left.Event.Revision.CompareTo(right.Event.Revision));
+        // The sort is stable, so the events of one watch stay together and in their order.
+        _observations = [.. _observations.OrderBy(static observation => observation.Event.Revision)];
     }
 
     /// <summary>All observed events, by revision.</summary>
@@ -69,7 +70,7 @@ internal sealed class WatchEvidence
     }
 
     /// <summary>
-    /// True when every watch that covers the revision observed exactly these changes, as far as it requested them.
+    /// True when every watch that covers the revision observed the requested changes, and in this order.
     /// </summary>
     /// <param name="revision">The revision.</param>
     /// <param name="changes">The changes to compare with.</param>
@@ -78,14 +79,19 @@ internal sealed class WatchEvidence
     {
         var first = FirstAt(revision);
         var end = first;
+        var previous = -1;
         for (; end < _observations.Count && _observations[end].Event.Revision == revision; end++)
         {
-            if (!IsAmong(changes, _observations[end].Event))
+            var place = IndexOf(changes, _observations[end].Event);
+            var continuesWatch = end > first && ReferenceEquals(_observations[end].Watch, _observations[end - 1].Watch);
+            if (place < 0 || (continuesWatch && place < previous))
             {
                 AddKeys(changes, keys);
                 keys.Add(_observations[end].Event.Kv.Key);
                 return false;
             }
+
+            previous = place;
         }
 
         foreach (var coverage in _coverages)
@@ -111,18 +117,18 @@ internal sealed class WatchEvidence
 
     private static long LastOf(WatchEvents events) => events.Events.Count == 0 ? 0 : events.Events[^1].Revision;
 
-    private static bool IsAmong(IReadOnlyList<Change> changes, WatchEvent e)
+    private static int IndexOf(IReadOnlyList<Change> changes, WatchEvent e)
     {
         for (var i = 0; i < changes.Count; i++)
         {
             var change = changes[i];
             if (change.Type == e.Type && change.Kv.Equals(e.Kv))
             {
-                return e.PrevKv is null || e.PrevKv.Equals(change.PrevKv);
+                return e.PrevKv is null || e.PrevKv.Equals(change.PrevKv) ? i : -1;
             }
         }
 
-        return false;
+        return -1;
     }
 
     private static void AddKeys(IReadOnlyList<Change> changes, List<Blob> keys)
