@@ -23,7 +23,8 @@ internal sealed class ServeMember
         (_world, _settings, Flags) = (world, settings, settings.Of(name));
         Client = settings.Connect(
             [name], new VigilClientOptions { AttemptsMax = 1, RequestTimeout = TimeSpan.FromSeconds(3) });
-        Machine = world.Start(name, process => (_instead ?? RunAsync)(process));
+        Machine = world.Start(
+            name, process => (_instead ?? RunAsync)(process), new MachineOptions { Disk = DiskModel.Adversarial });
     }
 
     public SimMachine Machine { get; }

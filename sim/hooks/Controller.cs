@@ -158,6 +158,12 @@ public abstract class Controller
     /// <summary>Called when a handler of a signal has been registered.</summary>
     public virtual int HandlesSignal(int signal, object handler, object registration) => Passes;
 
+    /// <summary>Called when a <c>SafeHandle</c> has been constructed.</summary>
+    public virtual int CreatedHandle(object handle) => Passes;
+
+    /// <summary>Called before a named mutex is created or opened. Returns the name to use instead.</summary>
+    public virtual object? MutexName(object? name) => name;
+
     /// <summary>Called before the process is ended by <c>Environment.Exit</c>.</summary>
     public virtual int Exiting(int code) => Passes;
 

@@ -14,6 +14,11 @@ internal static class OnMachines
         Schedules.CheckMachinesAsync(
             test, new ScheduleOptions { Escalates = false, Executions = executions, ShrinkTime = TimeSpan.Zero }, name);
 
+    /// <summary>Searches a test as <c>[Simulated]</c> does, with instrumented code and aimed faults.</summary>
+    public static Task ExploreAsync(Func<SimWorld, Task> test, int executions, [CallerMemberName] string name = "") =>
+        Schedules.CheckMachinesAsync(
+            test, new ScheduleOptions { Executions = executions, ShrinkTime = TimeSpan.Zero }, name);
+
     /// <summary>Searches a test that must fail, in a new process too; returns the report.</summary>
     public static async Task<string> FailAsync(
         Func<SimWorld, Task> test, int executions = 200, [CallerMemberName] string name = "")

@@ -58,13 +58,13 @@ internal sealed record TestVerdict(ControlledResult Result, Outcome Outcome, Tim
         var outcome = result.NotSearched is not null ? Outcome.NotSearched
             : result.Failure is { Found.IsRace: false } ? Outcome.Broken
             : result.IsRed ? Outcome.Race
-            : result.Untried is not null ? Outcome.Incomplete
+            : (result.Untried ?? result.FaultGap) is not null ? Outcome.Incomplete
             : Outcome.Passed;
         return new TestVerdict(result, outcome, took)
         {
             Message = result.NotSearched ?? result.Failure?.Message
                 ?? result.Races.Select(static race => $"data race: {race}").FirstOrDefault()
-                ?? (result.Untried is { } untried ? $"{untried}; raise --seconds or --total-seconds" : null),
+                ?? (result.Untried is { } untried ? $"{untried}; raise --seconds or --total-seconds" : result.FaultGap),
             Files = result.Failure is { } failure ? Save(failure, result.Test) : null,
         };
     }

@@ -90,7 +90,7 @@ internal static class TestsText
         (int Count, string What)[] others =
         [
             (Count(Outcome.Known), "failed as the baseline says"),
-            (Count(Outcome.Incomplete), "had too little time for a complete search"),
+            (Count(Outcome.Incomplete), "had an incomplete search"),
             (Count(Outcome.NotSearched), "could not be searched, for the reasons above"),
             (Count(Outcome.Unfinished), "could not be run to the end, so their result is unknown"),
             (Count(Outcome.Stopped) + tests - verdicts.Count, "were stopped, or had not begun"),

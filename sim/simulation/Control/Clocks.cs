@@ -24,6 +24,9 @@ internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
     /// </summary>
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(1000);
 
+    /// <summary>The uptime at which a program starts after a power cut.</summary>
+    private static readonly TimeSpan BootTime = TimeSpan.FromSeconds(10);
+
     private TimeSpan _shown;
     private int _step;
     private int _looks;
@@ -41,10 +44,13 @@ internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
     }
 
     /// <summary>Milliseconds since the machine was started.</summary>
-    public long Milliseconds() => (long)(Before + Elapsed()).TotalMilliseconds;
+    public long Milliseconds() => (long)Uptime().TotalMilliseconds;
 
     /// <summary>Nanoseconds since the machine was started.</summary>
-    public long Nanoseconds() => (Before + Elapsed()).Ticks * TimeSpan.NanosecondsPerTick;
+    public long Nanoseconds() => Uptime().Ticks * TimeSpan.NanosecondsPerTick;
+
+    private TimeSpan Uptime() =>
+        Elapsed() + (BootTime - ControlledThreads.Machines?.Current?.Machine.BootedAt ?? Before);
 
     private TimeSpan Elapsed()
     {

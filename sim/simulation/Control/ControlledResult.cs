@@ -33,6 +33,9 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     /// <summary>What the search has left out of the test's own code when its time was up; null for nothing.</summary>
     public string? Untried { get; init; }
 
+    /// <inheritdoc cref="Testing.SimulationResult.Incomplete"/>
+    public string? FaultGap { get; init; }
+
     /// <summary>What the test did that the search does not control, such as watching files.</summary>
     public IReadOnlyList<string> Uncontrolled { get; init; } = [];
 

@@ -284,6 +284,7 @@ internal sealed class ControlledTests
             NotSearched = answer.NotSearched,
             Explored = answer.Explored,
             Untried = answer.Untried,
+            FaultGap = answer.FaultGap,
             Uncontrolled = answer.Uncontrolled,
             Races = answer.Races,
             Warnings = answer.Warnings,

@@ -148,7 +148,7 @@ internal sealed class ControlledThreads : IThreads
         var switches = new SwitchPoints(threads, chance, plan, stop);
         var sockets = new Lazy<SocketCalls>(() => new SocketCalls(threads, faults), isThreadSafe: false);
         Machines = threads.Machines =
-            plan.HasMachines ? new MachineHost(threads, sockets.Value, switches.TypeInitializers) : null;
+            plan.HasMachines ? new MachineHost(threads, sockets.Value, switches.TypeInitializers, plan) : null;
         Controller.Current = new Hooks(threads, chance, faults, switches, sockets, plan);
         try
         {
@@ -180,7 +180,7 @@ internal sealed class ControlledThreads : IThreads
             return false;
         }
 
-        if (!threads.IsOver)
+        if (!threads.IsOver && Machines?.TryCrash(failure) != true)
         {
             threads.Fail(failure);
         }

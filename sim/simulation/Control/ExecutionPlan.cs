@@ -1,4 +1,5 @@
 using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Machines;
 using Vigil.Sim.Control.Races;
 using Vigil.Sim.Engine.Choices;
 
@@ -33,6 +34,12 @@ internal sealed record ExecutionPlan
 
     /// <summary>Whether the test starts simulated machines. Threads are then paused only in its own code.</summary>
     public bool HasMachines { get; init; }
+
+    /// <summary>The call of a machine before which the first fault begins; null for a random moment.</summary>
+    public InjectionPoint? FaultPoint { get; init; }
+
+    /// <summary>Collects the calls that machines make before the first fault; null for no collecting.</summary>
+    public InjectionPoints? SeenPoints { get; init; }
 
     /// <summary>The faults to inject.</summary>
     public Faults Faults { get; init; }
@@ -90,6 +97,7 @@ internal sealed record ExecutionPlan
             DelaysAnswers = sites.Contains(DelayedAnswer.Site),
             MovesWork = sites.Contains(ThreadScheduler.WorkerSite),
             Faults = FaultInjector.In(choices),
+            FaultPoint = InjectionPoint.In(sites),
             Inputs = GeneratedInputs.In(choices),
             StallSteps = choices.Where(static choice => choice.Site == FaultInjector.StallSite)
                 .Select(static choice => choice.Bound - 1).FirstOrDefault(),

@@ -1,3 +1,5 @@
+using Vigil.Sim.Control.Machines;
+
 namespace Vigil.Sim.Control;
 
 /// <summary>A fault of an HTTP request.</summary>
@@ -12,19 +14,24 @@ internal sealed record HttpFault(bool IsSent, TimeSpan? Late);
 /// <remarks>A client may outlive an execution, so each request looks up the current one.</remarks>
 internal sealed class FaultyHandler(HttpMessageHandler answering) : DelegatingHandler(answering)
 {
+    private readonly ProcessHandlers _handlers = new(answering);
+
     protected override Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken) =>
         FaultOf(request) is { } fault
             ? SendAsync(request, fault, cancellationToken)
-            : base.SendAsync(request, cancellationToken);
+            : ForwardAsync(request, cancellationToken);
 
     protected override HttpResponseMessage Send(HttpRequestMessage request, CancellationToken cancellationToken) =>
         FaultOf(request) is { } fault
             ? SendAsync(request, fault, cancellationToken).GetAwaiter().GetResult()
-            : base.Send(request, cancellationToken);
+            : _handlers.Find()?.Send(request, cancellationToken) ?? base.Send(request, cancellationToken);
 
     private static HttpFault? FaultOf(HttpRequestMessage request) =>
         (Controller.Current as Hooks)?.Sending($"{request.Method} {request.RequestUri?.PathAndQuery}");
+
+    private Task<HttpResponseMessage> ForwardAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        _handlers.Find()?.SendAsync(request, cancellationToken) ?? base.SendAsync(request, cancellationToken);
 
     private async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, HttpFault fault, CancellationToken cancellationToken)
@@ -34,7 +41,7 @@ internal sealed class FaultyHandler(HttpMessageHandler answering) : DelegatingHa
             throw new HttpRequestException(HttpRequestError.ConnectionError, "Connection refused");
         }
 
-        var response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        var response = await ForwardAsync(request, cancellationToken).ConfigureAwait(false);
         if (fault.Late is { } late)
         {
             await Task.Delay(late, cancellationToken).ConfigureAwait(false);

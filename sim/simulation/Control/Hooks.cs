@@ -277,8 +277,13 @@ internal sealed class Hooks(
     {
         if (!scheduler.IsOver)
         {
-            scheduler.Fail(
-                new InvalidOperationException($"Environment.FailFast is called{UserStack.Here()}: {message}"));
+            var failure = new InvalidOperationException($"Environment.FailFast is called{UserStack.Here()}: {message}");
+            if (scheduler.Machines?.TryCrash(failure) == true)
+            {
+                scheduler.Machines.HaltIfKilled();
+            }
+
+            scheduler.Fail(failure);
         }
 
         throw new ExecutionOverException();
@@ -319,7 +324,7 @@ internal sealed class Hooks(
                 ? (long?)sockets.Value.Call(me, call, first, second, third, fourth, fifth)
                 : HookedMethods.NameCalls.Contains(call)
                 ? new NameCalls(scheduler, sockets.Value.Network).Call(call, first, second, third, fourth, fifth)
-                : scheduler.Machines?.Files.Call(me, call, first, second, third, fourth);
+                : scheduler.Machines?.Files.Call(me, new FileCall(call, first, second, third, fourth));
             return Passes;
         });
         return result ?? CallsSystem;
@@ -353,11 +358,29 @@ internal sealed class Hooks(
         return Passes;
     }
 
+    public override int CreatedHandle(object handle)
+    {
+        Machine?.Resources.AddHandle((SafeHandle)handle);
+        return Passes;
+    }
+
+    public override object? MutexName(object? name) =>
+        name is string { Length: > 0 } given && Machine is { } process ? process.NameOf(given) : name;
+
+    /// <summary>Runs the controller's code if the caller is the process of a machine.</summary>
+    public void OnMachine(Action<MachineState> action)
+    {
+        if (Machine is { } process)
+        {
+            ControlledThread.RunInside(() => action(process));
+        }
+    }
+
     public override int Exiting(int code)
     {
         if (Machine is { Machine: var machine })
         {
-            machine.Exit($"exits with {code}");
+            machine.Exit($"exits with {code}", code);
             scheduler.Machines?.HaltIfKilled();
         }
 

@@ -131,7 +131,8 @@ internal static class Program
         var folder = Path.GetDirectoryName(request.Assembly) ?? "";
         if (request.HasMachines)
         {
-            named.UnionWith([.. MachineNarrator.Assemblies, .. NativeSyncs.AssembliesIn(folder)]);
+            named.UnionWith(
+                [.. MachineNarrator.Assemblies, .. PackagePatches.Assemblies, .. NativeSyncs.AssembliesIn(folder)]);
         }
 
         // FsCheck brings FSharp.Core into many C# tests, where instrumenting it would only cost time.

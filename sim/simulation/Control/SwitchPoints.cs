@@ -168,6 +168,8 @@ internal sealed class SwitchPoints
                 return;
             }
 
+            _scheduler.Machines?.Triggers.BeforeCommand(me, command.CommandText);
+
             // All commands count as using one database.
             owner = null;
             what = me.Command = _scheduler.Observer is Narrator or MachineNarrator

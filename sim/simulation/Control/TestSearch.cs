@@ -148,7 +148,8 @@ internal sealed record TestSearch(ScheduleOptions Options)
                 $"The test itself passed in {counts}.{remarks}\n{FailureSections.BySeed(PasteSeed(result.Seeds))}")
             : result.NotSearched is { } why ? new TestOutcome(false, $"{label} is not searched. {why}{remarks}")
             : new TestOutcome(true, $"{label}: {counts}; {result.Explored}{remarks}"
-                + (result.Untried is { } untried ? $"\nincomplete: {untried}; raise Seconds" : ""));
+                + (result.Untried is { } untried ? $"\nincomplete: {untried}; raise Seconds" : "")
+                + (result.FaultGap is { } gap ? $"\nincomplete: {gap}" : ""));
 
         void SaveUnshrunk(WorkerProgress progress)
         {

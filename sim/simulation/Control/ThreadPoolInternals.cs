@@ -35,21 +35,27 @@ internal static class ThreadPoolInternals
     /// <summary>Runs a work item as a pool thread does.</summary>
     public static void Execute(object item, Thread thread)
     {
-        if (item is not Task task)
+        try
         {
-            ((IThreadPoolWorkItem)item).Execute();
+            if (item is not Task task)
+            {
+                ((IThreadPoolWorkItem)item).Execute();
+            }
+            else if (IsSince11)
+            {
+                ExecuteSince11(task, thread);
+            }
+            else
+            {
+                Execute(task, thread);
+            }
         }
-        else if (IsSince11)
+        finally
         {
-            ExecuteSince11(task, thread);
+            // The thread serves other machines after a crash.
+            ResetContext(null, thread);
+            Reset(thread);
         }
-        else
-        {
-            Execute(task, thread);
-        }
-
-        ResetContext(null, thread);
-        Reset(thread);
     }
 
     /// <summary>

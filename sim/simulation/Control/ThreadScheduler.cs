@@ -502,7 +502,10 @@ internal sealed class ThreadScheduler(
         }
         catch (Exception failure)
         {
-            Fail(failure);
+            if (_failure is not null || Machines?.TryCrash(failure) != true)
+            {
+                Fail(failure);
+            }
         }
         finally
         {

@@ -113,7 +113,11 @@ internal sealed class CoreLibWriter
         {
             var first = body.Instructions[0];
             var call = Call(method, hooked, first);
-            if (hooked.IgnoresAnswer)
+            if (hooked.ReplacesArgument)
+            {
+                call.AddRange(GateWriter.Taken(method.Parameters[hooked.Arguments[0]]));
+            }
+            else if (hooked.IgnoresAnswer)
             {
                 call.Add(OpCodes.Pop.ToInstruction());
             }

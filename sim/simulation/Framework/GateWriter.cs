@@ -56,7 +56,7 @@ internal static class GateWriter
     }
 
     /// <summary>Replaces the argument of the method with the answer.</summary>
-    private static Instruction[] Taken(Parameter argument) =>
+    internal static Instruction[] Taken(Parameter argument) =>
     [
         OpCodes.Castclass.ToInstruction(argument.Type.ToTypeDefOrRef()), OpCodes.Starg.ToInstruction(argument),
     ];

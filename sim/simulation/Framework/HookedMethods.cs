@@ -101,6 +101,16 @@ internal static class HookedMethods
             Parameters = [], IsAtEnd = true,
         },
         new(Environment, "SetEnvironmentVariableCore", "SetVariable", 0, 1),
+        new(Runtime + "InteropServices.SafeHandle", ".ctor", "CreatedHandle", 0) { IsAtEnd = true },
+        NamedMutex(".ctor", 2, "Boolean", "String"),
+        NamedMutex(".ctor", 2, "Boolean", "String", "Boolean&"),
+        NamedMutex(".ctor", 2, "Boolean", "String", "NamedWaitHandleOptions"),
+        NamedMutex(".ctor", 2, "Boolean", "String", "NamedWaitHandleOptions", "Boolean&"),
+        NamedMutex(".ctor", 1, "String", "NamedWaitHandleOptions"),
+        NamedMutex("OpenExisting", 0, "String"),
+        NamedMutex("OpenExisting", 0, "String", "NamedWaitHandleOptions"),
+        NamedMutex("TryOpenExisting", 0, "String", "Mutex&"),
+        NamedMutex("TryOpenExisting", 0, "String", "NamedWaitHandleOptions", "Mutex&"),
         new(Environment, "Exit", "Exiting", 0) { IgnoresAnswer = true },
         new("System.Reflection.Assembly", "GetEntryAssembly", "EntryAssembly", HookedMethod.Result)
         {
@@ -153,9 +163,12 @@ internal static class HookedMethods
     /// <summary>Those that look up hosts.</summary>
     public static IReadOnlyList<string> NameCalls { get; } = ["GetHostName", "GetHostEntryForName", "GetNameInfo"];
 
-    /// <summary>Those that change files.</summary>
+    /// <summary>Those that change files, read their times, or take a path.</summary>
     public static IReadOnlyList<string> FileCalls { get; } =
-        ["Open", "PWrite", "PWriteV", "CopyFile", "FTruncate", "FSync", "Rename", "Unlink"];
+    [
+        "Open", "PWrite", "PWriteV", "CopyFile", "FTruncate", "FAllocate", "FSync", "Rename", "Unlink", "MkDir",
+        "RmDir", "Link", "SymLink", "ChMod", "UTimensat", "Stat", "LStat", "FStat", "OpenDir", "ReadLink",
+    ];
 
     /// <summary>All native functions that the controller may answer, by the assembly that calls them.</summary>
     public static IReadOnlyDictionary<string, IReadOnlyList<string>> NativeCalls { get; } =
@@ -187,4 +200,11 @@ internal static class HookedMethods
         (Environment, "get_ProcessorCount", 4),
         (Environment, "get_IsSingleProcessor", 1),
     ];
+
+    private static HookedMethod NamedMutex(string method, int nameArgument, params string[] parameters) =>
+        new(Threading + "Mutex", method, "MutexName", nameArgument)
+        {
+            Parameters = parameters,
+            ReplacesArgument = true,
+        };
 }

@@ -43,6 +43,35 @@ public enum Disturbances
     SlowDisk = 1024,
 }
 
+/// <summary>Stronger forms of the <see cref="Disturbances"/>. Real systems must survive all of them.</summary>
+[Flags]
+public enum FaultPatterns
+{
+    /// <summary>One fault at a time affects one link or machine, and a crashed machine restarts at once.</summary>
+    None = 0,
+
+    /// <summary>A network fault can separate a machine, or a group of machines, from all other machines.</summary>
+    Groups = 1,
+
+    /// <summary>A fault can begin before the previous fault has ended.</summary>
+    Overlap = 2,
+
+    /// <summary>
+    /// A crashed machine can stay down for one of the <see cref="DisturbanceOptions.Durations"/>. A machine without
+    /// power doesn't respond, not even with a TCP reset.
+    /// </summary>
+    Downtime = 4,
+
+    /// <summary>Network faults also affect the connections of the test itself, so the test must retry.</summary>
+    TestLinks = 8,
+
+    /// <summary>TCP data can be split at any byte. Otherwise it is only split at the boundaries of segments.</summary>
+    Splits = 16,
+
+    /// <summary>All patterns.</summary>
+    All = Groups | Overlap | Downtime | TestLinks | Splits,
+}
+
 /// <summary>Which faults are injected, how often and for how long.</summary>
 public sealed record DisturbanceOptions
 {
@@ -50,10 +79,14 @@ public sealed record DisturbanceOptions
     public Disturbances Kinds { get; init; } = Disturbances.Reset | Disturbances.Partition | Disturbances.HalfOpen
         | Disturbances.SlowLink | Disturbances.Pause;
 
+    /// <summary>The stronger forms of the faults. The default is none.</summary>
+    /// <remarks><see cref="FaultPatterns.All"/> is recommended for new tests.</remarks>
+    public FaultPatterns Patterns { get; init; }
+
     /// <summary>The machines that faults may affect; empty for all machines that are alive at the time.</summary>
     public IReadOnlyList<string> Machines { get; init; } = [];
 
-    /// <summary>The maximum number of faults in an execution, which happen one after another; 0 for none.</summary>
+    /// <summary>The maximum number of faults in an execution; 0 for none.</summary>
     public int FaultsMax { get; init; } = 2;
 
     /// <summary>The maximum fault-free time before each fault. Must be positive.</summary>

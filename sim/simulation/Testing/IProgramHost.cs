@@ -2,6 +2,11 @@ using System.Reflection;
 
 namespace Vigil.Sim.Testing;
 
+/// <summary>A call that a program is about to make.</summary>
+/// <param name="Machine">The machine of the program.</param>
+/// <param name="Peer">The machine to which the call sends data; null for any other call.</param>
+internal sealed record ProgramCall(SimMachine Machine, string? Peer = null);
+
 /// <summary>Gives the machines of a world the threads, sockets and files of .NET. The fast mode has none.</summary>
 internal interface IProgramHost
 {
@@ -14,16 +19,29 @@ internal interface IProgramHost
     /// <summary>The real folder with the files of a machine.</summary>
     string FolderOf(SimMachine machine);
 
+    /// <summary>The real location of a path that a machine's program uses.</summary>
+    string PathOf(SimMachine machine, string path);
+
     /// <summary>Runs the current process's handlers of SIGTERM; false if none keeps it from ending.</summary>
     Task<bool> HandleSigtermAsync();
 
-    /// <summary>Takes the sockets and locks from a machine whose process has just been killed.</summary>
+    /// <summary>Takes the sockets, files and locks from a machine whose process has just been killed.</summary>
     /// <param name="machine">The machine.</param>
     /// <param name="isSilent">True if its peers are not told.</param>
     void Killed(SimMachine machine, bool isSilent);
 
     /// <summary>Leaves of a machine's files what a power cut leaves.</summary>
     void CrashDisk(SimMachine machine);
+
+    /// <summary>Called by each call of <see cref="SimWorld.Disturb"/> that may inject a fault.</summary>
+    /// <param name="number">The number of the call within the execution, from 1.</param>
+    /// <param name="options">The options of the call.</param>
+    /// <param name="counts">Returns whether the calls of a machine are injection points.</param>
+    /// <returns>
+    /// A task that completes before the call at which the search aims a fault. Null if the search doesn't aim this
+    /// disturbance.
+    /// </returns>
+    Task<ProgramCall>? BeginDisturbance(int number, DisturbanceOptions options, Func<SimMachine, bool> counts);
 
     /// <summary>Never returns if the caller runs in a process that has been killed.</summary>
     void HaltIfKilled();

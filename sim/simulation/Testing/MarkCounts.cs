@@ -7,6 +7,12 @@ internal sealed record MarkCounts
 
     public long this[string mark] => _times.GetValueOrDefault(mark);
 
+    /// <summary>All marks with their counts, in ordinal order.</summary>
+    public IReadOnlyDictionary<string, long> All => _times;
+
+    /// <summary>The marks that were only added with a count of 0.</summary>
+    public IEnumerable<string> Missing => _times.Where(static mark => mark.Value == 0).Select(static mark => mark.Key);
+
     public void Add(string mark, long times) => _times[mark] = this[mark] + times;
 
     public void Add(MarkCounts other)

@@ -122,6 +122,7 @@ internal sealed class SearchTally(SimulationOptions options, Func<SimWorld, Task
     {
         _behaviors.Add(report.Class);
         _result.Marks.Add(report.Marks);
+        _result.Faults.Add(report.Faults);
         _result = _result with
         {
             Executions = _result.Executions + 1,

@@ -23,6 +23,20 @@ internal sealed class SimFaults(SimNetwork network, Action<string, string>? log 
         return new ActiveFault(machine.Resume);
     }
 
+    /// <summary>Kills the process of a machine. Healing starts it again.</summary>
+    public static ActiveFault Crash(SimMachine machine)
+    {
+        machine.KillForAWhile();
+        return new ActiveFault(machine.StartIfDown);
+    }
+
+    /// <summary>Cuts the power of a machine. Healing starts it again.</summary>
+    public static ActiveFault PowerOff(SimMachine machine)
+    {
+        machine.PowerOff();
+        return new ActiveFault(machine.StartIfDown);
+    }
+
     /// <summary>Makes each step of a process take the given time.</summary>
     public static ActiveFault SlowProcess(SimProcess process, TimeSpan stepTime)
     {

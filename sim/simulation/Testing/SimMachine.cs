@@ -12,6 +12,9 @@ namespace Vigil.Sim.Testing;
 /// </remarks>
 public sealed class SimMachine
 {
+    /// <summary>The exit codes of a process that SIGABRT, SIGKILL or SIGTERM has ended.</summary>
+    internal const int Aborted = 134, Killed = 137, Terminated = 143;
+
     private readonly SimWorld _world;
     private readonly Scheduler _scheduler;
     private readonly Func<MachineProcess, Task> _main;
@@ -20,7 +23,19 @@ public sealed class SimMachine
     private TaskCompletionSource? _stopped;
     private bool _hasReturned;
 
-    internal SimMachine(SimWorld world, Scheduler scheduler, string name, int drift, Func<MachineProcess, Task> main)
+    /// <summary>Completes when the restart policy has to start the process again.</summary>
+    private TaskCompletionSource _exited = new();
+
+    /// <summary>Whether the restart policy will start the process. A fault or the test can take that over.</summary>
+    private bool _isRestartDue;
+
+    internal SimMachine(
+        SimWorld world,
+        Scheduler scheduler,
+        string name,
+        int drift,
+        Func<MachineProcess, Task> main,
+        MachineOptions options)
     {
         _world = world;
         _scheduler = scheduler;
@@ -28,7 +43,12 @@ public sealed class SimMachine
         _drift = drift;
         Name = name;
         Disk = new DiskImage($"the disk of {name}");
+        Options = options;
         Process = Boot();
+        if (options.Restart != RestartPolicy.Never)
+        {
+            _ = world.Test.Spawn($"supervisor of {name}", SuperviseAsync);
+        }
     }
 
     /// <summary>The name that other machines connect to.</summary>
@@ -40,8 +60,16 @@ public sealed class SimMachine
     /// <summary>True from <see cref="Pause"/> until <see cref="Resume"/>.</summary>
     public bool IsPaused => Process.IsPaused;
 
+    /// <summary>The exit code of the last process that has ended; null while the first process runs.</summary>
+    /// <remarks>As in a shell, it is 134 after a crash, 137 after a kill, and 143 after an unhandled SIGTERM.</remarks>
+    public int? ExitCode { get; private set; }
+
+    /// <summary>How often the program was started again, by the test, a fault or the restart policy.</summary>
+    public int Restarts { get; private set; }
+
     /// <summary>
-    /// Completes when the program returns, in any of its runs, or when the machine is killed. It never fails.
+    /// Completes when the program returns, in any of its runs, or when the machine is killed. It never fails. An exit
+    /// after which the restart policy starts the program again doesn't count.
     /// </summary>
     public Task Completion => _end.Task;
 
@@ -52,11 +80,24 @@ public sealed class SimMachine
     /// <exception cref="InvalidOperationException">The test runs in the fast mode.</exception>
     public string Folder => _world.HostFor(nameof(Folder)).FolderOf(this);
 
+    internal MachineOptions Options { get; }
+
+    /// <summary>The virtual time of the last boot after a power cut; null if the machine never lost power.</summary>
+    internal TimeSpan? BootedAt { get; private set; }
+
+    /// <summary>Whether the process has received SIGTERM.</summary>
+    internal bool IsStopping => _stopped is not null;
+
     /// <summary>Its files.</summary>
     internal DiskImage Disk { get; }
 
     /// <summary>The current run of the program.</summary>
     internal SimProcess Process { get; private set; }
+
+    /// <summary>Returns the location at which the test finds a file of the machine.</summary>
+    /// <param name="path">A path as the program uses it: relative, or in <see cref="MachineOptions.Mounts"/>.</param>
+    /// <exception cref="InvalidOperationException">The test runs in the fast mode.</exception>
+    public string PathOf(string path) => _world.HostFor(nameof(PathOf)).PathOf(this, path);
 
     /// <summary>
     /// Kills the program: no more of its code runs, not even a <c>finally</c>, and its connections break. Only
@@ -64,7 +105,8 @@ public sealed class SimMachine
     /// </summary>
     public void Kill()
     {
-        Exit("FAULT killed");
+        End("FAULT killed", isSilent: false, Killed);
+        Complete(_end);
         _world.Host?.HaltIfKilled();
     }
 
@@ -85,7 +127,7 @@ public sealed class SimMachine
         {
             if (_world.Host is not { } host || !await host.HandleSigtermAsync() || _hasReturned)
             {
-                Exit("is ended by the signal");
+                Exit("is ended by the signal", Terminated);
             }
         });
         return _stopped.Task;
@@ -98,8 +140,8 @@ public sealed class SimMachine
     public void Restart(bool isSilent = false)
     {
         var what = isSilent ? "FAULT fails silently and restarts" : "FAULT killed and restarted";
-        End(IsAlive ? what : "starts again", isSilent);
-        Process = Boot();
+        End(IsAlive ? what : "starts again", isSilent, Killed);
+        Reboot();
         _world.Host?.HaltIfKilled();
     }
 
@@ -109,17 +151,19 @@ public sealed class SimMachine
     /// </summary>
     public void CutPower()
     {
-        End("FAULT loses its power and restarts", isSilent: true);
-        if (_world.Host is { } host)
-        {
-            host.CrashDisk(this);
-        }
-        else
-        {
-            Disk.Crash(_scheduler.Choices);
-        }
+        LosePower("FAULT loses its power and restarts");
+        Reboot();
+        _world.Host?.HaltIfKilled();
+    }
 
-        Process = Boot();
+    /// <summary>
+    /// Like <see cref="CutPower"/>, but the machine stays off until <see cref="Restart"/>. Meanwhile it doesn't
+    /// respond, so connection attempts time out instead of being refused.
+    /// </summary>
+    public void PowerOff()
+    {
+        LosePower("FAULT loses its power");
+        _world.Network.SetPowered(Name, isPowered: false);
         _world.Host?.HaltIfKilled();
     }
 
@@ -182,11 +226,87 @@ public sealed class SimMachine
         return running.Length == 0 ? "" : $"{Name}{state} runs {string.Join(", and ", running)}";
     }
 
-    /// <summary>Ends the process, and leaves the machine down.</summary>
-    internal void Exit(string what)
+    /// <summary>Kills the process without completing <see cref="Completion"/>, because a restart follows.</summary>
+    internal void KillForAWhile() => End("FAULT killed", isSilent: false, Killed);
+
+    /// <summary>Starts the program, unless the test or another fault has already done so.</summary>
+    internal void StartIfDown()
     {
-        End(what, isSilent: false);
-        Complete(_end);
+        if (!IsAlive)
+        {
+            Restart();
+        }
+    }
+
+    /// <summary>Ends a process that exits by itself or by SIGTERM, and applies the restart policy.</summary>
+    internal void Exit(string what, int exitCode)
+    {
+        var policy = Options.Restart;
+        var isCovered = exitCode == 0 ? policy == RestartPolicy.Always : policy != RestartPolicy.Never;
+        var restarts = isCovered && !IsStopping;
+        End(what, isSilent: false, exitCode);
+        _isRestartDue = restarts;
+        Complete(restarts ? _exited : _end);
+    }
+
+    /// <summary>Ends the process after an unhandled exception, if its restart policy expects crashes.</summary>
+    /// <returns>False if the exception must fail the test.</returns>
+    internal bool TryCrash(Exception failure)
+    {
+        if (Options.Restart == RestartPolicy.Never || IsAssertion(failure.GetBaseException()))
+        {
+            return false;
+        }
+
+        Exit($"crashes with {failure.GetType().Name}: {failure.Message.Split('\n')[0].TrimEnd()}", Aborted);
+        return true;
+    }
+
+    /// <remarks>The test frameworks and assertion libraries have no common base class.</remarks>
+    private static bool IsAssertion(Exception failure) => failure.GetType().FullName is { } type
+        && (type.Contains("Assert", StringComparison.Ordinal) || type.StartsWith("Xunit.", StringComparison.Ordinal));
+
+    private async Task SuperviseAsync()
+    {
+        while (true)
+        {
+            await _exited.Task;
+            _exited = new TaskCompletionSource();
+            await _world.Delay(Options.RestartDelay);
+            if (_isRestartDue)
+            {
+                _world.Tally.Restarts.Add(Name, 1);
+                Restart();
+            }
+        }
+    }
+
+    private void LosePower(string what)
+    {
+        End(what, isSilent: true, Killed);
+        BootedAt = Process.Clock.Elapsed;
+        if (_world.Host is { } host)
+        {
+            host.CrashDisk(this);
+        }
+        else
+        {
+            Disk.Crash(_scheduler.Choices);
+        }
+    }
+
+    private void Reboot()
+    {
+        if (_world.Network.SetPowered(Name, isPowered: true))
+        {
+            BootedAt = Process.Clock.Elapsed;
+        }
+
+        // The wall clock belongs to the machine, so it stays wrong.
+        var clockOffset = Process.Clock.Offset;
+        Process = Boot();
+        Process.Clock.Jump(clockOffset);
+        Restarts++;
     }
 
     /// <summary>What awaits a task of the machine must not continue in its process, which may be killed.</summary>
@@ -202,9 +322,11 @@ public sealed class SimMachine
         }
     }
 
-    private void End(string what, bool isSilent)
+    private void End(string what, bool isSilent, int exitCode)
     {
         _world.Log(Name, what);
+        ExitCode = IsAlive ? exitCode : ExitCode;
+        _isRestartDue = false;
         Process.Kill();
         _world.Network.Killed(Process, isSilent);
         _world.Host?.Killed(this, isSilent);
@@ -218,7 +340,7 @@ public sealed class SimMachine
     private SimProcess Boot()
     {
         var process = _scheduler.NewProcess(Name, _drift);
-        process.OnFailure = (task, failure) => _world.Threw(Name, task, failure);
+        process.OnFailure = Fail;
         var inside = new MachineProcess(_world, process, Disk);
         _ = process.Spawn("main", () => RunAsync(inside));
         return process;
@@ -230,19 +352,34 @@ public sealed class SimMachine
         {
             await (_world.Host?.RunAsync(this, () => _main(process)) ?? _main(process));
         }
+        catch (OperationCanceledException) when (IsStopping)
+        {
+            // A host that gets SIGTERM during its start ends this way.
+            Exit("is canceled by the signal", Aborted);
+            return;
+        }
         catch (OperationCanceledException canceled)
         {
-            _world.Threw(Name, "main", canceled);
+            Fail("main", canceled);
+            return;
         }
 
         _hasReturned = true;
-        if (process.ExitCode is not null || _stopped is not null)
+        if (process.ExitCode is not null || IsStopping || Options.Restart == RestartPolicy.Always)
         {
-            Exit(process.ExitCode is { } code ? $"exits with {code}" : "exits");
+            Exit(process.ExitCode is { } code ? $"exits with {code}" : "exits", process.ExitCode ?? 0);
         }
         else
         {
             Complete(_end);
+        }
+    }
+
+    private void Fail(string task, Exception failure)
+    {
+        if (!TryCrash(failure))
+        {
+            _world.Threw(Name, task, failure);
         }
     }
 }

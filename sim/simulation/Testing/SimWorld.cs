@@ -22,6 +22,7 @@ public sealed class SimWorld
     private readonly List<(string Law, Func<bool> Holds)> _laws = [];
     private readonly TraceRecorder? _trace;
     private readonly Action<Broken> _onBroken;
+    private int _disturbances;
 
     internal SimWorld(
         Scheduler scheduler, string test, LinkOptions link, TraceRecorder? trace, Action<Broken> onBroken)
@@ -50,6 +51,8 @@ public sealed class SimWorld
 
     internal MarkCounts Marks { get; } = new();
 
+    internal FaultTally Tally { get; } = new();
+
     internal SimProcess Test => _test;
 
     internal Scheduler Scheduler => _scheduler;
@@ -71,8 +74,33 @@ public sealed class SimWorld
     /// <exception cref="ArgumentException">A machine of that name already exists.</exception>
     public SimMachine Start(string name, Func<MachineProcess, Task> main) => Start(name, drift: 0, main);
 
+    /// <summary>Starts a machine with a restart policy, mounted paths or another disk model.</summary>
+    /// <param name="name">The name that other machines connect to. Must be unique.</param>
+    /// <param name="main">
+    /// The machine's program. It starts again from the beginning each time the machine is restarted.
+    /// </param>
+    /// <param name="options">The machine's configuration.</param>
+    /// <exception cref="ArgumentException">A machine of that name already exists, or a mount is invalid.</exception>
+    public SimMachine Start(string name, Func<MachineProcess, Task> main, MachineOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.RestartDelay, TimeSpan.Zero, nameof(options));
+        var machine = Start(name, drift: 0, main, options);
+        if (options.Mounts.Count > 0)
+        {
+            // Creates the disk now, so that the test gets the exception for an invalid mount.
+            HostFor(nameof(options.Mounts)).FolderOf(machine);
+        }
+
+        return machine;
+    }
+
+    /// <inheritdoc cref="Start(string, Func{MachineProcess, Task}, MachineOptions)"/>
+    public SimMachine Start(string name, Action<MachineProcess> main, MachineOptions options) =>
+        Start(name, AsAsync(main), options);
+
     /// <summary>Starts a machine whose clock runs fast by <paramref name="drift"/> parts in a thousand.</summary>
-    internal SimMachine Start(string name, int drift, Func<MachineProcess, Task> main)
+    internal SimMachine Start(string name, int drift, Func<MachineProcess, Task> main, MachineOptions? options = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         if (_machines.Any(machine => machine.Name == name))
@@ -80,8 +108,9 @@ public sealed class SimWorld
             throw new ArgumentException($"There is already a machine called {name}.", nameof(name));
         }
 
-        var started = new SimMachine(this, _scheduler, name, drift, main);
+        var started = new SimMachine(this, _scheduler, name, drift, main, options ?? new MachineOptions());
         _machines.Add(started);
+        Tally.Names.Add(name, 1);
         return started;
     }
 
@@ -93,13 +122,7 @@ public sealed class SimWorld
     /// restarted.
     /// </param>
     /// <exception cref="ArgumentException">A machine of that name already exists.</exception>
-    public SimMachine Start(string name, Action<MachineProcess> main) => Start(
-        name,
-        process =>
-        {
-            main(process);
-            return Task.CompletedTask;
-        });
+    public SimMachine Start(string name, Action<MachineProcess> main) => Start(name, AsAsync(main));
 
     /// <summary>Waits in virtual time.</summary>
     public Task Delay(TimeSpan time) => Task.Delay(time, _test.Clock, CancellationToken.None);
@@ -157,6 +180,7 @@ public sealed class SimWorld
     /// </summary>
     public void Reset(string one, string other)
     {
+        Mention(one, other);
         Log(one, $"FAULT the connections to {other} break");
         Faults.Reset(Route.Between(one, other));
     }
@@ -167,6 +191,7 @@ public sealed class SimWorld
     /// </summary>
     public void Block(string from, string to)
     {
+        Mention(from, to);
         Network.SetBlocked(from, to, isBlocked: true);
         Faults.LogBlocked(new Route(from, to));
     }
@@ -177,20 +202,34 @@ public sealed class SimWorld
     /// <remarks>A partition from <see cref="Disturb"/> is independent, and lasts until its own end.</remarks>
     public void Unblock(string from, string to)
     {
+        Mention(from, to);
         Network.SetBlocked(from, to, isBlocked: false);
         Faults.LogUnblocked(new Route(from, to));
     }
 
     /// <summary>Adds latency to each message from one machine to another; zero removes it.</summary>
-    public void Slow(string from, string to, TimeSpan extra) => Faults.SetLatency([new Route(from, to)], extra);
+    public void Slow(string from, string to, TimeSpan extra)
+    {
+        Mention(from, to);
+        Faults.SetLatency([new Route(from, to)], extra);
+    }
 
     /// <summary>Injects faults that the search chooses: which, when, where and for how long.</summary>
     /// <param name="options">Which faults to inject; null for the defaults, without restarts and clock jumps.</param>
     /// <returns>A task that completes when the last fault is over.</returns>
     public Task Disturb(DisturbanceOptions? options = null)
     {
-        var disturbance = new WorldFaults(this, options ?? new DisturbanceOptions());
+        var disturbance = new WorldFaults(this, options ?? new DisturbanceOptions(), ++_disturbances);
         return _test.Spawn("disturbance", disturbance.RunAsync);
+    }
+
+    /// <summary>Notes the names that a fault uses, so that a name without a machine is reported.</summary>
+    internal void Mention(params ReadOnlySpan<string> machines)
+    {
+        foreach (var name in machines)
+        {
+            Tally.Names.Add(name, name == _test.Name ? 1 : 0);
+        }
     }
 
     internal int Fault(string site, int bound) => _scheduler.Choices.Next(ChoiceKind.Fault, site, bound);
@@ -244,4 +283,10 @@ public sealed class SimWorld
     }
 
     internal void Break(Broken broken) => _onBroken(broken);
+
+    private static Func<MachineProcess, Task> AsAsync(Action<MachineProcess> main) => process =>
+    {
+        main(process);
+        return Task.CompletedTask;
+    };
 }

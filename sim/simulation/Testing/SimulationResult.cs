@@ -20,6 +20,19 @@ public sealed record SimulationResult(
 
     internal MarkCounts Marks { get; init; } = new();
 
+    internal FaultTally Faults { get; } = new();
+
+    /// <summary>
+    /// Why the faults tested less than the test asked for: a machine name is unknown, or a call of
+    /// <see cref="SimWorld.Disturb"/> never injected a fault. Null if neither is the case.
+    /// </summary>
+    public string? Incomplete => Faults.Gap;
+
+    /// <summary>Returns how many faults of some kinds <see cref="SimWorld.Disturb"/> has injected.</summary>
+    /// <param name="kinds">One kind, or several kinds whose counts are added.</param>
+    public long Injected(Disturbances kinds) =>
+        Enum.GetValues<Disturbances>().Where(kind => kinds.HasFlag(kind)).Sum(kind => Faults.Injected[$"{kind}"]);
+
     /// <summary>How often the executions called <see cref="SimWorld.Reach"/> with a mark; 0 for never.</summary>
     public long Reached(string mark) => Marks[mark];
 

@@ -96,6 +96,7 @@ internal sealed class TestExecution
         {
             Findings = execution._findings,
             Marks = execution.World.Marks,
+            Faults = execution.World.Tally,
             Class = execution._scheduler.Causality.Class,
         };
     }

@@ -24,6 +24,12 @@ internal static class TestFailures
     /// <summary>The same limit when a step may be a thread switch, in executions of the greatest length.</summary>
     private const int MaxLongestExecutions = 10;
 
+    /// <summary>The number of attempts to record a failure whose execution doesn't repeat exactly.</summary>
+    private const int MaxTraceAttempts = 8;
+
+    private static readonly TraceLine IncompleteTrace =
+        new(At: null, Who: "", "The trace is incomplete: the failing execution did not repeat from here on.");
+
     /// <summary>Shrinks a failing execution and describes it.</summary>
     public static SimulationFailure Shrink(
         TestReport found,
@@ -161,7 +167,25 @@ internal static class TestFailures
     {
         var recorder = new EventRecorder(new ReplayChooser(report.Choices, isStrict: true));
         var again = origin.Run(test, recorder, new TraceRecorder());
+        var isDeterministic = again.Divergence is null && again.Hash == report.Hash;
+
+        // Static state can change the steps of unmodified code. The trace must still belong to the reported failure.
+        var attempts = isDeterministic || Scheduler.Threads is null ? 0 : MaxTraceAttempts;
+        for (var attempt = 0; attempt < attempts; attempt++)
+        {
+            var order = new EventRecorder(attempt == 0
+                ? new SiteChooser(report.Choices)
+                : new EventChooser(recorder.Order, report.Choices, new RandomWalk((ulong)attempt)));
+            var similar = origin.Run(test, order, new TraceRecorder());
+            if (similar.Broken?.Key == report.Broken?.Key)
+            {
+                (report, again, recorder) = (similar, similar, order);
+                break;
+            }
+        }
+
         var message = report.Broken?.Message ?? "";
+        var lastLine = TraceLine.OfBreak(null, message);
         return new SimulationFailure
         {
             Message = message,
@@ -179,9 +203,11 @@ internal static class TestFailures
             },
 
             // An execution that does not repeat may end anywhere, even before its first line.
-            Lines = again.Broken is null ? [.. again.Trace, TraceLine.OfBreak(null, message)] : again.Trace,
+            Lines = again.Broken is not null ? again.Trace
+                : isDeterministic ? [.. again.Trace, lastLine]
+                : [.. again.Trace, IncompleteTrace, lastLine],
             Report = report,
-            IsDeterministic = again.Divergence is null && again.Hash == report.Hash,
+            IsDeterministic = isDeterministic,
         };
     }
 }

@@ -32,6 +32,9 @@ internal sealed record TestReport(
     /// <summary>The marks that were reached.</summary>
     public required MarkCounts Marks { get; init; }
 
+    /// <summary>The faults that were injected.</summary>
+    public required FaultTally Faults { get; init; }
+
     /// <summary>The execution's equivalence class of interleavings, by what its steps touched.</summary>
     public ulong Class { get; init; }
 }

@@ -42,8 +42,8 @@ internal sealed class TraceRecorder
         return Line(place, $"{message.From} → {message.To}", words + outcome) with { Message = (message, words) };
     }
 
-    private bool IsShown(MessageRecord message) =>
-        OmittedMethods is null || !message.Method.StartsWith(OmittedMethods, StringComparison.Ordinal);
+    private bool IsShown(MessageRecord message) => !message.IsHidden
+        && (OmittedMethods is null || !message.Method.StartsWith(OmittedMethods, StringComparison.Ordinal));
 
     private string Words(MessageRecord message, SimNetwork network)
     {

@@ -3,31 +3,104 @@ using Vigil.Sim.Engine.Network;
 
 namespace Vigil.Sim.Testing;
 
-/// <summary>Injects faults one after another, as the search chooses. Value 0 is always the mildest.</summary>
-internal sealed class WorldFaults(SimWorld world, DisturbanceOptions options)
+/// <summary>Injects the faults of one call of <see cref="SimWorld.Disturb"/>, as the search chooses.</summary>
+/// <remarks>
+/// Value 0 is always the mildest. Each of the <see cref="FaultPatterns"/> has its own choices, so a schedule that was
+/// recorded without them keeps its meaning.
+/// </remarks>
+internal sealed class WorldFaults
 {
     /// <summary>The number of equal parts of the fault-free time, at the end of one of which a fault begins.</summary>
     private const int Moments = 100;
 
-    /// <summary>The kinds that apply to the link between two machines. All others apply to one machine.</summary>
+    /// <summary>The kinds that apply to links between machines. All others apply to one machine.</summary>
     private const Disturbances LinkFaults =
         Disturbances.Reset | Disturbances.Partition | Disturbances.HalfOpen | Disturbances.SlowLink;
 
-    /// <summary>The kinds that have no duration.</summary>
-    private const Disturbances InstantFaults = Disturbances.Reset | Disturbances.Restart | Disturbances.PowerCut;
+    private const Disturbances Crashes = Disturbances.Restart | Disturbances.PowerCut;
 
     /// <summary>The time between SIGTERM and SIGKILL, as in Kubernetes.</summary>
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(30);
 
-    private readonly Disturbances[] _kinds =
-        [.. Enum.GetValues<Disturbances>().Where(kind => kind != Disturbances.None && options.Kinds.HasFlag(kind))];
+    private readonly SimWorld _world;
+    private readonly DisturbanceOptions _options;
+    private readonly Disturbances[] _kinds;
+    private readonly string _label;
+
+    /// <summary>Completes before the call at which the search aims the first fault; null if it doesn't aim.</summary>
+    private readonly Task<ProgramCall>? _aimed;
+
+    /// <param name="world">The world.</param>
+    /// <param name="options">The faults to inject.</param>
+    /// <param name="number">The number of the call within the execution, from 1.</param>
+    public WorldFaults(SimWorld world, DisturbanceOptions options, int number)
+    {
+        _world = world;
+        _options = options;
+        _label = number == 1 ? "Disturb" : $"call {number} of Disturb";
+        var kinds = options.FaultsMax == 0 ? Disturbances.None : options.Kinds;
+        _kinds = [.. Enum.GetValues<Disturbances>().Where(kind => kind != Disturbances.None && kinds.HasFlag(kind))];
+        if (_kinds.Length > 0)
+        {
+            Register();
+            _aimed = world.Host?.BeginDisturbance(number, options, MayStrike);
+        }
+    }
+
+    private bool IncludesTest => Has(FaultPatterns.TestLinks) || _options.Machines.Contains(_world.Test.Name);
 
     public async Task RunAsync()
     {
-        var count = _kinds.Length == 0 ? 0 : world.Fault("fault.count", options.FaultsMax + 1);
+        var drawn = _kinds.Length == 0 ? 0 : _world.Fault("fault.count", _options.FaultsMax + 1);
+        var count = _aimed is null ? drawn : Math.Max(1, drawn);
+        var overlapping = new List<Task>();
+        var maxQuiet = _options.QuietMax;
         for (var i = 0; i < count; i++)
         {
-            await StrikeAsync(await WaitAsync());
+            var isAimed = i == 0 && _aimed is not null;
+            var call = await (isAimed && _aimed is { } aimed ? WaitForCallAsync(aimed) : WaitAsync(maxQuiet));
+            maxQuiet = _options.QuietMax;
+            if (Draw(call, isAimed) is not { } fault)
+            {
+                continue;
+            }
+
+            var mayOverlap = Has(FaultPatterns.Overlap) && i + 1 < count && fault.Duration > TimeSpan.Zero;
+            if (mayOverlap && _world.Fault("fault.overlaps", 2) == 1)
+            {
+                overlapping.Add(InjectAsync(fault));
+                maxQuiet = fault.Duration < maxQuiet ? fault.Duration : maxQuiet;
+            }
+            else
+            {
+                await InjectAsync(fault);
+            }
+        }
+
+        await Task.WhenAll(overlapping);
+    }
+
+    private bool Has(FaultPatterns pattern) => _options.Patterns.HasFlag(pattern);
+
+    private bool MayStrike(SimMachine machine) =>
+        machine.IsAlive && (_options.Machines.Count == 0 || _options.Machines.Contains(machine.Name));
+
+    private void Register()
+    {
+        _world.Tally.Disturbances.Add(_label, 0);
+        _world.Mention([.. _options.Machines]);
+        var hasLinkFaults = (_options.Kinds & LinkFaults) != 0;
+        (FaultPatterns Pattern, bool Applies)[] patterns =
+        [
+            (FaultPatterns.Groups, hasLinkFaults),
+            (FaultPatterns.Overlap, _options.FaultsMax > 1),
+            (FaultPatterns.Downtime, (_options.Kinds & Crashes) != 0),
+            (FaultPatterns.TestLinks, hasLinkFaults && !IncludesTest),
+            (FaultPatterns.Splits, true),
+        ];
+        foreach (var (pattern, _) in patterns.Where(one => one.Applies && !Has(one.Pattern)))
+        {
+            _world.Tally.UnusedPatterns.Add($"{pattern}", 1);
         }
     }
 
@@ -35,76 +108,136 @@ internal sealed class WorldFaults(SimWorld world, DisturbanceOptions options)
     /// Waits for the moment of a fault. Code takes no time, so no delay would end between two calls of a program: most
     /// faults of unmodified programs come before one of their calls instead.
     /// </summary>
-    /// <returns>The machine that is about to make a call; null for none.</returns>
-    private async Task<SimMachine?> WaitAsync()
+    /// <returns>The call that a program is about to make; null for none.</returns>
+    private async Task<ProgramCall?> WaitAsync(TimeSpan maxQuiet)
     {
-        var quiet = options.QuietMax * (world.Fault("fault.when", Moments) + 1) / Moments;
-        if (world.Host is not { } host || world.Fault("fault.at", 4) is not (var at and > 0))
+        var quiet = maxQuiet * (_world.Fault("fault.when", Moments) + 1) / Moments;
+        if (_world.Host is not { } host || _world.Fault("fault.at", 4) is not (var at and > 0))
         {
-            await world.Delay(quiet);
+            await _world.Delay(quiet);
             return null;
         }
 
-        var latest = world.Delay(options.QuietMax);
-        await world.Delay(at == 1 ? quiet : TimeSpan.Zero);
+        var latest = _world.Delay(maxQuiet);
+        await _world.Delay(at == 1 ? quiet : TimeSpan.Zero);
         var call = host.BeforeCallAsync(machine => !latest.IsCompleted && MayStrike(machine));
-        return await Task.WhenAny(call, latest) == call ? await call : null;
+        return await Task.WhenAny(call, latest) == call ? new ProgramCall(await call) : null;
     }
 
-    private bool MayStrike(SimMachine machine) =>
-        machine.IsAlive && (options.Machines.Count == 0 || options.Machines.Contains(machine.Name));
+    private async Task<ProgramCall?> WaitForCallAsync(Task<ProgramCall> call) =>
+        await Task.WhenAny(call, _world.Delay(_options.QuietMax)) == call ? await call : null;
 
-    private async Task StrikeAsync(SimMachine? calling)
+    /// <summary>Chooses a fault; null if there is no machine or link for its kind.</summary>
+    private Fault? Draw(ProgramCall? call, bool isAimed)
     {
-        SimMachine[] machines = [.. world.Machines.Where(MayStrike)];
-        var kind = _kinds[world.Fault("fault.kind", _kinds.Length)];
-        var affectsLink = LinkFaults.HasFlag(kind);
-        if (machines.Length < (affectsLink ? 2 : 1))
+        SimMachine[] machines = [.. _world.Machines.Where(MayStrike)];
+        var kind = _kinds[_world.Fault("fault.kind", _kinds.Length)];
+        var affectsLinks = LinkFaults.HasFlag(kind);
+
+        // A group is separated from all machines, also from those that the options don't list.
+        var ends = (Has(FaultPatterns.Groups) ? _world.Machines.Where(static one => one.IsAlive) : machines)
+            .Select(static machine => machine.Name).Concat(IncludesTest ? [_world.Test.Name] : []).ToList();
+        if (machines.Length == 0 || (affectsLinks && ends.Count < 2))
         {
-            return;
+            return null;
         }
 
-        var one = calling is { IsAlive: true } ? calling : machines[world.Fault("fault.machine", machines.Length)];
-        var others = machines.Where(machine => machine != one).ToArray();
-        var other = affectsLink ? others[world.Fault("fault.other", others.Length)].Name : one.Name;
-        var lasts = InstantFaults.HasFlag(kind)
-            ? TimeSpan.Zero
-            : options.Durations[world.Fault("fault.lasts", options.Durations.Count)];
+        var target = call?.Machine is { IsAlive: true } calling
+            ? calling
+            : machines[_world.Fault("fault.machine", machines.Length)];
+        ends.Remove(target.Name);
+        var routes = affectsLinks ? DrawRoutes(target.Name, ends, call?.Peer) : [];
+        var isInstant = kind == Disturbances.Reset
+            || (Crashes.HasFlag(kind) && (!Has(FaultPatterns.Downtime) || _world.Fault("fault.down", 4) == 0));
+        return new Fault(kind, target, routes, isInstant ? TimeSpan.Zero : DrawDuration(isAimed));
+    }
+
+    /// <remarks>Each point gets few tries, and the longest fault expires the most timeouts and leases.</remarks>
+    private TimeSpan DrawDuration(bool isAimed) => isAimed && _world.Fault("fault.longest", 2) == 1
+        ? _options.Durations.Max()
+        : _options.Durations[_world.Fault("fault.lasts", _options.Durations.Count)];
+
+    /// <summary>Chooses the links from one side of a fault to the other. The target is on either side.</summary>
+    /// <param name="target">The machine of the fault.</param>
+    /// <param name="others">The other machines whose links the fault may affect.</param>
+    /// <param name="peer">The machine to which the target is about to send; null for none.</param>
+    private Route[] DrawRoutes(string target, List<string> others, string? peer)
+    {
+        var shape = Has(FaultPatterns.Groups) ? (Shape)_world.Fault("fault.shape", 3) : Shape.Pair;
+        var opposite = others.Find(other => other == peer) ?? others[_world.Fault("fault.other", others.Count)];
+        List<string> near = [target];
+        List<string> far = [opposite];
+        foreach (var other in shape == Shape.Pair ? [] : others.Except([opposite]))
+        {
+            var joinsTarget = shape == Shape.Group && _world.Fault("fault.side", 2) == 1;
+            (joinsTarget ? near : far).Add(other);
+        }
+
+        var isReversed = (Has(FaultPatterns.Groups) || IncludesTest) && _world.Fault("fault.reversed", 2) == 1;
+        var (from, to) = isReversed ? (far, near) : (near, far);
+        return [.. from.SelectMany(sender => Route.Outbound(sender, to))];
+    }
+
+    private async Task InjectAsync(Fault fault)
+    {
+        _world.Tally.Injected.Add($"{fault.Kind}", 1);
+        _world.Tally.Disturbances.Add(_label, 1);
+        var (kind, machine, routes, duration) = fault;
         switch (kind)
         {
             case Disturbances.Reset:
-                world.Reset(one.Name, other);
+                Array.ForEach(routes, route => _world.Reset(route.From, route.To));
                 break;
-            case Disturbances.Restart:
-                one.Restart(isSilent: world.Fault("fault.silent", 2) == 1);
+            case Disturbances.Restart when duration == TimeSpan.Zero:
+                machine.Restart(isSilent: _world.Fault("fault.silent", 2) == 1);
                 break;
-            case Disturbances.PowerCut:
-                one.CutPower();
+            case Disturbances.PowerCut when duration == TimeSpan.Zero:
+                machine.CutPower();
                 break;
             case Disturbances.Stop:
-                await Task.WhenAny(one.StopAsync(), world.Delay(GracePeriod));
-                await world.Delay(one.IsAlive ? TimeSpan.Zero : lasts);
-                one.Restart();
+                await Task.WhenAny(machine.StopAsync(), _world.Delay(GracePeriod));
+                await _world.Delay(machine.IsAlive ? TimeSpan.Zero : duration);
+                machine.Restart();
                 break;
             case Disturbances.ClockJump:
-                one.JumpClock(world.Fault("fault.back", 2) == 1 ? -lasts : lasts);
+                machine.JumpClock(_world.Fault("fault.back", 2) == 1 ? -duration : duration);
                 break;
             default:
-                var fault = Apply(kind, one, other, delay: lasts / 8);
-                await world.Delay(lasts);
-                fault.Heal();
+                await Apply(fault).HealAfterAsync(_world.Delay(duration));
                 break;
         }
     }
 
-    private ActiveFault Apply(Disturbances kind, SimMachine machine, string other, TimeSpan delay) => kind switch
+    private ActiveFault Apply(Fault fault)
     {
-        Disturbances.FullDisk => SimFaults.FillDisk(machine),
-        Disturbances.SlowDisk => SimFaults.SlowDisk(machine, delay),
-        Disturbances.Pause => SimFaults.Pause(machine),
-        Disturbances.HalfOpen => world.Faults.Block(Route.Outbound(machine.Name, other)),
-        Disturbances.Partition => world.Faults.Block(Route.Between(machine.Name, other)),
-        Disturbances.SlowLink => world.Faults.Slow(Route.Between(machine.Name, other), delay),
-        _ => throw Invariant.Unreachable("Unknown kind."),
-    };
+        var delay = fault.Duration / 8;
+        Route[] bothWays = [.. fault.Routes.SelectMany(static route => Route.Between(route.From, route.To))];
+        return fault.Kind switch
+        {
+            Disturbances.Restart => SimFaults.Crash(fault.Machine),
+            Disturbances.PowerCut => SimFaults.PowerOff(fault.Machine),
+            Disturbances.FullDisk => SimFaults.FillDisk(fault.Machine),
+            Disturbances.SlowDisk => SimFaults.SlowDisk(fault.Machine, delay),
+            Disturbances.Pause => SimFaults.Pause(fault.Machine),
+            Disturbances.HalfOpen => _world.Faults.Block(fault.Routes),
+            Disturbances.Partition => _world.Faults.Block(bothWays),
+            Disturbances.SlowLink => _world.Faults.Slow(bothWays, delay),
+            _ => throw Invariant.Unreachable("Unknown kind."),
+        };
+    }
+
+    /// <summary>The links that a network fault affects.</summary>
+    private enum Shape
+    {
+        /// <summary>The link between the target and one other machine.</summary>
+        Pair = 0,
+
+        /// <summary>All links of the target.</summary>
+        Isolation = 1,
+
+        /// <summary>All links between the target's group and the other machines.</summary>
+        Group = 2,
+    }
+
+    private sealed record Fault(Disturbances Kind, SimMachine Machine, Route[] Routes, TimeSpan Duration);
 }

@@ -63,6 +63,49 @@ public sealed class ConnectionTests
         Assert.Equal(SocketError.TimedOut, await ErrorOfAsync(ConnectAsync()));
     });
 
+    [Fact]
+    public Task Keep_alive_probes_find_a_peer_that_is_gone() => OnMachines.CheckAsync(
+        static async world =>
+        {
+            var server = world.Start("server", EchoAsync);
+            Assert.Equal((SocketError.ConnectionReset, 10), await ReadAfterAsync(server.CutPower));
+            Assert.Equal((SocketError.TimedOut, 10 + (3 * 2)), await ReadAfterAsync(server.PowerOff));
+            Assert.Equal(SocketError.TimedOut, await ErrorOfAsync(ConnectAsync()));
+
+            static async Task<(SocketError Error, long Seconds)> ReadAfterAsync(Action fault)
+            {
+                await using var stream = await ConnectAsync();
+                var socket = stream.Socket;
+                socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+                socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 10);
+                socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 2);
+                socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 3);
+                await TimeEchoAsync(stream, bytes: 1);
+                var begin = Environment.TickCount64;
+                fault();
+                var error = await ErrorOfAsync(stream.ReadAsync(new byte[1]).AsTask());
+                return (error, (Environment.TickCount64 - begin + 500) / 1000);
+            }
+        },
+        executions: 3);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task Data_is_split_and_the_trace_shows_the_connection()
+    {
+        var report = await OnMachines.FailAsync(static async world =>
+        {
+            world.Start("server", EchoAsync);
+            _ = world.Disturb(new() { Kinds = Disturbances.ClockJump, Patterns = FaultPatterns.Splits });
+            await using var stream = await ConnectAsync();
+            await stream.WriteAsync(new byte[2]);
+            Assert.Equal(2, await stream.ReadAsync(new byte[2]));
+        });
+
+        string[] lines = ["test → server: connects to port 7", "sends 2 bytes on port 7", "1 of 2 bytes to"];
+        Assert.All(lines, line => Assert.Contains(line, report, StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("A_kill_loses_an_order_that_is_marked_too_early", "orders: writes 4 bytes to sent.txt")]
     [InlineData("A_retry_doubles_a_reservation", "orders → stock: POST /reservations/tea")]

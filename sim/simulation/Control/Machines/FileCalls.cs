@@ -13,9 +13,6 @@ namespace Vigil.Sim.Control.Machines;
 /// <remarks>Called only by the thread that has the turn.</remarks>
 internal sealed unsafe class FileCalls(ThreadScheduler scheduler, MachineHost host)
 {
-    /// <summary>The flags of <c>Open</c>, as .NET numbers them.</summary>
-    private const int Writes = 0x3, Creates = 0x20, Truncates = 0x80;
-
     /// <summary>The image keeps two copies of each file in memory.</summary>
     private const int MaxFileMegabytes = 256;
 
@@ -33,54 +30,89 @@ internal sealed unsafe class FileCalls(ThreadScheduler scheduler, MachineHost ho
             var outside = SystemFiles.ChangeDirectory(Directory.CreateDirectory(path).FullName);
 
             // As the working directory, its path has no symbolic links, like those of open files.
-            _disks.Add(its = new MachineDisk(machine, SystemFiles.ChangeDirectory(outside) ?? path));
+            _disks.Add(its = new MachineDisk(machine, SystemFiles.ChangeDirectory(outside) ?? path, host.Start));
         }
 
         return its;
     }
 
-    /// <summary>Answers a call, whose arguments are those of .NET's function; null leaves it to the system.</summary>
-    public long? Call(ControlledThread me, string call, nint a, nint b, nint c, nint d)
+    /// <summary>Answers a call; null leaves it to the system.</summary>
+    /// <remarks>Mounts also apply after the verdict, while the threads of machines run their cleanup code.</remarks>
+    public long? Call(ControlledThread me, FileCall call) => host.Current?.Disk.Mounts is { IsEmpty: false } mounts
+        ? mounts.Redirect(call, redirected => Simulate(me, redirected))
+        : Simulate(me, call);
+
+    private long? Simulate(ControlledThread me, FileCall call)
     {
-        if (scheduler.IsOver || (call == "Open" && (b & (Writes | Creates)) == 0))
+        if (call.Name is "Stat" or "LStat" or "FStat" or "Rename" or "UTimensat")
+        {
+            _disks.ForEach(static disk => disk.SetWriteTimes());
+        }
+
+        if (call.IsRead)
         {
             return null;
         }
 
-        var path = PathIn(call, a, b);
+        var path = call.Path;
         var disk = _disks.Find(one => one.NameOf(path) is not null);
-        if (call == "GetSpaceInfoForMountPoint")
+        if (call.Name == "GetSpaceInfoForMountPoint")
         {
-            return disk is null ? null : ReportSpace(disk.Image, new Span<long>((void*)b, 3));
+            return disk is null ? null : ReportSpace(disk.Image, new Span<long>((void*)call.B, 3));
         }
 
-        if (disk is null || disk.Machine != host.Current?.Machine)
+        ReportOutsideChanges(call, path);
+        if (scheduler.IsOver || call.IsDurable || disk is null)
         {
-            disk?.Forget(disk.NameOf(path) ?? "");
-            if (call == "Open" && host.Current is not null && !path.StartsWith("/dev/", StringComparison.Ordinal))
-            {
-                ControlledThreads.Note("files outside a machine's working directory, which are real and shared");
-            }
-
             return null;
         }
 
-        var syncs = call == "FSync" || (call is "PWrite" or "PWriteV" && SystemFiles.WritesThrough(a));
-        host.BeforeCall(me);
+        if (disk != host.Current?.Disk)
+        {
+            disk.Forget(disk.NameOf(path) ?? "");
+            return null;
+        }
+
+        return Change(me, disk, call, disk.NameOf(path) ?? "");
+    }
+
+    private void ReportOutsideChanges(FileCall call, string path)
+    {
+        if (host.Current is { Disk: var own })
+        {
+            string[] paths = call.Name == "Rename" ? [path, call.SecondPath] : [path];
+            foreach (var outside in paths.Where(one => own.NameOf(one) is null))
+            {
+                OutsideChanges.Report(own.Machine.Name, call, outside);
+            }
+        }
+    }
+
+    private long? Change(ControlledThread me, MachineDisk disk, FileCall call, string firstName)
+    {
+        var syncs = call.Name == "FSync" || (call.Name is "PWrite" or "PWriteV" && SystemFiles.WritesThrough(call.A));
+
+        // Preallocation is no injection point, so that the calls keep their numbers in stored schedules.
+        if (call.Name != "FAllocate")
+        {
+            host.Triggers.BeforeCall(me, call.Name, firstName);
+        }
+
         WaitFor(me, disk.Image, syncs);
+        disk.WriteBack();
         try
         {
             // An open file may have been renamed or deleted meanwhile.
-            if (disk.NameOf(PathIn(call, a, b)) is { } name)
+            if (disk.NameOf(call.Path) is { } name)
             {
-                Apply(disk, name, call, a, b, c, d);
+                Apply(disk, name, call);
                 if (syncs)
                 {
                     Sync(disk, name);
                 }
             }
 
-            return call == "FSync" ? 0 : null;
+            return call.Name == "FSync" ? 0 : null;
         }
         catch (IOException failure) when (failure.HResult > 0)
         {
@@ -89,15 +121,6 @@ internal sealed unsafe class FileCalls(ThreadScheduler scheduler, MachineHost ho
             return -1;
         }
     }
-
-    private static string PathIn(string call, nint a, nint b) => call switch
-    {
-        "Open" or "Rename" or "Unlink" or "GetSpaceInfoForMountPoint" => PathAt(a),
-        "CopyFile" => SystemFiles.PathOf(b),
-        _ => SystemFiles.PathOf(a),
-    };
-
-    private static string PathAt(nint text) => Path.GetFullPath(Marshal.PtrToStringUTF8(text) ?? "");
 
     /// <summary>Writes the bytes that are available, that are free, and the size.</summary>
     private static int ReportSpace(DiskImage image, Span<long> space)
@@ -121,19 +144,26 @@ internal sealed unsafe class FileCalls(ThreadScheduler scheduler, MachineHost ho
         }
     }
 
-    private void Apply(MachineDisk disk, string name, string call, nint a, nint b, nint c, nint d)
+    private void Apply(MachineDisk disk, string name, FileCall call)
     {
-        switch (call, disk.Find(name))
+        var (_, a, b, c, d) = call;
+        switch (call.Name, disk.Find(name))
         {
-            case ("Open", null) when (b & Creates) != 0 && MayCreate(disk.PathOf(name)):
+            case ("Open", null) when call.Creates && MayCreate(disk.PathOf(name)):
                 disk.Device.Create(name);
+                disk.NoteWrite(name);
                 break;
-            case ("Open", { } file) when (b & Truncates) != 0:
+            case ("Open", { } file) when call.Truncates:
                 disk.Device.Truncate(file, name, 0);
+                disk.NoteWrite(name);
                 break;
             case ("FTruncate", { } file) when b != file.Length:
                 disk.Device.Truncate(file, name, Limited(b));
+                disk.NoteWrite(name);
                 Tell(disk, $"sets the length of {name} to {b}");
+                break;
+            case ("FAllocate", { } file):
+                disk.Device.Reserve(file, b + c);
                 break;
             case ("PWrite", { } file):
                 Write(disk, name, file, a, d, new ReadOnlySpan<byte>((void*)b, (int)c));
@@ -145,7 +175,7 @@ internal sealed unsafe class FileCalls(ThreadScheduler scheduler, MachineHost ho
                 Write(disk, name, file, b, 0, SystemFiles.Read(SystemFiles.PathOf(a)));
                 break;
             case ("Rename", var file):
-                Rename(disk, name, file, PathAt(b));
+                Rename(disk, name, file, call.SecondPath);
                 break;
             case ("Unlink", not null):
                 disk.Device.Delete(name);
@@ -188,6 +218,10 @@ internal sealed unsafe class FileCalls(ThreadScheduler scheduler, MachineHost ho
             // A part may have been written.
             SystemFiles.Write(open, file.Bytes[(int)offset..Math.Min(end, file.Length)], offset);
             throw;
+        }
+        finally
+        {
+            disk.NoteWrite(name);
         }
     }
 

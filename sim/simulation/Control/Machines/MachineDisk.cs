@@ -15,8 +15,18 @@ namespace Vigil.Sim.Control.Machines;
 /// </remarks>
 /// <param name="machine">The machine.</param>
 /// <param name="folder">The folder, without symbolic links in its path.</param>
-internal sealed class MachineDisk(SimMachine machine, string folder)
+/// <param name="start">The wall clock at the beginning of the execution; null for that of the simulation.</param>
+internal sealed class MachineDisk(SimMachine machine, string folder, DateTimeOffset? start)
 {
+    /// <summary>Null for <see cref="DiskModel.Adversarial"/>, which the image implements by itself.</summary>
+    private readonly PageCache? _cache = machine.Options.Disk == DiskModel.Linux ? new PageCache(machine.Disk) : null;
+
+    /// <summary>The times of writes by the machine's clock that the real files don't have yet, by name.</summary>
+    private readonly Dictionary<string, DateTime> _writeTimes = new(StringComparer.Ordinal);
+
+    /// <summary>The absolute paths that are in the folder.</summary>
+    public Mounts Mounts { get; } = new(machine.Options.Mounts, folder);
+
     /// <summary>The machine.</summary>
     public SimMachine Machine => machine;
 
@@ -48,9 +58,32 @@ internal sealed class MachineDisk(SimMachine machine, string folder)
         return Image.Has(name) ? Image.Find(name) : null;
     }
 
+    /// <summary>Makes old changes durable. Called before each change.</summary>
+    public void WriteBack() => _cache?.WriteBack(machine.Process.Scheduler.Now);
+
+    /// <summary>Called after the content or the length of a file has changed in the image.</summary>
+    public void NoteWrite(string name)
+    {
+        var clock = machine.Process.Clock;
+        _writeTimes[name] = (start + clock.Offset + clock.Elapsed ?? clock.GetUtcNow()).UtcDateTime;
+        _cache?.NoteWrite(Image.Find(name));
+    }
+
+    /// <summary>Replaces the times that the system gave the written files. Called before a time is read.</summary>
+    public void SetWriteTimes()
+    {
+        foreach (var (name, time) in _writeTimes.Where(write => File.Exists(PathOf(write.Key))))
+        {
+            File.SetLastWriteTimeUtc(PathOf(name), time);
+        }
+
+        _writeTimes.Clear();
+    }
+
     /// <summary>Forgets a file, so that it counts as durable in whatever state it is found next.</summary>
     public void Forget(string name)
     {
+        _writeTimes.Remove(name);
         if (Image.Has(name))
         {
             Image.SyncNames(Image.Find(name));
@@ -74,6 +107,8 @@ internal sealed class MachineDisk(SimMachine machine, string folder)
     /// <param name="tell">Called with a description of each loss.</param>
     public void Crash(ChoiceStream choices, Action<string> tell)
     {
+        SetWriteTimes();
+        WriteBack();
         Image.Names.Where(name => !File.Exists(PathOf(name))).ToList().ForEach(Forget);
         var before = Image.Names.ToDictionary(static name => name, name => SystemFiles.Read(PathOf(name)));
         foreach (var (name, bytes) in before.Where(one => !Image.Find(one.Key).Bytes.SequenceEqual(one.Value)))
@@ -82,7 +117,7 @@ internal sealed class MachineDisk(SimMachine machine, string folder)
             Adopt(name, bytes);
         }
 
-        Image.Crash(choices);
+        Image.Crash(choices, _cache);
         foreach (var name in before.Keys.Union(Image.Names))
         {
             var (old, left) = (before.GetValueOrDefault(name), Image.Has(name) ? Image.Read(name) : null);
@@ -102,12 +137,17 @@ internal sealed class MachineDisk(SimMachine machine, string folder)
     private static void Replace(FileInfo file, byte[]? bytes)
     {
         var mode = file.Exists ? file.UnixFileMode : UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        DateTime? written = file.Exists ? file.LastWriteTimeUtc : null;
         file.Directory?.Create();
         file.Delete();
         if (bytes is not null && !OperatingSystem.IsWindows())
         {
             File.WriteAllBytes(file.FullName, bytes);
             File.SetUnixFileMode(file.FullName, mode);
+            if (written is { } time)
+            {
+                File.SetLastWriteTimeUtc(file.FullName, time);
+            }
         }
     }
 

@@ -16,9 +16,6 @@ namespace Vigil.Sim.Control.Machines;
 /// </remarks>
 internal sealed class MachineHost : IProgramHost, IDisposable
 {
-    /// <summary>A fault comes before one of the next 2 to the power of this calls.</summary>
-    private const int CallScales = 7;
-
     private readonly ThreadScheduler _scheduler;
     private readonly SocketCalls _sockets;
     private readonly TypeInitializers _initializers;
@@ -27,17 +24,20 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     private readonly Dictionary<SimProcess, MachineState> _states = [];
     private readonly Dictionary<MachineState, Ambient> _suspended = [];
     private readonly Queue<SimProcess> _justKilled = [];
-    private readonly List<(Func<SimMachine, bool> IsNow, TaskCompletionSource<SimMachine> Call)> _awaited = [];
     private Ambient _ofTest;
 
     /// <param name="scheduler">Passes the turn between threads.</param>
     /// <param name="sockets">The sockets of the execution.</param>
     /// <param name="initializers">The running class constructors, in which no thread must be killed.</param>
-    public MachineHost(ThreadScheduler scheduler, SocketCalls sockets, TypeInitializers initializers)
+    /// <param name="plan">What the execution explores.</param>
+    public MachineHost(
+        ThreadScheduler scheduler, SocketCalls sockets, TypeInitializers initializers, ExecutionPlan plan)
     {
         (_scheduler, _sockets, _initializers) = (scheduler, sockets, initializers);
         _threads = new KilledThreads(scheduler);
         Files = new FileCalls(scheduler, this);
+        Triggers = new FaultTriggers(scheduler, this, plan);
+        Start = plan.Start;
 
         // A proxy of the real machine can't be reached.
         HttpClient.DefaultProxy = new WebProxy();
@@ -55,6 +55,12 @@ internal sealed class MachineHost : IProgramHost, IDisposable
 
     /// <summary>Answers the calls of files.</summary>
     public FileCalls Files { get; }
+
+    /// <summary>Begins faults before the calls of programs.</summary>
+    public FaultTriggers Triggers { get; }
+
+    /// <inheritdoc cref="ExecutionPlan.Start"/>
+    public DateTimeOffset? Start { get; }
 
     /// <summary>The process of the machine whose code runs; null for the test and the network.</summary>
     public MachineState? Current { get; private set; }
@@ -113,18 +119,28 @@ internal sealed class MachineHost : IProgramHost, IDisposable
         return owner == _scheduler.Scheduler.Current?.Process ? null : owner;
     }
 
-    /// <summary>Called before a thread sends something to another machine, or changes a file.</summary>
-    public void BeforeCall(ControlledThread me)
+    /// <inheritdoc cref="SimMachine.TryCrash"/>
+    public bool TryCrash(Exception failure)
     {
-        if (Current is { Machine: var machine } && MayWait(me)
-            && _awaited.FindIndex(one => one.IsNow(machine)) is var place and >= 0)
-        {
-            var call = _awaited[place].Call;
-            _awaited.RemoveAt(place);
-            _ = World.Test.Spawn("fault", () => Task.FromResult(call.TrySetResult(machine)));
+        var hasCrashed = false;
+        ControlledThread.RunInside(() => hasCrashed = Current?.Machine.TryCrash(failure) == true);
+        return hasCrashed;
+    }
 
-            // Time passes only after the fault has begun.
-            _scheduler.Wait(me, "a fault", milliseconds: 1);
+    /// <summary>Called when a generic host stops because a <c>BackgroundService</c> has thrown.</summary>
+    /// <remarks>The program then exits with 0, so only <see cref="RestartPolicy.Always"/> starts it again.</remarks>
+    public void HostStops(Exception failure)
+    {
+        if (Current is { Machine: { IsStopping: false } machine } && !_scheduler.IsOver)
+        {
+            if (machine.Options.Restart == RestartPolicy.Always)
+            {
+                World.Log(machine.Name, $"stops, because a BackgroundService throws {failure.GetType().Name}");
+            }
+            else
+            {
+                World.Threw(machine.Name, "BackgroundService", failure);
+            }
         }
     }
 
@@ -132,11 +148,18 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     public bool MayWait(ControlledThread me) => !_scheduler.IsOver && !_initializers.IsRunning(me);
 
     /// <inheritdoc/>
-    public Task<SimMachine> BeforeCallAsync(Func<SimMachine, bool> counts)
+    public Task<SimMachine> BeforeCallAsync(Func<SimMachine, bool> counts) => Triggers.BeforeCallAsync(counts);
+
+    /// <inheritdoc/>
+    public Task<ProgramCall>? BeginDisturbance(int number, DisturbanceOptions options, Func<SimMachine, bool> counts)
     {
-        var moment = Moment.Draw(_scheduler.Scheduler.Choices, "fault.call", CallScales);
-        _awaited.Add((machine => counts(machine) && moment.IsNow(), new TaskCompletionSource<SimMachine>()));
-        return _awaited[^1].Call.Task;
+        var splitsAnywhere = options.Patterns.HasFlag(FaultPatterns.Splits);
+        if (splitsAnywhere || _sockets.Network.Splits is null)
+        {
+            _sockets.Network.Splits = new TcpSplits(World, splitsAnywhere);
+        }
+
+        return Triggers.BeginDisturbance(number, options, counts);
     }
 
     /// <inheritdoc/>
@@ -144,7 +167,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     {
         ControlledThread.RunInside(() =>
         {
-            var state = _states[machine.Process] = new MachineState(machine, FolderOf(machine));
+            var state = _states[machine.Process] = new MachineState(machine, Files.DiskOf(machine));
             _suspended[state] = new Ambient(default, FolderOf(machine));
             foreach (var one in World.Machines)
             {
@@ -174,6 +197,10 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     public string FolderOf(SimMachine machine) => Files.DiskOf(machine).Folder;
 
     /// <inheritdoc/>
+    public string PathOf(SimMachine machine, string path) =>
+        Files.DiskOf(machine).Mounts.Locate(Path.GetFullPath(path, FolderOf(machine)));
+
+    /// <inheritdoc/>
     public Task<bool> HandleSigtermAsync() => Task.Run(() => Current?.Raise(PosixSignal.SIGTERM) == true);
 
     /// <inheritdoc/>
@@ -181,6 +208,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     {
         _justKilled.Enqueue(machine.Process);
         _sockets.Killed(machine.Process, isSilent);
+        _states.GetValueOrDefault(machine.Process)?.Resources.Release(Files.DiskOf(machine));
         SystemFiles.UnlockAllIn(FolderOf(machine));
     });
 
@@ -202,6 +230,11 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     {
         Enter(process: null);
         _sockets.CloseAll();
+        foreach (var state in _states.Values)
+        {
+            state.Resources.Release(state.Disk);
+        }
+
         _registrations.Restore();
         _scheduler.Pool.Forget();
         foreach (var signal in _states.Values.SelectMany(static state => state.Signals))

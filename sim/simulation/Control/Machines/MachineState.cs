@@ -7,19 +7,30 @@ namespace Vigil.Sim.Control.Machines;
 
 /// <summary>What .NET keeps once for each process, for one run of a machine's program.</summary>
 /// <param name="machine">The machine.</param>
-/// <param name="folder">Its disk.</param>
-internal sealed class MachineState(SimMachine machine, string folder)
+/// <param name="disk">Its disk.</param>
+internal sealed class MachineState(SimMachine machine, MachineDisk disk)
 {
+    private static int s_processes;
+
+    /// <summary>Unique among the simulated processes of all searches on this computer.</summary>
+    private readonly string _suffix = $".vigil-sim-{Environment.ProcessId}-{++s_processes}";
+
+    /// <summary>The machine's disk.</summary>
+    public MachineDisk Disk => disk;
+
+    /// <summary>What ends with the process.</summary>
+    public ProcessResources Resources { get; } = new();
+
     /// <summary>The machine.</summary>
     public SimMachine Machine => machine;
 
     /// <summary>The environment variables that differ from the test's; null for one that is removed.</summary>
     public Dictionary<string, string?> Variables { get; } = new(StringComparer.Ordinal)
     {
-        ["HOME"] = folder,
+        ["HOME"] = disk.Folder,
         ["XDG_CONFIG_HOME"] = null,
         ["XDG_DATA_HOME"] = null,
-        ["TMPDIR"] = Directory.CreateDirectory(Path.Combine(folder, "tmp")).FullName,
+        ["TMPDIR"] = Directory.CreateDirectory(Path.Combine(disk.Folder, "tmp")).FullName,
         ["HOSTNAME"] = machine.Name,
     };
 
@@ -29,6 +40,12 @@ internal sealed class MachineState(SimMachine machine, string folder)
 
     /// <summary>The assembly whose entry point runs; null for none.</summary>
     public Assembly? EntryAssembly { get; set; }
+
+    /// <summary>Returns the real name of a named mutex.</summary>
+    /// <remarks>
+    /// A machine runs one process at a time, and Linux removes a named mutex with the last process that has it open.
+    /// </remarks>
+    public string NameOf(string mutex) => mutex.EndsWith(_suffix, StringComparison.Ordinal) ? mutex : mutex + _suffix;
 
     /// <summary>Changes a table of the test's variables to the machine's.</summary>
     public void Override(IDictionary all)

@@ -14,10 +14,13 @@ internal static unsafe partial class SystemFiles
 
     /// <summary>The present path of an open file; empty if it has none.</summary>
     public static string PathOf(nint file) =>
-        new FileInfo($"{Descriptors}/{file}").LinkTarget is { } path
-        && !path.EndsWith(" (deleted)", StringComparison.Ordinal)
-            ? path
-            : "";
+        LastPathOf(file) is var path && !path.EndsWith(" (deleted)", StringComparison.Ordinal) ? path : "";
+
+    /// <summary>The path of an open file, with a suffix if the file was deleted.</summary>
+    public static string LastPathOf(nint file) => new FileInfo($"{Descriptors}/{file}").LinkTarget ?? "";
+
+    /// <summary>Closes a descriptor that no handle owns any more.</summary>
+    public static void Close(nint file) => new SafeFileHandle(file, ownsHandle: true).Dispose();
 
     /// <summary>Whether each write to an open file is synced.</summary>
     public static bool WritesThrough(nint file) => (Control((int)file, GetFlags) & SyncsWrites) != 0;

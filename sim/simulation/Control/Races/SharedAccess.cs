@@ -35,6 +35,21 @@ public static class SharedAccess
     /// <param name="context">Its context of the request.</param>
     public static void Serving(object context) => (Controller.Current as Hooks)?.Serving(context);
 
+    /// <summary>Called by the constructors of a class that has a finalizer.</summary>
+    /// <param name="created">The new object.</param>
+    public static void Finalizable(object created) =>
+        (Controller.Current as Hooks)?.OnMachine(process => process.Resources.Add(created));
+
+    /// <summary>Called when a generic host stops because a background service has thrown.</summary>
+    /// <param name="failure">The exception.</param>
+    public static void HostStops(Exception failure) =>
+        (Controller.Current as Hooks)?.OnMachine(_ => ControlledThreads.Machines?.HostStops(failure));
+
+    /// <summary>Called when SQLite decides whether to pool a connection.</summary>
+    /// <param name="isRequested">Whether the connection string asks for pooling.</param>
+    /// <returns>False in a test with machines, whose processes must not share connections.</returns>
+    public static bool Pools(bool isRequested) => isRequested && !ControlledThreads.Plan.HasMachines;
+
     /// <summary>Called instead of the C library's <c>fsync</c> and <c>fdatasync</c>.</summary>
     /// <param name="file">The descriptor, as a number or a handle.</param>
     /// <returns>0, or -1 for an error.</returns>

@@ -23,6 +23,7 @@ internal sealed class SharedUseWriter
     private readonly IMethod _created;
     private readonly IMethod _serving;
     private readonly IMethod _sync;
+    private readonly PackagePatches _patches;
     private readonly CodeOwner _owner;
     private readonly OutsideWriter? _outside;
     private readonly HashSet<FieldDef> _readOnly;
@@ -37,6 +38,7 @@ internal sealed class SharedUseWriter
         _created = Import(nameof(SharedAccess.Created));
         _serving = Import(nameof(SharedAccess.Serving));
         _sync = Import(nameof(SharedAccess.Sync));
+        _patches = new PackagePatches(importer);
         _typeOf = importer.Import(typeof(Type).GetMethod(nameof(Type.GetTypeFromHandle)));
         _outside = tellsAll ? new OutsideWriter(importer) : null;
         (_first, _owner) = (first, owner);
@@ -156,6 +158,7 @@ internal sealed class SharedUseWriter
         }
 
         NativeSyncs.Redirect(all, _sync);
+        _patches.Apply(method);
         body.OptimizeMacros();
         body.OptimizeBranches();
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vigil.Sim.Control.Machines;
 using Vigil.Sim.Control.Races;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Strategies;
@@ -93,6 +94,9 @@ internal sealed class Escalation(ExecutionPlan basis)
     /// <summary>The shared places that were seen.</summary>
     public SharedSites Sites => _sites;
 
+    /// <summary>The calls of machines that were seen.</summary>
+    public InjectionPoints Points { get; } = new();
+
     /// <summary>What a search that ends now has left out of the test's own code; null for nothing.</summary>
     public string? Untried => _executions <= OnlyWaits && !IsSequential ? "no thread was paused yet"
         : _sites.All.Count(static site => IsOwn(site) && site.Tries == 0) is var count and > 0
@@ -114,6 +118,8 @@ internal sealed class Escalation(ExecutionPlan basis)
             OnRandom = OnRandom,
             OnConcurrency = _isConcurrent ? null : () => _isConcurrent = true,
             DelaysAnswers = true,
+            SeenPoints = Points,
+            FaultPoint = _executions >= OnlyWaits && _executions % 2 == 1 ? Points.Next() : null,
         };
         _sites.Unprotected?.BeginExecution();
         if (_suspects.TryNext(plan, seed) is { } retry)

@@ -98,7 +98,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
                 },
             },
             escalation);
-        if (request.HasMachines && analysis.FailsAlways)
+        if (request.HasMachines && analysis.FailsAlways && first is null)
         {
             ControlledThreads.Note("static fields, as of a pool of connections, which machines share by default");
         }
@@ -109,7 +109,14 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
             Steps = result.Steps,
             Hash = result.Hash,
             All = all,
-            Explored = (escalation?.ToString() ?? request.Explored) + _operations.Describe(),
+            Explored = string.Join(
+                "; ",
+                [
+                    .. result.Faults.Describe(),
+                    .. escalation?.Points.Describe() ?? [],
+                    (escalation?.ToString() ?? request.Explored) + _operations.Describe(),
+                ]),
+            FaultGap = result.Incomplete,
             Races = [.. _races.Where(static race => race.Value).Select(static race => race.Key)],
             Warnings = [.. _races.Where(static race => !race.Value).Select(static race => race.Key)],
             Untried = _isOutOfTime ? escalation?.Untried : null,

@@ -47,7 +47,7 @@ internal sealed unsafe partial class NameCalls(ThreadScheduler scheduler, TcpNet
     {
         if (MachineOf(name) is not { } host)
         {
-            return TcpNetwork.IsOwnName(name) ? null : throw scheduler.Refuse($"looks up the host {name}");
+            return TcpNetwork.IsOwnName(name) ? null : Reject(name);
         }
 
         // For an address, the system fills the entry without asking anybody. Its first field is the canonical name.
@@ -59,6 +59,18 @@ internal sealed unsafe partial class NameCalls(ThreadScheduler scheduler, TcpNet
         Marshal.FreeCoTaskMem(*entry);
         *entry = Marshal.StringToCoTaskMemUTF8(host);
         return 0;
+    }
+
+    /// <summary>Services often look up a host that they can do without, such as a collector of telemetry.</summary>
+    private int Reject(string name)
+    {
+        if (scheduler.Machines?.Current is null)
+        {
+            throw scheduler.Refuse($"looks up the host {name}");
+        }
+
+        ControlledThreads.Note($"the host {name}, whose lookup fails on a simulated machine");
+        return NoSuchHost;
     }
 
     /// <summary>A name without a dot may be that of a machine that starts later.</summary>

@@ -16,6 +16,8 @@ internal sealed class SimSocket(SimProcess? process)
     /// <summary>The most that Linux lets buffers grow to.</summary>
     public const int MaxCapacity = 4 << 20;
 
+    private const string Resets = "resets the connection on";
+
     private readonly Queue<byte[]> _received = new();
     private int _offset;
     private int _buffered;
@@ -63,6 +65,9 @@ internal sealed class SimSocket(SimProcess? process)
     /// <summary>The sizes of its buffers; null for one that was not set, and so grows as needed.</summary>
     public (int? Send, int? Receive) Buffers { get; set; }
 
+    /// <summary>Its options for keep-alive probes.</summary>
+    public KeepAliveOptions KeepAlive { get; set; } = new();
+
     /// <summary>The error that the next call reports.</summary>
     public Errno Error { get; set; }
 
@@ -98,7 +103,10 @@ internal sealed class SimSocket(SimProcess? process)
     }
 
     /// <summary>Sends as many bytes as fit.</summary>
-    public Errno Send(ReadOnlySpan<byte> bytes, out int sent)
+    /// <param name="bytes">The data.</param>
+    /// <param name="splits">Splits data for another machine; null to keep the data whole.</param>
+    /// <param name="sent">The number of bytes that fit.</param>
+    public Errno Send(ReadOnlySpan<byte> bytes, TcpSplits? splits, out int sent)
     {
         sent = 0;
         if (Error != Errno.Success)
@@ -120,7 +128,14 @@ internal sealed class SimSocket(SimProcess? process)
         if (bytes[..sent].ToArray() is [_, ..] part)
         {
             _inFlight += sent;
-            ToPeer(() => peer.Take(this, part), part);
+            if (Wire is null)
+            {
+                peer.Take(this, part);
+            }
+            else
+            {
+                Wire.Send(part, splits?.Choose(Wire.Link, sent) ?? 0, arrived => peer.Take(this, arrived));
+            }
         }
 
         return Errno.Success;
@@ -176,10 +191,11 @@ internal sealed class SimSocket(SimProcess? process)
             return Errno.NotConnected;
         }
 
+        var verb = writes && !_hasStoppedWriting ? "closes its connection on" : null;
         _hasStoppedReading |= reads;
         _hasStoppedWriting |= writes;
         OnChange?.Invoke();
-        ToPeer(() =>
+        ToPeer(verb, () =>
         {
             peer._hasPeerFinished |= writes;
             peer.OnChange?.Invoke();
@@ -191,7 +207,7 @@ internal sealed class SimSocket(SimProcess? process)
     public void Reset()
     {
         Abort(Errno.ConnectionReset);
-        ToPeer(() => Peer?.Abort(Errno.ConnectionReset));
+        ToPeer(Resets, () => Peer?.Abort(Errno.ConnectionReset));
     }
 
     /// <summary>Closes it. Unread bytes and connections that were not accepted cause resets.</summary>
@@ -232,7 +248,7 @@ internal sealed class SimSocket(SimProcess? process)
         }
     }
 
-    private void ToPeer(Action arrive, ReadOnlySpan<byte> bytes = default)
+    private void ToPeer(string? verb, Action arrive)
     {
         if (Wire is null)
         {
@@ -240,7 +256,7 @@ internal sealed class SimSocket(SimProcess? process)
         }
         else
         {
-            Wire.Send(arrive, bytes);
+            Wire.Send(arrive, verb);
         }
     }
 
@@ -250,7 +266,7 @@ internal sealed class SimSocket(SimProcess? process)
         if (IsGone)
         {
             // Only the sender's next call notices the reset.
-            ToPeer(() => sender.Abort(Errno.ConnectionReset));
+            ToPeer(Resets, () => sender.Abort(Errno.ConnectionReset));
             return;
         }
 

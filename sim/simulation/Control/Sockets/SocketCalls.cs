@@ -45,6 +45,11 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
 
             Close(socket);
         }
+
+        if (isSilent)
+        {
+            Network.ForgetConnectionsOf(process.Name);
+        }
     }
 
     /// <summary>After the execution, closes what is still open: it would keep whole applications in memory.</summary>
@@ -61,9 +66,9 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
     public Errno? Call(ControlledThread me, string name, nint a, nint b, nint c, nint d, nint e)
     {
         scheduler.Footprints.TouchAnything();
-        if (name is "Send" or "SendMessage" && _sockets.GetValueOrDefault(a)?.Wire is not null)
+        if (name is "Send" or "SendMessage" && _sockets.GetValueOrDefault(a)?.Wire is { } wire)
         {
-            scheduler.Machines?.BeforeCall(me);
+            scheduler.Machines?.Triggers.BeforeSend(me, wire.Link.To);
         }
 
         return name switch
@@ -113,15 +118,8 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
             case "SetLingerOption":
                 socket.ResetsOnClose = new Span<int>((void*)b, 2) is [not 0, 0];
                 return null;
-            case "SetSockOpt" when (SocketOptionLevel)b == SocketOptionLevel.Socket && e == sizeof(int):
-                // Linux doubles the sizes.
-                var size = (int)Math.Clamp(2L * *(int*)d, MinBuffer, SimSocket.MaxCapacity);
-                socket.Buffers = (SocketOptionName)c switch
-                {
-                    SocketOptionName.SendBuffer => socket.Buffers with { Send = size },
-                    SocketOptionName.ReceiveBuffer => socket.Buffers with { Receive = size },
-                    _ => socket.Buffers,
-                };
+            case "SetSockOpt" when e == sizeof(int):
+                SetOption(socket, (SocketOptionLevel)b, (SocketOptionName)c, *(int*)d);
                 return null;
             case "SetSockOpt":
                 return null;
@@ -135,6 +133,31 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
             default:
                 throw new InvalidOperationException($"{name} is not a hooked function of sockets.");
         }
+    }
+
+    /// <remarks>The system also gets each option, and rejects the invalid values.</remarks>
+    private static void SetOption(SimSocket socket, SocketOptionLevel level, SocketOptionName name, int value)
+    {
+        // Linux doubles the sizes.
+        var size = (int)Math.Clamp(2L * value, MinBuffer, SimSocket.MaxCapacity);
+        socket.Buffers = (level, name) switch
+        {
+            (SocketOptionLevel.Socket, SocketOptionName.SendBuffer) => socket.Buffers with { Send = size },
+            (SocketOptionLevel.Socket, SocketOptionName.ReceiveBuffer) => socket.Buffers with { Receive = size },
+            _ => socket.Buffers,
+        };
+
+        var probes = socket.KeepAlive;
+        socket.KeepAlive = (level, name, value) switch
+        {
+            (SocketOptionLevel.Socket, SocketOptionName.KeepAlive, _) => probes with { IsOn = value != 0 },
+            (not SocketOptionLevel.Tcp, _, _) or (_, _, <= 0) => probes,
+            (_, SocketOptionName.TcpKeepAliveTime, _) => probes with { IdleSeconds = value },
+            (_, SocketOptionName.TcpKeepAliveInterval, _) => probes with { IntervalSeconds = value },
+            (_, SocketOptionName.TcpKeepAliveRetryCount, _) => probes with { MaxProbes = value },
+            _ => probes,
+        };
+        socket.Wire?.Probes.Start();
     }
 
     private static bool Peeks(nint flags) => ((SocketFlags)flags).HasFlag(SocketFlags.Peek);
@@ -290,7 +313,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
             }
         }
 
-        return socket.Send(bytes, out sent);
+        return socket.Send(bytes, scheduler.IsOver ? null : Network.Splits, out sent);
     }
 
     private static Errno Receive(SimSocket socket, Message* message, bool peeks, out long received)

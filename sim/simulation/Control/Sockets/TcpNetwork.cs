@@ -15,10 +15,14 @@ internal sealed class TcpNetwork
 
     private readonly List<SimSocket> _bound = [];
     private readonly List<string> _hosts = [];
+    private readonly List<Wire> _wires = [];
     private int _nextPort = FirstFreePort;
 
     /// <summary>The links between machines; null in a test without any.</summary>
     public SimNetwork? Links { get; set; }
+
+    /// <summary>Splits the data between machines; null to keep the data of each send whole.</summary>
+    public TcpSplits? Splits { get; set; }
 
     /// <summary>Whether a host name can be looked up without asking another machine.</summary>
     public static bool IsOwnName(string name) =>
@@ -104,6 +108,14 @@ internal sealed class TcpNetwork
         socket.Close();
     }
 
+    /// <summary>Drops what the kernel of a machine still had to send, also for sockets that were closed.</summary>
+    public void ForgetConnectionsOf(string host)
+    {
+        var lost = _wires.FindAll(wire => wire.Link.From == host);
+        _wires.RemoveAll(wire => wire.Link.From == host);
+        lost.ForEach(static wire => wire.StopRetransmitting());
+    }
+
     /// <summary>The address of the other end, as a socket sees it; null if it is not connected.</summary>
     public static IPEndPoint? RemoteOf(SimSocket socket) => socket is { Local: { } mine, Peer.Local: { } its }
         ? new IPEndPoint(As(mine.AddressFamily, its.Address), its.Port)
@@ -127,7 +139,9 @@ internal sealed class TcpNetwork
 
     private void ConnectOver(SimNetwork links, SimSocket socket, string host, IPEndPoint to)
     {
-        var wire = socket.Wire = new Wire(links, links.LinkBetween(socket.Host, host), socket);
+        var trace = links.Log is { } log ? new ConnectionTrace(log, to.Port) : null;
+        var wire = socket.Wire = new Wire(links, links.LinkBetween(socket.Host, host), socket, trace);
+        _wires.Add(wire);
         socket.Local = new IPEndPoint(As(to.AddressFamily, AddressOf(socket.Host)), socket.Local?.Port ?? FreePort());
         socket.IsConnecting = true;
         var timeout = links.Clock.CreateTimer(
@@ -135,18 +149,21 @@ internal sealed class TcpNetwork
             null,
             ConnectTimeout,
             Timeout.InfiniteTimeSpan);
-        wire.Send(() =>
+        wire.Connect(() =>
         {
             var accepted = socket.IsGone ? null : Accept(socket, host, to);
             var other = accepted ?? new SimSocket(process: null);
-            other.Wire = new Wire(links, links.LinkBetween(host, socket.Host), other);
-            other.Wire.Send(() =>
+            other.Wire = new Wire(links, links.LinkBetween(host, socket.Host), other, trace);
+            _wires.Add(other.Wire);
+            other.Wire.Send(Complete, verb: accepted is null ? "refuses the connection to" : null);
+
+            void Complete()
             {
                 timeout.Dispose();
                 socket.IsConnecting = false;
                 socket.Error = accepted is null ? Errno.ConnectionRefused : socket.Error;
                 socket.OnChange?.Invoke();
-            });
+            }
         });
     }
 
@@ -164,6 +181,7 @@ internal sealed class TcpNetwork
         {
             Local = new IPEndPoint(As(local.AddressFamily, to.Address), to.Port),
             Buffers = listener.Buffers,
+            KeepAlive = listener.KeepAlive,
         };
         SimSocket.Connect(socket, accepted);
         backlog.Enqueue(accepted);

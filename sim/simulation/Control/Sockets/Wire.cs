@@ -1,68 +1,111 @@
-using System.Text;
-using System.Text.RegularExpressions;
 using Vigil.Sim.Engine.Network;
 
 namespace Vigil.Sim.Control.Sockets;
 
 /// <summary>One direction of a TCP connection between two machines: segments arrive in order, and later.</summary>
-/// <remarks>
-/// Divergence: acknowledgements and windows take no time, and pass a blocked link. There are no keep-alive probes.
-/// </remarks>
-internal sealed partial class Wire
+/// <remarks>Divergence: acknowledgements and windows take no time, and pass a blocked link.</remarks>
+internal sealed class Wire
 {
     /// <summary>How long Linux sends a segment again, by default.</summary>
     private static readonly TimeSpan RetransmissionTimeout = TimeSpan.FromSeconds(924);
 
-    /// <summary>The number of first bytes of a segment in which a trace looks for HTTP.</summary>
-    private const int MaxLineBytes = 200;
+    /// <summary>The time between the two parts of data that is split.</summary>
+    private static readonly TimeSpan SplitDelay = TimeSpan.FromMilliseconds(1);
 
-    private readonly Queue<(TimeSpan Due, Action Arrive, MessageRecord? Record)> _segments = [];
+    private readonly Queue<Segment> _segments = [];
     private readonly SimNetwork _network;
     private readonly Link _link;
     private readonly SimSocket _sender;
+    private readonly ConnectionTrace? _trace;
     private readonly ITimer _timer;
+    private bool _canRetransmit = true;
 
     /// <param name="network">The network of the world.</param>
     /// <param name="link">The link that the segments cross.</param>
     /// <param name="sender">The socket that sends them.</param>
-    public Wire(SimNetwork network, Link link, SimSocket sender)
+    /// <param name="trace">The trace of the connection; null for none.</param>
+    public Wire(SimNetwork network, Link link, SimSocket sender, ConnectionTrace? trace)
     {
-        (_network, _link, _sender) = (network, link, sender);
+        (_network, _link, _sender, _trace) = (network, link, sender, trace);
         _timer = network.Clock.CreateTimer(
             _ => ControlledThread.RunInside(Deliver), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         link.OnUnblocked += () => SetTimer(TimeSpan.Zero);
         link.OnReset += () => ControlledThread.RunInside(() => Break(Errno.ConnectionReset));
+        Probes = new KeepAliveProbes(network.Clock, sender, link, network.LinkBetween(link.To, link.From));
     }
 
-    /// <summary>Sends a segment.</summary>
+    /// <summary>The link that the segments cross.</summary>
+    public Link Link => _link;
+
+    /// <summary>The keep-alive probes of the sender.</summary>
+    public KeepAliveProbes Probes { get; }
+
+    /// <summary>Sends the first segment of a connection.</summary>
     /// <param name="arrive">Called when it arrives.</param>
-    /// <param name="bytes">Its data, for the trace.</param>
-    public void Send(Action arrive, ReadOnlySpan<byte> bytes = default)
+    public void Connect(Action arrive) => Enqueue(arrive, _trace?.Connect(_link));
+
+    /// <summary>Sends a segment without data.</summary>
+    /// <param name="arrive">Called when it arrives.</param>
+    /// <param name="verb">What the sender does, for the trace; null to leave the segment out.</param>
+    public void Send(Action arrive, string? verb) => Enqueue(arrive, verb is null ? null : _trace?.Event(_link, verb));
+
+    /// <summary>Sends data.</summary>
+    /// <param name="bytes">The data.</param>
+    /// <param name="splitAt">The number of bytes that arrive before the others; 0 if all arrive together.</param>
+    /// <param name="arrive">Called with each part that arrives.</param>
+    public void Send(byte[] bytes, int splitAt, Action<byte[]> arrive)
     {
-        _segments.Enqueue((_network.Clock.Elapsed + _link.DrawLatency(), arrive, Record(bytes)));
+        var record = _trace?.Data(_link, bytes);
+        if (splitAt == 0)
+        {
+            Enqueue(() => arrive(bytes), record);
+            return;
+        }
+
+        Enqueue(() => arrive(bytes[..splitAt]), record);
+        var lastDue = _segments.Max(static segment => segment.Due);
+        _segments.Enqueue(new Segment(lastDue + SplitDelay, () => arrive(bytes[splitAt..]), Record: null));
+    }
+
+    /// <summary>Loses what is in flight, and ends the connection for the sender.</summary>
+    public void Break(Errno error)
+    {
+        LoseAll();
+        _sender.Abort(error);
+    }
+
+    /// <summary>Called when the sender's kernel is gone. Only segments that are already on their way arrive.</summary>
+    public void StopRetransmitting()
+    {
+        _canRetransmit = false;
+        if (_link.IsBlocked)
+        {
+            LoseAll();
+        }
+
+        _sender.Peer?.Wire?.Probes.Start();
+    }
+
+    private void Enqueue(Action arrive, MessageRecord? record)
+    {
+        _segments.Enqueue(new Segment(_network.Clock.Elapsed + _link.DrawLatency(), arrive, record));
         if (_segments.Count == 1)
         {
             SetTimer(TimeSpan.Zero);
         }
     }
 
-    /// <summary>Loses what is in flight, and ends the connection for the sender.</summary>
-    public void Break(Errno error)
+    private void LoseAll()
     {
         while (_segments.TryDequeue(out var segment))
         {
-            End(segment.Record, isLost: true);
+            _trace?.End(segment.Record, isLost: true);
         }
-
-        _sender.Abort(error);
     }
-
-    [GeneratedRegex(@"^(?:(?<words>[A-Z]+ [!-~]+) HTTP/1\.[01]|HTTP/1\.[01] (?<words>[ -~]+))\r\n")]
-    private static partial Regex HttpLine();
 
     private void Deliver()
     {
-        var patience = _link.IsBlocked ? RetransmissionTimeout : TimeSpan.Zero;
+        var patience = _link.IsBlocked && _canRetransmit ? RetransmissionTimeout : TimeSpan.Zero;
         while (_segments.TryPeek(out var next) && next.Due + patience <= _network.Clock.Elapsed)
         {
             if (_link.IsBlocked)
@@ -71,7 +114,9 @@ internal sealed partial class Wire
                 return;
             }
 
-            End(_segments.Dequeue().Record, isLost: _sender.Peer is { IsGone: true });
+            _segments.Dequeue();
+            _trace?.End(next.Record, isLost: _sender.Peer is { IsGone: true });
+            _sender.Peer?.Wire?.Probes.NoteArrival();
             next.Arrive();
         }
 
@@ -87,26 +132,5 @@ internal sealed partial class Wire
         }
     }
 
-    private MessageRecord? Record(ReadOnlySpan<byte> bytes)
-    {
-        if (_network.Log is not { } log
-            || HttpLine().Match(Encoding.Latin1.GetString(bytes[..Math.Min(bytes.Length, MaxLineBytes)]))
-                is not { Success: true } line)
-        {
-            return null;
-        }
-
-        var words = line.Groups["words"];
-        var record = log.Sent(_link.From, _link.To, words.Value, log.NewCall(), words.Index == 0, Frame.Headers());
-        record.Words = words.Value;
-        return record;
-    }
-
-    private void End(MessageRecord? record, bool isLost)
-    {
-        if (_network.Log is { } log)
-        {
-            record?.End(log.Here(), isLost);
-        }
-    }
+    private readonly record struct Segment(TimeSpan Due, Action Arrive, MessageRecord? Record);
 }

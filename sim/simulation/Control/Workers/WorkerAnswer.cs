@@ -42,6 +42,9 @@ internal sealed record WorkerAnswer
     /// <summary>What the search has left out of the test's own code when its time was up; null for nothing.</summary>
     public string? Untried { get; init; }
 
+    /// <inheritdoc cref="Testing.SimulationResult.Incomplete"/>
+    public string? FaultGap { get; init; }
+
     /// <summary>The places that threads shared only in the first execution, as the sites of their choices.</summary>
     public IReadOnlyList<string> FirstUse { get; init; } = [];
 

@@ -54,7 +54,10 @@ internal sealed class DiskImage
     public IReadOnlyList<string> Names => [.. _names.Keys.Order(StringComparer.Ordinal)];
 
     /// <summary>The total size of all files, in bytes.</summary>
-    public long UsedBytes => _names.Values.Sum(node => (long)node.Length);
+    public long UsedBytes => _names.Values.Sum(static node => node.AllocatedBytes);
+
+    /// <summary>Whether a crash could undo a creation, a renaming or a deletion.</summary>
+    public bool HasUnsyncedNames => _changes.Count > 0;
 
     /// <summary>The holder of the disk's lock; null when it is not locked.</summary>
     internal object? Owner { get; set; }
@@ -131,13 +134,14 @@ internal sealed class DiskImage
 
     /// <summary>Simulates a power failure of the machine. Its processes must have been killed before.</summary>
     /// <param name="choices">Decides what is left of unsynced data; 0 is all of it.</param>
-    public void Crash(ChoiceStream choices)
+    /// <param name="cache">Limits the damage to what Linux leaves; null for no such limit.</param>
+    public void Crash(ChoiceStream choices, PageCache? cache = null)
     {
-        CrashNames(choices);
+        CrashNames(choices, keepsOrder: cache is not null);
         var files = _durableNames.OrderBy(static file => file.Key, StringComparer.Ordinal);
         foreach (var node in files.Select(static file => file.Value).Distinct())
         {
-            CrashFile(choices, node);
+            CrashFile(choices, node, cache);
         }
 
         _names.Clear();
@@ -205,7 +209,7 @@ internal sealed class DiskImage
         _changes.Add(change);
     }
 
-    private void CrashNames(ChoiceStream choices)
+    private void CrashNames(ChoiceStream choices, bool keepsOrder)
     {
         if (_changes.Count == 0)
         {
@@ -219,12 +223,16 @@ internal sealed class DiskImage
             {
                 change.ApplyTo(_durableNames);
             }
+            else if (keepsOrder)
+            {
+                break;
+            }
         }
 
         _changes.Clear();
     }
 
-    private static void CrashFile(ChoiceStream choices, DiskNode node)
+    private static void CrashFile(ChoiceStream choices, DiskNode node, PageCache? cache)
     {
         if (!node.IsDirty)
         {
@@ -234,6 +242,12 @@ internal sealed class DiskImage
         }
 
         var fate = (Fate)choices.Next(ChoiceKind.Disk, "disk.file", 3);
+        if (fate == Fate.Mixed && cache is not null)
+        {
+            cache.Tear(node, choices);
+            return;
+        }
+
         var length = fate == Fate.Kept ? node.Length : node.DurableLength;
         if (fate == Fate.Mixed && node.Length != node.DurableLength)
         {

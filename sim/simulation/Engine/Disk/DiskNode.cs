@@ -17,6 +17,12 @@ internal sealed class DiskNode
     /// <summary>The length on the device.</summary>
     public int DurableLength { get; private set; }
 
+    /// <summary>The space that was preallocated, also beyond the length.</summary>
+    public long ReservedBytes { get; set; }
+
+    /// <summary>The space that the file takes on the disk.</summary>
+    public long AllocatedBytes => Math.Max(Length, ReservedBytes);
+
     /// <summary>Whether a crash could leave other contents than those that processes see.</summary>
     public bool IsDirty => _dirty.Count > 0 || Length != DurableLength;
 
@@ -46,6 +52,7 @@ internal sealed class DiskNode
         var (from, to) = ((int)Math.Min(length, Length), (int)Math.Max(length, Length));
         Grow(ref _bytes, to);
         _bytes.AsSpan(from, to - from).Clear();
+        ReservedBytes = length <= Length ? 0 : ReservedBytes;
         Length = (int)length;
         MarkDirty(from, to);
     }
@@ -99,6 +106,9 @@ internal sealed class DiskNode
             }
         }
     }
+
+    /// <summary>Clears the bytes on the device from an offset on, as a truncation that was committed does.</summary>
+    public void DiscardDurable(int from) => _durable.AsSpan(Math.Min(from, _durable.Length)).Clear();
 
     /// <summary>Starts from what is on the device, as after a reboot of the machine.</summary>
     public void Restart(int length)

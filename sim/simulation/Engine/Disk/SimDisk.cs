@@ -199,8 +199,8 @@ internal sealed class SimDisk : IDisk
 
     internal void Write(DiskNode node, string name, long offset, ReadOnlySpan<byte> bytes)
     {
-        var room = _image.Faults.CapacityBytes is { } limit ? Math.Max(0, limit - _image.UsedBytes) : long.MaxValue;
-        var growth = Math.Max(0, offset + bytes.Length - node.Length);
+        var room = FreeBytes;
+        var growth = Math.Max(0, offset + bytes.Length - node.AllocatedBytes);
         var refusal = Refusal($"{name} can't be written", _image.Faults.FailWritePercent);
         if (refusal is null && growth <= room)
         {
@@ -217,7 +217,18 @@ internal sealed class SimDisk : IDisk
         }
 
         _image.Refused++;
-        throw refusal ?? new IOException($"No space left on device: {Name}", Full);
+        throw refusal ?? NoSpace();
+    }
+
+    internal void Reserve(DiskNode node, long bytes)
+    {
+        if (bytes - node.AllocatedBytes > FreeBytes)
+        {
+            _image.Refused++;
+            throw NoSpace();
+        }
+
+        node.ReservedBytes = Math.Max(node.ReservedBytes, bytes);
     }
 
     internal void Truncate(DiskNode node, string name, long length)
@@ -258,6 +269,11 @@ internal sealed class SimDisk : IDisk
             ? Failed(what)
             : null;
     }
+
+    private long FreeBytes =>
+        _image.Faults.CapacityBytes is { } limit ? Math.Max(0, limit - _image.UsedBytes) : long.MaxValue;
+
+    private IOException NoSpace() => new($"No space left on device: {Name}", Full);
 
     private IOException Failed(string what) => new($"Input/output error: {Name}: {what}", DeviceFailed);
 

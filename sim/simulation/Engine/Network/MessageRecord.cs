@@ -46,6 +46,9 @@ internal sealed class MessageRecord
     /// <summary>What it says, if it is not a frame of gRPC; otherwise null.</summary>
     public string? Words { get; set; }
 
+    /// <summary>Whether the trace leaves it out, because other lines say more about its connection.</summary>
+    public bool IsHidden { get; set; }
+
     internal Frame Frame { get; }
 
     internal void End(LogPlace place, bool isLost)

@@ -17,6 +17,7 @@ internal sealed class SimNetwork
     private readonly SimProcess _process;
     private readonly SimProcess _nobody;
     private readonly HashSet<Link> _blockedByTest = [];
+    private readonly HashSet<string> _poweredOff = new(StringComparer.Ordinal);
 
     /// <summary>Contains a link once for each fault that blocks it.</summary>
     private readonly LinkedList<Link> _blockedByFaults = [];
@@ -101,6 +102,19 @@ internal sealed class SimNetwork
         };
     }
 
+    /// <summary>Switches a machine on or off. The links to a machine without power are blocked.</summary>
+    /// <returns>Whether that is a change.</returns>
+    public bool SetPowered(string machine, bool isPowered)
+    {
+        var isChange = isPowered ? _poweredOff.Remove(machine) : _poweredOff.Add(machine);
+        if (isChange)
+        {
+            _links.Values.Where(link => link.To == machine).ToList().ForEach(UpdateBlocked);
+        }
+
+        return isChange;
+    }
+
     /// <summary>Adds latency to one direction; zero removes it.</summary>
     public void SetExtraLatency(string from, string to, TimeSpan extra)
     {
@@ -181,7 +195,7 @@ internal sealed class SimNetwork
     {
         if (!_links.TryGetValue((from, to), out var link))
         {
-            link = new Link(this, from, to);
+            link = new Link(this, from, to) { IsBlocked = _poweredOff.Contains(to) };
             _links.Add((from, to), link);
         }
 
@@ -241,7 +255,8 @@ internal sealed class SimNetwork
 
     private void UpdateBlocked(Link link)
     {
-        var isBlocked = _blockedByTest.Contains(link) || _blockedByFaults.Contains(link);
+        var isBlocked =
+            _blockedByTest.Contains(link) || _blockedByFaults.Contains(link) || _poweredOff.Contains(link.To);
         if (link.IsBlocked == isBlocked)
         {
             return;
@@ -249,11 +264,7 @@ internal sealed class SimNetwork
 
         Touch(link.Resource);
         link.IsBlocked = isBlocked;
-        if (!isBlocked)
-        {
-            link.OnUnblocked?.Invoke();
-        }
-
+        (isBlocked ? link.OnBlocked : link.OnUnblocked)?.Invoke();
         foreach (var connection in _connections.ToArray())
         {
             if (connection.Up == link || connection.Down == link)

@@ -76,7 +76,7 @@ public sealed class MachineDiskTests
     private static async Task AcrossPowerCutAsync(SimWorld world, Func<Task> before, Func<Task> after)
     {
         var (program, end) = (before, new TaskCompletionSource());
-        var machine = world.Start("machine", _ => program());
+        var machine = world.Start("machine", _ => program(), new MachineOptions { Disk = DiskModel.Adversarial });
         await machine.Completion;
         program = async () =>
         {

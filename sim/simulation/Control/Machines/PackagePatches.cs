@@ -1,0 +1,53 @@
+using dnlib.DotNet;
+using dnlib.DotNet.Emit;
+using Vigil.Sim.Control.Races;
+
+namespace Vigil.Sim.Control.Machines;
+
+/// <summary>Rewrites the methods by which instrumented code would outlive its process, or share state.</summary>
+/// <remarks>The rewritten methods behave as before in a test without machines.</remarks>
+/// <param name="importer">Imports the methods of <see cref="SharedAccess"/> into the rewritten assembly.</param>
+internal sealed class PackagePatches(Importer importer)
+{
+    /// <summary>The assemblies that machines need to be instrumented, besides the test's own.</summary>
+    public static IReadOnlyList<string> Assemblies { get; } =
+        ["Microsoft.Extensions.Hosting", "Microsoft.AspNetCore.DataProtection", "Microsoft.Data.Sqlite"];
+
+    /// <summary>Rewrites a method, if it is one of those.</summary>
+    public void Apply(MethodDef method)
+    {
+        var code = method.Body.Instructions;
+        var type = method.DeclaringType;
+        switch (type.Name.String, method.Name.String)
+        {
+            case (_, ".ctor") when !type.IsValueType && type.FindMethod("Finalize") is { IsVirtual: true }:
+                Prepend(OpCodes.Ldarg_0.ToInstruction(), Call(nameof(SharedAccess.Finalizable)));
+                break;
+            case ("HostingLoggerExtensions", "BackgroundServiceStoppingHost"):
+                Prepend(OpCodes.Ldarg_1.ToInstruction(), Call(nameof(SharedAccess.HostStops)));
+                break;
+
+            // The static pool would hand the connections of one process to another.
+            case ("SqliteConnectionStringBuilder", "get_Pooling"):
+                SharedUseWriter.Insert(code, code.Count - 1, [Call(nameof(SharedAccess.Pools))]);
+                break;
+
+            // The directory of the key ring is cached, so all machines would use that of the first machine.
+            case ("DefaultKeyStorageDirectories", "GetKeyStorageDirectory")
+                when type.FindMethod("GetKeyStorageDirectoryImpl") is { IsStatic: true } uncached:
+                Prepend(OpCodes.Call.ToInstruction(uncached), OpCodes.Ret.ToInstruction());
+                break;
+            default:
+                break;
+        }
+
+        void Prepend(Instruction first, Instruction second)
+        {
+            code.Insert(0, second);
+            code.Insert(0, first);
+        }
+    }
+
+    private Instruction Call(string name) =>
+        OpCodes.Call.ToInstruction(importer.Import(typeof(SharedAccess).GetMethod(name)));
+}

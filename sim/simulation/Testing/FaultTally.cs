@@ -1,0 +1,67 @@
+using System.Globalization;
+
+namespace Vigil.Sim.Testing;
+
+/// <summary>Counts the faults that an execution or a search has injected, and notes what had no effect.</summary>
+internal sealed record FaultTally
+{
+    /// <summary>The name under which a TCP send that arrives in two parts is counted.</summary>
+    public const string Split = nameof(Split);
+
+    /// <summary>The injected faults by kind.</summary>
+    public MarkCounts Injected { get; } = new();
+
+    /// <summary>The restarts by a restart policy, by machine.</summary>
+    public MarkCounts Restarts { get; } = new();
+
+    /// <summary>The faults of each call of <see cref="SimWorld.Disturb"/>, by the call's description.</summary>
+    public MarkCounts Disturbances { get; } = new();
+
+    /// <summary>The patterns that were off although they apply to the kinds of a disturbance.</summary>
+    public MarkCounts UnusedPatterns { get; } = new();
+
+    /// <summary>For each machine name that a fault has used, how often such a machine was started.</summary>
+    public MarkCounts Names { get; } = new();
+
+    /// <summary>Whether a disturbance has injected a fault. Split data doesn't count.</summary>
+    public bool HasInjected => Injected.All.Count > (Injected[Split] > 0 ? 1 : 0);
+
+    /// <summary>Why the result says less than the test's author expects; null if all faults had an effect.</summary>
+    public string? Gap => Names.Missing.ToList() is [_, ..] unknown
+        ? $"no machine is named {string.Join(" or ", unknown.Select(static name => $"\"{name}\""))}; correct the name"
+        : Disturbances.Missing.FirstOrDefault() is { } idle
+        ? $"{idle} never injected a fault; a network fault needs two machines, or FaultPatterns.TestLinks"
+        : null;
+
+    /// <summary>Adds the counts of another execution.</summary>
+    public void Add(FaultTally other)
+    {
+        Injected.Add(other.Injected);
+        Restarts.Add(other.Restarts);
+        Disturbances.Add(other.Disturbances);
+        UnusedPatterns.Add(other.UnusedPatterns);
+        Names.Add(other.Names);
+    }
+
+    /// <summary>Describes the counts, in clauses for a result line.</summary>
+    public IEnumerable<string> Describe()
+    {
+        if (Disturbances.All.Count > 0)
+        {
+            yield return $"injected {(Injected.All.Count == 0 ? "nothing" : Join(Injected, "{1:n0} {0}"))}";
+        }
+
+        if (Restarts.All.Count > 0)
+        {
+            yield return $"restarts by policy: {Join(Restarts, "{1:n0} of {0}")}";
+        }
+
+        if (UnusedPatterns.All.Count > 0)
+        {
+            yield return $"FaultPatterns that are off: {Join(UnusedPatterns, "{0}")}";
+        }
+    }
+
+    private static string Join(MarkCounts counts, string format) => string.Join(
+        ", ", counts.All.Select(count => string.Format(CultureInfo.InvariantCulture, format, count.Key, count.Value)));
+}

@@ -1,0 +1,114 @@
+using Vigil.Sim.Control;
+using Vigil.Sim.Testing;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Tests.Sim.Machines;
+
+/// <summary>The files and clocks of a simulated machine behave as on Linux. All waits are in virtual time.</summary>
+[Trait("Category", "Slow")]
+public sealed class MachineFileTests
+{
+    private const string Mount = "/var/lib/vigil-sim-test";
+
+    [Fact]
+    public void The_file_contract_holds_for_a_real_directory()
+    {
+        var directory = Directory.CreateTempSubdirectory();
+        try
+        {
+            CheckFileContract(directory.FullName);
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
+
+    [Fact]
+    public Task The_file_contract_holds_for_a_mount() => OnMachines.CheckAsync(
+        static async world =>
+        {
+            var machine = world.Start(
+                "machine",
+                static async _ =>
+                {
+                    await Task.Delay(TimeSpan.FromHours(2));
+                    CheckFileContract(Mount);
+                },
+                new MachineOptions { Mounts = [Mount] });
+            await machine.Completion;
+
+            Assert.False(Path.Exists(Mount));
+            Assert.Equal("text", await File.ReadAllTextAsync(machine.PathOf($"{Mount}/copy")));
+        },
+        executions: 2);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task A_change_outside_the_disk_is_reported()
+    {
+        var tests = await ControlledTests.OpenAsync(typeof(MachineFileTests).Assembly.Location, lists: false);
+        var result = await tests.SearchAsync(
+            $"{typeof(MachineFileTests).FullName}.{nameof(DeleteOutsideAsync)}",
+            new ScheduleOptions { Escalates = false, Executions = 1 });
+
+        Assert.Contains(result.Remarks, static remark => remark.Contains("machine deletes the real path"));
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public Task Preallocated_space_stays_available() => OnMachines.CheckAsync(
+        static world => world.Start("machine", _ =>
+        {
+            using var log = File.OpenHandle("log", FileMode.Create, FileAccess.Write, preallocationSize: 1000);
+            world.Machines[0].LimitDisk(freeBytes: 0);
+            RandomAccess.Write(log, new byte[1000], 0);
+            Assert.Throws<IOException>(() => RandomAccess.Write(log, new byte[1], 1000));
+        }).Completion,
+        executions: 2);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public Task The_wall_clock_outlasts_a_restart_and_the_uptime_outlasts_a_kill() => OnMachines.CheckAsync(
+        static async world =>
+        {
+            var starts = new List<(DateTime Wall, long Uptime)>();
+            var machine = world.Start("machine", _ => starts.Add((DateTime.UtcNow, Environment.TickCount64)));
+            await Task.Delay(1000);
+            machine.JumpClock(TimeSpan.FromHours(1));
+            machine.Restart();
+            await Task.Delay(1000);
+            machine.CutPower();
+            await Task.Delay(1000);
+
+            Assert.Equal([0, 1, 1], starts.Select(start => (start.Wall - starts[0].Wall).Hours));
+            Assert.True(starts[2].Uptime < starts[0].Uptime && starts[0].Uptime < starts[1].Uptime);
+        },
+        executions: 2);
+
+    private static Task DeleteOutsideAsync(SimWorld world)
+    {
+        var outside = Directory.CreateTempSubdirectory().FullName;
+        return world.Start("machine", _ => Directory.Delete(outside, recursive: true)).Completion;
+    }
+
+    private static void CheckFileContract(string root)
+    {
+        var nested = Directory.CreateDirectory(Path.Combine(root, "a", "b")).FullName;
+        var (file, copy) = (Path.Combine(nested, "file"), Path.Combine(root, "copy"));
+        File.WriteAllText($"{file}.tmp", "text");
+        File.Move($"{file}.tmp", file);
+        Assert.InRange((DateTime.UtcNow - File.GetLastWriteTimeUtc(file)).TotalMinutes, -10, 10);
+
+        File.Copy(file, copy);
+        var longAgo = new DateTime(2001, 2, 3, 4, 5, 6, DateTimeKind.Utc);
+        File.SetLastWriteTimeUtc(copy, longAgo);
+        Assert.Equal(longAgo, File.GetLastWriteTimeUtc(copy));
+        Assert.Equal([file, copy], Directory.GetFiles(root, "*", SearchOption.AllDirectories).Order());
+        Assert.Throws<FileNotFoundException>(() => File.ReadAllText($"{file}.tmp"));
+
+        Directory.Delete(Path.Combine(root, "a"), recursive: true);
+        Assert.Equal([copy], Directory.GetFileSystemEntries(root));
+    }
+}
