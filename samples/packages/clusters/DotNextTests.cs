@@ -10,7 +10,7 @@ public sealed class DotNextTests
 
     [Simulated]
     public Task Reads_are_fresh_during_partitions(SimWorld world) =>
-        RunAsync(world, readsMeanwhile: true, new DisturbanceOptions());
+        RunAsync(world, readsMeanwhile: true, new DisturbanceOptions { Patterns = FaultPatterns.All });
 
     [Simulated]
     public Task Reads_are_fresh_after_one_kill(SimWorld world) =>

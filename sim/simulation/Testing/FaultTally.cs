@@ -53,7 +53,7 @@ internal sealed record FaultTally
 
         if (Restarts.All.Count > 0)
         {
-            yield return $"restarts by policy: {Join(Restarts, "{1:n0} of {0}")}";
+            yield return $"restarts by policy: {Join(Restarts, "{0} ({1:n0})")}";
         }
 
         if (UnusedPatterns.All.Count > 0)

@@ -1,3 +1,4 @@
+using System.Text;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Testing;
 
@@ -40,12 +41,16 @@ internal sealed class FaultTriggers(ThreadScheduler scheduler, MachineHost host,
     }
 
     /// <summary>Called before a thread sends data to another machine.</summary>
-    public void BeforeSend(ControlledThread me, string peer) => BeforeCall(me, $"send {peer}", "", peer);
+    /// <param name="me">The thread that has the turn.</param>
+    /// <param name="peer">The other machine.</param>
+    /// <param name="data">The beginning of the data.</param>
+    public void BeforeSend(ControlledThread me, string peer, ReadOnlySpan<byte> data) =>
+        BeforeCall(me, $"send {peer}", RouteOf(data), peer);
 
     /// <summary>Called before a thread sends data or changes a file.</summary>
     /// <param name="me">The thread that has the turn.</param>
     /// <param name="operation">What the thread does.</param>
-    /// <param name="target">The name of the file. Names that differ only in digits count as the same.</param>
+    /// <param name="target">The file or route. Names that differ only in digits count as the same.</param>
     /// <param name="peer">The receiver of the data; null for a file.</param>
     public void BeforeCall(ControlledThread me, string operation, string target, string? peer = null)
     {
@@ -74,6 +79,20 @@ internal sealed class FaultTriggers(ThreadScheduler scheduler, MachineHost host,
         {
             Trigger(me, new ProgramCall(machine), _aimed);
         }
+    }
+
+    /// <summary>The method and the first path segment of an HTTP/1 request; empty for any other data.</summary>
+    /// <remarks>Later segments often have IDs, which differ between executions.</remarks>
+    private static string RouteOf(ReadOnlySpan<byte> data)
+    {
+        var methodLength = data.IndexOfAnyExceptInRange((byte)'A', (byte)'Z');
+        if (methodLength < 1 || !data[methodLength..].StartsWith(" /"u8))
+        {
+            return "";
+        }
+
+        var pathStart = methodLength + 2;
+        return Encoding.Latin1.GetString(data[..(pathStart + Math.Max(0, data[pathStart..].IndexOfAny("/? "u8)))]);
     }
 
     private static ulong Hash(string machine, string operation, string target) =>

@@ -68,7 +68,8 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
         scheduler.Footprints.TouchAnything();
         if (name is "Send" or "SendMessage" && _sockets.GetValueOrDefault(a)?.Wire is { } wire)
         {
-            scheduler.Machines?.Triggers.BeforeSend(me, wire.Link.To);
+            var data = name == "Send" ? new Span<byte>((void*)b, (int)c) : ((Message*)b)->FirstPart;
+            scheduler.Machines?.Triggers.BeforeSend(me, wire.Link.To, data);
         }
 
         return name switch

@@ -116,6 +116,8 @@ internal static unsafe partial class SocketInternals
         public int PartCount;
         public int ControlLength;
         public SocketFlags Flags;
+
+        public readonly Span<byte> FirstPart => PartCount > 0 ? Parts->Bytes : [];
     }
 
     /// <summary>One buffer.</summary>
