@@ -98,6 +98,13 @@ internal sealed class PeerLink(
         _waiting.Close();
     }
 
+    /// <summary>Runs a link that may replace another link, so that the back-off between their streams holds.</summary>
+    public async Task RunAfterPauseAsync()
+    {
+        await PauseAsync();
+        await RunAsync();
+    }
+
     public async Task RunAsync()
     {
         while (!_ending.IsCancellationRequested)

@@ -153,7 +153,7 @@ internal sealed class PeerLinks(
                 Observer = parts.Observer,
             };
             _contactLinks.Add(id, new ContactLink(link));
-            supervisor.Keep("peer.contact", link.RunAsync, options.ElectionTimeout, parts.Time, link.Ending);
+            supervisor.Keep("peer.contact", link.RunAfterPauseAsync, options.ElectionTimeout, parts.Time, link.Ending);
         }
 
         if (_contactLinks.TryGetValue(id, out var contact))
