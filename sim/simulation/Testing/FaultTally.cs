@@ -30,7 +30,7 @@ internal sealed record FaultTally
     public string? Gap => Names.Missing.ToList() is [_, ..] unknown
         ? $"no machine is named {string.Join(" or ", unknown.Select(static name => $"\"{name}\""))}; correct the name"
         : Disturbances.Missing.FirstOrDefault() is { } idle
-        ? $"{idle} never injected a fault; a network fault needs two machines, or FaultPatterns.TestLinks"
+        ? $"{idle} never injected a fault; await it, and give network faults two machines or FaultPatterns.TestLinks"
         : null;
 
     /// <summary>Adds the counts of another execution.</summary>

@@ -78,6 +78,21 @@ public sealed class FaultPatternTests
         Assert.Equal("no machine is named \"B\" or \"aa\"; correct the name", result.Incomplete);
     }
 
+    [Fact]
+    public void Restarts_by_policy_are_counted()
+    {
+        var result = Search(static async world =>
+        {
+            var starts = 0;
+            var options = new MachineOptions { Restart = RestartPolicy.OnFailure };
+            await world.Start("flaky", _ => ArgumentOutOfRangeException.ThrowIfLessThan(++starts, 3), options)
+                .Completion;
+        });
+
+        result.ThrowIfFailed();
+        Assert.Equal(["restarts by policy: flaky (400)"], result.Faults.Describe());
+    }
+
     private static bool IsBlocked(SimWorld world, string from, string to) =>
         world.Network.LinkBetween(from, to).IsBlocked;
 
