@@ -90,7 +90,7 @@ public record ClientWatchOptions
     /// Whether the watch leaves a member that has no leader or can't serve a linearizable read, even without
     /// <see cref="VigilClientOptions.RequireLeader"/>. A partitioned member would keep it open and send nothing.
     /// </summary>
-    internal bool RequireLeader { get; init; }
+    public bool RequireLeader { get; init; }
 
     /// <summary>Is notified of interruptions; null for no notifications.</summary>
     internal IWatchHealth? Health { get; init; }

@@ -60,6 +60,9 @@ public sealed class WatchableStore
     /// <summary>The open watch streams. Guarded by the lock, except in the single-threaded simulator.</summary>
     internal IReadOnlyCollection<WatchStream> Streams => _registry.Streams;
 
+    /// <summary>The changes of the last write. Only the single-threaded simulator reads them.</summary>
+    internal ReadOnlySpan<Event> LastChanges => _mvcc.Keyspace.LastChanges;
+
     /// <inheritdoc cref="WatchMemoryLimit.EvictedTotal"/>
     internal long EvictedTotal => _registry.MemoryLimit.EvictedTotal;
 

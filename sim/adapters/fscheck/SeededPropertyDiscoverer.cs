@@ -1,3 +1,4 @@
+using System.Reflection;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -12,7 +13,7 @@ internal sealed class SeededPropertyDiscoverer(IMessageSink diagnostics) : IXuni
         ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo factAttribute) =>
         [new TestCase(diagnostics, discoveryOptions, testMethod)];
 
-    private sealed class TestCase : XunitTestCase
+    private sealed class TestCase : Adapters.PropertyTestCaseBase
     {
         [Obsolete("For xunit's deserializer.")]
         public TestCase()
@@ -20,56 +21,14 @@ internal sealed class SeededPropertyDiscoverer(IMessageSink diagnostics) : IXuni
         }
 
         public TestCase(IMessageSink diagnostics, ITestFrameworkDiscoveryOptions options, ITestMethod method)
-            : base(diagnostics, options.MethodDisplayOrDefault(), options.MethodDisplayOptionsOrDefault(), method)
+            : base(diagnostics, options, method)
         {
         }
 
-        public override Task<RunSummary> RunAsync(
-            IMessageSink diagnosticMessageSink,
-            IMessageBus messageBus,
-            object[] constructorArguments,
-            ExceptionAggregator aggregator,
-            CancellationTokenSource cancellationTokenSource) =>
-            new CaseRunner(this, constructorArguments, messageBus, aggregator, cancellationTokenSource).RunAsync();
-    }
-
-    private sealed class CaseRunner(
-        TestCase test, object[] arguments, IMessageBus bus, ExceptionAggregator errors, CancellationTokenSource stop)
-        : TestCaseRunner<TestCase>(test, bus, errors, stop)
-    {
-        protected override Task<RunSummary> RunTestAsync() =>
-            new PropertyRunner(TestCase, arguments, MessageBus, new(Aggregator), CancellationTokenSource).RunAsync();
-    }
-
-    private sealed class PropertyRunner(
-        TestCase test, object[] arguments, IMessageBus bus, ExceptionAggregator errors, CancellationTokenSource stop)
-        : TestRunner<TestCase>(
-            new XunitTest(test, test.DisplayName),
-            bus,
-            test.TestMethod.TestClass.Class.ToRuntimeType(),
-            arguments,
-            test.Method.ToRuntimeMethod(),
-            testMethodArguments: [],
-            test.SkipReason,
-            errors,
-            stop)
-    {
-        protected override async Task<Tuple<decimal, string>> InvokeTestAsync(ExceptionAggregator aggregator)
+        protected override async Task RunPropertyAsync(
+            MethodInfo method, object[] constructorArguments, TestOutputHelper log, ExceptionAggregator errors)
         {
-            var log = new TestOutputHelper();
-            log.Initialize(MessageBus, Test);
-            var timer = new ExecutionTimer();
-            await aggregator.RunAsync(() => timer.AggregateAsync(() => RunPropertyAsync(log, aggregator)));
-            var output = log.Output;
-            log.Uninitialize();
-            return Tuple.Create(timer.Total, output);
-        }
-
-        private async Task RunPropertyAsync(TestOutputHelper log, ExceptionAggregator aggregator)
-        {
-            var withLog = Array.ConvertAll(
-                ConstructorArguments, value => value is TestOutputHelper or Func<TestOutputHelper> ? log : value);
-            var (output, failure) = await SeededPropertyAttribute.Of(TestMethod).RunAsync(TestMethod, withLog, log);
+            var (output, failure) = await SeededPropertyAttribute.Of(method).RunAsync(method, constructorArguments, log);
             if (output.Length > 0)
             {
                 log.WriteLine(output.TrimEnd());
@@ -77,7 +36,7 @@ internal sealed class SeededPropertyDiscoverer(IMessageSink diagnostics) : IXuni
 
             if (failure is not null)
             {
-                aggregator.Add(new SeededPropertyException($"\n{failure}"));
+                errors.Add(new SeededPropertyException($"\n{failure}"));
             }
         }
     }

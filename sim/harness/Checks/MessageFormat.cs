@@ -38,19 +38,25 @@ internal static class MessageFormat
     public static string OfPayload(MessageRecord message)
     {
         var payload = message.Frame.Payload;
-        if (!Methods.TryGetValue(message.Method, out var method))
-        {
-            return $"{payload.Length} bytes";
-        }
+        return Parse(message.Method, message.IsRequest, payload) is { } parsed
+            ? Briefly(parsed)
+            : $"{payload.Length} {(Methods.ContainsKey(message.Method) ? "malformed bytes" : "bytes")}";
+    }
 
+    /// <summary>Formats a message with shortened lists and values.</summary>
+    public static string Briefly(IMessage message) => Format(message, isBrief: true);
+
+    /// <summary>Decodes a request or response; null if it is malformed, or the method is not etcd's.</summary>
+    public static IMessage? Parse(string method, bool isRequest, byte[] payload)
+    {
         try
         {
-            var type = message.IsRequest ? method.InputType : method.OutputType;
-            return Format(type.Parser.ParseFrom(payload), isBrief: true);
+            var descriptor = Methods.GetValueOrDefault(method);
+            return (isRequest ? descriptor?.InputType : descriptor?.OutputType)?.Parser.ParseFrom(payload);
         }
         catch (InvalidProtocolBufferException)
         {
-            return $"{payload.Length} malformed bytes";
+            return null;
         }
     }
 

@@ -36,6 +36,9 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     /// <inheritdoc cref="Testing.SimulationResult.Incomplete"/>
     public string? FaultGap { get; init; }
 
+    /// <inheritdoc cref="Testing.SituationTally.Shortfall"/>
+    public string? Shortfall { get; init; }
+
     /// <summary>What the test did that the search does not control, such as watching files.</summary>
     public IReadOnlyList<string> Uncontrolled { get; init; } = [];
 

@@ -2,6 +2,7 @@ using System.Reflection;
 using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Framework;
+using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Control;
@@ -190,6 +191,14 @@ internal sealed class ControlledTests
     private WorkerRequest RequestFor(string name, ScheduleOptions options)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Executions, 1, nameof(options));
+        if (Searches.OfCoyote.Contains(options.Strategy))
+        {
+            throw new ControlledTestException(
+                $"{name} can't use {options.Strategy}, because Coyote doesn't schedule unmodified code or simulated "
+                + "machines. Remove Strategy, or use the fast mode: CoyoteSimulation.Check, or [EtcdProperty] without "
+                + "OnMachines.");
+        }
+
         var escalates = options.Escalates && !options.OverridesDefaults;
         var time = options.Time ?? (escalates && options.GivenExecutions is null ? ScheduleOptions.TimeDefault : null);
         return new WorkerRequest(AssemblyPath)
@@ -285,6 +294,7 @@ internal sealed class ControlledTests
             Explored = answer.Explored,
             Untried = answer.Untried,
             FaultGap = answer.FaultGap,
+            Shortfall = answer.Shortfall,
             Uncontrolled = answer.Uncontrolled,
             Races = answer.Races,
             Warnings = answer.Warnings,

@@ -29,7 +29,7 @@ internal sealed record TestSearch(ScheduleOptions Options)
     public static bool IsRunning => ControlledThreads.IsPossible;
 
     /// <summary>The settings from the environment, and the commands that select a test.</summary>
-    private TestSettings Settings { get; init; } = TestSettings.OfProcess();
+    public TestSettings Settings { get; init; } = TestSettings.OfProcess();
 
     /// <summary>
     /// Searches a method that has the attribute <c>[Simulated]</c> of any framework: a test, or each row of a theory.
@@ -143,6 +143,11 @@ internal sealed record TestSearch(ScheduleOptions Options)
         }
 
         Settings.DeleteUnshrunk(label);
+        if (result is { Shortfall: { } shortfall, NotSearched: null, IsRed: false })
+        {
+            throw new ControlledTestFailedException(shortfall);
+        }
+
         var counts = result.Counted;
         return result.IsRed ? throw new ControlledTestFailedException(
                 $"The test itself passed in {counts}.{remarks}\n{FailureSections.BySeed(PasteSeed(result.Seeds))}")

@@ -23,6 +23,9 @@ internal sealed record FaultTally
     /// <summary>For each machine name that a fault has used, how often such a machine was started.</summary>
     public MarkCounts Names { get; } = new();
 
+    /// <summary>The situations that aimed faults have caused.</summary>
+    public SituationTally Situations { get; } = new();
+
     /// <summary>Whether a disturbance has injected a fault. Split data doesn't count.</summary>
     public bool HasInjected => Injected.All.Count > (Injected[Split] > 0 ? 1 : 0);
 
@@ -31,7 +34,7 @@ internal sealed record FaultTally
         ? $"no machine is named {string.Join(" or ", unknown.Select(static name => $"\"{name}\""))}; correct the name"
         : Disturbances.Missing.FirstOrDefault() is { } idle
         ? $"{idle} never injected a fault; await it, and give network faults two machines or FaultPatterns.TestLinks"
-        : null;
+        : Situations.Shortfall;
 
     /// <summary>Adds the counts of another execution.</summary>
     public void Add(FaultTally other)
@@ -41,6 +44,7 @@ internal sealed record FaultTally
         Disturbances.Add(other.Disturbances);
         UnusedPatterns.Add(other.UnusedPatterns);
         Names.Add(other.Names);
+        Situations.Add(other.Situations);
     }
 
     /// <summary>Describes the counts, in clauses for a result line.</summary>
@@ -49,6 +53,11 @@ internal sealed record FaultTally
         if (Disturbances.All.Count > 0)
         {
             yield return $"injected {(Injected.All.Count == 0 ? "nothing" : Join(Injected, "{1:n0} {0}"))}";
+        }
+
+        if (Situations.Describe() is { } situations)
+        {
+            yield return situations;
         }
 
         if (Restarts.All.Count > 0)

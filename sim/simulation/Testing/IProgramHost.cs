@@ -1,3 +1,4 @@
+using System.Net;
 using System.Reflection;
 
 namespace Vigil.Sim.Testing;
@@ -21,6 +22,9 @@ internal interface IProgramHost
     /// <see cref="Environment.ExitCode"/>.
     /// </summary>
     int ExitCodeOf(SimMachine machine);
+
+    /// <summary>The name of the machine that has an address; null for none.</summary>
+    string? NameOf(IPAddress address);
 
     /// <summary>The real folder with the files of a machine.</summary>
     string FolderOf(SimMachine machine);

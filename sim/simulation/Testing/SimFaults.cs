@@ -80,6 +80,14 @@ internal sealed class SimFaults(SimNetwork network, Action<string, string>? log 
         });
     }
 
+    /// <summary>Breaks the connections that were opened along routes, and refuses new connections.</summary>
+    public ActiveFault Refuse(params IReadOnlyList<Route> routes)
+    {
+        var removals = routes.Select(route => network.AddRefusal(route.From, route.To)).ToList();
+        Reset([.. routes.SelectMany(static route => Route.Between(route.From, route.To))]);
+        return new ActiveFault(() => removals.ForEach(static remove => remove()));
+    }
+
     /// <summary>Adds latency to routes.</summary>
     public ActiveFault Slow(IReadOnlyList<Route> routes, TimeSpan extra)
     {

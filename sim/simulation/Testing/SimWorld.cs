@@ -60,9 +60,18 @@ public sealed class SimWorld
     /// <summary>Runs unmodified programs; null in the fast mode. Set before the first machine starts.</summary>
     internal IProgramHost? Host { get; set; }
 
+    /// <summary>Tells the user how to run code that doesn't work in the fast mode.</summary>
+    internal string OtherMode { get; set; } = Exit.OtherMode;
+
+    /// <inheritdoc cref="Engine.Schedules.Shrinker{T}.HasStableSites"/>
+    internal bool HasStableSites { get; set; }
+
+    /// <summary>Records the trace; null in an execution without a trace.</summary>
+    internal TraceRecorder? Trace => _trace;
+
     /// <summary>The host, for something that the fast mode does not have.</summary>
     internal IProgramHost HostFor(string what) =>
-        Host ?? throw new InvalidOperationException($"{what} is not available in the fast mode. {Exit.OtherMode}");
+        Host ?? throw new InvalidOperationException($"{what} is not available in the fast mode. {OtherMode}");
 
     /// <summary>
     /// Starts a machine that runs an asynchronous program, such as a client or a service with a loop.

@@ -66,6 +66,7 @@ public static class Simulation
     /// <returns>The result of the search; null when a schedule was replayed and nothing failed.</returns>
     /// <exception cref="SimulationFailedException">The test failed.</exception>
     /// <exception cref="ScheduleFormatException">VIGIL_TEST_SCHEDULE names a file that can't be replayed.</exception>
+    /// <exception cref="InvalidOperationException">A situation that the test requires was too rare.</exception>
     /// <exception cref="FormatException">VIGIL_TEST_SEED or VIGIL_TEST_EXECUTIONS is invalid.</exception>
     /// <example><c>[Fact] public void Nobody_waits_for_ever() => Simulation.Check(RunAsync);</c></example>
     public static SimulationResult? Check(
@@ -104,7 +105,9 @@ public static class Simulation
 
         if (found is not { } failure)
         {
-            return result;
+            return result?.Faults.Situations.Shortfall is { } shortfall
+                ? throw new InvalidOperationException(shortfall)
+                : result;
         }
 
         failure = failure with { Schedule = failure.Schedule with { Test = name } };

@@ -57,7 +57,10 @@ public sealed record SimulationFailure
     {
         var changed = Schedule.Choices.Count(static choice => choice.Value > 0);
         var shrunk = $"from {ChoicesFound} choices to {Schedule.Choices.Count}; {changed} differ from the default";
-        var lines = Lines.Select((line, index) => ($"{line}", IsMarked: index == Lines.Count - 1));
+
+        // The heading has the whole message.
+        var lines = Lines.Select((line, index) =>
+            index == Lines.Count - 1 ? ($"{line}".Split('\n')[0].TrimEnd(), true) : ($"{line}", false));
         return Head([Message], Seed, Schedule.Strategy)
             + Section("input", Schedule.Input?.Text ?? "")
             + Section("unstable", IsDeterministic ? "" : Unstable)

@@ -79,7 +79,7 @@ internal sealed class TestExecution
         }
 
         var broken = execution._broken;
-        var lines = trace?.Lines(execution.World.Network) ?? [];
+        var lines = trace?.Rewrite(trace.Lines(execution.World.Network)) ?? [];
         if (trace is not null && broken is not null)
         {
             lines = [.. lines, TraceLine.OfBreak(execution._scheduler.Now, broken.Message)];
@@ -95,6 +95,7 @@ internal sealed class TestExecution
             lines)
         {
             Findings = execution._findings,
+            HasStableSites = execution.World.HasStableSites,
             Marks = execution.World.Marks,
             Faults = execution.World.Tally,
             Processes = execution.World.Machines.Sum(static machine => 1 + machine.Restarts),
@@ -174,7 +175,7 @@ internal sealed class TestExecution
     private void Break(Broken broken)
     {
         _broken ??= broken.Key == Broken.Escape && _replay is not null
-            ? broken with { Message = $"{broken.Message} {Exit.OtherMode}" }
+            ? broken with { Message = $"{broken.Message} {World.OtherMode}" }
             : broken;
         _over.TrySetResult();
     }

@@ -54,7 +54,8 @@ internal static class TestFailures
         var settles = found.Broken?.Key.StartsWith(Broken.Unobserved, StringComparison.Ordinal) == true;
         var maxExecutions = Math.Min(options.ShrinkExecutionsMax, settles ? MaxSettled : MaxRepeats(found, origin));
         var limits = new ShrinkLimits { MaxExecutions = maxExecutions, IsOver = isOver };
-        var smallest = new Shrinker<TestReport>(found, Fails, limits).Shrink();
+        var shrinker = new Shrinker<TestReport>(found, Fails, limits) { HasStableSites = found.HasStableSites };
+        var smallest = shrinker.Shrink();
         return Describe(smallest, found, origin, test, execution);
 
         TestReport? Fails(TestReport _, IChooser chooser)

@@ -29,6 +29,9 @@ internal sealed record TestReport(
     /// <summary>The choices other than 0, then the steps.</summary>
     public (int, int) Size => (Choices.Count(static choice => choice.Value > 0), Steps);
 
+    /// <inheritdoc cref="SimWorld.HasStableSites"/>
+    public bool HasStableSites { get; init; }
+
     /// <summary>The marks that were reached.</summary>
     public required MarkCounts Marks { get; init; }
 

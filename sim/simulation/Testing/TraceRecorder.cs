@@ -16,6 +16,9 @@ internal sealed class TraceRecorder
     /// <summary>Formats the payload of a message; null to use the ToString method of the message's type.</summary>
     public Func<MessageRecord, string>? FormatPayload { get; init; }
 
+    /// <summary>Rewrites the lines of a report in the terms of a protocol. By default, nothing changes.</summary>
+    public Func<IReadOnlyList<TraceLine>, IReadOnlyList<TraceLine>> Rewrite { get; set; } = static lines => lines;
+
     public void Add(string who, string text) => _added.Add(Line(Messages.Here(), who, text));
 
     /// <summary>The recorded events, in order.</summary>

@@ -80,6 +80,9 @@ internal sealed record ClusterPlan(
     /// <summary>Adds a line about a member to the story, given its name; null for no story.</summary>
     public Action<string, Func<string>>? OnNote { get; init; }
 
+    /// <summary>Called with the store of each new process, before it applies entries; null for no callback.</summary>
+    public Action<WatchableStore>? OnStore { get; init; }
+
     /// <summary>Called with the violated law and a description.</summary>
     public required Action<Law, string> OnBroken { get; init; }
 

@@ -406,6 +406,7 @@ internal sealed class MemberHost
             ? new InterceptedBinder(binder, new OutOfMemoryCalls(process.Clock, NullLogger<OutOfMemoryCalls>.Instance))
             : binder);
         Assembly = assembly;
+        _plan.OnStore?.Invoke(assembly.Member.Store);
         if (assembly is { Node: { } node, Member: var member })
         {
             var quota = new QuotaCheck(

@@ -32,6 +32,7 @@ internal sealed class ServerHost : IServers
     private readonly Func<string, ICompactionPolicy>? _newCompaction;
     private readonly bool _usesGateway;
     private readonly ServerIdentity _identity;
+    private readonly DistinctLeaseIds? _leaseIds;
     private long _looks;
     private StoreStats? _before;
 
@@ -48,8 +49,10 @@ internal sealed class ServerHost : IServers
         int drift = 0,
         Func<string, ICompactionPolicy>? newCompaction = null,
         bool usesGateway = false,
-        ServerIdentity? identity = null)
+        ServerIdentity? identity = null,
+        DistinctLeaseIds? leaseIds = null)
     {
+        _leaseIds = leaseIds;
         _identity = identity ?? Identity;
         _usesGateway = usesGateway;
         _onBroken = onBroken;
@@ -123,8 +126,9 @@ internal sealed class ServerHost : IServers
         var process = _scheduler.NewProcess(Name, _drift);
         process.OnFailure = _onFailure;
         var server = new SimServer(process) { OnFailure = _onFailure };
+        var entropy = _leaseIds?.Of(process) ?? process;
         _assembly = new MemberAssembly(
-            new MemberSeams(process.Clock, process, process, _onFailure) { EncodesResponses = !_usesGateway },
+            new MemberSeams(process.Clock, entropy, process, _onFailure) { EncodesResponses = !_usesGateway },
             _identity,
             Store,
             _limits,

@@ -226,6 +226,9 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     });
 
     /// <inheritdoc/>
+    public string? NameOf(IPAddress address) => _sockets.Network.HostOf(address);
+
+    /// <inheritdoc/>
     public string FolderOf(SimMachine machine) => Files.DiskOf(machine).Folder;
 
     /// <inheritdoc/>

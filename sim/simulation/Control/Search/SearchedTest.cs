@@ -117,6 +117,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
                     (escalation?.ToString() ?? request.Explored) + _operations.Describe(),
                 ]),
             FaultGap = result.Incomplete,
+            Shortfall = result.Faults.Situations.Shortfall,
             Races = [.. _races.Where(static race => race.Value).Select(static race => race.Key)],
             Warnings = [.. _races.Where(static race => !race.Value).Select(static race => race.Key)],
             Untried = _isOutOfTime ? escalation?.Untried : null,

@@ -151,7 +151,7 @@ internal sealed class TcpNetwork
             Timeout.InfiniteTimeSpan);
         wire.Connect(() =>
         {
-            var accepted = socket.IsGone ? null : Accept(socket, host, to);
+            var accepted = socket.IsGone || wire.Link.Refusals > 0 ? null : Accept(socket, host, to);
             var other = accepted ?? new SimSocket(process: null);
             other.Wire = new Wire(links, links.LinkBetween(host, socket.Host), other, trace);
             _wires.Add(other.Wire);

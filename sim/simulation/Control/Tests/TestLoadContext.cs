@@ -48,6 +48,7 @@ internal sealed class TestLoadContext(
 
     private readonly AssemblyDependencyResolver _resolver = new(path);
     private readonly HashSet<string> _projects = ProjectsOf(path);
+    private readonly EtcdAssemblies _etcd = new(path);
     private bool _sharesFrameworks;
 
     /// <summary>The path of the test assembly as it was built.</summary>
@@ -122,7 +123,7 @@ internal sealed class TestLoadContext(
             return lasting.LoadFromAssemblyName(assemblyName);
         }
 
-        var local = name == Shared ? null : Beside(assemblyName);
+        var local = name == Shared || _etcd.IsShared(name) ? null : Beside(assemblyName);
         return local is not null && (shared is null || LaterAssemblies.Replaces(local, InUse(shared)))
             ? LoadFile(local)
             : shared is not null
@@ -150,7 +151,7 @@ internal sealed class TestLoadContext(
     private Assembly LoadFile(string file)
     {
         var name = Path.GetFileNameWithoutExtension(file);
-        if (isInstrumented(name) && !name.EndsWith(".resources", StringComparison.Ordinal))
+        if (isInstrumented(name) && !_etcd.IsServer(name) && !name.EndsWith(".resources", StringComparison.Ordinal))
         {
             var owner = name == Path.GetFileNameWithoutExtension(path) ? CodeOwner.Tests
                 : _projects.Contains(name) ? CodeOwner.Project

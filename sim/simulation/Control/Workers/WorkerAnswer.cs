@@ -45,6 +45,9 @@ internal sealed record WorkerAnswer
     /// <inheritdoc cref="Testing.SimulationResult.Incomplete"/>
     public string? FaultGap { get; init; }
 
+    /// <inheritdoc cref="Testing.SituationTally.Shortfall"/>
+    public string? Shortfall { get; init; }
+
     /// <summary>The places that threads shared only in the first execution, as the sites of their choices.</summary>
     public IReadOnlyList<string> FirstUse { get; init; } = [];
 

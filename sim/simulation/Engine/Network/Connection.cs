@@ -44,6 +44,7 @@ internal sealed class Connection
         else
         {
             _open.Add(exchange);
+            Network.OnCall?.Invoke(exchange);
         }
 
         return exchange;

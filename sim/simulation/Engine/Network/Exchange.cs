@@ -34,6 +34,8 @@ internal sealed class Exchange
 
     public string ClientName => _connection.Client.Name;
 
+    public string ServerName => _connection.Server.Name;
+
     /// <summary>
     /// Canceled when the server learns that the client canceled the call, or when the connection breaks.
     /// </summary>

@@ -20,6 +20,9 @@ internal sealed class Link(SimNetwork network, string from, string to)
     /// <summary>True while nothing gets through. Messages that are sent meanwhile wait, as with TCP.</summary>
     public bool IsBlocked { get; set; }
 
+    /// <summary>The number of faults that refuse new connections in this direction, as a firewall does.</summary>
+    public int Refusals { get; set; }
+
     /// <summary>Called when it is blocked; null for no callback.</summary>
     public Action? OnBlocked { get; set; }
 

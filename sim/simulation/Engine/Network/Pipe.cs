@@ -34,6 +34,7 @@ internal sealed class Pipe
     private ITimer? _timer;
     private bool _isArriving;
     private bool _hasBegun;
+    private bool _isHeld;
     private int _unreadBytes;
 
     /// <summary>The virtual time at which the sender began to wait, or at which a frame last arrived.</summary>
@@ -64,7 +65,16 @@ internal sealed class Pipe
     /// <summary>Called in the step in which a frame arrives, for what can't wait until the frame is read.</summary>
     public Action<Frame>? OnArrival { get; set; }
 
+    /// <summary>Called with each frame before it departs; null for no callback.</summary>
+    public Action<Frame>? OnSent { get; set; }
+
+    /// <summary>Called with each frame that arrives, before its receiver gets it; null for no callback.</summary>
+    public Action<Frame>? OnDelivered { get; set; }
+
     public bool IsBroken => _broken is not null;
+
+    /// <summary>Whether no more frames can arrive.</summary>
+    public bool IsClosed => _broken is not null || _abandoned is not null;
 
     /// <inheritdoc cref="LinkOptions.WindowBytes"/>
     public int WindowBytes => _link.Options.WindowBytes;
@@ -168,6 +178,7 @@ internal sealed class Pipe
             _flyingRecords?.Enqueue(log.Sent(_link.From, _link.To, _name, _call, IsOfRequests, frame));
         }
 
+        OnSent?.Invoke(frame);
         Depart();
     }
 
@@ -237,6 +248,21 @@ internal sealed class Pipe
     /// <summary>Continues after the link was unblocked.</summary>
     public void Resume() => Depart();
 
+    /// <summary>Delays the frames of this stream alone, until <see cref="Release"/>.</summary>
+    public void Hold()
+    {
+        Touch();
+        _isHeld = true;
+    }
+
+    /// <summary>Ends <see cref="Hold"/>.</summary>
+    public void Release()
+    {
+        Touch();
+        _isHeld = false;
+        Depart();
+    }
+
     /// <summary>The exception of .NET's gRPC libraries for a write on a stream that has ended.</summary>
     /// <remarks>
     /// A client gets the call's status, or the transport's own exception if there is none yet. A service is not told
@@ -265,8 +291,6 @@ internal sealed class Pipe
         waiting = null;
         woken?.TrySetResult();
     }
-
-    private bool IsClosed => _broken is not null || _abandoned is not null;
 
     private void Lose()
     {
@@ -332,7 +356,7 @@ internal sealed class Pipe
     private void Depart()
     {
         _network.NoteRead(_link.Resource);
-        if (_isArriving || _flying.Count == 0 || _link.IsBlocked)
+        if (_isArriving || _flying.Count == 0 || _link.IsBlocked || _isHeld)
         {
             return;
         }
@@ -362,7 +386,7 @@ internal sealed class Pipe
     private void Arrive()
     {
         _isArriving = false;
-        if (IsClosed || _link.IsBlocked)
+        if (IsClosed || _link.IsBlocked || _isHeld)
         {
             return;
         }
@@ -379,6 +403,7 @@ internal sealed class Pipe
             _arrived.Enqueue(frame);
         }
 
+        OnDelivered?.Invoke(frame);
         Depart();
         Serve();
         OnArrival?.Invoke(frame);

@@ -44,6 +44,9 @@ internal sealed class SimNetwork
     /// <summary>Records the requests to servers, as an eavesdropper would; null for no recording.</summary>
     public Wiretap? Tap { get; set; }
 
+    /// <summary>Called with each new gRPC call, before its first frame; null for no callback.</summary>
+    public Action<Exchange>? OnCall { get; set; }
+
     /// <summary>
     /// Whether there is a connection on which nothing gets through, and which will be given up unless that ends.
     /// </summary>
@@ -99,6 +102,20 @@ internal sealed class SimNetwork
         {
             block.List?.Remove(block);
             UpdateBlocked(link);
+        };
+    }
+
+    /// <summary>Refuses new connections from a client to a server.</summary>
+    /// <returns>An action that ends this refusal.</returns>
+    public Action AddRefusal(string client, string server)
+    {
+        var link = LinkBetween(client, server);
+        Touch(_table);
+        link.Refusals++;
+        return () =>
+        {
+            Touch(_table);
+            link.Refusals--;
         };
     }
 
@@ -207,7 +224,8 @@ internal sealed class SimNetwork
     {
         Touch(_table);
         _connections.RemoveAll(connection => connection.IsBroken);
-        var isListening = _servers.TryGetValue(serverName, out var server) && server.Process.IsAlive;
+        var isListening = _servers.TryGetValue(serverName, out var server) && server.Process.IsAlive
+            && _links.GetValueOrDefault((client.Name, serverName)) is not { Refusals: > 0 };
         var opened = new Connection(this, client, isListening && server is not null ? server.Process : _nobody);
         if (!isListening)
         {

@@ -24,6 +24,9 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
     /// <summary>The number of choices up to which there are enough executions to try each choice by itself.</summary>
     private const int MaxShort = 200;
 
+    /// <summary>The largest bound of a choice whose values are all tried.</summary>
+    private const int MaxSmallBound = 32;
+
     /// <summary>The number of executions that look for the end of the part of a schedule that matters.</summary>
     private const int ScheduleBisections = 5;
 
@@ -42,6 +45,11 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
     /// smallest failure, which changes while the list is read. Null for a test that draws all it does from its choices.
     /// </summary>
     public Func<Func<T>, IEnumerable<T>>? SimplerInputs { get; init; }
+
+    /// <summary>
+    /// Whether each write and fault has its own sites. Its choices then keep their meaning when other choices change.
+    /// </summary>
+    public bool HasStableSites { get; init; }
 
     /// <summary>Called with each smaller failure; null for no callback.</summary>
     public Action<T>? OnSmaller { get; init; }
@@ -65,6 +73,17 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
             {
             }
 
+            return _smallest;
+        }
+
+        if (HasStableSites)
+        {
+            Repeat(() =>
+            {
+                ZeroSchedule();
+                ZeroSites();
+                LowerSmallChoices();
+            });
             return _smallest;
         }
 
@@ -222,6 +241,22 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
             Choice[] prefix = [.. _smallest.Choices.Take(place), _smallest.Choices[place] with { Value = 0 }];
             for (var walk = 1; walk <= WalksEach && !IsSmaller(new SimpleWalk(prefix, (ulong)walk)); walk++)
             {
+            }
+        }
+    }
+
+    /// <summary>Tries the lower values of each fault and size. A lower seed would not be simpler.</summary>
+    private void LowerSmallChoices()
+    {
+        for (var place = 0; place < _smallest.Choices.Count && _left > 0; place++)
+        {
+            if (_smallest.Choices[place] is { Kind: ChoiceKind.Workload or ChoiceKind.Fault, Bound: <= MaxSmallBound })
+            {
+                var by = _smallest.Choices[place].Value - 1;
+                while (by > 0 && !IsSmaller(new SiteChooser(Lowered(place, place + 1, by))))
+                {
+                    by--;
+                }
             }
         }
     }

@@ -1,0 +1,46 @@
+namespace Vigil.Sim.Etcd;
+
+/// <summary>The faults that a <see cref="SimEtcd"/> aims at its clients.</summary>
+[Flags]
+public enum EtcdFaults
+{
+    /// <summary>No faults.</summary>
+    None = 0,
+
+    /// <summary>The response to a read is delayed while the store changes.</summary>
+    DelayedRead = 1,
+
+    /// <summary>A client loses its connections for up to 30 seconds, possibly while a watch catches up.</summary>
+    Disconnect = 2,
+
+    /// <summary>The history that a client needs is compacted while the client is disconnected or delayed.</summary>
+    Compaction = 4,
+
+    /// <summary>A write is applied, but the connection breaks before the response arrives.</summary>
+    LostResponse = 8,
+
+    /// <summary>A client is killed after one of its writes is applied. Its function then starts again.</summary>
+    Crash = 16,
+
+    /// <summary>A client is disconnected until its lease expires. Applies to TTLs of up to ten minutes.</summary>
+    LeaseExpiry = 32,
+
+    /// <summary>The member that serves a client is killed, and restarts with its data.</summary>
+    Restart = 64,
+
+    /// <summary>Leadership is transferred. Needs three members.</summary>
+    LeaderChange = 128,
+
+    /// <summary>A client can reconnect only to a member that lacks the latest writes. Needs three members.</summary>
+    LaggingMember = 256,
+
+    /// <summary>
+    /// The member that serves a client is partitioned from its peers. <see cref="SimEtcd.SettleAsync"/> doesn't heal
+    /// this fault. Needs three members.
+    /// </summary>
+    PartitionedMember = 512,
+
+    /// <summary>All faults that the number of members allows.</summary>
+    All = DelayedRead | Disconnect | Compaction | LostResponse | Crash | LeaseExpiry | Restart | LeaderChange
+        | LaggingMember | PartitionedMember,
+}

@@ -1,0 +1,69 @@
+using Vigil.Sim.Harness.Checks.History;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Etcd;
+
+/// <summary>Checks linearizable revisions, gap-free watches and compaction errors through an adapter.</summary>
+/// <remarks>
+/// Three clients write, read, compact and watch concurrently. A violation fails the execution. The store must be empty
+/// and at revision 1, and nothing else may write to it.
+/// </remarks>
+public static class EtcdProperties
+{
+    private static readonly string[] Clients = ["client-0", "client-1", "client-2"];
+
+    /// <summary>Checks your own store. Use <see cref="SimWorld.Disturb"/> to add faults.</summary>
+    /// <param name="world">The world of the execution.</param>
+    /// <param name="connect">Returns the adapter of a client process.</param>
+    public static async Task CheckStoreAsync(SimWorld world, Func<MachineProcess, IEtcdAdapter> connect)
+    {
+        ArgumentNullException.ThrowIfNull(world);
+        ArgumentNullException.ThrowIfNull(connect);
+        world.HasStableSites = true;
+        var history = new HistoryRecorder(world.Clock);
+        await Task.WhenAll(Clients.Select((name, number) => world.Start(
+            name,
+            process => new AdapterCaller(world, process, connect(process), history, number) { IsTraced = true }
+                .RunAsync()).Completion));
+        await world.Delay(new EtcdOptions().SettleTime);
+        Judge(world, history, hasOneMember: false);
+    }
+
+    /// <summary>Checks your own client library against a simulated etcd, with faults.</summary>
+    /// <param name="etcd">The simulated etcd.</param>
+    /// <param name="connect">Returns the adapter of a client program.</param>
+    /// <exception cref="InvalidOperationException">The store is not at revision 1.</exception>
+    public static async Task CheckClientAsync(SimEtcd etcd, Func<EtcdApp, IEtcdAdapter> connect)
+    {
+        ArgumentNullException.ThrowIfNull(etcd);
+        ArgumentNullException.ThrowIfNull(connect);
+        if (etcd.Revision > 1)
+        {
+            throw new InvalidOperationException("The check needs an empty store. Remove the writes before this call.");
+        }
+
+        var history = new HistoryRecorder(etcd.World.Clock);
+        var clients = Task.WhenAll(Clients.Select((name, number) => etcd.StartClient(
+            name,
+            app => new AdapterCaller(etcd.World, app.Process, connect(app), history, number).RunAsync()).Completion));
+
+        // The clients compact, because the oracle must know every write. A crash would end a recorded watch.
+        await etcd.RunAsync(script: null, excluded: EtcdFaults.Compaction | EtcdFaults.Crash);
+        await clients;
+        await etcd.SettleAsync();
+        Judge(etcd.World, history, etcd.HasOneMember);
+    }
+
+    private static void Judge(SimWorld world, HistoryRecorder recorder, bool hasOneMember)
+    {
+        var history = recorder.Finish(finalRevision: null, converged: true);
+        var verdict = new HistoryOracle(new OracleOptions { SingleMember = hasOneMember }).Judge(history);
+        if (verdict.Violations is [var violation, ..])
+        {
+            world.Fail(violation.Law.Name, violation.Message);
+        }
+
+        world.Check(!verdict.IsUndecided, "Too many writes have an unknown outcome for a verdict. Use fewer faults.");
+    }
+}

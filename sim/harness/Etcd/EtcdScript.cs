@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using Vigil.Model;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Etcd;
+
+/// <summary>An immutable sequence of writes that <see cref="SimEtcd"/> makes while it injects faults.</summary>
+public sealed class EtcdScript
+{
+    /// <summary>A key that the test doesn't use. Writes to this key only advance the revision.</summary>
+    internal static readonly Blob OtherKey = Blob.Utf8("~other");
+
+    /// <summary>Creates a script without writes.</summary>
+    public EtcdScript()
+        : this([])
+    {
+    }
+
+    internal EtcdScript(ImmutableList<KvRequest[]> steps) => Steps = steps;
+
+    /// <summary>Gets the transactions. Shrinking empties a step, so that later faults keep their positions.</summary>
+    internal ImmutableList<KvRequest[]> Steps { get; }
+
+    /// <summary>Generates up to 12 puts, deletions and transactions. A failure shrinks them.</summary>
+    /// <param name="world">The world of the execution, whose seed determines the script.</param>
+    /// <param name="prefix">The prefix of the keys.</param>
+    /// <param name="names">The names that follow the prefix; null for a, b, c and d.</param>
+    /// <param name="values">The values to choose from; null for a different number in each step.</param>
+    /// <exception cref="ArgumentException">A list is empty, or a key would be empty.</exception>
+    public static EtcdScript Generate(
+        SimWorld world, string prefix, IReadOnlyList<string>? names = null, IReadOnlyList<string>? values = null)
+    {
+        ArgumentNullException.ThrowIfNull(world);
+        return new ScriptGenerator(prefix, names, values).Generate(world);
+    }
+
+    /// <summary>Returns this script followed by a put.</summary>
+    /// <exception cref="ArgumentException">The key is empty.</exception>
+    public EtcdScript Put(string key, string value) => new(Steps.Add([PutOf(key, value)]));
+
+    /// <summary>Returns this script followed by the deletion of a key.</summary>
+    /// <exception cref="ArgumentException">The key is empty.</exception>
+    public EtcdScript Delete(string key) => new(Steps.Add([DeleteOf(key)]));
+
+    /// <summary>Lists the writes.</summary>
+    public override string ToString() =>
+        string.Join("; ", Steps.Where(static step => step.Length > 0).Select(EtcdText.Of));
+
+    internal static KvRequest PutOf(string key, string value)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        ArgumentNullException.ThrowIfNull(value);
+        return new PutRequest(Blob.Utf8(key), Blob.Utf8(value));
+    }
+
+    internal static KvRequest DeleteOf(string key)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        return new DeleteRangeRequest(KeyRange.Of(Blob.Utf8(key)));
+    }
+}

@@ -1,0 +1,94 @@
+using Vigil.Model;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Etcd;
+
+/// <summary>The state and the actions that the faults of one script share.</summary>
+/// <param name="world">The world of the execution.</param>
+/// <param name="servers">The members.</param>
+/// <param name="calls">Observes the clients.</param>
+/// <param name="steps">The writes of the script. Faults take the next writes whenever they need a change.</param>
+/// <param name="enabled">The enabled faults.</param>
+internal sealed class FaultContext(
+    SimWorld world, EtcdServers servers, CallObserver calls, IReadOnlyList<KvRequest[]> steps, EtcdFaults enabled)
+{
+    /// <summary>Long enough for a few round trips.</summary>
+    public static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The most steps of the script that one fault takes.</summary>
+    private const int MaxSteps = 4;
+
+    /// <summary>The durations of outages. The last two exceed the usual timeouts of requests and pings.</summary>
+    private static readonly double[] OutageSeconds = [0.1, 0.1, 0.1, 1, 1, 4, 12, 30];
+
+    private Task _lastWrite = Task.CompletedTask;
+
+    public SimWorld World => world;
+
+    public EtcdServers Servers => servers;
+
+    public CallObserver Calls => calls;
+
+    /// <summary>Applies faults without trace lines, because each aimed fault describes itself.</summary>
+    public SimFaults Network { get; } = new(world.Network);
+
+    /// <summary>The index of the next step of the script.</summary>
+    public int Position { get; private set; }
+
+    /// <summary>The number of steps that have not begun.</summary>
+    public int StepsLeft => steps.Count - Position;
+
+    /// <summary>Whether any of some faults is enabled.</summary>
+    public bool Allows(EtcdFaults faults) => (enabled & faults) != 0;
+
+    /// <summary>Chooses an element. Shrinking prefers the first element.</summary>
+    public T Choose<T>(string site, params IReadOnlyList<T> options) => options[world.Fault(site, options.Count)];
+
+    /// <summary>Returns true once in <paramref name="times"/> calls on average. Shrinking prefers false.</summary>
+    public bool OnceIn(string site, int times) => world.Fault(site, times) == 1;
+
+    /// <summary>Adds a fault to the trace.</summary>
+    public void Log(string machine, string fault) => world.Log(machine, TraceLine.Fault + fault);
+
+    /// <summary>Waits for the end of an outage.</summary>
+    public Task OutageAsync(string site) => world.Delay(TimeSpan.FromSeconds(Choose($"{site}.time", OutageSeconds)));
+
+    /// <summary>Waits for a condition, with intervals that grow with the time waited.</summary>
+    public async Task WaitAsync(Func<bool> condition, TimeSpan limit)
+    {
+        for (var waited = TimeSpan.Zero; waited < limit && !condition();)
+        {
+            var interval = Moment + TimeSpan.FromMilliseconds((int)(waited.TotalMilliseconds / 2));
+            await world.Delay(interval);
+            waited += interval;
+        }
+    }
+
+    /// <summary>Breaks a client's connections to some members, and refuses new connections.</summary>
+    public ActiveFault Refuse(ClientView client, params IReadOnlyList<string> members)
+    {
+        client.HasLostWatch |= client.WatchedMembers.Any(members.Contains);
+        return Network.Refuse(Route.Outbound(client.Name, members));
+    }
+
+    /// <summary>Runs one or more of the next steps, if any are left.</summary>
+    public Task WriteSomeAsync(string site) => WriteAsync(1 + world.Fault($"{site}.writes", MaxSteps));
+
+    /// <summary>Runs the next steps, after the steps that other faults have taken.</summary>
+    public Task WriteAsync(int count)
+    {
+        var taken = Enumerable.Range(Position, Math.Min(count, StepsLeft)).Select(index => steps[index]).ToList();
+        Position += taken.Count;
+        return _lastWrite = WriteAfterAsync(_lastWrite, taken);
+    }
+
+    private async Task WriteAfterAsync(Task previous, List<KvRequest[]> taken)
+    {
+        await previous;
+        foreach (var writes in taken.Where(static step => step.Length > 0))
+        {
+            await servers.WriteAsync(writes);
+        }
+    }
+}

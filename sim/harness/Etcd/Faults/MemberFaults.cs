@@ -1,0 +1,80 @@
+using Vigil.Seams;
+
+namespace Vigil.Sim.Etcd;
+
+/// <summary>The faults of a member. Only one member has a fault at a time, so a cluster keeps its quorum.</summary>
+internal sealed class MemberFaults(FaultContext context)
+{
+    /// <summary>The longest wait for the next request of a client that polls or backs off.</summary>
+    private static readonly TimeSpan MaxClientDelay = TimeSpan.FromSeconds(15);
+
+    private EtcdServers Servers => context.Servers;
+
+    /// <summary>Injects a fault, relative to the member that serves a client.</summary>
+    public async Task RunAsync(EtcdFaults kind, ClientView client, string site)
+    {
+        await Servers.RejoinAsync();
+        var leader = Servers.Leader;
+        var serving = client.WatchedMembers.LastOrDefault() ?? client.LastMember ?? Servers.Names[0];
+        var followers = Servers.Names.Where(member => member != leader).ToList();
+        await (kind switch
+        {
+            EtcdFaults.Restart => RestartAsync(serving, site),
+            EtcdFaults.LeaderChange => MoveLeaderAsync(context.Choose($"{site}.member", followers), site),
+            EtcdFaults.LaggingMember => LagAsync(followers.First(member => member != serving), client, site),
+            EtcdFaults.PartitionedMember => PartitionAsync(serving, site),
+            _ => throw Invariant.Unreachable("The fault doesn't apply to a member."),
+        });
+
+        await Servers.WaitForLeaderAsync();
+        if (Servers.Leader != leader)
+        {
+            context.Calls.Record(Situation.LeaderChanged);
+        }
+    }
+
+    private async Task RestartAsync(string member, string site)
+    {
+        context.Log(member, "killed");
+        var refusals = context.Calls.Clients.Select(client => context.Refuse(client, member)).ToList();
+        await Servers.Kill(member).HealAfterAsync(context.OutageAsync(site));
+        context.World.Log(member, "starts again");
+        context.Calls.Record(Situation.MemberRestarted);
+
+        // The writer reconnects before the clients do.
+        await context.WriteSomeAsync(site);
+        refusals.ForEach(static refusal => refusal.Heal());
+    }
+
+    private async Task MoveLeaderAsync(string target, string site)
+    {
+        context.Log(target, "takes over the leadership");
+        await Servers.MoveLeaderAsync(target);
+        await context.WriteSomeAsync(site);
+    }
+
+    private async Task LagAsync(string member, ClientView client, string site)
+    {
+        context.Log(member, "falls behind its peers");
+        Servers.Isolate(member);
+        await context.WriteSomeAsync(site);
+        var written = Servers.History.Revision;
+        await context.WaitAsync(() => client.HighestRevision >= written, MaxClientDelay);
+        await context.World.Delay(FaultContext.Moment);
+
+        context.Log(client.Name, $"can connect only to {member}");
+        var refusal = context.Refuse(client, [.. Servers.Names.Except([member])]);
+        await context.WaitAsync(() => client.LastMember == member, MaxClientDelay);
+        await refusal.HealAfterAsync(context.OutageAsync(site));
+        context.World.Log(client.Name, "can connect to all members again");
+        await Servers.RejoinAsync();
+    }
+
+    private async Task PartitionAsync(string member, string site)
+    {
+        context.Log(member, "partitioned from its peers");
+        Servers.Isolate(member);
+        context.Calls.Record(Situation.MemberPartitioned);
+        await context.WriteSomeAsync(site);
+    }
+}

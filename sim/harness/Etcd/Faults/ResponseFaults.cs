@@ -1,0 +1,99 @@
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Etcd;
+
+/// <summary>The faults that begin while a response is on its way to a client.</summary>
+internal sealed class ResponseFaults(FaultContext context)
+{
+    /// <summary>The most faults of each kind in one script, so that retries succeed eventually.</summary>
+    private const int MaxPerKind = 3;
+
+    private readonly List<Task> _running = [];
+    private readonly MarkCounts _counts = new();
+
+    /// <summary>Begins to inject faults.</summary>
+    public void Start()
+    {
+        context.Calls.OnRead = Trigger(EtcdFaults.DelayedRead, "etcd.read", DelayAsync);
+        context.Calls.OnCatchUp = Trigger(EtcdFaults.Disconnect, "etcd.catch-up", InterruptAsync);
+        context.Calls.OnWrite = Trigger(EtcdFaults.LostResponse | EtcdFaults.Crash, "etcd.write", FailWriteAsync);
+    }
+
+    /// <summary>Stops injecting faults, and waits for the end of the current faults.</summary>
+    public async Task StopAsync()
+    {
+        context.Calls.OnRead = context.Calls.OnCatchUp = context.Calls.OnWrite = null;
+        foreach (var fault in _running)
+        {
+            await fault;
+        }
+    }
+
+    /// <summary>Returns a handler that sometimes holds the responses of a call, and starts a fault.</summary>
+    private Action<ClientView, Exchange>? Trigger(
+        EtcdFaults kinds, string site, Func<ClientView, Exchange, string, Task> fault)
+    {
+        if (!context.Allows(kinds))
+        {
+            return null;
+        }
+
+        // Sparse faults reach the late calls of a busy client.
+        var callsPerFault = context.Choose($"{site}.density", 2, 2, 4, 8, 32);
+        return (client, call) =>
+        {
+            if (_counts[site] < MaxPerKind && context.OnceIn(site, callsPerFault))
+            {
+                _counts.Add(site, 1);
+                call.Responses.Hold();
+                _running.Add(context.World.Test.Spawn(site, () => fault(client, call, site)));
+            }
+        };
+    }
+
+    private async Task DelayAsync(ClientView client, Exchange call, string site)
+    {
+        context.Log(client.Name, "the response is delayed");
+        await context.WriteSomeAsync(site);
+        if (context.Allows(EtcdFaults.Compaction) && context.OnceIn($"{site}.compacts", 4))
+        {
+            await context.Servers.CompactAsync();
+        }
+
+        await context.World.Delay(context.Choose($"{site}.time", 1, 1, 1, 20) * FaultContext.Moment);
+        call.Responses.Release();
+        if (!call.Responses.IsClosed)
+        {
+            context.World.Log(client.Name, "receives the delayed response");
+        }
+    }
+
+    private async Task InterruptAsync(ClientView client, Exchange call, string site)
+    {
+        // The client has time to process the response that confirmed its watch.
+        await context.World.Delay(FaultContext.Moment);
+        Reset(client, call);
+    }
+
+    private async Task FailWriteAsync(ClientView client, Exchange call, string site)
+    {
+        var kinds = Array.FindAll([EtcdFaults.LostResponse, EtcdFaults.Crash], context.Allows);
+        if (context.Choose($"{site}.kind", kinds) == EtcdFaults.Crash && client.Machine.IsAlive)
+        {
+            context.Calls.Record(Situation.CrashedAfterWrite);
+            await SimFaults.Crash(client.Machine).HealAfterAsync(context.OutageAsync(site));
+        }
+        else
+        {
+            context.Calls.Record(Situation.ResponseLost);
+            Reset(client, call);
+        }
+    }
+
+    private void Reset(ClientView client, Exchange call)
+    {
+        context.Log(client.Name, $"the connection to {call.ServerName} is reset");
+        context.Refuse(client, call.ServerName).Heal();
+    }
+}

@@ -1,0 +1,73 @@
+using System.Net;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Etcd;
+
+/// <summary>The client port of a member on simulated machines. It passes gRPC calls to the member's services.</summary>
+/// <remarks>
+/// The member runs as in the fast mode. Each TCP connection is paired with a connection of the fast mode between the
+/// same two names. Faults therefore affect both connections, and the observer and the trace see the real caller.
+/// </remarks>
+internal sealed class Http2Endpoint(SimWorld world, MachineProcess process) : IHttpApplication<HttpContext>
+{
+    private const int Port = 2379;
+
+    private readonly Dictionary<string, Connection> _connections = new(StringComparer.Ordinal);
+
+    /// <summary>Returns the client URL of a member.</summary>
+    public static string UrlOf(string member) => $"http://{member}:{Port}";
+
+    /// <summary>Starts the machine of a member's port, and waits until it listens.</summary>
+    public static Task StartAsync(SimWorld world, string member) =>
+        world.Start(member, process => new Http2Endpoint(world, process).ListenAsync()).Completion;
+
+    /// <inheritdoc/>
+    public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
+
+    /// <inheritdoc/>
+    public Task ProcessRequestAsync(HttpContext context) =>
+        process.Spawn("call", () => new ForwardedCall(context, ConnectionOf(context.Connection)).RunAsync());
+
+    /// <inheritdoc/>
+    public void DisposeContext(HttpContext context, Exception? exception)
+    {
+        // The context owns nothing, and the spawned task has reported its exception.
+    }
+
+    private Task ListenAsync()
+    {
+        var options = new KestrelServerOptions { AddServerHeader = false };
+        options.Listen(IPAddress.Any, Port, static port => port.Protocols = HttpProtocols.Http2);
+        options.Limits.Http2.MaxStreamsPerConnection = int.MaxValue;
+        options.Limits.KeepAliveTimeout = Timeout.InfiniteTimeSpan;
+        options.Limits.MaxRequestBodySize = null;
+        options.Limits.MinRequestBodyDataRate = null;
+        options.Limits.MinResponseDataRate = null;
+
+        // Inline scheduling saves steps that clients can't observe.
+        var sockets = Options.Create(new SocketTransportOptions { UnsafePreferInlineScheduling = true });
+        var loggers = NullLoggerFactory.Instance;
+        var server = new KestrelServer(Options.Create(options), new SocketTransportFactory(sockets, loggers), loggers);
+        return server.StartAsync(this, CancellationToken.None);
+    }
+
+    private Connection ConnectionOf(ConnectionInfo tcp)
+    {
+        if (!_connections.TryGetValue(tcp.Id, out var connection))
+        {
+            var name = world.Host?.NameOf(tcp.RemoteIpAddress ?? IPAddress.None);
+            var caller = world.Machines.FirstOrDefault(machine => machine.Name == name)?.Process ?? world.Test;
+            connection = _connections[tcp.Id] = world.Network.Open(caller, process.Name);
+        }
+
+        return connection;
+    }
+}

@@ -1,0 +1,123 @@
+using Google.Protobuf;
+using Vigil.Api;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Etcd;
+
+/// <summary>Follows the calls from client machines to the members, whichever library makes them.</summary>
+internal sealed class CallObserver
+{
+    private readonly SimWorld _world;
+    private readonly EtcdServers _servers;
+    private readonly List<ClientView> _clients = [];
+    private int _knownMachines;
+
+    /// <summary>Begins to observe the network.</summary>
+    public CallObserver(SimWorld world, EtcdServers servers)
+    {
+        (_world, _servers) = (world, servers);
+        world.Network.OnCall = Observe;
+    }
+
+    /// <summary>All machines of the world except the members.</summary>
+    public IReadOnlyList<ClientView> Clients
+    {
+        get
+        {
+            for (; _knownMachines < _world.Machines.Count; _knownMachines++)
+            {
+                if (_world.Machines[_knownMachines] is var machine && !_servers.Names.Contains(machine.Name))
+                {
+                    _clients.Add(new ClientView(machine));
+                }
+            }
+
+            return _clients;
+        }
+    }
+
+    /// <summary>Called before the response to a read departs.</summary>
+    public Action<ClientView, Exchange>? OnRead { get; set; }
+
+    /// <summary>Called before the response to an applied write departs.</summary>
+    public Action<ClientView, Exchange>? OnWrite { get; set; }
+
+    /// <summary>Called when a client learns that its watch was created, if past events will follow.</summary>
+    public Action<ClientView, Exchange>? OnCatchUp { get; set; }
+
+    /// <summary>Counts a situation, at most once in an execution.</summary>
+    public void Record(Situation situation)
+    {
+        if (_world.Tally.Situations.Record($"{situation}"))
+        {
+            _world.Reach($"{situation}");
+        }
+    }
+
+    private static void Receive(ClientView client, IMessage? request, IMessage? response)
+    {
+        var (reads, header) = (request, response) switch
+        {
+            (RangeRequest range, RangeResponse result) => ([range], result.Header),
+            (RangeRequest range, RangeStreamResponse part) => ([range], part.RangeResponse?.Header),
+            (TxnRequest txn, TxnResponse result) =>
+                ((result.Succeeded ? txn.Success : txn.Failure).Select(static op => op.RequestRange), result.Header),
+            _ => (Enumerable.Empty<RangeRequest>(), (ResponseHeader?)null),
+        };
+        var revision = header?.Revision ?? EtcdMessages.WrittenRevision(response) ?? 0;
+        client.HighestRevision = Math.Max(client.HighestRevision, revision);
+        foreach (var read in reads.Where(read => revision > 0 && read is { CountOnly: false }))
+        {
+            client.AddRead(EtcdMessages.RangeOf(read.Key, read.RangeEnd), read.Revision > 0 ? read.Revision : revision);
+        }
+    }
+
+    private void Observe(Exchange call)
+    {
+        if (!_servers.Names.Contains(call.ServerName)
+            || Clients.FirstOrDefault(view => view.Name == call.ClientName) is not { } client)
+        {
+            return;
+        }
+
+        client.LastMember = call.ServerName;
+        if (call.ServerName == _servers.Isolated
+            && _servers.StoreOf(call.ServerName)?.CurrentRevision < client.HighestRevision)
+        {
+            Record(Situation.ReachedLaggingMember);
+        }
+
+        if (call.Method == EtcdMessages.WatchMethod)
+        {
+            client.Streams.RemoveAll(static stream => stream.IsClosed);
+            client.Streams.Add(new WatchObserver(this, _servers.History, client, call));
+            return;
+        }
+
+        IMessage? request = null;
+        call.Requests.OnSent = frame => request ??= EtcdMessages.Decode(call.Method, isRequest: true, frame);
+        call.Responses.OnSent = frame => Respond(client, call, DecodeResponse(frame));
+        call.Responses.OnDelivered = frame => Receive(client, request, DecodeResponse(frame));
+
+        IMessage? DecodeResponse(Frame frame) => EtcdMessages.Decode(call.Method, isRequest: false, frame);
+    }
+
+    private void Respond(ClientView client, Exchange call, IMessage? response)
+    {
+        if (response is LeaseGrantResponse grant)
+        {
+            client.Leases.Add(grant.ID);
+        }
+
+        if (response is LeaseGrantResponse or LockResponse or CampaignResponse
+            || EtcdMessages.WrittenRevision(response) is not null)
+        {
+            OnWrite?.Invoke(client, call);
+        }
+        else if (response is RangeResponse or RangeStreamResponse or TxnResponse)
+        {
+            OnRead?.Invoke(client, call);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Clusters.Clients;
+
+namespace Vigil.Sim.Etcd;
+
+/// <summary>Decodes and classifies the frames of etcd's methods.</summary>
+internal static class EtcdMessages
+{
+    public const string WatchMethod = "/etcdserverpb.Watch/Watch";
+
+    /// <summary>Returns the message in a frame; null if the frame has no valid message.</summary>
+    public static IMessage? Decode(string method, bool isRequest, Frame frame) =>
+        frame is { Kind: FrameKind.Message }
+            or { Kind: FrameKind.Trailers, Status.StatusCode: StatusCode.OK, Payload.Length: > 0 }
+            ? MessageFormat.Parse(method, isRequest, frame.Payload)
+            : null;
+
+    /// <summary>Returns the revision that a request has created, by its response; null if it wrote nothing.</summary>
+    public static long? WrittenRevision(IMessage? response) => response switch
+    {
+        PutResponse put => put.Header.Revision,
+        DeleteRangeResponse { Deleted: > 0 } delete => delete.Header.Revision,
+        TxnResponse txn when HasWritten(txn) => txn.Header.Revision,
+        _ => null,
+    };
+
+    /// <summary>Converts the two fields of a range.</summary>
+    public static Model.KeyRange RangeOf(ByteString key, ByteString rangeEnd) =>
+        new(ModelMapping.FromApi(key), ModelMapping.FromApi(rangeEnd));
+
+    private static bool HasWritten(TxnResponse txn) => txn.Responses.Any(static operation =>
+        operation is { ResponsePut: not null } or { ResponseDeleteRange.Deleted: > 0 }
+        || (operation.ResponseTxn is { } nested && HasWritten(nested)));
+}

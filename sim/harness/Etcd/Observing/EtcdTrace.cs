@@ -1,0 +1,125 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Etcd;
+
+/// <summary>Rewrites one trace, so that a call to etcd takes one line with its keys and revisions.</summary>
+/// <remarks>Raft, TCP segments, successful lease renewals and the script's own calls are omitted.</remarks>
+/// <param name="members">The names of the members.</param>
+internal sealed class EtcdTrace(IReadOnlyList<string> members)
+{
+    private readonly List<TraceLine> _lines = [];
+
+    /// <summary>The labels of the revisions that the line of a client's write already shows.</summary>
+    private readonly HashSet<string> _shownRevisions = new(StringComparer.Ordinal);
+
+    /// <summary>Returns the rewritten lines, in order.</summary>
+    public IReadOnlyList<TraceLine> Rewrite(IReadOnlyList<TraceLine> lines)
+    {
+        var byKind = lines.ToLookup(line => line.Message?.Record is { } message
+            && (members.Contains(message.From) || members.Contains(message.To)));
+        var messages = byKind[true].Select(static line => line.Message?.Record).OfType<MessageRecord>();
+        foreach (var call in messages.Where(IsOfClient).OrderBy(static one => one.Id).GroupBy(static one => one.Call))
+        {
+            AddCall(call);
+        }
+
+        _lines.AddRange(byKind[false].Where(line => line.Who != StoreHistory.TraceName
+            || !_shownRevisions.Contains($"{line.What.Split(':')[0]}: ")));
+        return CountRepetitions(_lines.OrderBy(static line => line.Place.Order));
+    }
+
+    /// <summary>Merges the equal messages of a retry loop, as long as nothing else happens.</summary>
+    private static List<TraceLine> CountRepetitions(IEnumerable<TraceLine> lines)
+    {
+        var result = new List<TraceLine>();
+        var seen = new Dictionary<(string Who, string What), (int Index, int Count)>();
+        foreach (var line in lines)
+        {
+            if (line.Message is null)
+            {
+                seen.Clear();
+                result.Add(line);
+            }
+            else if (seen.TryGetValue((line.Who, line.What), out var first))
+            {
+                seen[(line.Who, line.What)] = (first.Index, first.Count + 1);
+                result[first.Index] = result[first.Index] with { What = $"{line.What} ({first.Count + 1} times)" };
+            }
+            else
+            {
+                seen[(line.Who, line.What)] = (result.Count, 1);
+                result.Add(line);
+            }
+        }
+
+        return result;
+    }
+
+    private static IMessage? Decode(MessageRecord message) =>
+        EtcdMessages.Decode(message.Method, message.IsRequest, message.Frame);
+
+    private static string DescribeRequest(MessageRecord request) => EtcdText.OfRequest(request.Method, Decode(request));
+
+    private bool IsOfClient(MessageRecord message)
+    {
+        var caller = message.IsRequest ? message.From : message.To;
+        return message.Words is null && caller != TestExecution.Name && !members.Contains(caller);
+    }
+
+    private void AddCall(IEnumerable<MessageRecord> call)
+    {
+        var unanswered = new Queue<MessageRecord>();
+        foreach (var message in call)
+        {
+            var content = Decode(message);
+            if (!message.IsRequest)
+            {
+                var isReply = content is not WatchResponse { Created: false };
+                AddResponse(isReply && unanswered.Count > 0 ? unanswered.Dequeue() : null, message, content);
+            }
+            else if (content is not (null or WatchRequest { CreateRequest: null }))
+            {
+                unanswered.Enqueue(message);
+            }
+        }
+
+        foreach (var request in unanswered)
+        {
+            Add(request, request.Sent, request, $"{DescribeRequest(request)} … no response");
+        }
+    }
+
+    private void AddResponse(MessageRecord? request, MessageRecord response, IMessage? content)
+    {
+        var status = response.Frame.Status;
+        if (content is LeaseKeepAliveResponse { TTL: > 0 } || (content is null && status.StatusCode == StatusCode.OK))
+        {
+            return;
+        }
+
+        if (EtcdMessages.WrittenRevision(content) is { } revision)
+        {
+            _shownRevisions.Add(StoreHistory.LabelOf(revision));
+        }
+
+        var result = content is null ? $"{status.StatusCode}: {status.Detail}" : EtcdText.OfResponse(content);
+        result += response.IsLost ? " (response lost)" : response.Ended is null ? " (in flight)" : "";
+        if (request is not null)
+        {
+            Add(request, response.Sent, response, $"{DescribeRequest(request)} … {result}");
+            return;
+        }
+
+        var place = response is { IsLost: false, Ended: { } arrival } ? arrival : response.Sent;
+        var stream = content is null ? $"{EtcdText.OfRequest(response.Method, request: null)} fails with " : "";
+        Add(response, place, response, stream + result);
+    }
+
+    /// <summary>Adds a line with the direction of one message. The HTML report draws the other message.</summary>
+    private void Add(MessageRecord direction, LogPlace place, MessageRecord drawn, string text) => _lines.Add(
+        new TraceLine(place.At, $"{direction.From} → {direction.To}", text) { Place = place, Message = (drawn, text) });
+}

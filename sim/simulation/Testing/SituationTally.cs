@@ -1,0 +1,62 @@
+using System.Globalization;
+
+namespace Vigil.Sim.Testing;
+
+/// <summary>Counts the executions in which each situation occurred, and checks the required shares.</summary>
+internal sealed record SituationTally
+{
+    private readonly MarkCounts _occurred = new();
+
+    /// <summary>The required percentage of each situation, summed over the executions.</summary>
+    private readonly MarkCounts _required = new();
+    private long _executions;
+
+    /// <summary>Describes the first required situation that was too rare; null if there is none.</summary>
+    public string? Shortfall => _required.All
+        .Where(required => 100 * _occurred[required.Key] < required.Value)
+        .Select(required => string.Create(
+            CultureInfo.InvariantCulture,
+            $"{required.Key} occurred in {_occurred[required.Key]:n0} of {_executions:n0} executions, but the test "
+                + $"requires {required.Value / _executions}%. Check that the clients and the enabled faults can cause "
+                + $"this situation, or lower the share."))
+        .FirstOrDefault();
+
+    /// <summary>Begins to count the situations of one execution.</summary>
+    public void Begin(IEnumerable<string> situations)
+    {
+        _executions = 1;
+        foreach (var situation in situations)
+        {
+            _occurred.Add(situation, 0);
+        }
+    }
+
+    /// <summary>Records that a situation occurred in this execution.</summary>
+    /// <returns>False if the situation had already occurred.</returns>
+    public bool Record(string situation)
+    {
+        var isFirst = _occurred[situation] == 0;
+        _occurred.Add(situation, isFirst ? 1 : 0);
+        return isFirst;
+    }
+
+    /// <summary>Records a requirement of this execution. The highest share of a situation applies.</summary>
+    public void Require(string situation, int percent) =>
+        _required.Add(situation, Math.Max(0, percent - _required[situation]));
+
+    /// <summary>Adds the counts of other executions.</summary>
+    public void Add(SituationTally other)
+    {
+        _occurred.Add(other._occurred);
+        _required.Add(other._required);
+        _executions += other._executions;
+    }
+
+    /// <summary>Describes the counts for a result line; null if the test has no situations.</summary>
+    public string? Describe()
+    {
+        var counts = _occurred.All.OrderByDescending(static count => count.Value)
+            .Select(static count => string.Create(CultureInfo.InvariantCulture, $"{count.Key} {count.Value:n0}"));
+        return _executions == 0 ? null : $"executions by situation: {string.Join(", ", counts)}";
+    }
+}

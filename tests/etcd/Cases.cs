@@ -1,0 +1,47 @@
+using System.Text.RegularExpressions;
+using Vigil.Sim.Control;
+using Vigil.Sim.Etcd;
+using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
+using Xunit;
+
+namespace Vigil.Tests.Etcd;
+
+/// <summary>Runs the properties of classes that xunit doesn't discover.</summary>
+internal static partial class Cases
+{
+    public static TestSettings Settings { get; } = TestSettings.OfProcess() with { Schedule = "", Seed = "" };
+
+    public static EtcdTest Of<T>(string method) => new(typeof(T), typeof(T).GetMethod(method)!, []);
+
+    /// <summary>Returns the report of a property that must fail.</summary>
+    public static async Task<string> FailAsync(this EtcdTest test, bool onMachines = false, TestSettings? settings = null)
+    {
+        settings ??= Settings;
+        var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(
+            () => onMachines ? test.CheckOnMachinesAsync(settings) : test.CheckAsync(settings));
+        return failure.Message;
+    }
+
+    /// <summary>Returns the number of the first execution that fails, without shrinking; null if all pass.</summary>
+    public static async Task<int?> FindAsync(this EtcdTest test, bool onMachines, ulong seed, int executions)
+    {
+        if (!onMachines)
+        {
+            var options = new SimulationOptions { Seed = seed, Executions = executions, ShrinkExecutionsMax = 0 };
+            return Sim.Testing.Simulation.Search(options, test.RunAsync).Failure?.Execution;
+        }
+
+        var tests = await ControlledTests.OpenAsync(typeof(Cases).Assembly.Location, lists: false);
+        var result = await tests.SearchAsync(
+            test.Name, new() { Seed = seed, Executions = executions, Escalates = false, ShrinkTime = TimeSpan.Zero });
+        return result.Failure is null ? null : result.Executions;
+    }
+
+    /// <summary>Returns the numbered lines of a report's trace, without numbers and times.</summary>
+    public static List<string> TraceOf(string report) =>
+        [.. TraceLine().Matches(report).Select(static line => line.Groups[1].Value.TrimEnd())];
+
+    [GeneratedRegex(@"^  [> ] +\d+ +[\d.]+ s  (.*)$", RegexOptions.Multiline)]
+    private static partial Regex TraceLine();
+}

@@ -1,0 +1,67 @@
+using Etcdserverpb;
+using Google.Protobuf;
+using Vigil.Sim.Etcd;
+using Vigil.Tests.Etcd.Consumers;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Vigil.Tests.Etcd;
+
+/// <summary>The bugs in dotnet-etcd's own reconnects that docs/other-packages.md lists.</summary>
+public sealed class DotnetEtcdTests(ITestOutputHelper output)
+{
+    [Theory]
+    [Trait("Category", "Long")]
+    [InlineData(nameof(Watches.Compaction), "after its cancellation")]
+    [InlineData(nameof(Watches.Restart), "has a gap")]
+    [InlineData(nameof(Watches.Disconnect), "has a gap")]
+    [InlineData(nameof(Watches.Partition), "has a gap")]
+    public async Task The_bug_is_found(string fault, string symptom)
+    {
+        var report = await Cases.Of<Watches>(fault).FailAsync();
+        output.WriteLine(report);
+        Assert.Contains(symptom, report, StringComparison.Ordinal);
+    }
+
+    internal sealed class Watches
+    {
+        [EtcdProperty(OnMachines = true, Faults = EtcdFaults.Compaction)]
+        public Task Compaction(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
+
+        [EtcdProperty(OnMachines = true, Faults = EtcdFaults.Restart, SettleSeconds = 600)]
+        public Task Restart(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
+
+        [EtcdProperty(OnMachines = true, Faults = EtcdFaults.Disconnect, SettleSeconds = 600)]
+        public Task Disconnect(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
+
+        [EtcdProperty(OnMachines = true, Members = 3, Faults = EtcdFaults.PartitionedMember)]
+        public Task Partition(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
+
+        private static async Task WatchAsync(SimEtcd etcd, EtcdScript script)
+        {
+            var events = new List<EtcdEvent>();
+            var isCanceled = false;
+            var request = new WatchRequest
+            {
+                CreateRequest = new() { Key = ByteString.CopyFromUtf8("c/"), RangeEnd = ByteString.CopyFromUtf8("c0") },
+            };
+            var machine = etcd.StartClient(
+                "app", app => DotnetEtcdAdapter.Connect(app.Urls).WatchAsync(request, Add, [new("hasleader", "true")]));
+            await machine.Completion;
+            await etcd.RunAsync(script);
+            await etcd.SettleAsync();
+            if (!isCanceled)
+            {
+                etcd.AssertGapFree("c/", events);
+            }
+
+            void Add(WatchResponse response)
+            {
+                etcd.World.Check(!isCanceled || response.Events is [], "The watch has events after its cancellation.");
+                isCanceled |= response.Canceled;
+                events.AddRange(response.Events.Select(static change => change.Kv).Select(static kv =>
+                    new EtcdEvent(kv.Key.ToStringUtf8(), kv.Version > 0 ? kv.Value.ToStringUtf8() : null, kv.ModRevision)));
+            }
+        }
+    }
+}
