@@ -60,8 +60,8 @@ public sealed class WatchableStore
     /// <summary>The open watch streams. Guarded by the lock, except in the single-threaded simulator.</summary>
     internal IReadOnlyCollection<WatchStream> Streams => _registry.Streams;
 
-    /// <summary>The changes of the last write. Only the single-threaded simulator reads them.</summary>
-    internal ReadOnlySpan<Event> LastChanges => _mvcc.Keyspace.LastChanges;
+    /// <summary>Called under the lock with the changes of each revision. Only the simulator sets it.</summary>
+    internal Action<ReadOnlySpan<Event>>? OnWritten { get; set; }
 
     /// <inheritdoc cref="WatchMemoryLimit.EvictedTotal"/>
     internal long EvictedTotal => _registry.MemoryLimit.EvictedTotal;
@@ -363,6 +363,7 @@ public sealed class WatchableStore
                 var written = _mvcc.CurrentRevision > before ? _mvcc.CurrentRevision : (long?)null;
                 if (written is not null)
                 {
+                    OnWritten?.Invoke(_mvcc.Keyspace.LastChanges);
                     _delivery.Notify();
                     if (_mvcc.Compactor.NeedsScrub)
                     {

@@ -68,7 +68,8 @@ internal sealed class EtcdTest
     /// <summary>Runs one execution.</summary>
     public async Task RunAsync(SimWorld world)
     {
-        world.OtherMode = "Set OnMachines = true in [EtcdProperty] to run code with threads, real timers or sockets.";
+        world.OtherMode = "In this test, the clock is app.Clock. Set OnMachines = true in [EtcdProperty] to run "
+            + "unmodified code, such as dotnet-etcd or gRPC's ReadAllAsync.";
         var etcd = await SimEtcd.StartAsync(world, _options);
         var arguments = Array.ConvertAll(_arguments, generate => generate(etcd));
         var instance = _method.IsStatic ? null : CreateInstance(world);

@@ -4,7 +4,7 @@ using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
 
-/// <summary>Generates the arguments of an <see cref="EtcdPropertyAttribute"/> method from the execution's seed.</summary>
+/// <summary>Generates the arguments of a test method from the execution's seed.</summary>
 internal static class TestArguments
 {
     /// <summary>The bound of FsCheck's size parameter, which shrinking lowers.</summary>
@@ -44,10 +44,11 @@ internal static class TestArguments
         if (type == typeof(EtcdScript) && !arbitraries.Any(GeneratesScripts))
         {
             throw new ArgumentException(
-                $"The script needs the prefix that your code watches: [Keys(\"prefix/\")] EtcdScript {parameter.Name}.");
+                $"The script needs the prefix of your keys: [Keys(\"prefix/\")] EtcdScript {parameter.Name}.");
         }
 
-        var generator = arbitraries.Aggregate(ArbMap.Default, static (map, its) => map.Merge(its)).ArbFor(type).Generator;
+        var generator = arbitraries.Aggregate(ArbMap.Default, static (map, its) => map.Merge(its))
+            .ArbFor(type).Generator;
         return etcd =>
         {
             var size = etcd.World.Choose($"{parameter.Name}.size", SizeBound);

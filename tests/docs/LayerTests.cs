@@ -11,7 +11,9 @@ public sealed partial class LayerTests
 
     [Theory]
     [InlineData(
-        "sim/harness/", "Harness", "Instrumentation Workloads Checks Clusters Suites Mutation Reports Search Scoring")]
+        "sim/harness/",
+        "Harness",
+        "Instrumentation Workloads Checks Clusters Etcd Suites Mutation Reports Search Scoring")]
     [InlineData("sim/cli/", "Cli", $"{Shared} Tests Sweeps Mutation Run Compare Exhaust Museum Score Audit Entry")]
     public void No_folder_uses_a_later_folder(string root, string space, string order)
     {
@@ -41,10 +43,13 @@ public sealed partial class LayerTests
     private static Regex ReferenceTo(string space, string layer, IEnumerable<SourceFile> files)
     {
         var members = files.Select(static file => Path.GetFileNameWithoutExtension(file.Path.Take(2).Last()));
-        return new Regex($@"\b{space}\.{layer}\b|(?<![\w.]){layer}\.({string.Join('|', members.Distinct())})\b");
+
+        // The public API of the harness has the shorter namespace Vigil.Sim.Etcd.
+        var parent = layer == "Etcd" ? "Sim" : space;
+        return new Regex($@"\b{parent}\.{layer}\b|(?<![\w.]){layer}\.({string.Join('|', members.Distinct())})\b");
     }
 
-    [GeneratedRegex(@"^namespace Vigil\.Sim\.\w+\.?(\w*)", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^namespace Vigil\.Sim\.(?:Harness|Cli)?\.?(\w*)", RegexOptions.Multiline)]
     private static partial Regex DeclaredLayer();
 
     private sealed record SourceFile(string[] Path, string Text)

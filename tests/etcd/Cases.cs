@@ -15,7 +15,8 @@ internal static partial class Cases
     public static EtcdTest Of<T>(string method) => new(typeof(T), typeof(T).GetMethod(method)!, []);
 
     /// <summary>Returns the report of a property that must fail.</summary>
-    public static async Task<string> FailAsync(this EtcdTest test, bool onMachines = false, TestSettings? settings = null)
+    public static async Task<string> FailAsync(
+        this EtcdTest test, bool onMachines = false, TestSettings? settings = null)
     {
         settings ??= Settings;
         var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(
@@ -23,19 +24,21 @@ internal static partial class Cases
         return failure.Message;
     }
 
-    /// <summary>Returns the number of the first execution that fails, without shrinking; null if all pass.</summary>
-    public static async Task<int?> FindAsync(this EtcdTest test, bool onMachines, ulong seed, int executions)
+    /// <summary>Returns the first failure, without shrinking. The message is null if all executions pass.</summary>
+    public static async Task<(int Execution, string? Message)> FindAsync(
+        this EtcdTest test, bool onMachines, ulong seed, int executions)
     {
         if (!onMachines)
         {
             var options = new SimulationOptions { Seed = seed, Executions = executions, ShrinkExecutionsMax = 0 };
-            return Sim.Testing.Simulation.Search(options, test.RunAsync).Failure?.Execution;
+            var search = Simulation.Search(options, test.RunAsync);
+            return (search.Executions, search.Failure?.Message);
         }
 
         var tests = await ControlledTests.OpenAsync(typeof(Cases).Assembly.Location, lists: false);
         var result = await tests.SearchAsync(
             test.Name, new() { Seed = seed, Executions = executions, Escalates = false, ShrinkTime = TimeSpan.Zero });
-        return result.Failure is null ? null : result.Executions;
+        return (result.Executions, result.Failure?.Message);
     }
 
     /// <summary>Returns the numbered lines of a report's trace, without numbers and times.</summary>

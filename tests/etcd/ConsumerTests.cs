@@ -5,9 +5,11 @@ using Xunit.Abstractions;
 
 namespace Vigil.Tests.Etcd;
 
-/// <summary>Reported kinds of consumer bugs: on Vigil.Client in the fast mode, and on dotnet-etcd on machines.</summary>
+/// <summary>Reported kinds of bugs: on Vigil.Client in the fast mode, and on dotnet-etcd on machines.</summary>
 public sealed class ConsumerTests(ITestOutputHelper output)
 {
+    private const string FailedAssertion = "(Equal|True|Contains|Single)Exception|The watch has a gap";
+
     public static TheoryData<string> Kinds { get; } =
     [
         .. typeof(ConsumerCases).GetMethods()
@@ -50,14 +52,15 @@ public sealed class ConsumerTests(ITestOutputHelper output)
 
     private async Task FindAsync(string kind, bool onMachines)
     {
-        var found = new List<int?>();
+        var found = new List<int>();
         foreach (var seed in (ulong[])[1, 10_000, 20_000, 30_000, 40_000])
         {
-            found.Add(await Cases.Of<BuggyConsumers>(kind).FindAsync(onMachines, seed, executions: 200));
+            var (execution, message) = await Cases.Of<BuggyConsumers>(kind).FindAsync(onMachines, seed, 200);
+            Assert.Matches(FailedAssertion, message);
+            found.Add(execution);
         }
 
         output.WriteLine($"{kind} was found in the executions {string.Join(", ", found)}.");
-        Assert.DoesNotContain(null, found);
     }
 
     private async Task PassAsync(string kind, bool onMachines, int executions)
@@ -73,6 +76,7 @@ public sealed class ConsumerTests(ITestOutputHelper output)
     {
         var report = await Cases.Of<BuggyConsumers>(kind).FailAsync(onMachines);
         output.WriteLine(report);
+        Assert.Matches(FailedAssertion, report);
         Assert.InRange(Cases.TraceOf(report).Count, 3, 20);
         Assert.DoesNotContain("which the page shows", report, StringComparison.Ordinal);
     }

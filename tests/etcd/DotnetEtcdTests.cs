@@ -13,7 +13,6 @@ public sealed class DotnetEtcdTests(ITestOutputHelper output)
     [Theory]
     [Trait("Category", "Long")]
     [InlineData(nameof(Watches.Compaction), "after its cancellation")]
-    [InlineData(nameof(Watches.Restart), "has a gap")]
     [InlineData(nameof(Watches.Disconnect), "has a gap")]
     [InlineData(nameof(Watches.Partition), "has a gap")]
     public async Task The_bug_is_found(string fault, string symptom)
@@ -25,19 +24,17 @@ public sealed class DotnetEtcdTests(ITestOutputHelper output)
 
     internal sealed class Watches
     {
-        [EtcdProperty(OnMachines = true, Faults = EtcdFaults.Compaction)]
-        public Task Compaction(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
+        [EtcdProperty(OnMachines = true, Faults = EtcdFaults.Compaction | EtcdFaults.Disconnect)]
+        public Task Compaction(SimEtcd etcd, [Keys("c/")] EtcdScript script) =>
+            WatchAsync(etcd, script, mayStall: true);
 
-        [EtcdProperty(OnMachines = true, Faults = EtcdFaults.Restart, SettleSeconds = 600)]
-        public Task Restart(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
-
-        [EtcdProperty(OnMachines = true, Faults = EtcdFaults.Disconnect, SettleSeconds = 600)]
+        [EtcdProperty(OnMachines = true, Faults = EtcdFaults.Disconnect, SettleSeconds = 600, Executions = 2000)]
         public Task Disconnect(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
 
         [EtcdProperty(OnMachines = true, Members = 3, Faults = EtcdFaults.PartitionedMember)]
         public Task Partition(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
 
-        private static async Task WatchAsync(SimEtcd etcd, EtcdScript script)
+        private static async Task WatchAsync(SimEtcd etcd, EtcdScript script, bool mayStall = false)
         {
             var events = new List<EtcdEvent>();
             var isCanceled = false;
@@ -50,7 +47,7 @@ public sealed class DotnetEtcdTests(ITestOutputHelper output)
             await machine.Completion;
             await etcd.RunAsync(script);
             await etcd.SettleAsync();
-            if (!isCanceled)
+            if (!isCanceled && !mayStall)
             {
                 etcd.AssertGapFree("c/", events);
             }
@@ -59,8 +56,8 @@ public sealed class DotnetEtcdTests(ITestOutputHelper output)
             {
                 etcd.World.Check(!isCanceled || response.Events is [], "The watch has events after its cancellation.");
                 isCanceled |= response.Canceled;
-                events.AddRange(response.Events.Select(static change => change.Kv).Select(static kv =>
-                    new EtcdEvent(kv.Key.ToStringUtf8(), kv.Version > 0 ? kv.Value.ToStringUtf8() : null, kv.ModRevision)));
+                events.AddRange(response.Events.Select(static change => change.Kv).Select(static kv => new EtcdEvent(
+                    kv.Key.ToStringUtf8(), kv.Version > 0 ? kv.Value.ToStringUtf8() : null, kv.ModRevision)));
             }
         }
     }

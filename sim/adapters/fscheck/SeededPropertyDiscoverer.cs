@@ -28,7 +28,8 @@ internal sealed class SeededPropertyDiscoverer(IMessageSink diagnostics) : IXuni
         protected override async Task RunPropertyAsync(
             MethodInfo method, object[] constructorArguments, TestOutputHelper log, ExceptionAggregator errors)
         {
-            var (output, failure) = await SeededPropertyAttribute.Of(method).RunAsync(method, constructorArguments, log);
+            var attribute = SeededPropertyAttribute.Of(method);
+            var (output, failure) = await attribute.RunAsync(method, constructorArguments, log);
             if (output.Length > 0)
             {
                 log.WriteLine(output.TrimEnd());

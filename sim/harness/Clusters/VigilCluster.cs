@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Core;
 using Vigil.Sim.Engine.Choices;
@@ -72,6 +71,9 @@ internal sealed class VigilCluster
 
     /// <summary>The initial members, which clients know.</summary>
     public IReadOnlyList<string> Names => _host.Names;
+
+    /// <summary>The members.</summary>
+    public IServers Servers => _host;
 
     /// <summary>The stores of the members that are running.</summary>
     public IEnumerable<WatchableStore> Stores => _host.Stores;
@@ -169,23 +171,6 @@ internal sealed class VigilCluster
             {
                 _world.Reset(machine, member);
             }
-        }
-    }
-
-    /// <summary>Tries once to compact all history, after a write, so that even the newest watch is behind.</summary>
-    public async Task CompactAsync()
-    {
-        var kv = new Api.KV.KVClient(_world.Network.Connect(_world.Test, Names[_draw.Below("member", Names.Count)]));
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(1), _world.Clock);
-        try
-        {
-            var to = new CallOptions(cancellationToken: timeout.Token);
-            var put = await kv.PutAsync(new() { Key = ByteString.CopyFromUtf8("compacted") }, to);
-            await kv.CompactAsync(new() { Revision = put.Header.Revision }, to);
-        }
-        catch (RpcException)
-        {
-            // Nothing depends on it.
         }
     }
 

@@ -17,16 +17,17 @@ namespace Vigil.Sim.Etcd;
 internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory history)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The default limits, with progress notifications that occur within an execution.</summary>
     private static readonly ServerLimits Limits = new() { ProgressInterval = TimeSpan.FromSeconds(15) };
 
-    private readonly Dictionary<string, CallInvoker> _connections = new(StringComparer.Ordinal);
     private ActiveFault? _isolation;
 
     /// <summary>The names of the members.</summary>
     public IReadOnlyList<string> Names => host.Names;
+
+    /// <summary>Sends the requests of scripts and faults.</summary>
+    public RootClient Root { get; } = new(world);
 
     /// <summary>All writes so far.</summary>
     public StoreHistory History => history;
@@ -60,6 +61,7 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
         var plan = ClusterPlan.Of(options, mutants: default, OnException, OnViolation) with
         {
             Limits = Limits,
+            HasUsers = true,
             LeaseIds = new(),
             OnStore = history.Observe,
         };
@@ -108,6 +110,12 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
     /// <summary>Kills a member. Healing starts it again.</summary>
     public ActiveFault Kill(string member)
     {
+        if (host is ServerHost && Root.Password is not null)
+        {
+            // A single server keeps its users only in memory. Its clients still lose their connections.
+            return new ActiveFault(static () => { });
+        }
+
         host.Kill(IndexOf(member), isSilent: false);
         if (host is ServerHost server)
         {
@@ -142,36 +150,14 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
         await CallAsync((leader, options) => new Api.KV.KVClient(leader).CompactAsync(request, options));
     }
 
-    private static bool IsPermanent(RpcException failure) => Api.EtcdErrors.NoSpace.Is(failure)
-        || failure.StatusCode is StatusCode.InvalidArgument or StatusCode.PermissionDenied;
-
     private int IndexOf(string member) => Names.ToList().IndexOf(member);
 
     /// <summary>Sends an idempotent request to the leader until the request has taken effect.</summary>
     private async Task CallAsync<T>(Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call)
     {
-        while (Leader is not { } leader || !await TryCallAsync(leader, call))
+        while (Leader is not { } leader || !await Root.TryCallAsync(leader, call))
         {
             await world.Delay(PollInterval);
-        }
-    }
-
-    private async Task<bool> TryCallAsync<T>(string member, Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call)
-    {
-        if (!_connections.TryGetValue(member, out var connection))
-        {
-            connection = _connections[member] = world.Network.Connect(world.Test, member);
-        }
-
-        using var timeout = new CancellationTokenSource(CallTimeout, world.Clock);
-        try
-        {
-            await call(connection, new CallOptions(cancellationToken: timeout.Token));
-            return true;
-        }
-        catch (RpcException failure) when (!IsPermanent(failure))
-        {
-            return Api.EtcdErrors.Compacted.Is(failure);
         }
     }
 }

@@ -65,8 +65,15 @@ internal sealed class ScriptGenerator
             from value in index
             select new Write(deletes, key, value);
         var deleteAll = Gen.Constant(DeleteAll);
-        var step = Gen.Frequency((1, write.ArrayOf(0)), (9, write.ArrayOf(1)), (3, write.ArrayOf(3)), (1, deleteAll));
-        return Gen.Choose(2, MaxSteps).SelectMany(length => step.ArrayOf(length));
+        var step = Gen.Frequency(
+            (1, write.ArrayOf(0)), (9, write.ArrayOf(1)), (3, write.ArrayOf(3)), (1, deleteAll));
+        var putSeveral = write.ArrayOf(4)
+            .Select(static writes => writes.Select(static (one, key) => new Write(false, key, one.Value)).ToArray());
+        return
+            from first in Gen.OneOf(step, putSeveral)
+            from length in Gen.Choose(2, MaxSteps - 1)
+            from rest in step.ArrayOf(length)
+            select rest.Prepend(first).ToArray();
     }
 
     /// <summary>Aims deletions at keys that exist. A step without writes changes an unrelated key.</summary>

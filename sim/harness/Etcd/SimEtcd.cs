@@ -197,7 +197,9 @@ public sealed class SimEtcd
             throw new InvalidOperationException("Another script is running. Await RunAsync before the next call.");
         }
 
-        var steps = script?.Steps is [_, ..] writes ? writes : [.. Enumerable.Repeat<KvRequest[]>([], StepsWithoutWrites)];
+        var steps = script?.Steps is [_, ..] writes
+            ? writes
+            : [.. Enumerable.Repeat<KvRequest[]>([], StepsWithoutWrites)];
         var context = new FaultContext(World, _servers, _calls, steps, _options.PossibleFaults & ~excluded);
         return _run = World.Test.Spawn("etcd.script", new ScriptRun(context).RunAsync);
     }

@@ -6,7 +6,7 @@ public enum Situation
     /// <summary>A watched key changed between a client's list and the creation of its watch.</summary>
     WriteBetweenListAndWatch = 0,
 
-    /// <summary>A client created a watch after a fault had broken its connection.</summary>
+    /// <summary>A client created a watch after a fault had ended an earlier watch.</summary>
     Reconnected = 1,
 
     /// <summary>A client's watch was canceled, because the history that it needed was compacted.</summary>

@@ -91,6 +91,9 @@ internal sealed class ControlledThreads : IThreads
     /// <summary>Called before each execution; null for no callback.</summary>
     public static Action? OnExecution { get; set; }
 
+    /// <summary>Gives the caller the real thread pool between two executions with machines.</summary>
+    public static void RemoveHooks() => Controller.Current = null;
+
     /// <summary>Takes control of all later executions of this process. Can't be undone.</summary>
     /// <exception cref="InvalidOperationException">The process does not run in the controlled framework.</exception>
     public static void Install()
@@ -126,7 +129,6 @@ internal sealed class ControlledThreads : IThreads
             throw running.Refuse("runs a simulation of its own");
         }
 
-        Controller.Current = null;
         OnExecution?.Invoke();
         (Test, TestBody) = (null, null);
         TaskExceptions.Forget();

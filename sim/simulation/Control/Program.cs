@@ -108,6 +108,7 @@ internal static class Program
             TemporaryFiles.Clear();
             if (request.ResetsStatics)
             {
+                ControlledThreads.RemoveHooks();
                 TypeInitializers.Forget();
                 test = Watchdog.Excuse(() => load().Find(request.Test));
             }

@@ -26,8 +26,8 @@ internal sealed class DotnetEtcdAdapter(IReadOnlyList<string> urls, bool require
     public Task<PutResponse> PutAsync(PutRequest request) =>
         AwaitAsync(Client.PutAsync(As<Rpc.PutRequest>(request), deadline: Deadline), As<PutResponse>);
 
-    public Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request) =>
-        AwaitAsync(Client.DeleteAsync(As<Rpc.DeleteRangeRequest>(request), deadline: Deadline), As<DeleteRangeResponse>);
+    public Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request) => AwaitAsync(
+        Client.DeleteAsync(As<Rpc.DeleteRangeRequest>(request), deadline: Deadline), As<DeleteRangeResponse>);
 
     public Task<RangeResponse> RangeAsync(RangeRequest request) =>
         AwaitAsync(Client.GetAsync(As<Rpc.RangeRequest>(request), deadline: Deadline), As<RangeResponse>);
@@ -67,9 +67,17 @@ internal sealed class DotnetEtcdAdapter(IReadOnlyList<string> urls, bool require
         return converted;
     }
 
-    /// <summary>Sends a request. If that fails, the next read reports the status of the call.</summary>
-    private static async Task SendAsync<T>(IClientStreamWriter<T> requests, T request) =>
-        await requests.WriteAsync(request).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    private async Task SendAsync<T>(IClientStreamWriter<T> requests, T request)
+    {
+        try
+        {
+            await requests.WriteAsync(request);
+        }
+        catch (Exception failure)
+        {
+            throw FailOver(failure);
+        }
+    }
 
     private async Task<TResult> AwaitAsync<T, TResult>(Task<T> call, Func<T, TResult> convert)
     {
@@ -77,10 +85,16 @@ internal sealed class DotnetEtcdAdapter(IReadOnlyList<string> urls, bool require
         {
             return convert(await call);
         }
-        catch (RpcException)
+        catch (Exception failure) when (failure is RpcException or OperationCanceledException)
         {
-            _member = (_member + 1) % urls.Count;
-            throw;
+            // dotnet-etcd reports a missed deadline, and some failures to connect, as a cancellation.
+            throw FailOver(failure);
         }
+    }
+
+    private RpcException FailOver(Exception failure)
+    {
+        _member = (_member + 1) % urls.Count;
+        return failure as RpcException ?? new RpcException(new Status(StatusCode.Unavailable, failure.Message));
     }
 }

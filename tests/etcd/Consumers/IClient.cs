@@ -28,8 +28,8 @@ internal interface IClient : IEtcdAdapter
     async Task<bool> PutIfAsync(string key, long modRevision, string value, long lease = 0)
     {
         var put = PutOf(key, value, lease);
-        var compare = new Compare { Key = put.Key, Target = Compare.Types.CompareTarget.Mod, ModRevision = modRevision };
-        return (await TxnAsync(new() { Compare = { compare }, Success = { new RequestOp { RequestPut = put } } }))
+        var guard = new Compare { Key = put.Key, Target = Compare.Types.CompareTarget.Mod, ModRevision = modRevision };
+        return (await TxnAsync(new() { Compare = { guard }, Success = { new RequestOp { RequestPut = put } } }))
             .Succeeded;
     }
 

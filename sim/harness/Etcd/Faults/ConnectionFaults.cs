@@ -7,6 +7,7 @@ namespace Vigil.Sim.Etcd;
 internal sealed class ConnectionFaults(FaultContext context)
 {
     private const int MaxLeaseSeconds = 600;
+    private static readonly TimeSpan SlowLatency = TimeSpan.FromSeconds(2);
 
     private WatchableStore? LeaderStore => context.Servers.StoreOf(context.Servers.Leader);
 
@@ -38,6 +39,15 @@ internal sealed class ConnectionFaults(FaultContext context)
     private async Task RunAsync(ClientView client, string site, Func<Task> afterWrites)
     {
         var members = context.Servers.Names;
+        if (client.Leases.Count > 0 && context.OnceIn($"{site}.slow", 2))
+        {
+            // A client that measures a TTL from the response then overestimates its lease.
+            var slowTime = TimeSpan.FromSeconds(context.Choose($"{site}.slow-time", 3, 4, 5, 1));
+            context.Log(client.Name, $"responses take {SlowLatency.TotalSeconds} s longer");
+            await context.Network.Slow(Route.Inbound(client.Name, members), SlowLatency)
+                .HealAfterAsync(context.World.Delay(slowTime));
+        }
+
         var isSilent = context.OnceIn($"{site}.silent", 3);
         context.Log(client.Name, isSilent ? "disconnected: packets are dropped" : "disconnected");
         client.HasLostWatch |= client.WatchedMembers.Any();

@@ -65,6 +65,16 @@ internal sealed class FaultContext(
         }
     }
 
+    /// <summary>Lets TCP pass on a response that the trace already shows as delivered, before a fault begins.</summary>
+    public async Task FinishDeliveryAsync()
+    {
+        var limit = world.Scheduler.Now + Moment;
+        while (world.Host is not null && calls.DeliveredAt == world.Scheduler.Now && world.Scheduler.Now < limit)
+        {
+            await world.Delay(TimeSpan.FromMilliseconds(1));
+        }
+    }
+
     /// <summary>Breaks a client's connections to some members, and refuses new connections.</summary>
     public ActiveFault Refuse(ClientView client, params IReadOnlyList<string> members)
     {

@@ -40,7 +40,7 @@ internal sealed class ResponseFaults(FaultContext context)
         }
 
         // Sparse faults reach the late calls of a busy client.
-        var callsPerFault = context.Choose($"{site}.density", 2, 2, 4, 8, 32);
+        var callsPerFault = context.Choose($"{site}.density", 2, 2, 2, 2, 6, 24);
         return (client, call) =>
         {
             if (_counts[site] < MaxPerKind && context.OnceIn(site, callsPerFault))
@@ -62,6 +62,11 @@ internal sealed class ResponseFaults(FaultContext context)
         }
 
         await context.World.Delay(context.Choose($"{site}.time", 1, 1, 1, 20) * FaultContext.Moment);
+        if (context.Allows(EtcdFaults.Disconnect) && context.OnceIn($"{site}.fails", 3))
+        {
+            Reset(client, call);
+        }
+
         call.Responses.Release();
         if (!call.Responses.IsClosed)
         {

@@ -34,6 +34,7 @@ internal sealed class ScriptRun(FaultContext context)
         var stepsPerFault = context.Choose("etcd.density", 2, 2, 4);
         while (context.StepsLeft > 0)
         {
+            await context.FinishDeliveryAsync();
             var site = $"etcd.step{context.Position}";
             if (context.OnceIn($"{site}.fault", stepsPerFault) && StartFault(site) is { } fault)
             {
@@ -53,7 +54,7 @@ internal sealed class ScriptRun(FaultContext context)
     /// <summary>Sometimes delays the first requests, so that clients start with a store that has keys.</summary>
     private async Task PrefillAsync()
     {
-        if (context.OnceIn("etcd.prefill", 3))
+        if (context.OnceIn("etcd.prefill", 2))
         {
             var routes = context.Calls.Clients.SelectMany(client => Route.Outbound(client.Name, context.Servers.Names));
             await context.Network.Block([.. routes]).HealAfterAsync(context.WriteSomeAsync("etcd.prefill"));

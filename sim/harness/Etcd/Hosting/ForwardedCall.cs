@@ -41,7 +41,10 @@ internal sealed class ForwardedCall(HttpContext http, Connection connection) : I
     public void Broken(Status status) => _next.SetResult(Frame.Trailers(status, []));
 
     private static Metadata MetadataOf(HttpRequest request) =>
-        [.. MetadataKeys.Where(request.Headers.ContainsKey).Select(key => new Metadata.Entry(key, $"{request.Headers[key]}"))];
+    [
+        .. MetadataKeys.Where(request.Headers.ContainsKey)
+            .Select(key => new Metadata.Entry(key, $"{request.Headers[key]}")),
+    ];
 
     private async Task ForwardRequestsAsync(CancellationToken responded)
     {
@@ -102,8 +105,7 @@ internal sealed class ForwardedCall(HttpContext http, Connection connection) : I
         Frame frame;
         while ((frame = await ReceiveAsync()).Kind == FrameKind.Message)
         {
-            Write(frame.Payload);
-            await http.Response.BodyWriter.FlushAsync();
+            await WriteAsync(frame.Payload);
         }
 
         _call.CompleteAtClient();
@@ -115,7 +117,7 @@ internal sealed class ForwardedCall(HttpContext http, Connection connection) : I
 
         if (frame.Payload.Length > 0)
         {
-            Write(frame.Payload);
+            await WriteAsync(frame.Payload);
         }
 
         http.Response.AppendTrailer("grpc-status", $"{(int)frame.Status.StatusCode}");
@@ -129,11 +131,10 @@ internal sealed class ForwardedCall(HttpContext http, Connection connection) : I
         return _next.Task;
     }
 
-    private void Write(byte[] message)
+    private async Task WriteAsync(byte[] message)
     {
-        var prefix = new byte[PrefixBytes];
-        BinaryPrimitives.WriteInt32BigEndian(prefix.AsSpan(1), message.Length);
-        http.Response.BodyWriter.Write(prefix);
-        http.Response.BodyWriter.Write(message);
+        byte[] framed = [.. new byte[PrefixBytes], .. message];
+        BinaryPrimitives.WriteInt32BigEndian(framed.AsSpan(1), message.Length);
+        await http.Response.BodyWriter.WriteAsync(framed);
     }
 }

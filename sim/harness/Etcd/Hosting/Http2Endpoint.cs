@@ -20,14 +20,20 @@ internal sealed class Http2Endpoint(SimWorld world, MachineProcess process) : IH
 {
     private const int Port = 2379;
 
+    /// <summary>With an infinite timeout, Kestrel would close idle connections at its next heartbeat.</summary>
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromDays(365);
+
     private readonly Dictionary<string, Connection> _connections = new(StringComparer.Ordinal);
 
     /// <summary>Returns the client URL of a member.</summary>
     public static string UrlOf(string member) => $"http://{member}:{Port}";
 
     /// <summary>Starts the machine of a member's port, and waits until it listens.</summary>
-    public static Task StartAsync(SimWorld world, string member) =>
-        world.Start(member, process => new Http2Endpoint(world, process).ListenAsync()).Completion;
+    public static Task StartAsync(SimWorld world, string member)
+    {
+        world.Network.Forwarders.Add(member);
+        return world.Start(member, process => new Http2Endpoint(world, process).ListenAsync()).Completion;
+    }
 
     /// <inheritdoc/>
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
@@ -47,7 +53,7 @@ internal sealed class Http2Endpoint(SimWorld world, MachineProcess process) : IH
         var options = new KestrelServerOptions { AddServerHeader = false };
         options.Listen(IPAddress.Any, Port, static port => port.Protocols = HttpProtocols.Http2);
         options.Limits.Http2.MaxStreamsPerConnection = int.MaxValue;
-        options.Limits.KeepAliveTimeout = Timeout.InfiniteTimeSpan;
+        options.Limits.KeepAliveTimeout = IdleTimeout;
         options.Limits.MaxRequestBodySize = null;
         options.Limits.MinRequestBodyDataRate = null;
         options.Limits.MinResponseDataRate = null;

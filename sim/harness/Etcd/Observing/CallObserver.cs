@@ -37,6 +37,9 @@ internal sealed class CallObserver
         }
     }
 
+    /// <summary>The virtual time at which a response last arrived at a client.</summary>
+    public TimeSpan? DeliveredAt { get; private set; }
+
     /// <summary>Called before the response to a read departs.</summary>
     public Action<ClientView, Exchange>? OnRead { get; set; }
 
@@ -82,6 +85,7 @@ internal sealed class CallObserver
         }
 
         client.LastMember = call.ServerName;
+        call.Responses.OnDelivered = _ => DeliveredAt = _world.Scheduler.Now;
         if (call.ServerName == _servers.Isolated
             && _servers.StoreOf(call.ServerName)?.CurrentRevision < client.HighestRevision)
         {
@@ -97,14 +101,20 @@ internal sealed class CallObserver
 
         IMessage? request = null;
         call.Requests.OnSent = frame => request ??= EtcdMessages.Decode(call.Method, isRequest: true, frame);
-        call.Responses.OnSent = frame => Respond(client, call, DecodeResponse(frame));
-        call.Responses.OnDelivered = frame => Receive(client, request, DecodeResponse(frame));
+        call.Responses.OnSent = frame => Respond(client, call, request, DecodeResponse(frame));
+        call.Responses.OnDelivered += frame => Receive(client, request, DecodeResponse(frame));
 
         IMessage? DecodeResponse(Frame frame) => EtcdMessages.Decode(call.Method, isRequest: false, frame);
     }
 
-    private void Respond(ClientView client, Exchange call, IMessage? response)
+    private void Respond(ClientView client, Exchange call, IMessage? request, IMessage? response)
     {
+        _servers.Root.Password = (request, response) switch
+        {
+            (AuthUserAddRequest { Name: RootClient.User } added, not null) => added.Password,
+            (AuthUserChangePasswordRequest { Name: RootClient.User } changed, not null) => changed.Password,
+            _ => _servers.Root.Password,
+        };
         if (response is LeaseGrantResponse grant)
         {
             client.Leases.Add(grant.ID);

@@ -19,7 +19,7 @@ internal sealed class ClientView(SimMachine machine)
     /// <summary>The highest revision in the responses that have arrived.</summary>
     public long HighestRevision { get; set; }
 
-    /// <summary>Whether a fault has broken a connection while the client had a watch.</summary>
+    /// <summary>Whether a fault has ended one of the client's watches.</summary>
     public bool HasLostWatch { get; set; }
 
     /// <summary>The IDs of the leases that the client was granted.</summary>
@@ -32,8 +32,8 @@ internal sealed class ClientView(SimMachine machine)
     public IEnumerable<string> WatchedMembers =>
         Streams.Where(static stream => stream.HasWatches).Select(static stream => stream.Member);
 
-    /// <summary>Whether the client has not called yet, or has had a watch stream and has no watch now.</summary>
-    public bool IsConnecting => LastMember is null || (Streams.Count > 0 && !WatchedMembers.Any());
+    /// <summary>Whether the client has not called yet, or has lost a watch and has no watch now.</summary>
+    public bool IsConnecting => LastMember is null || (HasLostWatch && !WatchedMembers.Any());
 
     /// <summary>Records a read whose response has arrived.</summary>
     public void AddRead(KeyRange range, long revision) => _baselines.Add(new Baseline(range, revision, IsRead: true));

@@ -38,7 +38,8 @@ internal static class EtcdText
         Api.WatchRequest { CreateRequest: { } watch } =>
             $"watch {OfRange(EtcdMessages.RangeOf(watch.Key, watch.RangeEnd))} from "
             + (watch.StartRevision == 0 ? "now" : $"revision {watch.StartRevision}"),
-        _ => $"{method[(method.LastIndexOf('/') + 1)..]} {request?.ToText()}".TrimEnd(),
+        _ => method[(method.LastIndexOf('/') + 1)..]
+            + (request is null ? "" : $" {MessageFormat.Briefly(request)}"),
     };
 
     /// <summary>Describes a response.</summary>

@@ -1,5 +1,6 @@
 using System.Text;
 using Vigil.Model;
+using Vigil.Seams;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
@@ -35,7 +36,7 @@ internal sealed class StoreHistory(SimWorld world)
         kv.ModRevision);
 
     /// <summary>Begins to record the writes of a store.</summary>
-    public void Observe(Core.WatchableStore store) => store.Lock.OnReleased += () => Record(store.LastChanges);
+    public void Observe(Core.WatchableStore store) => store.OnWritten = Record;
 
     /// <summary>Returns the changes of a range from a revision on.</summary>
     public IEnumerable<Change> Since(long revision, KeyRange range) => _revisions
@@ -56,7 +57,9 @@ internal sealed class StoreHistory(SimWorld world)
 
     private void Record(ReadOnlySpan<Core.Event> lastWrite)
     {
-        if (lastWrite.IsEmpty || lastWrite[0].Revision.Main != Revision + 1)
+        var revision = lastWrite[0].Revision.Main;
+        Invariant.Holds(revision <= Revision + 1, "Each store is observed before it applies a write.");
+        if (revision <= Revision)
         {
             return;
         }

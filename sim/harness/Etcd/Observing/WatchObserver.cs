@@ -21,7 +21,7 @@ internal sealed class WatchObserver
     {
         (_calls, _history, _client, _call) = (calls, history, client, call);
         call.Requests.OnSent = OnRequest;
-        call.Responses.OnDelivered = OnResponse;
+        call.Responses.OnDelivered += OnResponse;
     }
 
     public string Member => _call.ServerName;
@@ -54,6 +54,7 @@ internal sealed class WatchObserver
 
         if (response.Canceled && _watches.Remove(response.WatchId, out var watch) && response.CompactRevision > 0)
         {
+            _client.HasLostWatch = true;
             _calls.Record(Situation.ResumedAfterCompaction);
             if (_history.Since(watch.Start, watch.Range)
                 .Any(change => change.Kv.IsTombstone && change.Revision < response.CompactRevision))

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Sim.Etcd;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Testing;
@@ -20,9 +21,10 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
     /// <summary>Runs one execution.</summary>
     public static async Task RunAsync(SimWorld world)
     {
-        var cluster = await VigilCluster.StartAsync(world);
+        var consumers = await ConsumerCluster.StartAsync(world);
+        var (etcd, cluster) = consumers;
         var test = new LockTest(world, cluster);
-        await cluster.RunClientsAsync(2 + world.Choose("workers", 2), (process, _) => test.WorkAsync(process));
+        await consumers.RunClientsAsync(2 + world.Choose("workers", 2), (process, _) => test.WorkAsync(process));
         if (cluster.IsCalm)
         {
             await world.Start("waiter", test.LoseLeaseAsync).Completion;
@@ -31,7 +33,7 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
 
         await cluster.CheckAtRestAsync();
         world.Check(
-            cluster.Stores.All(static store => store.Range(new Core.RangeOp(Core.KeyRange.All)).Value.Count == 0),
+            etcd.Contents("").Keys.All(static key => key == $"{EtcdScript.OtherKey}"),
             "All workers have ended, but a claim remains.");
     }
 

@@ -88,7 +88,9 @@ internal sealed class Wire
 
     private void Enqueue(Action arrive, MessageRecord? record)
     {
-        _segments.Enqueue(new Segment(_network.Clock.Elapsed + _link.DrawLatency(), arrive, record));
+        var isForwarded = _network.Forwarders.Contains(_link.From) || _network.Forwarders.Contains(_link.To);
+        var latency = isForwarded ? TimeSpan.Zero : _link.DrawLatency();
+        _segments.Enqueue(new Segment(_network.Clock.Elapsed + latency, arrive, record));
         if (_segments.Count == 1)
         {
             SetTimer(TimeSpan.Zero);

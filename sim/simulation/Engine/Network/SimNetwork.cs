@@ -44,6 +44,12 @@ internal sealed class SimNetwork
     /// <summary>Records the requests to servers, as an eavesdropper would; null for no recording.</summary>
     public Wiretap? Tap { get; set; }
 
+    /// <summary>
+    /// The machines that forward TCP connections to gRPC connections of this network. Latency applies only to the gRPC
+    /// connections.
+    /// </summary>
+    public HashSet<string> Forwarders => field ??= new(StringComparer.Ordinal);
+
     /// <summary>Called with each new gRPC call, before its first frame; null for no callback.</summary>
     public Action<Exchange>? OnCall { get; set; }
 

@@ -18,6 +18,9 @@ internal sealed class ClientCall<TRequest, TResponse>
     /// <summary>Later deadlines count as none, like <see cref="DateTime.MaxValue"/>.</summary>
     private static readonly TimeSpan MaxDeadline = TimeSpan.FromDays(36_500);
 
+    /// <summary>The longest time that a timer supports.</summary>
+    private static readonly TimeSpan MaxTimer = TimeSpan.FromMilliseconds(uint.MaxValue - 1L);
+
     private readonly Method<TRequest, TResponse> _method;
     private readonly Exchange _exchange;
     private readonly CancellationTokenRegistration _registration;
@@ -58,6 +61,13 @@ internal sealed class ClientCall<TRequest, TResponse>
         if (left <= TimeSpan.Zero)
         {
             GiveUp(OutOfTime);
+        }
+        else if (left < MaxDeadline && left > MaxTimer)
+        {
+            throw new ArgumentOutOfRangeException(
+                nameof(deadline),
+                "The deadline is more than 49 days of virtual time away. In the fast mode, compute it from the "
+                + "simulated clock instead of DateTime.UtcNow: Clock.GetUtcNow().UtcDateTime.");
         }
         else if (left < MaxDeadline)
         {

@@ -1,0 +1,91 @@
+using Google.Protobuf;
+using Vigil.Api;
+using Vigil.Sim.Etcd;
+
+namespace Vigil.Tests.Etcd;
+
+/// <summary>A user's own store: a list of changes in memory. The checks always read and watch all keys.</summary>
+/// <param name="bug">The name of a deliberate bug; empty for none.</param>
+internal sealed class ListStore(string bug) : IEtcdAdapter
+{
+    private readonly List<KeyValue> _changes = [];
+    private TaskCompletionSource _changed = new();
+    private long _compacted;
+
+    private long Revision => _changes.Count + 1;
+
+    private ResponseHeader Header => new() { Revision = Revision };
+
+    public async Task<PutResponse> PutAsync(PutRequest request)
+    {
+        var previous = Find(request.Key);
+        Append(new KeyValue
+        {
+            Key = request.Key,
+            Value = request.Value,
+            CreateRevision = previous?.CreateRevision ?? Revision + 1,
+            Version = previous?.Version + 1 ?? 1,
+        });
+        var header = Header;
+        await Task.Yield();
+        return new PutResponse { Header = bug == "late header" ? Header : header };
+    }
+
+    public Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request)
+    {
+        var exists = Find(request.Key) is not null;
+        if (exists)
+        {
+            Append(new KeyValue { Key = request.Key });
+        }
+
+        return Task.FromResult(new DeleteRangeResponse { Header = Header, Deleted = exists ? 1 : 0 });
+    }
+
+    public Task<RangeResponse> RangeAsync(RangeRequest request)
+    {
+        var revision = request.Revision == 0 ? Revision : request.Revision;
+        var kvs = revision < _compacted ? throw EtcdErrors.Compacted.ToException() : LiveAt(revision);
+        return Task.FromResult(new RangeResponse { Header = Header, Kvs = { kvs }, Count = kvs.Count });
+    }
+
+    public Task<CompactionResponse> CompactAsync(CompactionRequest request)
+    {
+        _compacted = request.Revision <= _compacted ? throw EtcdErrors.Compacted.ToException() : request.Revision;
+        return Task.FromResult(new CompactionResponse { Header = Header });
+    }
+
+    public async IAsyncEnumerable<WatchResponse> WatchAsync(WatchCreateRequest request)
+    {
+        for (var next = request.StartRevision; next >= _compacted + (bug == "early cancellation" ? 1 : 0); next++)
+        {
+            while (next > Revision)
+            {
+                await _changed.Task;
+            }
+
+            next = bug == "no catch-up" ? Revision : next;
+            var kv = _changes[(int)next - 2];
+            var type = kv.Version == 0 ? Event.Types.EventType.Delete : Event.Types.EventType.Put;
+            yield return new WatchResponse { Header = Header, Events = { new Event { Type = type, Kv = kv } } };
+        }
+
+        yield return new WatchResponse { Header = Header, CompactRevision = _compacted };
+    }
+
+    private KeyValue? Find(ByteString key) => LiveAt(Revision).Find(kv => kv.Key == key);
+
+    private List<KeyValue> LiveAt(long revision) =>
+    [
+        .. _changes.Where(kv => kv.ModRevision <= revision).Reverse().DistinctBy(kv => kv.Key)
+            .Where(kv => kv.Version > 0).OrderBy(kv => kv.Key.ToStringUtf8(), StringComparer.Ordinal),
+    ];
+
+    private void Append(KeyValue kv)
+    {
+        kv.ModRevision = Revision + 1;
+        _changes.Add(kv);
+        (var changed, _changed) = (_changed, new TaskCompletionSource());
+        changed.SetResult();
+    }
+}
