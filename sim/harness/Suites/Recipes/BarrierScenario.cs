@@ -62,7 +62,7 @@ internal sealed class BarrierScenario(SimWorld world, VigilCluster cluster) : IR
         while (!_isClosed)
         {
             await worker.RestAsync(2);
-            await Task.Yield();
+            await world.Delay(TimeSpan.FromMilliseconds(1));
         }
 
         await worker.RestAsync(5);
