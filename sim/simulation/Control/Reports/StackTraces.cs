@@ -17,6 +17,7 @@ internal static partial class StackTraces
         "at Microsoft.VisualStudio.Test", "at InvokeStub_", "--- End of", "at System.Threading.ExecutionContext.",
         "at System.Threading.Tasks.Task`1.InnerInvoke", "at System.Threading.Tasks.Task.Execute",
         "at System.Runtime.CompilerServices.", "at System.Diagnostics.", "at Vigil.Sim.Concurrency.",
+        "at Vigil.Sim.Etcd.EtcdTest.", "at Vigil.Sim.Etcd.EtcdPropertyDiscoverer.",
     ];
 
     /// <summary>The frames of an exception, then its inner exceptions with theirs; empty for null.</summary>
