@@ -15,7 +15,7 @@ public sealed class AdapterTests
     public void A_correct_store_passes() => SearchStore(bug: "").ThrowIfFailed();
 
     [Theory]
-    [InlineData("late header", "revision")]
+    [InlineData("late header", "LinearizableRevisions")]
     [InlineData("no catch-up", "has a gap")]
     [InlineData("early cancellation", "CompactionError")]
     public void A_bug_in_a_store_is_found(string bug, string expected)
@@ -41,7 +41,7 @@ public sealed class AdapterTests
     {
         var result = Simulation.Search(new() { Executions = 200, ShrinkExecutionsMax = 0 }, async world =>
             await EtcdProperties.CheckClientAsync(await SimEtcd.StartAsync(world), app => new Retrying(app.Client)));
-        Assert.Contains("revision", result.Failure?.Message, StringComparison.Ordinal);
+        Assert.StartsWith("LinearizableRevisions: ", result.Failure?.Message, StringComparison.Ordinal);
     }
 
     private static SimulationResult SearchStore(string bug) => Simulation.Search(new() { Executions = 300 }, world =>

@@ -1,3 +1,5 @@
+using System.Text;
+using Vigil.Core;
 using Vigil.Sim.Etcd;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Testing;
@@ -35,5 +37,16 @@ internal sealed record ConsumerCluster(SimEtcd Etcd, VigilCluster Cluster)
         }
 
         await clients;
+    }
+
+    /// <summary>Checks that each member at rest has the expected contents.</summary>
+    public void CheckContents(string prefix)
+    {
+        foreach (var store in Cluster.Stores)
+        {
+            var stored = store.Range(new RangeOp(KeyRange.Prefix(prefix))).Value.Kvs.Select(static kv =>
+                KeyValuePair.Create(Encoding.UTF8.GetString(kv.Key.Span), Encoding.UTF8.GetString(kv.Value.Span)));
+            Etcd.World.Check(stored.SequenceEqual(Etcd.Contents(prefix)), "A member differs from the applied writes.");
+        }
     }
 }

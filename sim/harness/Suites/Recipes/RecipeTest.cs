@@ -38,6 +38,7 @@ internal static class RecipeTest
             (process, number) => scenario.WorkAsync(new RecipeWorker(world, cluster, process, number)),
             isCache ? EtcdScript.Generate(world, RecipeWorker.Namespace + CacheScenario.Prefix) : null);
         await cluster.CheckAtRestAsync();
+        consumers.CheckContents(RecipeWorker.Namespace);
         var store = new StoreReader(etcd);
         world.Check(store.ReadAll("vigil.sessions/").Count == 0, "All sessions have ended, but a journal remains.");
         scenario.Check(store);

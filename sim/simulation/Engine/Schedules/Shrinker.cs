@@ -27,6 +27,9 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
     /// <summary>The largest bound of a choice whose values are all tried.</summary>
     private const int MaxSmallBound = 32;
 
+    /// <summary>The limits of <see cref="ShrinkOtherFailures"/>.</summary>
+    private const int MaxOtherSeeds = 60, MaxOtherFailures = 4;
+
     /// <summary>The number of executions that look for the end of the part of a schedule that matters.</summary>
     private const int ScheduleBisections = 5;
 
@@ -78,12 +81,8 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
 
         if (HasStableSites)
         {
-            Repeat(() =>
-            {
-                ZeroSchedule();
-                ZeroSites();
-                LowerSmallChoices();
-            });
+            ShrinkSites();
+            ShrinkOtherFailures();
             return _smallest;
         }
 
@@ -242,6 +241,26 @@ internal sealed class Shrinker<T>(T found, Func<T, IChooser, T?> fails, ShrinkLi
             for (var walk = 1; walk <= WalksEach && !IsSmaller(new SimpleWalk(prefix, (ulong)walk)); walk++)
             {
             }
+        }
+    }
+
+    private void ShrinkSites() => Repeat(() =>
+    {
+        ZeroSchedule();
+        ZeroSites();
+        LowerSmallChoices();
+    });
+
+    /// <summary>Escapes a local minimum: other seeds often reach the same failure with fewer faults.</summary>
+    private void ShrinkOtherFailures()
+    {
+        var others = Enumerable.Range(0, MaxOtherSeeds).Select(_ => Run(_smallest, new RandomWalk(++_seed)));
+        foreach (var other in others.OfType<T>().Take(MaxOtherFailures))
+        {
+            var best = _smallest;
+            _smallest = other;
+            ShrinkSites();
+            Keep(Size(_smallest).CompareTo(Size(best)) < 0 ? _smallest : best);
         }
     }
 
