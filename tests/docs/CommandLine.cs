@@ -84,7 +84,7 @@ internal static partial class CommandLine
                 : $"{package} is no package of ours";
         }
 
-        if (words is ["nuget", "add", "source", _] or ["new", "web" or "console"] or ["run", "--urls", _])
+        if (words is ["nuget", "add", "source", _] or ["new", "web" or "console" or "xunit"] or ["run", "--urls", _])
         {
             return null;
         }
@@ -101,7 +101,7 @@ internal static partial class CommandLine
             return $"dotnet is not known here to take {unknown}";
         }
 
-        if (words is ["test"])
+        if (words is ["test"] or ["test", "--logger", _])
         {
             return null;
         }
