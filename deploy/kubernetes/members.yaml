@@ -5,7 +5,7 @@
 #   kubectl create secret generic vigil-members --from-file=ca.crt --from-file=tls.crt --from-file=tls.key
 #   kubectl apply -f deploy/kubernetes/members.yaml
 #
-# docs/securing.md shows how to create certificates. The one in vigil-members is for servers and clients, with the names
+# docs/server/securing.md shows how to create certificates. The one in vigil-members is for servers and clients, with the names
 # vigil-0.vigil-members, vigil-1.vigil-members and vigil-2.vigil-members. The one in vigil-clients has the same names, the name
 # vigil, and any other name that clients use. The secrets can be changed while the members run.
 #

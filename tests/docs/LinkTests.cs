@@ -24,7 +24,7 @@ public sealed partial class LinkTests
     {
         var files = MarkdownFile.All();
         Assert.Contains(files, file => file.Path == "README.md");
-        Assert.Contains(files, file => file.Path == "docs/operations.md");
+        Assert.Contains(files, file => file.Path == "docs/server/operations.md");
         var broken = files.SelectMany(file => Broken(file).Select(link => $"{file.Path}: {link}")).ToArray();
         Assert.True(broken.Length == 0, string.Join('\n', broken));
     }
@@ -53,7 +53,7 @@ public sealed partial class LinkTests
 
     [Theory]
     [InlineData("# Backup and restore\n\n[a](#backup-and-restore)")]
-    [InlineData("[a](LICENSE) [b](docs/operations.md#flags-of-serve) [c](https://etcd.io/docs)")]
+    [InlineData("[a](LICENSE) [b](docs/server/operations.md#flags-of-serve) [c](https://etcd.io/docs)")]
     public void A_valid_link_is_accepted(string text) => Assert.Empty(Broken(new MarkdownFile("x.md", text)));
 
     [Theory]

@@ -11,7 +11,7 @@ public sealed class SnippetTests
 {
     private const string Gap = "// …";
 
-    private static readonly string[] Guides = ["docs/testing.md", "docs/simulated-machines.md"];
+    private static readonly string[] Guides = ["docs/guides/race-finder.md", "docs/guides/simulated-machines.md"];
 
     private static readonly string[] Compiled = ["samples/", "properties/", "scenarios/", "tests/"];
 

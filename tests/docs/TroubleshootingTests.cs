@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Vigil.Tests.Docs;
 
-/// <summary>The messages in docs/troubleshooting.md are those of the programs.</summary>
+/// <summary>The messages in docs/guides/troubleshooting.md are those of the programs.</summary>
 public sealed partial class TroubleshootingTests
 {
     private static readonly string[] Programs = ["impl", "sim"];
@@ -12,7 +12,7 @@ public sealed partial class TroubleshootingTests
     [Fact]
     public void Every_message_in_the_troubleshooting_page_occurs_in_the_code()
     {
-        var messages = File.ReadLines(Path.Combine(Repository.Root, "docs/troubleshooting.md"))
+        var messages = File.ReadLines(Path.Combine(Repository.Root, "docs/guides/troubleshooting.md"))
             .Where(line => line.StartsWith("| ", StringComparison.Ordinal))
             .SelectMany(line => Message().Matches(line.Split('|')[1]).Select(match => match.Groups[1].Value)).ToArray();
         Assert.True(messages.Length >= 20, $"The page has messages, and only {messages.Length} were found.");

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace Vigil.Tests.Etcd;
 
-/// <summary>The bugs in dotnet-etcd's own reconnects that docs/other-packages.md lists.</summary>
+/// <summary>The bugs in dotnet-etcd's own reconnects that docs/results/other-packages.md lists.</summary>
 public sealed class DotnetEtcdTests(ITestOutputHelper output)
 {
     [Theory]

@@ -2,7 +2,7 @@ namespace Vigil.Cli.Etcd;
 
 /// <summary>
 /// The flags of etcd 3.4 to 3.7 that are accepted without effect, so that existing command lines, systemd units and
-/// Helm charts keep working. <c>docs/flags.md</c> has the same texts.
+/// Helm charts keep working. <c>docs/server/flags.md</c> has the same texts.
 /// </summary>
 internal static class EtcdFlags
 {

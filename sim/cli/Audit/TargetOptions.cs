@@ -123,7 +123,7 @@ internal static class TargetOptions
 
     private static string[] Laws(string[] names) =>
         names.FirstOrDefault(name => Law.All.All(law => law.Name != name)) is { } unknown
-            ? throw new AuditException($"--except: there is no law {unknown}; docs/evidence.md lists them.")
+            ? throw new AuditException($"--except: there is no law {unknown}; docs/reference/guarantees.md lists them.")
             : names;
 
     private static string Data(ParseResult parsed)

@@ -5,12 +5,12 @@ using Xunit;
 
 namespace Vigil.Tests.Impl.Cli;
 
-/// <summary><c>docs/flags.md</c>, the flags of <c>serve</c> and those of etcd agree.</summary>
+/// <summary><c>docs/server/flags.md</c>, the flags of <c>serve</c> and those of etcd agree.</summary>
 public sealed partial class FlagDocTests
 {
     private static readonly string[][] Rows =
     [
-        .. File.ReadLines(Path.Combine(Repository.Root, "docs/flags.md"))
+        .. File.ReadLines(Path.Combine(Repository.Root, "docs/server/flags.md"))
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
             .Select(line => line.Trim('|', ' ').Split('|')),
     ];

@@ -40,12 +40,13 @@ public sealed partial class MetricsTests : IAsyncLifetime
     }
 
     /// <summary>
-    /// Metrics and docs/monitoring.md list each other completely, and alerts and dashboard use only metrics that exist.
+    /// Metrics and docs/server/monitoring.md list each other completely, and alerts and dashboard use only metrics that
+    /// exist.
     /// </summary>
     [Fact]
     public async Task Docs_alerts_and_dashboard_agree_with_the_metrics_page()
     {
-        var rows = File.ReadLines(Path.Combine(Repository.Root, "docs/monitoring.md"))
+        var rows = File.ReadLines(Path.Combine(Repository.Root, "docs/server/monitoring.md"))
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
             .Select(line => line.Split('|', StringSplitOptions.TrimEntries))
             .Where(cells => cells[2] is "counter" or "gauge" or "histogram")

@@ -29,7 +29,7 @@ public sealed class BugHeaderTests
     [Fact]
     public void The_docs_list_each_bug_of_etcd_once()
     {
-        var rows = File.ReadLines(Path.Combine(Repository.Root, "docs", "etcd-bugs.md"))
+        var rows = File.ReadLines(Path.Combine(Repository.Root, "docs", "results", "etcd-bugs.md"))
             .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
             .Select(line => line.Split('|', StringSplitOptions.TrimEntries)).ToArray();
         Assert.Distinct(KnownEtcdBugs.All.Select(bug => bug.Key).Concat(Impossible.All.Select(bug => bug.Key)));

@@ -60,7 +60,7 @@ public sealed class OrdinaryCodeTests
     }
 
     /// <summary>
-    /// The alternatives that failure messages and docs/simulated-machines.md suggest stay inside the simulation.
+    /// The alternatives that failure messages and docs/guides/fast-mode.md suggest stay inside the simulation.
     /// </summary>
     [Fact]
     public void The_suggested_alternatives_stay_inside_the_simulation()

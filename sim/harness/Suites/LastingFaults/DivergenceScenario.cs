@@ -96,7 +96,7 @@ internal sealed class DivergenceScenario(SimWorld world)
             }
         }
 
-        // The procedure of docs/recovering.md must end the dispute.
+        // The procedure of docs/server/recovering.md must end the dispute.
         async Task RemoveDamagedAsync()
         {
             cluster.Kill(damaged);

@@ -13,7 +13,7 @@ using Vigil.Storage;
 namespace Vigil.Sim.Harness.Suites.Procedures;
 
 /// <summary>What ends a cluster as it was: the loss of its majority, and data that differ between members.</summary>
-/// <remarks>Source: docs/recovering.md.</remarks>
+/// <remarks>Source: docs/server/recovering.md.</remarks>
 internal sealed class Disasters(ModeledCluster cluster)
 {
     private const string Key = "disaster";

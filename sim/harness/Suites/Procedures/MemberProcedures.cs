@@ -9,7 +9,9 @@ using Vigil.Storage;
 namespace Vigil.Sim.Harness.Suites.Procedures;
 
 /// <summary>Adds, starts, changes and removes members, also where that must be refused.</summary>
-/// <remarks>Source: docs/recovering.md; etcd <c>etcdserver/server.go</c> and <c>membership/cluster.go</c>.</remarks>
+/// <remarks>
+/// Source: docs/server/recovering.md; etcd <c>etcdserver/server.go</c> and <c>membership/cluster.go</c>.
+/// </remarks>
 internal sealed class MemberProcedures(ModeledCluster cluster)
 {
     private const int MembersMax = 6;

@@ -3,7 +3,9 @@ using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Sim.Harness.Suites.Procedures;
 
-/// <summary>The free space of the members' disks, and the NOSPACE alarms that docs/recovering.md promises.</summary>
+/// <summary>
+/// The free space of the members' disks, and the NOSPACE alarms that docs/server/recovering.md promises.
+/// </summary>
 internal sealed class ModeledAlarms(ModeledCluster cluster)
 {
     private const long DiskBytes = 100L << 30;

@@ -5,7 +5,7 @@ using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Sim.Harness.Suites.Procedures;
 
-/// <summary>The earliest and the latest end of each lease, by the table in docs/operations.md.</summary>
+/// <summary>The earliest and the latest end of each lease, by the table in docs/server/operations.md.</summary>
 internal sealed class ModeledLeases(ModeledCluster cluster)
 {
     /// <summary>After so many renewals since a checkpoint, all leases of a TTL may count as renewed.</summary>
