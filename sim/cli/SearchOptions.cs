@@ -13,47 +13,56 @@ internal static class SearchOptions
     {
         Description = "The number of executions.",
         DefaultValueFactory = static _ => 5000,
+        HelpName = "count",
     };
 
     public static readonly Option<int?> ExecutionsOrDefault = new("--executions", "-n")
     {
-        Description = "The number of executions. By default, 1000 to 10000 for each test within 20 seconds, unless "
-            + "--seconds is given; 5000 for Vigil's own store, and 50 to 2000 with --suite.",
+        Description = "The number of executions. If neither this option nor --seconds is given, each test gets 1000 to "
+            + "10000 executions and at most 20 seconds. For Vigil's own simulation, the default is 5000, or 50 to 2000 "
+            + "with --suite.",
+        HelpName = "count",
     };
 
     public static readonly Option<int> Seconds = new("--seconds")
     {
-        Description = "The maximum time of a search, in seconds; 0 for no limit.",
+        Description = "The time limit of each search, in seconds. With 0, only --executions or its default limits the "
+            + "search.",
     };
 
     public static readonly Option<string> Seed = new("--seed")
     {
-        Description = "The first seed, such as 0x2a or 42.",
+        Description = "The first seed, in hexadecimal or decimal, such as 0x2a or 42.",
         DefaultValueFactory = static _ => "1",
     };
 
     public static readonly Option<string> Mutant = new("--mutant")
     {
-        Description = "The deliberate bug to switch on; `mutants` lists them.",
+        Description = "The name of a seeded bug to enable. The seeded bugs are in sim/mutants/patches.",
         DefaultValueFactory = static _ => "",
+        HelpName = "name",
     };
 
     public static readonly Option<int[]> Members = new("--members")
     {
-        Description = "Simulate clusters with this many members and disks; with several numbers, one per execution. By "
-            + "default, one server in memory.",
+        Description = "Simulate a cluster with this number of members (1 to 9), each with a disk, instead of one "
+            + "in-memory server. If you give several numbers, each execution uses one of them.",
         AllowMultipleArgumentsPerToken = true,
+        HelpName = "count",
     };
 
     /// <summary>The description of an option that takes any strategy.</summary>
     public static readonly string Strategies =
-        $"The search strategy: {string.Join(", ", Enum.GetNames<Strategy>())}.";
+        $"The search strategy: {string.Join(", ", Enum.GetNames<Strategy>())}. The default is Random. "
+        + "Coyote's strategies are not available for a test assembly.";
 
     public static readonly Option<int> Workers = new("--workers")
     {
-        Description = "The number of threads, or of tests at once, which does not change the result; one per core by "
-            + "default. Strategies that learn (such as QLearning, Mutation and Portfolio) use one.",
+        Description = "The number of executions or tests that run in parallel. The default is one per core. The number "
+            + "does not change the result. Strategies that learn from earlier executions, such as QLearning, Mutation "
+            + "and Portfolio, run one execution at a time.",
         DefaultValueFactory = static _ => Math.Min(Environment.ProcessorCount, ThreadWorkers.MaxCount),
+        HelpName = "count",
     };
 
     /// <summary>

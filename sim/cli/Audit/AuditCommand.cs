@@ -13,46 +13,56 @@ internal static class AuditCommand
 {
     private static readonly Option<int> Members = new("--members")
     {
-        Description = "The number of members; random by default.",
+        Description = "The number of members to start, from 1 to 9. By default, each round has either one or three "
+            + "members.",
+        HelpName = "count",
     };
 
     private static readonly Option<Focus> About = new("--focus")
     {
-        Description = "The kind of clients and faults; by default, a different one in each round.",
+        Description = "The area that the clients and faults concentrate on: watch, progress, compaction, lease or "
+            + "members. By default, the area changes from round to round.",
+        HelpName = "area",
     };
 
     private static readonly Option<int> Seed = new("--seed")
     {
-        Description = "The seed of the stories; real servers never do exactly the same twice.",
+        Description = "The seed for generating the scripts. It does not determine their outcome, because real servers "
+            + "are not deterministic.",
         DefaultValueFactory = static _ => 1,
     };
 
     private static readonly Option<int> Rounds = new("--rounds")
     {
-        Description = "The maximum number of rounds; 0 for no limit.",
+        Description = "The maximum number of rounds. Each round runs one generated script. The default, 0, means no "
+            + "limit.",
+        HelpName = "count",
     };
 
     private static readonly Option<int> Seconds = new("--seconds")
     {
-        Description = "No round starts after this time, in seconds; 0 for no limit. Without --rounds, 60 by default.",
+        Description = "The time after which no new round starts, in seconds. The default is 60, or no limit if you "
+            + "give --rounds.",
     };
 
     private static readonly Option<int> RoundSeconds = new("--round-seconds")
     {
-        Description = "The approximate length of a round, in seconds; by default, 7 for leases and clusters, otherwise "
-            + "3.",
+        Description = "The approximate length of a round, in seconds, up to 60. The default is 7 for a cluster with "
+            + "the focus lease or members, and 3 otherwise.",
     };
 
     private static readonly Option<int> ShrinkSeconds = new("--shrink-seconds")
     {
-        Description = "The maximum time to shrink a failure, in addition to --seconds; 0 to skip it.",
+        Description = "The time limit for shrinking a failure, in seconds, in addition to --seconds. 0 skips "
+            + "shrinking.",
         DefaultValueFactory = static _ => 300,
     };
 
     private static readonly Option<string?> Out = new("--out", "-o")
     {
-        Description = "A new or empty directory for the stories and histories of failures; by default, audits/ and the "
-            + "time.",
+        Description = "A new or empty folder for the scripts and histories of failures. The default is a folder in "
+            + "audits/ that is named after the current time.",
+        HelpName = "folder",
     };
 
     private static readonly Option<bool> Stop = new("--stop")
@@ -64,8 +74,9 @@ internal static class AuditCommand
     {
         var command = new Command(
             "audit",
-            "Tests real servers with etcd's API: runs clients and faults, and checks the simulator's laws. Exits with "
-            + "1 if a law was broken, with 2 if the server can't be tested, and with 4 if it was stopped by ^C.")
+            "Runs a black-box test of a real etcd-compatible server. The test runs clients, injects faults, and checks "
+            + "the responses against the simulator's properties. Exits with code 1 if a property was violated, 2 if "
+            + "the server cannot be tested, and 4 if you stop the test with Ctrl+C.")
         {
             Members, About, Seed, Rounds, Seconds, RoundSeconds, ShrinkSeconds, Out, Stop,
             AuditReplayCommand.Create(), AuditShrinkCommand.Create(), AuditDiffCommand.Create(),

@@ -14,43 +14,49 @@ internal static class AuditDiffCommand
 {
     private static readonly Argument<string[]> Files = new("story")
     {
-        Description = "Story files of audits; random stories by default.",
+        Description = "The script files to run (.story.json). By default, the command generates random scripts.",
         Arity = ArgumentArity.ZeroOrMore,
     };
 
     private static readonly Option<string> Etcd = new("--etcd")
     {
-        Description = "The etcd program.",
+        Description = "The etcd executable.",
         DefaultValueFactory = static _ => "/usr/bin/etcd",
+        HelpName = "path",
     };
 
     private static readonly Option<string> Vigil = new("--vigil")
     {
-        Description = "The Vigil program: vigil or vigil.dll.",
+        Description = "The Vigil executable: vigil or vigil.dll.",
         Required = true,
+        HelpName = "path",
     };
 
     private static readonly Option<int> Seed = new("--seed")
     {
-        Description = "The seed of the random stories.",
+        Description = "The seed for generating random scripts.",
         DefaultValueFactory = static _ => 1,
     };
 
     private static readonly Option<int> Rounds = new("--rounds")
     {
-        Description = "The number of random stories.",
+        Description = "The number of random scripts.",
         DefaultValueFactory = static _ => 10,
+        HelpName = "count",
     };
 
     private static readonly Option<string?> Out = new("--out", "-o")
     {
-        Description = "A new or empty directory for the answers that differ.",
+        Description = "A new or empty folder for the scripts and histories in which the responses differ.",
+        HelpName = "folder",
     };
 
     public static Command Create()
     {
         var command = new Command(
-            "diff", "Sends the same calls to etcd and to Vigil, and compares the answers")
+            "diff",
+            "Sends the same requests to etcd and to Vigil, and compares the responses. Exits with code 1 if they "
+            + "differ.")
         {
             Files, Etcd, Vigil, Seed, Rounds, Out,
         };

@@ -13,30 +13,33 @@ internal static class AuditReplayCommand
 
     private static readonly Argument<string[]> Files = new("story")
     {
-        Description = "Story files of audits.",
+        Description = "The script files to run (.story.json).",
         Arity = ArgumentArity.OneOrMore,
     };
 
     private static readonly Option<int> Runs = new("--runs")
     {
-        Description = "The number of runs per story.",
+        Description = "The number of runs per script.",
         DefaultValueFactory = static _ => 1,
+        HelpName = "count",
     };
 
     private static readonly Option<bool> Quiet = new("--quiet", "-q")
     {
-        Description = "Print one line per story.",
+        Description = "Print only one summary line per script.",
     };
 
     private static readonly Option<string?> Out = new("--out", "-o")
     {
-        Description = "A new or empty directory for the history of each run.",
+        Description = "A new or empty folder for the history of each run.",
+        HelpName = "folder",
     };
 
     public static Command Create()
     {
         var command = new Command(
-            "replay", "Runs a story again on new members. Exits with 1 if its law was broken in any run")
+            "replay",
+            "Runs a saved script again. Exits with code 1 if a property was violated in any run.")
         {
             Files, Runs, Quiet, Out,
         };

@@ -14,23 +14,27 @@ internal static class AuditShrinkCommand
 
     private static readonly Argument<string> PathArgument = new("story")
     {
-        Description = "The story file of an audit.",
+        Description = "The script file to shrink (.story.json).",
     };
 
     private static readonly Option<string?> Output = new("--out", "-o")
     {
-        Description = "The file for the smaller story; it must not exist.",
+        Description = "The file for the shrunk script, which must not exist yet. The default is the path of the input "
+            + "file with the ending .small.story.json.",
+        HelpName = "file",
     };
 
     private static readonly Option<int> Seconds = new("--seconds")
     {
-        Description = "The maximum time, in seconds.",
+        Description = "The time limit, in seconds.",
         DefaultValueFactory = static _ => 300,
     };
 
     public static Command Create()
     {
-        var command = new Command("shrink", "Shrinks a story by running smaller ones on new members")
+        var command = new Command(
+            "shrink",
+            "Shrinks a failing script by running smaller versions of it.")
         {
             PathArgument, Output, Seconds,
         };

@@ -12,51 +12,63 @@ internal static class TargetOptions
 {
     public static readonly Option<string?> Etcd = new("--etcd")
     {
-        Description = "The etcd program to test, such as /usr/bin/etcd. The audit starts, stops and kills its members.",
+        Description = "The etcd executable to test, such as /usr/bin/etcd. The test starts, stops and kills the "
+            + "members itself.",
+        HelpName = "path",
     };
 
     public static readonly Option<string?> Vigil = new("--vigil")
     {
-        Description = "The Vigil program to test: vigil or vigil.dll.",
+        Description = "The Vigil executable to test: vigil or vigil.dll.",
+        HelpName = "path",
     };
 
     public static readonly Option<string?> Server = new("--server")
     {
-        Description = "The command line of another server to test, with {name}, {data}, {client}, {peer}, "
-            + "{advertised}, {cluster} and {state} as placeholders for what differs between members.",
+        Description = "The command line that starts a member of another etcd-compatible server. It can contain these "
+            + "placeholders: {name} (member name), {data} (data directory), {client} (client URL), {peer} (peer URL to "
+            + "listen on), {advertised} (advertised peer URL), {cluster} (initial cluster) and {state} (initial "
+            + "cluster state).",
+        HelpName = "command",
     };
 
     public static readonly Option<string[]> Endpoints = new("--endpoints")
     {
-        Description = "Running members to test: http://host:2379,…. Their store must be empty.",
+        Description = "The client URLs of running members to test, such as http://host:2379, separated by commas or "
+            + "spaces. Their store must be empty.",
         AllowMultipleArgumentsPerToken = true,
+        HelpName = "url",
     };
 
     public static readonly Option<bool> Wipe = new("--wipe")
     {
-        Description = "Delete all data of the store at --endpoints first.",
+        Description = "With --endpoints: delete all data in the store before the test.",
     };
 
     public static readonly Option<string?> DataDir = new("--data-dir")
     {
-        Description = "The directory for the members' data and logs; a temporary one by default.",
+        Description = "A new or empty folder for the members' data and logs. The default is a temporary folder.",
+        HelpName = "folder",
     };
 
     public static readonly Option<int> Timeout = new("--patience")
     {
-        Description = "The time that members have to recover after the last fault, in seconds.",
+        Description = "The time that the members get to recover after the last fault, in seconds.",
         DefaultValueFactory = static _ => 20,
+        HelpName = "seconds",
     };
 
     public static readonly Option<bool> Strict = new("--strict")
     {
-        Description = "Also check guarantees that only Vigil gives; always on with --vigil.",
+        Description = "Also check the guarantees that Vigil gives but etcd does not. This option is always on with "
+            + "--vigil.",
     };
 
     public static readonly Option<string[]> Except = new("--except")
     {
-        Description = "Laws to ignore.",
+        Description = "The names of properties whose violations are ignored.",
         AllowMultipleArgumentsPerToken = true,
+        HelpName = "property",
     };
 
     /// <summary>Adds the options to a command.</summary>

@@ -14,20 +14,24 @@ internal static class BenchCommand
 {
     private static readonly Option<int> Rounds = new("--rounds")
     {
-        Description = "The number of measurements; the median is shown.",
+        Description = "The number of measurements. The output shows the median.",
         DefaultValueFactory = static _ => 5,
+        HelpName = "count",
     };
 
     private static readonly Option<int> CheckerOperations = new("--checker")
     {
-        Description = "Also check a history of this many operations, 10 % of them with unknown outcome; 0 for none.",
+        Description = "Also measure how long it takes to check a history of this many operations, of which 10% have an "
+            + "unknown outcome. The default, 0, skips this measurement.",
+        HelpName = "operations",
     };
 
     public static Command Create()
     {
         var command = new Command(
             "bench",
-            "Measures executions and choices per second: of one server in memory, and of a cluster of three members.")
+            "Measures the speed of the simulator. Reports executions and choices per second, for one in-memory server "
+            + "and for a cluster of three members.")
         {
             Rounds, CheckerOperations, SearchOptions.Workers,
         };

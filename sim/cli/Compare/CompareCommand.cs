@@ -13,19 +13,25 @@ internal static class CompareCommand
 {
     private static readonly Option<int> Rounds = new("--seeds")
     {
-        Description = "The number of searches; the median is shown.",
+        Description = "The number of searches per program and strategy, each with its own seed. The table shows the "
+            + "median.",
         DefaultValueFactory = static _ => 30,
+        HelpName = "count",
     };
 
     private static readonly Option<int> Budget = new("--executions", "-n")
     {
         Description = "The maximum number of executions per search.",
         DefaultValueFactory = static _ => 10_000,
+        HelpName = "count",
     };
 
     public static Command Create()
     {
-        var command = new Command("compare", "Compares how soon the search strategies find known bugs")
+        var command = new Command(
+            "compare",
+            "Compares the search strategies on small programs with known bugs. Reports how many executions each "
+            + "strategy needs to find each bug.")
         {
             Rounds, Budget,
         };

@@ -17,7 +17,7 @@ namespace Vigil.Sim.Cli.Entry;
 internal static class SimCommand
 {
     private static readonly HelpPage Help = new(ThisProgram.Name, static command => command is RootCommand
-        ? $"Each command has a help with examples: {ThisProgram.Name} run --help"
+        ? $"For the options and examples of a command: {ThisProgram.Name} <command> --help"
         : "");
 
     /// <summary>Runs a command line.</summary>
@@ -66,7 +66,7 @@ internal static class SimCommand
     public static RootCommand Create()
     {
         var root = new RootCommand(
-            "Finds races in your own .NET tests, and replays them. The same search tests Vigil itself.")
+            "Finds and replays race conditions in .NET tests, and runs the simulation of Vigil itself.")
         {
             TestCommand.Create(),
             RunCommand.Create(),

@@ -14,52 +14,64 @@ internal static class ExhaustCommand
 {
     private static readonly Option<string> Only = new("--scope")
     {
-        Description = "The scope; all by default. Scopes with only Raft begin with 'raft-'.",
+        Description = "The scope to explore. The default is all scopes. The names of Raft scopes start with 'raft-'.",
+        HelpName = "name",
     };
 
     private static readonly Option<string> Mutant = new("--mutant")
     {
-        Description = "The deliberate bug to switch on.",
+        Description = "The name of a seeded bug to enable.",
         DefaultValueFactory = static _ => "",
+        HelpName = "name",
     };
 
     private static readonly Option<int> Budget = new("--executions", "-n")
     {
-        Description = "The maximum number of executions. Larger scopes of Raft are only searched by states.",
+        Description = "The maximum number of executions per scope. A Raft scope that needs more executions is explored "
+            + "only by a search of its states.",
         DefaultValueFactory = static _ => 2_000_000,
+        HelpName = "count",
     };
 
     private static readonly Option<int> States = new("--states")
     {
-        Description = "The maximum number of states of Raft to search.",
+        Description = "The maximum number of states to explore in a Raft scope.",
         DefaultValueFactory = static _ => 3_000_000,
+        HelpName = "count",
     };
 
     private static readonly Option<int> More = new("--more")
     {
-        Description = "The number of proposals to add to a scope of Raft.",
+        Description = "The number of additional proposals in a Raft scope.",
+        HelpName = "count",
     };
 
     private static readonly Option<bool> AllMutants = new("--mutants")
     {
-        Description = "Show which deliberate bugs are found in a scope, and in which execution.",
+        Description = "Report which seeded bugs each scope finds, and how many executions or states that takes.",
     };
 
     private static readonly Option<Strategy[]> Estimates = new("--estimate")
     {
-        Description = "Compare the estimates of these strategies with the real numbers.",
+        Description = "Also sample the scope with these strategies, and compare their estimates of the unexplored "
+            + "behavior with the exact numbers. Not available for Raft scopes.",
         AllowMultipleArgumentsPerToken = true,
+        HelpName = "strategy",
     };
 
     private static readonly Option<int> Sample = new("--sample")
     {
-        Description = "With --estimate: the number of executions.",
+        Description = "With --estimate: the number of executions to sample, at least 200.",
         DefaultValueFactory = static _ => 100_000,
+        HelpName = "count",
     };
 
     public static Command Create()
     {
-        var command = new Command("exhaust", "Runs every interleaving of small scopes, except equivalent ones")
+        var command = new Command(
+            "exhaust",
+            "Explores all interleavings of small, fixed workloads. Each workload is called a scope. Equivalent "
+            + "interleavings run only once.")
         {
             Only, Mutant, AllMutants, Estimates, Sample, Budget, States, More,
         };

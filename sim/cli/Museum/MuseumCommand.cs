@@ -19,50 +19,58 @@ internal static class MuseumCommand
     {
         Description = "The number of searches per bug and strategy, each with its own seed.",
         DefaultValueFactory = static _ => 30,
+        HelpName = "count",
     };
 
     private static readonly Option<int> Budget = new("--executions", "-n")
     {
         Description = "The maximum number of executions per search.",
         DefaultValueFactory = static _ => 1000,
+        HelpName = "count",
     };
 
     private static readonly Option<string[]> Only = new("--exhibit")
     {
-        Description = "Only these bugs, by the number of etcd's issue or the name in --list; all by default.",
+        Description = "Measure only these bugs. Give the number of the etcd issue, or the name that --list shows. The "
+            + "default is all bugs.",
         AllowMultipleArgumentsPerToken = true,
+        HelpName = "bug",
     };
 
     private static readonly Option<Strategy[]> By = new("--strategy")
     {
-        Description = "The search strategy; several get a row each.",
+        Description = "The search strategies to measure. Each strategy gets its own row. Coyote's strategies are not "
+            + "supported.",
         AllowMultipleArgumentsPerToken = true,
         DefaultValueFactory = static _ => [Strategy.Random],
     };
 
     private static readonly Option<string> Out = new("--out", "-o")
     {
-        Description = "A folder for results and HTML pages. Existing results of this build are reused, and several "
-            + "processes can share the folder if each has its own bugs.",
+        Description = "A folder for the results and HTML reports. Existing results from the same build are reused. "
+            + "Several processes can share the folder if they measure different bugs.",
+        HelpName = "folder",
     };
 
     private static readonly Option<bool> List = new("--list")
     {
-        Description = "Only list the bugs: what happened in etcd, and the mutant and law for each.",
+        Description = "List the bugs instead of measuring: what happened in etcd, the seeded bug that imitates it, and "
+            + "the property that it violates.",
     };
 
     private static readonly Option<string> Format = new("--write-out", "-w")
     {
         Description = "The output format: simple or json.",
         DefaultValueFactory = static _ => "simple",
+        HelpName = "format",
     };
 
     public static Command Create()
     {
         var command = new Command(
             "museum",
-            "Shows how soon past bugs of etcd are found. Their mechanisms are reproduced in Vigil, so this measures "
-            + "the simulation, not etcd's own tests.")
+            "Reports how many executions it takes to find known etcd bugs. Each bug is imitated by a seeded bug in "
+            + "Vigil, so the results measure Vigil's simulation, not etcd's own tests.")
         {
             SeedCount, Budget, Only, By, Out, List, Format,
         };

@@ -13,61 +13,69 @@ internal static class MutantsCommand
 {
     private static readonly Option<int> SeedCount = new("--seeds")
     {
-        Description = "The number of searches per mutant; the median is shown.",
+        Description = "The number of searches per seeded bug and strategy, each with its own seed. The table shows the "
+            + "median.",
         DefaultValueFactory = static _ => 10,
+        HelpName = "count",
     };
 
     private static readonly Option<int?> Budget = new("--executions", "-n")
     {
-        Description = "The maximum number of executions per search; by default 1000 for the suites Server, Clusters "
-            + "and Raft, and 3000 for the others.",
+        Description = "The maximum number of executions per search. The default is 1000 for the suites Server, "
+            + "Clusters and Raft, and 3000 for the other suites.",
+        HelpName = "count",
     };
 
     private static readonly Option<Strategy[]> By = new("--strategy")
     {
-        Description = "The search strategy; several get a row each.",
+        Description = "The search strategies to measure. Each strategy gets its own row.",
         AllowMultipleArgumentsPerToken = true,
         DefaultValueFactory = static _ => [Strategy.Random],
     };
 
     private static readonly Option<bool> Shrinks = new("--shrink")
     {
-        Description = "Also shrink the first strategy's failures, and show their sizes.",
+        Description = "Also shrink the failures that the first strategy finds, and report their sizes.",
     };
 
     private static readonly Option<int> ShrinkBudget = new("--shrink-executions")
     {
-        Description = "The maximum number of executions to shrink a failure.",
+        Description = "With --shrink: the maximum number of executions for shrinking a failure.",
         DefaultValueFactory = static _ => new ShrinkLimits().MaxExecutions,
+        HelpName = "count",
     };
 
     private static readonly Option<bool> OfClusters = new("--of-clusters")
     {
-        Description = "Only mutants that need a cluster.",
+        Description = "Measure only the seeded bugs of the suite Clusters.",
     };
 
     private static readonly Option<string[]> Only = new("--mutant")
     {
-        Description = "Only these mutants; all by default.",
+        Description = "Measure only these seeded bugs. The default is all seeded bugs.",
         AllowMultipleArgumentsPerToken = true,
+        HelpName = "name",
     };
 
     private static readonly Option<string> Keep = new("--keep")
     {
-        Description =
-            "A folder for the first shrunk schedule of each mutant and search. Existing files are not overwritten.",
+        Description = "With --shrink: save the first shrunk schedule of each seeded bug in this folder. Existing files "
+            + "are not overwritten.",
+        HelpName = "folder",
     };
 
     private static readonly Option<string> Refresh = new("--refresh")
     {
         HelpName = "folder",
-        Description = "Only record again the schedules in a folder that no longer replay exactly.",
+        Description = "Instead of measuring, update the schedule files in this folder that do not replay exactly in "
+            + "this build.",
     };
 
     public static Command Create()
     {
         var command = new Command(
-            "mutants", "Shows after how many executions each deliberate bug is found")
+            "mutants",
+            "Reports how many executions it takes to find each seeded bug.")
         {
             SeedCount, Budget, By, Shrinks, ShrinkBudget, OfClusters, Only, Keep, Refresh,
         };

@@ -20,25 +20,27 @@ internal static class ExplainCommand
 
     private static readonly Option<string> Output = new("--out", "-o", "--output")
     {
-        Description = "The page to write; by default, the path of the schedule file with .html appended.",
+        Description = "The HTML file to write. The default is the path of the schedule file with the extension changed "
+            + "to .html.",
+        HelpName = "file",
     };
 
     private static readonly Option<bool> NoCause = new("--no-cause")
     {
-        Description = "Don't search for the decisive choice.",
+        Description = "Skip the search for the choice that caused the failure.",
     };
 
     private static readonly Option<bool> Force = new("--force")
     {
-        Description = "Overwrite the file even if this command did not write it.",
+        Description = "Overwrite the output file even if it is not a report that this command wrote.",
     };
 
     public static Command Create()
     {
         var command = new Command(
             "explain",
-            "Turns a failure into an HTML page: shows what happened, and which choice was decisive. Exits with 1 if "
-            + "the failure was reproduced, with 0 if it is gone, and with 3 if that is unknown.")
+            "Writes an HTML report of a failure. The report shows what happened and which choice caused the failure. "
+            + "Exits with code 1 if the failure is reproduced, 0 if it is gone, and 3 if the result is unknown.")
         {
             PathArgument, Output, NoCause, Force, RecordedSchedule.Exact, HangReport.StepSeconds,
         };

@@ -15,20 +15,20 @@ internal static class GuidedRun
 
     public static readonly Option<bool> Guided = new("--guided")
     {
-        Description = "Search servers, clusters, Raft, the log, the client and the services, and vary the executions "
-            + "that reach rare branches of their code.",
+        Description = "Use coverage-guided fuzzing, which mutates the inputs that reach rare branches. It tests "
+            + "servers, clusters, Raft, the WAL, the client and the services.",
     };
 
     public static readonly Option<string[]> Corpus = new("--corpus")
     {
-        Description = "With --guided: files with the inputs to begin with, in place of the stored ones.",
+        Description = "With --guided: start from the inputs in these files instead of the built-in corpus.",
         HelpName = "file",
         AllowMultipleArgumentsPerToken = true,
     };
 
     public static readonly Option<string> Keep = new("--keep")
     {
-        Description = "With --guided: write a corpus to this file, of few inputs that reach all that was reached.",
+        Description = "With --guided: write a minimized corpus with the same coverage to this file.",
         HelpName = "file",
     };
 

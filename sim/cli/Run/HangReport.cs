@@ -15,8 +15,8 @@ internal static class HangReport
 {
     public static readonly Option<int> StepSeconds = new("--step-seconds")
     {
-        Description = "The real time after which a step counts as hung, in seconds. The command then names it, and "
-            + "exits with 5. 0 for no limit.",
+        Description = "The real-time limit for one step of Vigil's own simulation, in seconds. If a step exceeds it, "
+            + "the command reports the step and exits with code 5. 0 means no limit.",
         DefaultValueFactory = static _ => 60,
     };
 

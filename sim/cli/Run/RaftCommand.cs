@@ -12,31 +12,36 @@ internal static class RaftCommand
 {
     private static readonly Option<int> Members = new("--members")
     {
-        Description = "The initial number of nodes; two more may join.",
+        Description = "The initial number of Raft nodes. Up to two more nodes can join during an execution.",
         DefaultValueFactory = static _ => 3,
+        HelpName = "count",
     };
 
     private static readonly Option<string> Mutant = new("--mutant")
     {
-        Description = "The deliberate bug to switch on; --mutants lists them.",
+        Description = "The name of a seeded Raft bug to enable. The output of --mutants lists the names.",
         DefaultValueFactory = static _ => "",
+        HelpName = "name",
     };
 
     private static readonly Option<Strategy> By = new("--strategy")
     {
         HelpName = "strategy",
-        Description = "The search strategy; any but Coyote's.",
+        Description = "The search strategy, as for the run command. The default is Random. Coyote's strategies are not "
+            + "supported.",
     };
 
     private static readonly Option<bool> Mutants = new("--mutants")
     {
-        Description = "Show after how many executions each deliberate bug is found: the median of ten searches.",
+        Description = "Report how many executions it takes to find each seeded Raft bug, as the median of ten "
+            + "searches.",
     };
 
     public static Command Create()
     {
         var command = new Command(
-            "raft", "Searches clusters with only Raft, without the store and the server")
+            "raft",
+            "Simulates clusters of Raft nodes, without the store and the server.")
         {
             SearchOptions.Executions, SearchOptions.Seconds, SearchOptions.Seed, Members, Mutant, By, Mutants,
             SearchOptions.Workers, HangReport.StepSeconds,

@@ -12,7 +12,8 @@ internal static class RecordedSchedule
     /// <summary>The option for commands that take a schedule file.</summary>
     public static readonly Option<bool> Exact = new("--exact")
     {
-        Description = "Only replay the recorded choices; don't search if the build has changed.",
+        Description = "For a failure of Vigil's own simulation: replay only the recorded choices, and do not search "
+            + "for the failure if the build has changed.",
     };
 
     private static readonly ProgressLabels Attempts = new("executions", "", "none has the recorded failure so far");

@@ -16,37 +16,43 @@ internal static class ReplayCommand
 {
     private static readonly Argument<string?> PathArgument = new("file")
     {
-        Description = "The schedule file of the failure. With --seed, an assembly of tests, or nothing for Vigil's own "
-            + "simulation.",
+        Description = "The schedule file of the failure. With --seed, give the test assembly instead, or omit the "
+            + "argument to replay Vigil's own simulation.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private static readonly Option<string> Seed = new("--seed")
     {
-        Description = "The seed of the execution, such as 0x2a. It needs the build and the options of its search.",
+        Description = "The seed of the execution to replay, such as 0x2a. Use the same build and the same options as "
+            + "in the original search.",
     };
 
     private static readonly Option<string> From = new("--from")
     {
-        Description = "The first seed of the search, if the execution depends on those before it. They are run first.",
+        Description = "The first seed of the original search. Use this option if the execution depends on earlier "
+            + "executions, which then run first.",
+        HelpName = "seed",
     };
 
     private static readonly Option<bool> AsTest = new("--test")
     {
-        Description = "Only print a C# test that reproduces the failure.",
+        Description = "For a failure of Vigil's own simulation: print a C# test that reproduces the failure, instead "
+            + "of replaying it.",
     };
 
     private static readonly Option<bool> Debug = new("--debug")
     {
-        Description = "For a test of your own: wait until a debugger is attached, and stop at the step that decides.",
+        Description = "For a failure of your own test: wait for a debugger to attach, and break at the first step that "
+            + "causes the failure.",
     };
 
     public static Command Create()
     {
         var command = new Command(
             "replay",
-            "Replays a failure, from its file or its seed. In another build, it searches for the failure of a file. "
-            + "Exits with 1 if the failure was reproduced, with 0 if it is gone, and with 3 if that is unknown.")
+            "Replays a failure from its schedule file or its seed. If the build has changed since the file was "
+            + "recorded, the command searches for the same failure. Exits with code 1 if the failure is reproduced, 0 "
+            + "if it is gone, and 3 if the result is unknown.")
         {
             PathArgument, HangReport.StepSeconds,
         };
@@ -61,7 +67,7 @@ internal static class ReplayCommand
         Add("With a schedule file", ofFile);
         Add("By seed", ofSeed);
         Add("By seed, without an assembly", ofVigil);
-        Add("By seed, with an assembly of tests", ofTests);
+        Add("By seed, with a test assembly", ofTests);
         command.Excludes(AsTest, "has no effect with --test.", RecordedSchedule.Exact, Debug);
         command.Excludes(Seed, "is for a schedule file, and has no effect with --seed.", ofFile);
         command.Needs(Seed, "only has an effect with --seed.", [.. ofSeed, .. ofVigil, .. ofTests]);

@@ -24,27 +24,32 @@ internal static class RunCommand
 
     private static readonly Option<int> CheckEvery = new("--check-every")
     {
-        Description = "Run every n-th execution twice to check that it is deterministic; 0 for none.",
+        Description = "Run every n-th execution twice to check that it is deterministic. 0 turns the check off.",
         DefaultValueFactory = static _ => SuiteSearch.DefaultCheckEvery,
+        HelpName = "n",
     };
 
     private static readonly Option<bool> HashOnly = new("--hash")
     {
-        Description = "Only print the hash of each execution, to compare processes.",
+        Description = "Print only the seed and the hash of each execution, so that you can compare the runs of "
+            + "different processes.",
     };
 
     private static readonly Option<bool> Verbose = new("--verbose")
     {
-        Description = "Also print what was reached, each law, and how much is still unseen; with --guided, the lines "
-            + "that were not reached.",
+        Description = "Also print the coverage points, the checked properties, and an estimate of the unexplored "
+            + "behavior. With --guided, list the lines that were not covered.",
     };
 
     public static Command Create()
     {
         var command = new Command(
             "run",
-            "Searches your tests for races: runs each under many schedules, unmodified. Without an assembly, it "
-            + "searches the whole system of Vigil in the same way.")
+            "Searches a test assembly for race conditions, or runs Vigil's own simulation. With an assembly, each test "
+            + "runs unmodified under many schedules. Without an assembly, the command simulates Vigil with generated "
+            + "clients and faults. By default, 99% of these executions use one in-memory server, without Raft or a "
+            + "disk, and 1% use a cluster of three members. To simulate other parts, use --members, --suite or "
+            + "--guided.")
         {
             RunTests.Assembly, Executions, SearchOptions.Seconds, SearchOptions.Seed, By, SearchOptions.Workers,
         };
@@ -62,7 +67,7 @@ internal static class RunCommand
         HelpPage.Group(
             command, "Search", Executions.Name, SearchOptions.Seconds.Name, SearchOptions.Seed.Name, By.Name,
             SearchOptions.Workers.Name);
-        HelpPage.Group(command, "With an assembly of tests", [.. ofTests.Select(option => option.Name)]);
+        HelpPage.Group(command, "With a test assembly", [.. ofTests.Select(option => option.Name)]);
         HelpPage.Group(command, "Without an assembly", [.. ofVigil.Select(option => option.Name)]);
         command.Needs(RunTests.Assembly, ForTests, ofTests);
         command.Excludes(RunTests.Assembly, ForVigil, ofVigil);

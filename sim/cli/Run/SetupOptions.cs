@@ -12,19 +12,20 @@ internal static class SetupOptions
     public static readonly Option<string> Suite = new("--suite")
     {
         HelpName = "name",
-        Description = $"Search one suite: {string.Join(", ", SuiteCatalog.Names)}.",
+        Description = $"The suite to search: {string.Join(", ", SuiteCatalog.Names)}.",
     };
 
     public static readonly Option<string> Scope = new("--scope")
     {
         HelpName = "name",
-        Description = "A variant of the suite's input generator, such as Reconnects for Server or Mutex for Recipes.",
+        Description = "A variant of the suite's input generator, such as Reconnects for the suite Server, or Mutex for "
+            + "the suite Recipes.",
     };
 
     public static readonly Option<bool> Slowly = new("--slowly")
     {
-        Description = "With --members: long executions. A tick of Raft takes 1 s, clients wait for up to a minute "
-            + "after each step, and faults are as rare.",
+        Description = "With --members: simulate long periods. A Raft tick takes 1 second, clients wait up to a minute "
+            + "after each operation, and faults occur at similar intervals.",
     };
 
     /// <summary>All options.</summary>

@@ -15,26 +15,29 @@ internal static class ShrinkCommand
 
     private static readonly Option<string> Output = new("--out", "-o")
     {
-        Description = "The file for the smaller schedule; by default, beside the given one with 'small' in its name. "
-            + "If it exists, shrinking continues from it.",
+        Description = "The file for the shrunk schedule. The default is the path of the input file with the ending "
+            + ".small.schedule.json. If the file exists, shrinking continues from it.",
+        HelpName = "file",
     };
 
     private static readonly Option<int?> Executions = new("--executions", "-n")
     {
-        Description = "The maximum number of executions; by default, 500 to 20000, depending on the suite.",
+        Description = "The maximum number of executions. The default is 500 to 20000, depending on the suite.",
+        HelpName = "count",
     };
 
     private static readonly Option<int> Seconds = new("--seconds")
     {
-        Description = "The maximum time, in seconds; 0 for no limit.",
+        Description = "The time limit, in seconds. The default, 0, means no limit.",
     };
 
     public static Command Create()
     {
         var command = new Command(
             "shrink",
-            "Shrinks a failure: first its operations, then its choices. Each smaller schedule is saved at once, so "
-            + "you can stop with ^C, and continue with the same command.")
+            "Shrinks a failure of Vigil's own simulation. The command first removes operations, and then simplifies "
+            + "choices. It saves each smaller schedule immediately, so you can stop it with Ctrl+C and continue with "
+            + "the same command.")
         {
             PathArgument, Output, Executions, Seconds, HangReport.StepSeconds,
         };

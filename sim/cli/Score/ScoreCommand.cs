@@ -14,26 +14,32 @@ internal static class ScoreCommand
 {
     private static readonly Option<string[]> Project = new("--project")
     {
-        Description = "Only mutants of these projects: core, raft, storage, server, embedded, client.",
+        Description = "Test only the mutants in these projects: core, raft, storage, server, embedded, client.",
         AllowMultipleArgumentsPerToken = true,
+        HelpName = "name",
     };
 
     private static readonly Option<string> ShardOption = new("--shard")
     {
-        Description = "The shard to run: 2/16 is the second of sixteen. Each needs a folder; `--merge` joins them.",
+        Description = "The shard to run. For example, 2/16 is the second of 16 shards. Give each shard its own --out "
+            + "folder, and combine the folders with --merge.",
         DefaultValueFactory = static _ => "1/1",
+        HelpName = "i/n",
     };
 
     private static readonly Option<string> Out = new("--out", "-o")
     {
-        Description = "The folder for the results. Existing results of the same sources are reused.",
+        Description = "The folder for the results. Existing results for the same source code are reused.",
         DefaultValueFactory = static _ => "score",
+        HelpName = "folder",
     };
 
     private static readonly Option<int> Executions = new("--executions", "-n")
     {
-        Description = "The maximum number of executions per mutant; those of clusters count up to four times.",
+        Description = "The maximum number of executions per mutant. An execution of a slow suite, such as Clusters, "
+            + "counts up to four times.",
         DefaultValueFactory = static _ => 2000,
+        HelpName = "count",
     };
 
     /// <summary>For released command lines. With a limit in seconds, the score depends on the machine.</summary>
@@ -41,19 +47,20 @@ internal static class ScoreCommand
 
     private static readonly Option<bool> NoUnitTests = new("--no-unit-tests")
     {
-        Description = "Don't run unit tests on the mutants that the simulation leaves.",
+        Description = "Do not run the unit tests on the mutants that the simulation misses.",
     };
 
     private static readonly Option<int> Workers = new("--workers")
     {
-        Description = "The number of processes; one per core by default.",
+        Description = "The number of worker processes. The default is one per core.",
         DefaultValueFactory = static _ => Environment.ProcessorCount,
+        HelpName = "count",
     };
 
     private static readonly Option<int> Shrink = new("--shrink-seconds")
     {
-        Description = "CPU time to shrink the failure of a mutant, in seconds; 0 to skip it. "
-            + "Failures of concurrency mutants are not shrunk.",
+        Description = "The CPU time for shrinking the failure of a mutant, in seconds. 0 skips shrinking. Failures of "
+            + "concurrency mutants are never shrunk.",
         DefaultValueFactory = static _ => 1,
     };
 
@@ -65,40 +72,48 @@ internal static class ScoreCommand
 
     private static readonly Option<int> Sample = new("--sample")
     {
-        Description = "The size of a random sample, chosen by --seed; 0 for all mutants.",
+        Description = "Test a random sample of this many mutants, selected by --seed. The default, 0, tests all "
+            + "mutants.",
+        HelpName = "count",
     };
 
     private static readonly Option<string[]> Only = new("--mutant")
     {
-        Description = "Only the mutants with these keys, even if they have results.",
+        Description = "Test only the mutants with these keys, even if they already have results. The file mutants.json "
+            + "lists the keys.",
         AllowMultipleArgumentsPerToken = true,
+        HelpName = "key",
     };
 
     private static readonly Option<string[]> Merge = new("--merge")
     {
-        Description = "Adds results from other folders of the same sources.",
+        Description = "Also include the results in these folders, which must come from the same source code.",
         AllowMultipleArgumentsPerToken = true,
+        HelpName = "folder",
     };
 
     private static readonly Option<bool> Held = new("--published")
     {
-        Description = "Fails if significantly fewer mutants are found than the published score says.",
+        Description = "Exit with code 1 if the score is significantly lower than the score in "
+            + "sim/mutants/compiler/published.txt.",
     };
 
     private static readonly Option<bool> KeepBuild = new("--no-build")
     {
-        Description = "Reuses the build in the folder.",
+        Description = "Reuse the build in the --out folder, if there is one.",
     };
 
     private static readonly Option<bool> OnlyConcurrency = new("--concurrency")
     {
-        Description = "Only mutants of locks and wake-ups.",
+        Description = "Test only the concurrency mutants, which change locks and wake-ups.",
     };
 
     public static Command Create()
     {
         var command = new Command(
-            "score", "Mutates Vigil's sources and shows which mutants are found")
+            "score",
+            "Runs mutation testing on Vigil's source code. Reports which of the automatic changes (mutants) the "
+            + "simulation detects. Run this command in the repository.")
         {
             Project, ShardOption, Out, Executions, Cpu, Workers, Shrink, Hang, Sample, SearchOptions.Seed, Only,
             Merge, KeepBuild, Held, NoUnitTests, OnlyConcurrency,

@@ -9,22 +9,24 @@ internal static class MergeCommand
 {
     private static readonly Argument<string> FolderArgument = new("folder")
     {
-        Description = "The folder with the shards.",
+        Description = "The folder that contains the results of the sweep's shards.",
     };
 
     private static readonly Option<string> Out = new("--out", "-o")
     {
-        Description = "A file for the merged result.",
+        Description = "Also write the merged result to this file as JSON.",
+        HelpName = "file",
     };
 
     private static readonly Option<Form> As = new("--write-out", "-w")
     {
-        Description = "The output format: simple for tables, or json.",
+        Description = "The output format: simple (the default) for tables, or json.",
+        HelpName = "format",
     };
 
     private static readonly Option<bool> Partial = new("--partial")
     {
-        Description = "Merge although shards are missing or unfinished.",
+        Description = "Merge even if shards are missing or unfinished.",
     };
 
     /// <summary>The output format.</summary>
@@ -36,7 +38,9 @@ internal static class MergeCommand
 
     public static Command Create()
     {
-        var command = new Command("merge", "Merges the shards of a sweep. Exits with 1 if a law was broken")
+        var command = new Command(
+            "merge",
+            "Merges the results of the shards of a sweep. Exits with code 1 if a property was violated.")
         {
             FolderArgument, Out, As, Partial,
         };

@@ -13,39 +13,45 @@ internal static class SweepCommand
 {
     private static readonly Option<string> ShardOption = new("--shard")
     {
-        Description = "The shard to run: 2/16 is the second of sixteen.",
+        Description = "The shard to run. For example, 2/16 is the second of 16 shards.",
         DefaultValueFactory = static _ => "1/1",
+        HelpName = "i/n",
     };
 
     private static readonly Option<string> Out = new("--out", "-o")
     {
-        Description = "The shared folder for the results of all shards.",
+        Description = "The folder for the results. All shards of a sweep use the same folder.",
         Required = true,
+        HelpName = "folder",
     };
 
     private static readonly Option<long> Executions = new("--executions", "-n")
     {
-        Description = "The number of executions of all shards together.",
+        Description = "The total number of executions of all shards.",
         DefaultValueFactory = static _ => 5000,
+        HelpName = "count",
     };
 
     private static readonly Option<double> Checkpoint = new("--checkpoint")
     {
         Description = "The interval at which progress is saved, in seconds.",
         DefaultValueFactory = static _ => 10,
+        HelpName = "seconds",
     };
 
     private static readonly Option<Strategy> By = new("--strategy")
     {
         HelpName = "strategy",
-        Description = "The search strategy; any but CoyoteQLearning.",
+        Description = "The search strategy, as for the run command. The default is Random. CoyoteQLearning is not "
+            + "supported.",
     };
 
     public static Command Create()
     {
         var command = new Command(
             "sweep",
-            "Runs one shard of a sweep, or continues it after it was stopped; `merge` joins the results")
+            "Runs one shard of a large search of Vigil's own simulation. Shards can run on different machines. Run the "
+            + "same command again to continue a stopped shard, and use the merge command to combine the results.")
         {
             ShardOption, Out, Executions, SearchOptions.Seed, SearchOptions.Members, SearchOptions.Seconds,
             Checkpoint, By,

@@ -16,8 +16,8 @@ internal static class CheckCommand
     {
         var command = new Command(
             "check",
-            "Tells for each test whether `run` can search it, and what the search would not control. It runs "
-            + "each test a few times.")
+            "Reports which tests of an assembly the race finder supports. Runs each test a few times, and lists what "
+            + "the race finder cannot control in it.")
         {
             Assembly, RunTests.Filter, RunTests.Settings, SearchOptions.Workers,
         };

@@ -17,90 +17,100 @@ internal static class RunTests
 
     public static readonly Argument<string?> Assembly = new("tests")
     {
-        Description = "An assembly of xunit, NUnit, MSTest or TUnit tests, such as bin/Release/net10.0/MyTests.dll.",
+        Description = "A built test assembly that uses xunit, NUnit, MSTest or TUnit, such as "
+            + "bin/Release/net10.0/MyTests.dll.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     public static readonly Option<string> Filter = new("--filter")
     {
-        Description = "Only tests whose name contains this.",
+        Description = "Run only the tests whose name contains this text, ignoring case.",
         DefaultValueFactory = static _ => "",
+        HelpName = "text",
     };
 
     public static readonly Option<string> Settings = new("--settings")
     {
-        Description = "A .runsettings file, for its test filter, environment variables and parameters.",
+        Description = "A .runsettings file. Only its test filter, environment variables and test parameters are used.",
         HelpName = "file",
     };
 
     public static readonly Option<TestsFormat> Output = new("--output")
     {
-        Description = "The format of the results: text, or json with one line for each test.",
+        Description = "The output format: text (the default), or json for one line of JSON per test.",
+        HelpName = "format",
     };
 
     public static readonly Option<string> JUnit = new("--junit")
     {
-        Description = "Also write the results to this file, as JUnit XML.",
+        Description = "Also write the results to this file as JUnit XML.",
         HelpName = "file",
     };
 
     public static readonly Option<int> ShrinkSeconds = new("--shrink-seconds")
     {
-        Description = "The maximum time to shrink a failure, in seconds.",
+        Description = "The time limit for shrinking a failure, in seconds.",
         DefaultValueFactory = static _ => (int)new ScheduleOptions().ShrinkTime.TotalSeconds,
     };
 
     public static readonly Option<bool> NoEscalation = new("--no-escalation")
     {
-        Description = "Switch threads only where they wait. By default the search goes on to locks, to what threads "
-            + "share in your code and in packages, and to short stalls of the machine; the next options and "
-            + "--strategy replace that too.",
+        Description = "Switch threads only where they wait. By default, the search escalates: it also preempts threads "
+            + "at locks and at shared-memory accesses in your code and in packages, and it injects short stalls. "
+            + "--locks, --races, --races-in, a strategy other than Random, and faults other than cancel and dispose "
+            + "also turn escalation off.",
     };
 
     public static readonly Option<bool> Locks = new("--locks")
     {
-        Description = "Switch threads only where they wait, and where one enters a free lock.",
+        Description = "Switch threads only where they wait and before they enter a free lock.",
     };
 
     public static readonly Option<bool> Races = new("--races")
     {
-        Description = "Switch threads at locks, and where your own projects use fields; fail at any data race.",
+        Description = "Also switch threads at locks and at every field access in your own projects. Any data race "
+            + "fails the test.",
     };
 
     public static readonly Option<string[]> RacesIn = new("--races-in")
     {
-        Description = "Like --races, also in these assemblies of packages; give names without .dll.",
+        Description = "Like --races, but also in this assembly of a package. Give the name without .dll. Repeat the "
+            + "option for several assemblies.",
         DefaultValueFactory = static _ => [],
+        HelpName = "assembly",
     };
 
     public static readonly Option<string> Faults = new("--faults")
     {
-        Description = "Faults to inject into tests: pause, clock, http, socket, cancel and dispose, separated by "
-            + "commas.",
+        Description = "The faults to inject into the tests, as a comma-separated list of pause, clock, http, socket, "
+            + "cancel and dispose.",
         DefaultValueFactory = static _ => "",
+        HelpName = "list",
     };
 
     public static readonly Option<bool> ResetStatics = new("--reset-statics")
     {
-        Description = "Reset static fields for each execution, by loading the test assembly again.",
+        Description = "Reload the test assembly for each execution, which resets its static fields. This finds races "
+            + "in static initialization, but is much slower.",
     };
 
     public static readonly Option<bool> Exhaust = new("--exhaust")
     {
-        Description = "Run all schedules of each test, except equivalent ones, with the switches of --races; -n is the "
-            + "limit.",
+        Description = "Explore all interleavings of each test, skipping equivalent ones. Threads switch at the same "
+            + "points as with --races. --executions limits the search.",
     };
 
     public static readonly Option<string> Schedule = new("--schedule")
     {
-        Description = "Replay the failure in this file, and run only its test.",
+        Description = "Replay the failure in this schedule file instead of searching. Only the test that failed runs.",
         DefaultValueFactory = static _ => "",
+        HelpName = "file",
     };
 
     public static readonly Option<bool> Determinism = new("--determinism")
     {
-        Description = "Don't search for bugs, but run the same seeds in several processes, and show how many "
-            + "executions of each test were equal.",
+        Description = "Check determinism instead of searching for bugs: run the same seeds in several processes, and "
+            + "report how many executions of each test were identical.",
     };
 
     /// <summary>The options that say how tests are searched. The commands run and test accept all of them.</summary>

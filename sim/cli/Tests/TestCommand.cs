@@ -15,61 +15,70 @@ internal static class TestCommand
 
     private static readonly Argument<string?> Target = new("project")
     {
-        Description = "A project, a solution, a folder with one of them, or a built assembly; the current folder by "
-            + "default.",
+        Description = "A project, a solution, a folder that contains a project or solution, or a built test assembly. "
+            + "The default is the current folder.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     private static readonly Option<string> Configuration = new("--configuration", "-c")
     {
-        Description = "The configuration to build, such as Release.",
+        Description = "The build configuration, such as Release.",
     };
 
     private static readonly Option<string> Framework = new("--framework", "-f")
     {
-        Description = "The target framework; by default the latest of each project.",
+        Description = "The target framework. The default is the latest framework of each project that the installed "
+            + ".NET can run.",
     };
 
-    private static readonly Option<bool> NoBuild = new("--no-build") { Description = "Use what is built already." };
+    private static readonly Option<bool> NoBuild = new("--no-build")
+    {
+        Description = "Use the existing build output instead of building.",
+    };
 
     private static readonly Option<string> Filter = new("--filter")
     {
-        Description = "The tests to search, as for dotnet test: 'Name~Cache&Category!=Slow'.",
+        Description = "Select tests with the filter syntax of dotnet test, such as 'Name~Cache&Category!=Slow'.",
         HelpName = "expression",
     };
 
     private static readonly Option<string> Shard = new("--shard")
     {
-        Description = "Only a part of the tests, such as 1/4, for jobs that run side by side.",
+        Description = "Run one part of the tests, to divide them among parallel jobs. For example, 2/4 runs every "
+            + "fourth test, starting with the second.",
         HelpName = "i/n",
     };
 
     private static readonly Option<int> TotalSeconds = new("--total-seconds")
     {
-        Description = "The time for all searches together, which the tests share; 0 for no limit.",
+        Description = "The time budget that all tests share, in seconds. The default, 0, means no limit.",
     };
 
     private static readonly Option<string> KnownFailures = new("--baseline")
     {
-        Description = "A file with the names of tests that are known to fail; they don't fail the run.",
+        Description = "A file that lists tests that are known to fail, one name per line. Their failures do not fail "
+            + "the run.",
         HelpName = "file",
     };
 
     private static readonly Option<bool> Strict = new("--strict")
     {
-        Description = "Also fail the run if a test is not searched or incomplete.",
+        Description = "Also fail the run if the result of a test is 'not searched' or 'incomplete'.",
     };
 
     private static readonly Option<Strategy> By = new("--strategy")
     {
-        Description = $"The order in which threads run: {string.Join(", ", Searches.All)}.",
+        Description = $"The search strategy, which decides the order of threads: {string.Join(", ", Searches.All)}. "
+            + "The default is Random.",
         HelpName = "strategy",
     };
 
     public static Command Create()
     {
         var command = new Command(
-            "test", "Builds your tests, and searches each for races: it runs unmodified, under many schedules.")
+            "test",
+            "Builds a project or solution, and searches its tests for race conditions. Each test runs unmodified under "
+            + "many schedules.")
         {
             Target,
         };
