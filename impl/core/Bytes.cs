@@ -5,8 +5,11 @@ using System.Text;
 
 namespace Vigil.Core;
 
-/// <summary>An immutable byte string: a key or a value. The default value is the empty byte string.</summary>
-/// <remarks>Compared by content, as unsigned bytes, like in etcd; independent of any text encoding.</remarks>
+/// <summary>Represents a key or a value as an immutable byte string.</summary>
+/// <remarks>
+/// The default value is the empty byte string. As in etcd, byte strings are compared by content, as unsigned bytes and
+/// independently of any text encoding.
+/// </remarks>
 public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
 {
     private readonly byte[]? _array;
@@ -14,31 +17,30 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
 
     private Bytes(byte[] array, int offset, int length) => (_array, _offset, Length) = (array, offset, length);
 
-    /// <summary>The empty byte string.</summary>
+    /// <summary>Gets the empty byte string.</summary>
     public static Bytes Empty => default;
 
-    /// <summary>The content.</summary>
+    /// <summary>Gets the content as a span.</summary>
     public ReadOnlySpan<byte> Span => new(_array, _offset, Length);
 
-    /// <summary>The content, for code that needs it across an await.</summary>
+    /// <summary>Gets the content as a memory region, which you can use across an <c>await</c>.</summary>
     public ReadOnlyMemory<byte> Memory => new(_array, _offset, Length);
 
-    /// <summary>The number of bytes.</summary>
+    /// <summary>Gets the number of bytes.</summary>
     public int Length { get; }
 
-    /// <summary>True if there are no bytes.</summary>
+    /// <summary>Gets a value that indicates whether the byte string is empty.</summary>
     public bool IsEmpty => Length == 0;
 
-    /// <summary>
-    /// Takes ownership of <paramref name="array"/> without copying it. The caller must not modify it afterwards.
-    /// </summary>
+    /// <summary>Creates a byte string that uses <paramref name="array"/> without copying it.</summary>
+    /// <remarks>The byte string takes ownership of the array. Do not modify the array afterward.</remarks>
     public static Bytes Wrap(byte[] array)
     {
         ArgumentNullException.ThrowIfNull(array);
         return new(array, 0, array.Length);
     }
 
-    /// <summary>Copies <paramref name="content"/>.</summary>
+    /// <summary>Creates a byte string from a copy of <paramref name="content"/>.</summary>
     public static Bytes Copy(ReadOnlySpan<byte> content) => content.IsEmpty ? default : Wrap(content.ToArray());
 
     /// <summary>
@@ -51,35 +53,39 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     /// <summary>References a part of an array that is no longer modified, and keeps all of it alive.</summary>
     internal static Bytes Slice(byte[] array, int offset, int length) => new(array, offset, length);
 
-    /// <summary>The UTF-8 encoding of <paramref name="text"/>.</summary>
+    /// <summary>Creates a byte string by encoding <paramref name="text"/> as UTF-8.</summary>
     public static Bytes Utf8(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
         return Wrap(Encoding.UTF8.GetBytes(text));
     }
 
-    /// <summary>The UTF-8 encoding of <paramref name="text"/>.</summary>
+    /// <summary>Converts <paramref name="text"/> to a byte string by encoding it as UTF-8.</summary>
     public static implicit operator Bytes(string text) => Utf8(text);
 
     /// <summary>The next byte string in order: this one followed by a zero byte.</summary>
     internal Bytes Successor() => Wrap([.. Span, 0]);
 
-    /// <summary>Equality of content.</summary>
+    /// <summary>Determines whether two byte strings have the same content.</summary>
     public static bool operator ==(Bytes left, Bytes right) => left.Equals(right);
 
-    /// <summary>Inequality of content.</summary>
+    /// <summary>Determines whether two byte strings have different content.</summary>
     public static bool operator !=(Bytes left, Bytes right) => !left.Equals(right);
 
-    /// <summary>Unsigned bytewise order.</summary>
+    /// <summary>Determines whether <paramref name="left"/> sorts before <paramref name="right"/>.</summary>
     public static bool operator <(Bytes left, Bytes right) => left.CompareTo(right) < 0;
 
-    /// <summary>Unsigned bytewise order.</summary>
+    /// <summary>Determines whether <paramref name="left"/> sorts after <paramref name="right"/>.</summary>
     public static bool operator >(Bytes left, Bytes right) => left.CompareTo(right) > 0;
 
-    /// <summary>Unsigned bytewise order.</summary>
+    /// <summary>
+    /// Determines whether <paramref name="left"/> sorts before or is equal to <paramref name="right"/>.
+    /// </summary>
     public static bool operator <=(Bytes left, Bytes right) => left.CompareTo(right) <= 0;
 
-    /// <summary>Unsigned bytewise order.</summary>
+    /// <summary>
+    /// Determines whether <paramref name="left"/> sorts after or is equal to <paramref name="right"/>.
+    /// </summary>
     public static bool operator >=(Bytes left, Bytes right) => left.CompareTo(right) >= 0;
 
     /// <inheritdoc/>
@@ -91,7 +97,8 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is Bytes other && Equals(other);
 
-    /// <summary>Not seeded, so that runs are repeatable.</summary>
+    /// <summary>Returns a hash code for the content.</summary>
+    /// <remarks>The hash code is not randomized for each process, so that runs are repeatable.</remarks>
     public override int GetHashCode()
     {
         unchecked
@@ -116,19 +123,23 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
         }
     }
 
-    /// <summary>Decodes the content as UTF-8. A string that was stored is returned unchanged.</summary>
-    /// <remarks>Bytes that are not valid UTF-8 become U+FFFD. Use <see cref="Span"/> for binary data.</remarks>
+    /// <summary>Decodes the content as UTF-8.</summary>
+    /// <remarks>
+    /// A string that you stored is returned unchanged. Bytes that are not valid UTF-8 become U+FFFD, so use
+    /// <see cref="Span"/> for binary data.
+    /// </remarks>
     public string ToStringUtf8() => Encoding.UTF8.GetString(Span);
 
-    /// <summary>
-    /// Returns the text unchanged if the content is valid UTF-8; otherwise <see cref="ToEscapedString"/>.
-    /// </summary>
+    /// <summary>Converts the content to a string.</summary>
+    /// <returns>
+    /// The unchanged text if the content is valid UTF-8; otherwise, the result of <see cref="ToEscapedString"/>.
+    /// </returns>
     public override string ToString() => System.Text.Unicode.Utf8.IsValid(Span) ? ToStringUtf8() : ToEscapedString();
 
-    /// <summary>
-    /// Formats the content for a log, on one line. Control characters, invisible formatting characters and bytes that
-    /// are not valid UTF-8 become <c>\x</c> escapes.
-    /// </summary>
+    /// <summary>Formats the content as a single line for a log.</summary>
+    /// <remarks>
+    /// Control characters, invisible formatting characters and bytes that are not valid UTF-8 become <c>\x</c> escapes.
+    /// </remarks>
     public string ToEscapedString()
     {
         var text = new StringBuilder(Length);

@@ -1,16 +1,17 @@
 namespace Vigil.Core;
 
-/// <summary>The kind of a change to a key. The values are those of etcd's protocol.</summary>
+/// <summary>Specifies the kind of change to a key. The values match etcd's protocol.</summary>
 public enum EventType
 {
-    /// <summary>The key was put.</summary>
+    /// <summary>The key was created or updated.</summary>
     Put = 0,
 
-    /// <summary>The key was deleted, by a request or because its lease expired or was revoked.</summary>
+    /// <summary>The key was deleted by a request, or because its lease expired or was revoked.</summary>
     Delete = 1,
 }
 
-/// <summary>A change to a key. Immutable; the watchers that are up to date share it.</summary>
+/// <summary>Represents a change to a key.</summary>
+/// <remarks>An event is immutable. Watchers that are up to date share the same instance.</remarks>
 public sealed class Event
 {
     /// <summary>Separate fields take 8 bytes less than a <see cref="Core.Revision"/>, which has padding.</summary>
@@ -29,22 +30,25 @@ public sealed class Event
         SizeBytes = 160 + kv.SizeBytes + (prevKv?.SizeBytes ?? 0) + unreadBytes;
     }
 
-    /// <summary>Whether the key was put or deleted.</summary>
+    /// <summary>Gets the kind of change: a put or a delete.</summary>
     public EventType Type => Kv.IsTombstone ? EventType.Delete : EventType.Put;
 
-    /// <summary>The key after the change; for a delete only its key and modification revision are set.</summary>
+    /// <summary>Gets the key-value pair after the change.</summary>
+    /// <remarks>For a delete, only the key and the modification revision are set.</remarks>
     public KeyValue Kv { get; }
 
-    /// <summary>
-    /// The key-value pair before the change; null if the key did not exist, or if the revision before the change was
-    /// compacted when it was read from history.
-    /// </summary>
+    /// <summary>Gets the key-value pair before the change.</summary>
+    /// <remarks>
+    /// The value is <see langword="null"/> if the key did not exist. It is also <see langword="null"/> if the event was
+    /// read from history and the revision before the change was already compacted. If the watch did not request
+    /// previous pairs, the value can be <see langword="null"/> for any event.
+    /// </remarks>
     public KeyValue? PrevKv { get; }
 
-    /// <summary>The position of the change in history.</summary>
+    /// <summary>Gets the position of the change in the store's history.</summary>
     public Revision Revision => new(_mainRevision, _subRevision);
 
-    /// <summary>True if the put created the key.</summary>
+    /// <summary>Gets a value that indicates whether the change created the key.</summary>
     public bool IsCreate => Kv.Version == 1;
 
     /// <summary>The memory that the event takes while it is referenced, in bytes, including object overhead.</summary>
@@ -67,6 +71,6 @@ public sealed class Event
     internal Event After(long compactRevision) =>
         PrevKv is null || Revision.Main > compactRevision ? this : new Event(Kv, null, Revision.Sub);
 
-    /// <summary>Formats the event for people.</summary>
+    /// <summary>Formats the event as readable text.</summary>
     public override string ToString() => $"{Type.ToString().ToUpperInvariant()} {Kv}";
 }

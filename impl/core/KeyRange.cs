@@ -1,45 +1,49 @@
 namespace Vigil.Core;
 
-/// <summary>A contiguous range of keys, in etcd's notation: a key and a <c>range_end</c>.</summary>
+/// <summary>Represents a contiguous range of keys.</summary>
 /// <param name="Key">The first key, inclusive.</param>
 /// <param name="End">
-/// Empty: only <paramref name="Key"/>. A single zero byte: every key from <paramref name="Key"/> on. Otherwise: the
-/// end of the range, exclusive; if it is not above <paramref name="Key"/>, the range is empty.
+/// The end of the range, exclusive. Two values are special: an empty value selects only <paramref name="Key"/>, and a
+/// single zero byte selects <paramref name="Key"/> and all greater keys. With any other value that is not greater than
+/// <paramref name="Key"/>, the range is empty.
 /// </param>
-/// <remarks>Source: etcd API, <c>RangeRequest.range_end</c>.</remarks>
+/// <remarks>The notation is the same as <c>key</c> and <c>range_end</c> in etcd's <c>RangeRequest</c>.</remarks>
 public readonly record struct KeyRange(Bytes Key, Bytes End)
 {
     private static readonly Bytes Zero = Bytes.Wrap([0]);
 
-    /// <summary>The range of all keys.</summary>
+    /// <summary>Gets the range that contains all keys.</summary>
     public static KeyRange All => new(Zero, Zero);
 
-    /// <summary>True if the range is a single key, given without a <c>range_end</c>.</summary>
+    /// <summary>Gets a value that indicates whether the range selects a single key by having an empty end.</summary>
     public bool IsSingle => End.IsEmpty;
 
-    /// <summary>True if the range has no upper end.</summary>
+    /// <summary>Gets a value that indicates whether the range has no upper bound.</summary>
     public bool IsOpenEnded => End.Length == 1 && End.Span[0] == 0;
 
-    /// <summary>True if the range contains no keys, because its end is not above its first key.</summary>
+    /// <summary>
+    /// Gets a value that indicates whether the range is empty because its end is not greater than its first key.
+    /// </summary>
     public bool IsEmpty => !IsSingle && !IsOpenEnded && End <= Key;
 
-    /// <summary>Selects a single key, like <see cref="Exact"/>.</summary>
+    /// <summary>Converts a string to a range that contains only that key, like <see cref="Exact"/>.</summary>
     public static implicit operator KeyRange(string key) => Exact(key);
 
-    /// <summary>Selects a single key.</summary>
+    /// <summary>Creates a range that contains a single key.</summary>
     public static KeyRange Exact(Bytes key) => new(key, default);
 
-    /// <summary>Selects every key that begins with <paramref name="prefix"/>; all keys if it is empty.</summary>
+    /// <summary>Creates a range that contains all keys that begin with <paramref name="prefix"/>.</summary>
+    /// <remarks>An empty prefix selects all keys.</remarks>
     public static KeyRange Prefix(Bytes prefix) => prefix.IsEmpty ? All : new(prefix, PrefixEnd(prefix.Span));
 
-    /// <summary>Selects every key from <paramref name="key"/> on.</summary>
+    /// <summary>Creates a range that contains <paramref name="key"/> and all greater keys.</summary>
     public static KeyRange From(Bytes key) => new(key.IsEmpty ? Zero : key, Zero);
 
-    /// <summary>Whether <paramref name="key"/> is in the range.</summary>
+    /// <summary>Determines whether the range contains <paramref name="key"/>.</summary>
     public bool Contains(Bytes key) =>
         IsSingle ? key == Key : key >= Key && (IsOpenEnded || key < End);
 
-    /// <summary>Formats the range as an interval in mathematical notation.</summary>
+    /// <summary>Formats the range as a single key, or as a half-open interval such as <c>[a, b)</c>.</summary>
     public override string ToString() => IsSingle
         ? Key.ToEscapedString()
         : $"[{Key.ToEscapedString()}, {(IsOpenEnded ? "∞" : End.ToEscapedString())})";

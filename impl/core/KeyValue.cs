@@ -1,7 +1,9 @@
 namespace Vigil.Core;
 
-/// <summary>A version of a key. Immutable.</summary>
-/// <remarks>A deletion creates a tombstone: a version with only a key and a modification revision.</remarks>
+/// <summary>Represents an immutable version of a key, with its value and metadata.</summary>
+/// <remarks>
+/// Deleting a key creates a tombstone, which is a version that has only a key and a modification revision.
+/// </remarks>
 public sealed class KeyValue
 {
     internal KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease)
@@ -14,10 +16,10 @@ public sealed class KeyValue
         Lease = lease;
     }
 
-    /// <summary>The key; never empty.</summary>
+    /// <summary>Gets the key, which is never empty.</summary>
     public Bytes Key { get; }
 
-    /// <summary>The value; may be empty.</summary>
+    /// <summary>Gets the value, which can be empty.</summary>
     public Bytes Value
     {
         get;
@@ -26,26 +28,28 @@ public sealed class KeyValue
         internal set;
     }
 
-    /// <summary>The revision at which the key was last created; 0 in a tombstone.</summary>
+    /// <summary>Gets the revision at which the key was last created, or 0 for a tombstone.</summary>
     public long CreateRevision { get; }
 
-    /// <summary>The revision at which this version was written.</summary>
+    /// <summary>Gets the revision at which this version was written.</summary>
     public long ModRevision { get; }
 
-    /// <summary>The number of puts since the key was created, including this one; 0 in a tombstone.</summary>
+    /// <summary>
+    /// Gets the number of puts since the key was created, including the put of this version, or 0 for a tombstone.
+    /// </summary>
     public long Version { get; }
 
-    /// <summary>The lease that the key is attached to; 0 for none.</summary>
+    /// <summary>Gets the ID of the lease that the key is attached to, or 0 if the key has no lease.</summary>
     public long Lease { get; }
 
-    /// <summary>True if this version marks a deletion.</summary>
+    /// <summary>Gets a value that indicates whether this version marks the deletion of the key.</summary>
     public bool IsTombstone => Version == 0;
 
     internal int SizeBytes => Key.Length + Value.Length;
 
     internal static KeyValue Tombstone(Bytes key, long modRevision) => new(key, default, 0, modRevision, 0, 0);
 
-    /// <summary>Formats the key, the value and the revisions for people.</summary>
+    /// <summary>Formats the key, the value and the revisions as readable text.</summary>
     public override string ToString() =>
         IsTombstone
             ? $"{Key.ToEscapedString()} deleted @{ModRevision}"

@@ -1,7 +1,7 @@
 namespace Vigil.Core;
 
-/// <summary>The reason why the store rejected a request. A rejected request changes nothing.</summary>
-/// <remarks>The names are etcd's; the server maps each to etcd's status code and text.</remarks>
+/// <summary>Specifies why the store rejected a request. A rejected request changes nothing.</summary>
+/// <remarks>The names match etcd's errors. The server maps each value to etcd's status code and message.</remarks>
 public enum StoreError
 {
     /// <summary>The request succeeded.</summary>
@@ -10,13 +10,15 @@ public enum StoreError
     /// <summary>The key is empty.</summary>
     EmptyKey,
 
-    /// <summary>A put that keeps the value or the lease names a key that does not exist.</summary>
+    /// <summary>
+    /// A put sets <see cref="PutOp.IgnoreValue"/> or <see cref="PutOp.IgnoreLease"/>, but the key does not exist.
+    /// </summary>
     KeyNotFound,
 
-    /// <summary>A put that keeps the value also provides one.</summary>
+    /// <summary>A put sets <see cref="PutOp.IgnoreValue"/>, but also provides a value.</summary>
     ValueProvided,
 
-    /// <summary>A put that keeps the lease also provides one.</summary>
+    /// <summary>A put sets <see cref="PutOp.IgnoreLease"/>, but also provides a lease.</summary>
     LeaseProvided,
 
     /// <summary>The lease does not exist.</summary>
@@ -28,23 +30,23 @@ public enum StoreError
     /// <summary>The requested time to live exceeds the maximum.</summary>
     LeaseTtlTooLarge,
 
-    /// <summary>A transaction could change one key twice.</summary>
+    /// <summary>A transaction could change the same key twice.</summary>
     DuplicateKey,
 
     /// <summary>A transaction has more operations than the store allows.</summary>
     TooManyOps,
 
-    /// <summary>A range names an unknown sort order or sort target.</summary>
+    /// <summary>A range request has an unknown sort order or sort target.</summary>
     InvalidSortOption,
 
-    /// <summary>The requested revision is below the compacted one.</summary>
+    /// <summary>The requested revision has been compacted.</summary>
     Compacted,
 
     /// <summary>The requested revision has not been written yet.</summary>
     FutureRevision,
 }
 
-/// <summary>The outcome of a request: its result, or the reason why it was rejected.</summary>
+/// <summary>Represents the outcome of a request: either its result or the reason why it was rejected.</summary>
 /// <typeparam name="T">The type of the result.</typeparam>
 public readonly struct Result<T>
     where T : class
@@ -57,13 +59,15 @@ public readonly struct Result<T>
         Error = error;
     }
 
-    /// <summary>The reason why the request was rejected; <see cref="StoreError.None"/> if it succeeded.</summary>
+    /// <summary>
+    /// Gets the reason why the request was rejected, or <see cref="StoreError.None"/> if it succeeded.
+    /// </summary>
     public StoreError Error { get; }
 
-    /// <summary>True if the request succeeded.</summary>
+    /// <summary>Gets a value that indicates whether the request succeeded.</summary>
     public bool IsOk => Error == StoreError.None;
 
-    /// <summary>The result.</summary>
+    /// <summary>Gets the result of the request.</summary>
     /// <exception cref="StoreException">The request was rejected.</exception>
     public T Value => _value ?? throw new StoreException(Error);
 
@@ -74,17 +78,22 @@ public readonly struct Result<T>
     public static implicit operator Result<T>(StoreError error) => new(null, error);
 }
 
-/// <summary>The store rejected a request, which changed nothing.</summary>
+/// <summary>
+/// The exception that is thrown when the store rejects a request. A rejected request changes nothing.
+/// </summary>
 public sealed class StoreException : InvalidOperationException
 {
-    /// <summary>Creates the exception for a request that was rejected with <paramref name="error"/>.</summary>
+    /// <summary>
+    /// Initializes a new instance of the <see cref="StoreException"/> class for a request that was rejected with
+    /// <paramref name="error"/>.
+    /// </summary>
     public StoreException(StoreError error)
         : base($"The store rejected the request: {error}. {Explain(error)}")
     {
         Error = error;
     }
 
-    /// <summary>The reason why the request was rejected.</summary>
+    /// <summary>Gets the reason why the request was rejected.</summary>
     public StoreError Error { get; }
 
     private static string Explain(StoreError error) => error switch

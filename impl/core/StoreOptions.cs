@@ -2,41 +2,56 @@ using System.Runtime.CompilerServices;
 
 namespace Vigil.Core;
 
-/// <summary>The limits of a <see cref="WatchableStore"/>.</summary>
+/// <summary>Specifies the limits of a <see cref="WatchableStore"/>.</summary>
 public sealed record StoreOptions
 {
-    /// <summary>
-    /// The maximum number of operations in a transaction, including nested ones as etcd counts them. At least 1.
-    /// </summary>
+    /// <summary>Gets the maximum number of operations in a transaction.</summary>
+    /// <remarks>
+    /// The default is 128, and the minimum is 1. As in etcd, a transaction counts as the longest of its three lists:
+    /// comparisons, success operations and failure operations. A nested transaction must fit in the part of the limit
+    /// that its enclosing transactions leave.
+    /// </remarks>
     public int TxnOpsMax { get; init; } = 128;
 
-    /// <summary>
-    /// The maximum number of events buffered for a watcher; a single revision may exceed it. At least 1.
-    /// </summary>
+    /// <summary>Gets the maximum number of events in the buffer of one watcher.</summary>
+    /// <remarks>
+    /// The default is 1,024, and the minimum is 1. The events of a single revision can exceed the limit.
+    /// </remarks>
     public int BufferEventsMax { get; init; } = 1024;
 
-    /// <summary>
-    /// The maximum memory of the events buffered for a watcher, in bytes; a single revision may exceed it. At least 1.
-    /// </summary>
+    /// <summary>Gets the maximum size of the events in the buffer of one watcher, in bytes.</summary>
+    /// <remarks>
+    /// The default is 4 MiB, and the minimum is 1. The events of a single revision can exceed the limit.
+    /// </remarks>
     public int BufferBytesMax { get; init; } = 4 * 1024 * 1024;
 
-    /// <summary>
-    /// The maximum memory of the events buffered for all watchers, in bytes; an event counts once for each watcher.
-    /// Beyond it, the watchers that have not been read for the longest time release their buffers, and read the
-    /// events from history later. A single revision may exceed it. At least 1.
-    /// </summary>
+    /// <summary>Gets the maximum total size of the events in the buffers of all watchers, in bytes.</summary>
+    /// <remarks>
+    /// <para>
+    /// The default is 256 MiB, and the minimum is 1. The events of a single revision can exceed the limit. An event
+    /// counts once for each watcher that buffers it.
+    /// </para>
+    /// <para>
+    /// When the buffers exceed the limit, the store evicts the least recently read buffers. Their watchers read the
+    /// evicted events from history later.
+    /// </para>
+    /// </remarks>
     public long BuffersBytesMax { get; init; } = 256 * 1024 * 1024;
 
-    /// <summary>The maximum number of events in a response; a single revision may exceed it. At least 1.</summary>
+    /// <summary>Gets the maximum number of events in one watch response.</summary>
+    /// <remarks>
+    /// The default is 1,024, and the minimum is 1. The events of a single revision can exceed the limit.
+    /// </remarks>
     public int BatchEventsMax { get; init; } = 1024;
 
     /// <summary>
-    /// The maximum number of revisions that are read from history for a watcher before the lock is released. At least
-    /// 1.
+    /// Gets the maximum number of revisions that a watcher reads from history before it releases the store's lock.
     /// </summary>
+    /// <remarks>The default is 1,000, and the minimum is 1.</remarks>
     public int SyncRevisionsMax { get; init; } = 1000;
 
-    /// <summary>The maximum number of compacted revisions that each write frees. At least 1.</summary>
+    /// <summary>Gets the maximum number of compacted revisions whose memory each write frees.</summary>
+    /// <remarks>The default is 64, and the minimum is 1.</remarks>
     public int ScrubRevisionsMax { get; init; } = 64;
 
     /// <summary>The thresholds at which the store changes its algorithms.</summary>

@@ -2,17 +2,19 @@ using System.ComponentModel;
 
 namespace Vigil.Core;
 
-/// <summary>Statistics of a store at one moment.</summary>
+/// <summary>Represents the statistics of a store at one point in time.</summary>
 /// <param name="Revision">The revision of the last write.</param>
-/// <param name="CompactRevision">Revisions below this one can't be read; 0 before the first compaction.</param>
-/// <param name="Keys">The number of keys with retained versions, including deleted ones.</param>
+/// <param name="CompactRevision">The lowest revision that can be read, or 0 before the first compaction.</param>
+/// <param name="Keys">The number of keys that have retained versions, including deleted keys.</param>
 /// <param name="Streams">The number of open watch streams.</param>
-/// <param name="Watchers">The number of watchers on these streams.</param>
-/// <param name="SyncedWatchers">The number of watchers that receive writes as they happen.</param>
+/// <param name="Watchers">The number of watchers on the open streams.</param>
+/// <param name="SyncedWatchers">The number of watchers that are up to date and receive writes as they happen.</param>
 /// <param name="BufferedEvents">
-/// The number of events that wait for a reader; an event counts once for each watcher.
+/// The number of buffered events that have not been read yet. An event counts once for each watcher.
 /// </param>
-/// <param name="BufferedBytes">The memory of the buffered events in bytes, as if watchers shared none of them.</param>
+/// <param name="BufferedBytes">
+/// The size of the buffered events, in bytes. An event counts once for each watcher.
+/// </param>
 public sealed record StoreStats(
     long Revision,
     long CompactRevision,
@@ -23,55 +25,63 @@ public sealed record StoreStats(
     int BufferedEvents,
     long BufferedBytes)
 {
-    /// <summary>The number of leases.</summary>
+    /// <summary>Gets the number of leases.</summary>
     public int Leases { get; init; }
 
-    /// <summary>
-    /// The size of all retained versions in bytes, including compacted ones that are not yet freed.
-    /// </summary>
+    /// <summary>Gets the size of all retained versions, in bytes.</summary>
+    /// <remarks>The size includes compacted versions whose memory has not been freed yet.</remarks>
     public long SizeBytes { get; init; }
 
-    /// <summary>
-    /// The highest value of <see cref="BufferedBytes"/>, except while a single revision, which has no limit, was
-    /// buffered. Never above <see cref="StoreOptions.BuffersBytesMax"/>.
-    /// </summary>
+    /// <summary>Gets the highest value that <see cref="BufferedBytes"/> has reached.</summary>
+    /// <remarks>
+    /// The value never exceeds <see cref="StoreOptions.BuffersBytesMax"/>. It ignores the times when a single revision,
+    /// which is exempt from that limit, was buffered.
+    /// </remarks>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public long BufferedBytesPeak { get; init; }
 
-    /// <summary>How often a watcher had to release its buffer because the limit for all buffers was reached.</summary>
+    /// <summary>
+    /// Gets the number of times that a watcher's buffer was evicted because all buffers together reached their limit.
+    /// </summary>
     public long GivenUpTotal { get; init; }
 
     /// <summary>
-    /// How often a synced watcher waited while another one on its stream read history twice; always 0.
+    /// Gets the number of times that an up-to-date watcher was starved by watchers that were reading history.
     /// </summary>
+    /// <remarks>
+    /// This counter is a self-check and should always be 0. While an up-to-date watcher waits for its turn, every other
+    /// watcher on its stream should read history at most once.
+    /// </remarks>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public long StarvedTotal { get; init; }
 
-    /// <summary>How often a watcher that was behind caught up.</summary>
+    /// <summary>Gets the number of times that a watcher caught up after being behind.</summary>
     public long CaughtUpTotal { get; init; }
 
-    /// <summary>How often a watcher fell behind because its buffer was full.</summary>
+    /// <summary>Gets the number of times that a watcher fell behind because its buffer was full.</summary>
     public long BlockedTotal { get; init; }
 
-    /// <summary>How many watchers were canceled because history that they needed was compacted.</summary>
+    /// <summary>Gets the number of watchers that were canceled because they needed compacted history.</summary>
     public long PassedTotal { get; init; }
 
-    /// <summary>The number of puts since the store was created, including those in transactions.</summary>
+    /// <summary>Gets the number of puts since the store was created, including puts in transactions.</summary>
     public long PutsTotal { get; init; }
 
-    /// <summary>The number of deletions of a key or a range, including those in transactions.</summary>
+    /// <summary>Gets the number of delete operations on a key or a range, including deletes in transactions.</summary>
     public long DeletesTotal { get; init; }
 
-    /// <summary>The number of reads of a key or a range, including those in transactions.</summary>
+    /// <summary>Gets the number of read operations on a key or a range, including reads in transactions.</summary>
     public long RangesTotal { get; init; }
 
-    /// <summary>The number of transactions that ran; a nested one counts as part of the outer one.</summary>
+    /// <summary>
+    /// Gets the number of transactions that have run. Nested transactions are not counted separately.
+    /// </summary>
     public long TxnsTotal { get; init; }
 
-    /// <summary>The number of granted leases.</summary>
+    /// <summary>Gets the number of leases that were granted.</summary>
     public long GrantsTotal { get; init; }
 
-    /// <summary>The number of revoked and expired leases.</summary>
+    /// <summary>Gets the number of leases that were revoked or have expired.</summary>
     public long RevokesTotal { get; init; }
 
     /// <summary>The number of keys and changes that ranges and lagging watchers visited while writes waited.</summary>

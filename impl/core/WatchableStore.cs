@@ -3,18 +3,22 @@ using Vigil.Seams;
 
 namespace Vigil.Core;
 
-/// <summary>An in-process etcd store: keys with their full history, and watchers that receive every change.</summary>
+/// <summary>
+/// Represents an in-process key-value store with etcd's semantics. The store keeps the history of its keys and delivers
+/// every change to watchers.
+/// </summary>
 /// <remarks>
 /// <para>
-/// Thread-safe. A single lock orders all operations: under it, a write gets its revision and is passed to the
-/// matching watchers, so watchers see revisions in the same order as readers do. The lock is never held during an
-/// await, a callback or a wake-up; readers are woken after it was released.
+/// This type is thread-safe. A single lock orders all operations. While a write holds the lock, it gets its revision
+/// and passes its events to the matching watchers. Watchers therefore see revisions in the same order as readers. The
+/// store never holds the lock during an <c>await</c> or a callback, and it wakes waiting readers only after it releases
+/// the lock.
 /// </para>
 /// <para>
-/// The store of a member with a data directory is read-only: its write methods throw
-/// <see cref="InvalidOperationException"/>, because they would bypass the WAL.
+/// If the store belongs to a server member that has a data directory, you can only read from it. Its write methods
+/// throw <see cref="InvalidOperationException"/>, because they would bypass the write-ahead log (WAL).
 /// </para>
-/// <para>Nothing runs in the background. Source: etcd <c>server/storage/mvcc/watchable_store.go</c>.</para>
+/// <para>The store does no background work. Based on etcd's <c>server/storage/mvcc/watchable_store.go</c>.</para>
 /// </remarks>
 public sealed class WatchableStore
 {
@@ -27,9 +31,11 @@ public sealed class WatchableStore
     private long _streamsOpened;
     private bool _areStreamsClosed;
 
-    /// <summary>Creates an empty store, at revision 1.</summary>
-    /// <param name="options">The store's limits; null for the defaults.</param>
-    /// <exception cref="ArgumentOutOfRangeException">One of the limits is below 1.</exception>
+    /// <summary>
+    /// Initializes a new instance of the <see cref="WatchableStore"/> class that is empty and at revision 1.
+    /// </summary>
+    /// <param name="options">The store's limits, or <see langword="null"/> to use the defaults.</param>
+    /// <exception cref="ArgumentOutOfRangeException">A limit is less than 1.</exception>
     public WatchableStore(StoreOptions? options = null)
         : this(options?.Checked() ?? new StoreOptions(), null)
     {
@@ -72,7 +78,7 @@ public sealed class WatchableStore
     /// <summary>The segments, which a durable member flushes to files, and compacts.</summary>
     internal SegmentMaintenance Segments { get; }
 
-    /// <summary>The revision of the last write; 1 before the first.</summary>
+    /// <summary>Gets the revision of the last write, or 1 before the first write.</summary>
     public long CurrentRevision
     {
         get
@@ -84,7 +90,7 @@ public sealed class WatchableStore
         }
     }
 
-    /// <summary>Revisions below this one can't be read; 0 before the first compaction.</summary>
+    /// <summary>Gets the lowest revision that can be read, or 0 before the first compaction.</summary>
     public long CompactRevision
     {
         get
@@ -96,9 +102,8 @@ public sealed class WatchableStore
         }
     }
 
-    /// <summary>
-    /// The size of all retained versions in bytes, including compacted ones that are not yet freed.
-    /// </summary>
+    /// <summary>Gets the size of all retained versions, in bytes.</summary>
+    /// <remarks>The size includes compacted versions whose memory has not been freed yet.</remarks>
     public long SizeBytes
     {
         get
@@ -171,21 +176,25 @@ public sealed class WatchableStore
         }
     }
 
-    /// <summary>Puts a key.</summary>
+    /// <summary>Sets the value of a key.</summary>
     public Result<PutResult> Put(PutOp op) => ExecuteUnlogged(op).As<PutResult>();
 
-    /// <summary>Deletes the keys of a range.</summary>
+    /// <summary>Deletes the keys in a range.</summary>
     public Result<DeleteRangeResult> DeleteRange(DeleteRangeOp op) => ExecuteUnlogged(op).As<DeleteRangeResult>();
 
-    /// <summary>Evaluates comparisons, then atomically runs one of two lists of operations.</summary>
-    /// <remarks>The store serves other requests while it reads the pairs that the transaction returns.</remarks>
+    /// <summary>
+    /// Runs a transaction, which atomically evaluates comparisons and runs one of two lists of operations.
+    /// </summary>
+    /// <remarks>
+    /// The store serves other requests while it reads the key-value pairs that the transaction returns.
+    /// </remarks>
     public Result<TxnResult> Txn(TxnOp op)
     {
         CommandArguments.Check(op);
         return ExecuteUnlogged(op).As<TxnResult>();
     }
 
-    /// <summary>Reads the keys of a range, at the current or an earlier revision.</summary>
+    /// <summary>Reads the keys in a range, at the current revision or an earlier revision.</summary>
     /// <remarks>The store serves other requests while it reads a large range.</remarks>
     public Result<RangeResult> Range(RangeOp op) => Range(op, memory: null);
 
@@ -241,14 +250,15 @@ public sealed class WatchableStore
         return result;
     }
 
-    /// <summary>
-    /// Makes every revision below <paramref name="revision"/> unreadable, and cancels watchers that still need one of
-    /// them.
-    /// </summary>
+    /// <summary>Compacts history, so that revisions before <paramref name="revision"/> can no longer be read.</summary>
     /// <param name="revision">
-    /// Must be above the compacted revision, and not above the current one; otherwise the request is rejected.
+    /// The first revision that stays readable. The request is rejected unless this revision is greater than the
+    /// compacted revision and at most the current revision.
     /// </param>
-    /// <remarks>The memory is freed by subsequent writes, or by <see cref="Scrub"/>.</remarks>
+    /// <remarks>
+    /// Watchers that still need a compacted revision are canceled. This method does not free memory itself. Later
+    /// writes free the memory gradually, or you can call <see cref="Scrub"/>.
+    /// </remarks>
     public Result<CompactResult> Compact(long revision) => Apply(new CompactCommand(revision)).As<CompactResult>();
 
     private Result<CompactResult> ExecuteCompaction(long revision)
@@ -266,7 +276,9 @@ public sealed class WatchableStore
     }
 
     /// <summary>Frees the memory of up to <paramref name="revisionsMax"/> compacted revisions.</summary>
-    /// <returns>True if there is more to free.</returns>
+    /// <returns>
+    /// <see langword="true"/> if more memory remains to be freed; otherwise, <see langword="false"/>.
+    /// </returns>
     public bool Scrub(int revisionsMax)
     {
         using (_lock.Enter())
@@ -276,7 +288,7 @@ public sealed class WatchableStore
         }
     }
 
-    /// <summary>Gets the store's statistics, in constant time.</summary>
+    /// <summary>Returns the store's statistics. This method takes constant time.</summary>
     public StoreStats ReadStats()
     {
         using (_lock.Enter())
@@ -385,7 +397,10 @@ public sealed class WatchableStore
 
     // --- Applies commands from a replicated log.
 
-    /// <summary>Applies a command. Deterministic: the same commands in the same order create the same store.</summary>
+    /// <summary>Applies a command to the store.</summary>
+    /// <remarks>
+    /// This method is deterministic: stores that apply the same commands in the same order have the same state.
+    /// </remarks>
     /// <exception cref="ArgumentException">The command's operation is not a write.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public CommandResult Apply(StoreCommand command)
@@ -415,11 +430,15 @@ public sealed class WatchableStore
 
     // --- Leases. The store has no clock; a Lessor decides when they expire.
 
-    /// <summary>Grants a lease; this does not create a revision.</summary>
-    /// <param name="id">Not 0, and not in use.</param>
+    /// <summary>Grants a lease. A grant does not create a revision.</summary>
+    /// <param name="id">The ID of the lease, which must not be 0 or already in use.</param>
     /// <param name="seconds">
-    /// The time to live. Values below 2 are raised to 2; values above 9,000,000,000 are rejected.
+    /// The time to live, in seconds. Values less than 2 are raised to 2. Values greater than 9,000,000,000 are
+    /// rejected.
     /// </param>
+    /// <remarks>
+    /// The store has no clock, so it does not expire leases. Use a <see cref="Lessor"/> to grant leases that expire.
+    /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="id"/> is 0.</exception>
     public Result<LeaseGrantResult> GrantLease(long id, long seconds)
     {
@@ -427,16 +446,19 @@ public sealed class WatchableStore
         return Apply(new GrantLeaseCommand(id, seconds)).As<LeaseGrantResult>();
     }
 
-    /// <summary>Revokes a lease and deletes its keys, in key order, at a single revision.</summary>
+    /// <summary>
+    /// Revokes a lease and deletes its keys. The keys are deleted in key order, at a single revision.
+    /// </summary>
     /// <param name="id">The ID of the lease.</param>
     /// <param name="grant">
-    /// The grant to revoke, see <see cref="LeaseInfo.Grant"/>; if the ID was granted again since, the lease is not
-    /// found. 0 for the current grant.
+    /// The <see cref="LeaseInfo.Grant"/> number of the lease, or 0 to revoke the lease that currently has the ID. If
+    /// the ID now belongs to a newer lease, the request is rejected with <see cref="StoreError.LeaseNotFound"/>.
     /// </param>
     public Result<LeaseRevokeResult> RevokeLease(long id, long grant = 0) =>
         Apply(new RevokeLeaseCommand(id, grant)).As<LeaseRevokeResult>();
 
-    /// <summary>Gets a lease with its keys; null if it does not exist.</summary>
+    /// <summary>Finds a lease by its ID.</summary>
+    /// <returns>The lease with its keys, or <see langword="null"/> if the lease does not exist.</returns>
     public LeaseInfo? FindLease(long id)
     {
         using (_lock.Enter())
@@ -467,7 +489,7 @@ public sealed class WatchableStore
         }
     }
 
-    /// <summary>Lists all leases by ID, without their keys.</summary>
+    /// <summary>Lists all leases, ordered by ID. The leases do not include their keys.</summary>
     public IReadOnlyList<LeaseInfo> ListLeases()
     {
         using (_lock.Enter())
@@ -478,10 +500,10 @@ public sealed class WatchableStore
 
     // --- Exports and restores the whole retained history, for hashes, backups and new members.
 
-    /// <summary>Creates a store from a snapshot.</summary>
+    /// <summary>Initializes a new instance of the <see cref="WatchableStore"/> class from a snapshot.</summary>
     /// <param name="snapshot">The content of the new store.</param>
-    /// <param name="options">The store's limits; null for the defaults.</param>
-    /// <exception cref="InvalidDataException">A revision is missing in the snapshot.</exception>
+    /// <param name="options">The store's limits, or <see langword="null"/> to use the defaults.</param>
+    /// <exception cref="InvalidDataException">A revision is missing from the snapshot.</exception>
     public WatchableStore(StoreSnapshot snapshot, StoreOptions? options = null)
         : this(options)
     {
@@ -512,11 +534,11 @@ public sealed class WatchableStore
     /// <exception cref="InvalidDataException">A revision is missing in the snapshot.</exception>
     internal Keyspace Build(Manifest manifest) => StoreLoader.Load(manifest, Scale);
 
-    /// <summary>Reads a snapshot: everything that the store retains, up to a revision.</summary>
-    /// <param name="revision">Inclusive; 0 or below for the current one.</param>
+    /// <summary>Creates a snapshot of everything that the store retains, up to a revision.</summary>
+    /// <param name="revision">The last revision to include. A value of 0 or less means the current revision.</param>
     /// <remarks>
-    /// The store serves other requests meanwhile. Visits every key, and starts again if history is compacted
-    /// meanwhile.
+    /// This method visits every key, and the store serves other requests while it runs. If history is compacted during
+    /// that time, the method starts over.
     /// </remarks>
     public Result<StoreSnapshot> ReadSnapshot(long revision = 0)
     {
@@ -531,8 +553,10 @@ public sealed class WatchableStore
     /// </summary>
     internal Result<StoreSnapshot> OpenSnapshot(long revision = 0) => _snapshots.Open(revision);
 
-    /// <summary>Hashes the history up to a revision. Stores with the same history return the same hash.</summary>
-    /// <param name="revision">Inclusive; 0 or below for the current one.</param>
+    /// <summary>
+    /// Computes a hash of the history up to a revision. Stores with the same history return the same hash.
+    /// </summary>
+    /// <param name="revision">The last revision to include. A value of 0 or less means the current revision.</param>
     public Result<HashResult> Hash(long revision = 0)
     {
         using var pin = Pins.Take();
@@ -551,14 +575,21 @@ public sealed class WatchableStore
 
     // --- Watches.
 
-    /// <summary>Opens a stream for watchers. The caller must dispose it.</summary>
-    /// <remarks>All its events have their previous pairs, whether their watchers request them or not.</remarks>
+    /// <summary>Opens a stream on which you can create watchers.</summary>
+    /// <returns>The new stream, which you must dispose.</returns>
+    /// <remarks>
+    /// Events on this stream include their previous key-value pairs, even if the watcher did not request them.
+    /// </remarks>
     public WatchStream OpenStream() => OpenStream(hasAllPrevious: true);
 
-    /// <summary>Opens a stream for watchers. The caller must dispose it.</summary>
+    /// <summary>
+    /// Opens a stream on which you can create watchers, and specifies which events include previous key-value pairs.
+    /// </summary>
     /// <param name="hasAllPrevious">
-    /// False to read previous pairs only for watchers with <see cref="WatchOptions.PrevKv"/>, which is cheaper.
+    /// <see langword="true"/> to read previous pairs for all watchers; <see langword="false"/> to read them only for
+    /// watchers that set <see cref="WatchOptions.PrevKv"/>, which is cheaper.
     /// </param>
+    /// <returns>The new stream, which you must dispose.</returns>
     public WatchStream OpenStream(bool hasAllPrevious) => OpenStream(int.MaxValue, hasAllPrevious);
 
     /// <summary>

@@ -2,43 +2,48 @@ using Vigil.Core;
 
 namespace Vigil.Embedded;
 
-/// <summary>What a watch of a <see cref="VigilStore"/> delivers, and from which revision.</summary>
+/// <summary>
+/// Specifies which changes a watch of a <see cref="VigilStore"/> delivers, and where the watch starts.
+/// </summary>
 /// <example>
 /// <c>StoreWatchOptions.For(KeyRange.Prefix("app/")) with { SnapshotFirst = true, Resync = true }</c>
 /// </example>
 public sealed record StoreWatchOptions
 {
-    /// <summary>The keys to watch.</summary>
+    /// <summary>Gets the keys to watch.</summary>
     public required KeyRange Range { get; init; }
 
-    /// <summary>
-    /// The first revision to deliver, inclusive; 0 for the revision after the current revision. If it is in the
-    /// future, the watch waits for it.
-    /// </summary>
+    /// <summary>Gets the first revision to deliver, or 0 to start after the current revision.</summary>
+    /// <remarks>If the revision is in the future, the watch waits for it.</remarks>
     public long StartRevision { get; init; }
 
-    /// <summary>
-    /// Whether the watch begins with the contents of the range (<see cref="StoreWatchResponse.Snapshot"/>) and then
-    /// delivers every later change. Overrides <see cref="StartRevision"/>.
-    /// </summary>
+    /// <summary>Gets a value that indicates whether the watch begins with a snapshot of the range.</summary>
+    /// <remarks>
+    /// If <see langword="true"/>, the first response has a <see cref="StoreWatchResponse.Snapshot"/>, and the watch
+    /// then delivers every later change. <see cref="StartRevision"/> is ignored.
+    /// </remarks>
     public bool SnapshotFirst { get; init; }
 
     /// <summary>
-    /// What happens when the watch needs compacted history. If true, the watch delivers a
-    /// <see cref="StoreWatchResponse.Snapshot"/> and continues. If false, it throws
-    /// <see cref="WatchCompactedException"/>.
+    /// Gets a value that indicates whether the watch recovers automatically when it needs compacted history.
     /// </summary>
+    /// <remarks>
+    /// If <see langword="true"/>, the watch delivers a <see cref="StoreWatchResponse.Snapshot"/> and continues. If
+    /// <see langword="false"/>, the watch throws <see cref="WatchCompactedException"/>.
+    /// </remarks>
     public bool Resync { get; init; }
 
-    /// <summary>Whether events include <see cref="Event.PrevKv"/>.</summary>
+    /// <summary>Gets a value that indicates whether events include <see cref="Event.PrevKv"/>.</summary>
     public bool PrevKv { get; init; }
 
-    /// <summary>Whether puts are omitted. Snapshots are not filtered.</summary>
+    /// <summary>Gets a value that indicates whether the watch omits put events. Snapshots are not filtered.</summary>
     public bool NoPut { get; init; }
 
-    /// <summary>Whether deletes are omitted.</summary>
+    /// <summary>Gets a value that indicates whether the watch omits delete events.</summary>
     public bool NoDelete { get; init; }
 
-    /// <summary>Watches every key in <paramref name="range"/>. A string selects a single key.</summary>
+    /// <summary>
+    /// Creates options that watch every key in <paramref name="range"/>. A string selects a single key.
+    /// </summary>
     public static StoreWatchOptions For(KeyRange range) => new() { Range = range };
 }

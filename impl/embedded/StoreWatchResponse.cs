@@ -2,21 +2,25 @@ using Vigil.Core;
 
 namespace Vigil.Embedded;
 
-/// <summary>A response of a watch: either events or a snapshot. It is immutable, so it can be kept.</summary>
+/// <summary>Represents a watch response, which contains either events or a snapshot.</summary>
+/// <remarks>A response is immutable, so you can keep it.</remarks>
 public sealed class StoreWatchResponse
 {
     internal StoreWatchResponse(Event[] events) => Events = events;
 
     internal StoreWatchResponse(RangeResult snapshot) => (Events, Snapshot) = ([], snapshot);
 
-    /// <summary>The events of whole revisions, in order. Empty if there is a <see cref="Snapshot"/>.</summary>
+    /// <summary>Gets the events of one or more whole revisions, in order.</summary>
+    /// <remarks>The list is empty if the response has a <see cref="Snapshot"/>.</remarks>
     public IReadOnlyList<Event> Events { get; }
 
     /// <summary>
-    /// The contents of the watched range, which replace everything that was known about the range; otherwise null.
+    /// Gets the contents of the watched range, or <see langword="null"/> if the response contains events.
     /// </summary>
+    /// <remarks>A snapshot replaces everything that you knew about the range.</remarks>
     public RangeResult? Snapshot { get; }
 
-    /// <summary>The last revision that this response covers. To resume, watch from this revision + 1.</summary>
+    /// <summary>Gets the last revision that this response covers.</summary>
+    /// <remarks>To resume after this response, start a watch at this revision + 1.</remarks>
     public long Revision => Snapshot?.Revision ?? Events[^1].Kv.ModRevision;
 }

@@ -7,7 +7,7 @@ namespace Vigil.Embedded;
 public sealed partial class VigilStore
 {
     /// <summary>Reads the value of a key as UTF-8 text.</summary>
-    /// <returns>Null if the key does not exist.</returns>
+    /// <returns>The value, or <see langword="null"/> if the key does not exist.</returns>
     public Task<string?> GetStringAsync(Bytes key, CancellationToken cancellationToken = default)
     {
         var request = new RangeOp(KeyRange.Exact(ValidKey(key)));
@@ -15,12 +15,14 @@ public sealed partial class VigilStore
             store => store.Range(request).Value.Kvs is [var kv] ? kv.Value.ToStringUtf8() : null, cancellationToken);
     }
 
-    /// <summary>Reads the keys of a range, in key order. A string selects a single key.</summary>
+    /// <summary>Reads the keys in a range, in key order. A string selects a single key.</summary>
     public Task<RangeResult> GetAsync(KeyRange range, CancellationToken cancellationToken = default) =>
         GetAsync(Valid(new RangeOp(range), nameof(range)), cancellationToken);
 
-    /// <summary>Reads the keys of a range with a limit, a sort order or filters, or at an earlier revision.</summary>
-    /// <exception cref="StoreException">The revision was compacted, or is in the future.</exception>
+    /// <summary>
+    /// Reads the keys in a range, with options such as a limit, a sort order, filters or an earlier revision.
+    /// </summary>
+    /// <exception cref="StoreException">The revision was compacted or is in the future.</exception>
     public Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken = default)
     {
         Valid(request);
@@ -31,7 +33,7 @@ public sealed partial class VigilStore
     public Task<PutResult> PutAsync(Bytes key, Bytes value, CancellationToken cancellationToken = default) =>
         WriteAsync<PutResult>(Valid(new PutOp(ValidKey(key), value), nameof(value)), cancellationToken);
 
-    /// <summary>Sets the value of a key to a text, which is stored as UTF-8.</summary>
+    /// <summary>Sets the value of a key to a string, which is stored as UTF-8.</summary>
     public Task<PutResult> PutAsync(string key, string value, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -39,7 +41,7 @@ public sealed partial class VigilStore
         return PutAsync(Bytes.Utf8(key), Bytes.Utf8(value), cancellationToken);
     }
 
-    /// <summary>Sets the value of a key to a copy of some bytes.</summary>
+    /// <summary>Sets the value of a key to a copy of the specified bytes.</summary>
     public Task<PutResult> PutAsync(
         Bytes key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
         PutAsync(key, Bytes.Copy(value.Span), cancellationToken);
@@ -50,24 +52,29 @@ public sealed partial class VigilStore
         PutAsync(Bytes.Copy(key.Span), value, cancellationToken);
 
     /// <summary>Sets the value of a key, with options such as a lease.</summary>
-    /// <exception cref="StoreException">The lease does not exist, or the options do not fit the key.</exception>
+    /// <exception cref="StoreException">
+    /// The lease does not exist. Or, <see cref="PutOp.IgnoreValue"/> or <see cref="PutOp.IgnoreLease"/> is set, but the
+    /// key does not exist or the request also provides the ignored value or lease.
+    /// </exception>
     public Task<PutResult> PutAsync(PutOp request, CancellationToken cancellationToken = default) =>
         WriteAsync<PutResult>(Valid(request), cancellationToken);
 
-    /// <summary>Deletes the keys of a range at a single revision. A string selects a single key.</summary>
+    /// <summary>Deletes the keys in a range at a single revision. A string selects a single key.</summary>
     public Task<DeleteRangeResult> DeleteAsync(KeyRange range, CancellationToken cancellationToken = default) =>
         DeleteAsync(Valid(new DeleteRangeOp(range), nameof(range)), cancellationToken);
 
-    /// <summary>Deletes the keys of a range, and can return the deleted pairs.</summary>
+    /// <summary>Deletes the keys in a range, and optionally returns the deleted key-value pairs.</summary>
     public Task<DeleteRangeResult> DeleteAsync(DeleteRangeOp request, CancellationToken cancellationToken = default) =>
         WriteAsync<DeleteRangeResult>(Valid(request), cancellationToken);
 
-    /// <summary>Sets a key only if it has an expected value. The key keeps its lease.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="expectedValue">The text that the key must have; null if the key must not exist.</param>
+    /// <summary>Sets the value of a key only if the key has an expected value. The key keeps its lease.</summary>
+    /// <param name="key">The key to set.</param>
+    /// <param name="expectedValue">
+    /// The value that the key must have, or <see langword="null"/> if the key must not exist.
+    /// </param>
     /// <param name="value">The new value.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>True if the key was set.</returns>
+    /// <param name="cancellationToken">A token that cancels the wait. The write may still take effect.</param>
+    /// <returns><see langword="true"/> if the value was set; otherwise, <see langword="false"/>.</returns>
     public Task<bool> CompareAndSwapAsync(
         Bytes key, string? expectedValue, Bytes value, CancellationToken cancellationToken = default)
     {
@@ -80,14 +87,16 @@ public sealed partial class VigilStore
         return SwapAsync(condition, new PutOp(key, value) { IgnoreLease = true }, cancellationToken);
     }
 
-    /// <summary>Sets a key only if it has not changed since it was read. The key keeps its lease.</summary>
-    /// <param name="key">The key.</param>
+    /// <summary>
+    /// Sets the value of a key only if the key has not changed since you read it. The key keeps its lease.
+    /// </summary>
+    /// <param name="key">The key to set.</param>
     /// <param name="expectedModRevision">
-    /// The <see cref="KeyValue.ModRevision"/> that the key must have; 0 if the key must not exist.
+    /// The <see cref="KeyValue.ModRevision"/> that the key must have, or 0 if the key must not exist.
     /// </param>
     /// <param name="value">The new value.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>True if the key was set.</returns>
+    /// <param name="cancellationToken">A token that cancels the wait. The write may still take effect.</param>
+    /// <returns><see langword="true"/> if the value was set; otherwise, <see langword="false"/>.</returns>
     public Task<bool> CompareAndSwapAsync(
         Bytes key, long expectedModRevision, Bytes value, CancellationToken cancellationToken = default)
     {
@@ -96,10 +105,15 @@ public sealed partial class VigilStore
         return SwapAsync(condition, new PutOp(key, value) { IgnoreLease = expectedModRevision > 0 }, cancellationToken);
     }
 
-    /// <summary>Evaluates comparisons, then runs one of two lists of operations at a single revision.</summary>
-    /// <returns>The result. A comparison that fails is not an error: see <see cref="TxnResult.Succeeded"/>.</returns>
+    /// <summary>
+    /// Runs a transaction, which evaluates comparisons and runs one of two lists of operations at a single revision.
+    /// </summary>
+    /// <returns>
+    /// The result of the transaction. A false comparison is not an error, so check <see cref="TxnResult.Succeeded"/>.
+    /// </returns>
     /// <exception cref="StoreException">
-    /// The transaction has too many operations, could change a key twice, or has an operation that is rejected.
+    /// The transaction has too many operations, could change the same key twice, or contains an operation that is
+    /// rejected.
     /// </exception>
     public Task<TxnResult> TxnAsync(TxnOp request, CancellationToken cancellationToken = default)
     {

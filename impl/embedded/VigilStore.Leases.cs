@@ -9,10 +9,15 @@ public sealed partial class VigilStore
 {
     private const int RenewalsPerTimeToLive = 3;
 
-    /// <summary>Grants a lease. Keys that are put with its ID are deleted when it expires.</summary>
-    /// <param name="timeToLive">Above zero. It is rounded up to whole seconds, and to at least two seconds.</param>
-    /// <param name="cancellationToken">Stops waiting. The lease may still be granted, and then expires.</param>
-    /// <remarks>The time of a lease does not pass while a durable store is closed.</remarks>
+    /// <summary>Grants a lease. When the lease expires, the keys that you put with its ID are deleted.</summary>
+    /// <param name="timeToLive">
+    /// The time to live, which must be greater than zero. It is rounded up to whole seconds, and to at least two
+    /// seconds.
+    /// </param>
+    /// <param name="cancellationToken">
+    /// A token that cancels the wait. The lease may still be granted, in which case it expires normally.
+    /// </param>
+    /// <remarks>A lease's time to live does not run down while a durable store is closed.</remarks>
     /// <exception cref="StoreException">The time to live exceeds 9,000,000,000 seconds.</exception>
     public Task<LeaseInfo> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
     {
@@ -36,13 +41,13 @@ public sealed partial class VigilStore
             cancellationToken);
     }
 
-    /// <summary>Revokes a lease, and deletes its keys at a single revision.</summary>
+    /// <summary>Revokes a lease and deletes its keys at a single revision.</summary>
     /// <exception cref="StoreException">The lease does not exist.</exception>
     public Task<LeaseRevokeResult> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken = default) =>
         _engine.WriteAsync<LeaseRevokeResult>(new RevokeLeaseCommand(leaseId), cancellationToken);
 
     /// <summary>Gets a lease with its remaining time and its keys.</summary>
-    /// <returns>Null if the lease does not exist.</returns>
+    /// <returns>The lease, or <see langword="null"/> if the lease does not exist.</returns>
     public Task<LeaseInfo?> GetLeaseAsync(long leaseId, CancellationToken cancellationToken = default) =>
         _engine.CallAsync(member => ValueTask.FromResult(member.Lessor.Find(leaseId)), cancellationToken);
 
@@ -52,16 +57,18 @@ public sealed partial class VigilStore
             static store => [.. store.ListLeases().Select(static lease => lease.Id)], cancellationToken);
 
     /// <summary>Renews a lease once, for its full time to live.</summary>
-    /// <returns>The time to live; zero if the lease has expired or does not exist.</returns>
+    /// <returns>The new time to live, or zero if the lease has expired or does not exist.</returns>
     public Task<TimeSpan> KeepLeaseAliveOnceAsync(long leaseId, CancellationToken cancellationToken = default) =>
         _engine.CallAsync(
             async member => TimeSpan.FromSeconds(await member.Cluster.KeepAliveAsync(leaseId, cancellationToken)),
             cancellationToken);
 
-    /// <summary>
-    /// Renews a lease whenever a third of its time to live has passed, for as long as the result is enumerated.
-    /// </summary>
-    /// <returns>The time to live after each renewal. The sequence ends after zero: the lease has ended.</returns>
+    /// <summary>Renews a lease repeatedly, for as long as you enumerate the result.</summary>
+    /// <returns>
+    /// A sequence that contains the time to live after each renewal. If the lease has expired or does not exist, the
+    /// sequence yields zero and ends.
+    /// </returns>
+    /// <remarks>The lease is renewed whenever a third of its time to live has passed.</remarks>
     public IAsyncEnumerable<TimeSpan> KeepLeaseAliveAsync(
         long leaseId, CancellationToken cancellationToken = default) =>
         new CallerStream<TimeSpan>(token => RenewAsync(leaseId, token), cancellationToken);

@@ -3,16 +3,19 @@ using Vigil.Seams;
 
 namespace Vigil.Embedded;
 
-/// <summary>A key-value store inside this process, with etcd's revisions, transactions, leases and watches.</summary>
+/// <summary>
+/// Represents a key-value store that runs inside your process, with etcd's revisions, transactions, leases and watches.
+/// </summary>
 /// <remarks>
 /// <para>
-/// All members are thread-safe, and all operations are linearizable. A write to a durable store completes after it was
-/// flushed to the disk. A write that is canceled, or that is interrupted by disposal, may still take effect.
+/// All members are thread-safe, and all operations are linearizable. A write to a durable store completes after it has
+/// been flushed to disk. A write that is canceled or interrupted by disposal may still take effect.
 /// </para>
 /// <para>
-/// A rejected request throws <see cref="StoreException"/> and changes nothing. A null argument, an empty key or a
-/// request above 64 MiB throws <see cref="ArgumentException"/>. After a disk failure, all operations throw
-/// <see cref="IOException"/>. After disposal, they throw <see cref="ObjectDisposedException"/>.
+/// A rejected request throws <see cref="StoreException"/> and changes nothing. A <see langword="null"/> argument, an
+/// empty key or a request larger than 64 MiB throws <see cref="ArgumentException"/>. After a disk failure, all
+/// operations throw <see cref="IOException"/>. After disposal, all operations throw
+/// <see cref="ObjectDisposedException"/>.
 /// </para>
 /// </remarks>
 public sealed partial class VigilStore : IAsyncDisposable, IDisposable
@@ -21,28 +24,40 @@ public sealed partial class VigilStore : IAsyncDisposable, IDisposable
 
     internal VigilStore(StoreEngine engine) => _engine = engine;
 
-    /// <summary>The revision of the last write; 1 for a new store.</summary>
+    /// <summary>Gets the revision of the last write, or 1 for a new store.</summary>
     public long CurrentRevision => _engine.Store.CurrentRevision;
 
-    /// <summary>The lowest revision that can be read or watched; 0 before the first compaction.</summary>
+    /// <summary>Gets the lowest revision that can be read or watched, or 0 before the first compaction.</summary>
     public long CompactRevision => _engine.Store.CompactRevision;
 
-    /// <summary>Delivers every change after this call, one event at a time and in order.</summary>
+    /// <summary>
+    /// Watches a range of keys and delivers every change after this call, one event at a time and in order.
+    /// </summary>
     /// <param name="range">The keys to watch. A string selects a single key.</param>
-    /// <param name="cancellationToken">Ends the watch with an <see cref="OperationCanceledException"/>.</param>
-    /// <remarks>A slow consumer never blocks writers. It catches up from history.</remarks>
-    /// <exception cref="WatchCompactedException">Events that were not delivered yet were compacted.</exception>
+    /// <param name="cancellationToken">
+    /// A token that stops the watch with an <see cref="OperationCanceledException"/>.
+    /// </param>
+    /// <remarks>A slow consumer never blocks writers. The watch catches up from history instead.</remarks>
+    /// <exception cref="WatchCompactedException">
+    /// History was compacted before the watch delivered its events.
+    /// </exception>
     public IAsyncEnumerable<Event> WatchAsync(KeyRange range, CancellationToken cancellationToken = default)
     {
         var watch = new StoreWatch(_engine, StoreWatchOptions.For(range), nameof(range));
         return new CallerStream<Event>(watch.ReadEventsAsync, cancellationToken);
     }
 
-    /// <summary>Delivers changes in whole revisions, from a past revision, from a snapshot or from this call.</summary>
-    /// <param name="options">What the watch delivers.</param>
-    /// <param name="cancellationToken">Ends the watch with an <see cref="OperationCanceledException"/>.</param>
+    /// <summary>Watches a range of keys and delivers responses that contain whole revisions or a snapshot.</summary>
+    /// <param name="options">The keys to watch, the start of the watch and other options.</param>
+    /// <param name="cancellationToken">
+    /// A token that stops the watch with an <see cref="OperationCanceledException"/>.
+    /// </param>
+    /// <remarks>
+    /// The watch can start at a specific revision, with a snapshot of the range, or at the time of this call.
+    /// </remarks>
     /// <exception cref="WatchCompactedException">
-    /// Events that were not delivered yet were compacted, and <see cref="StoreWatchOptions.Resync"/> is not set.
+    /// History was compacted before the watch delivered its events, and <see cref="StoreWatchOptions.Resync"/> is not
+    /// set.
     /// </exception>
     public IAsyncEnumerable<StoreWatchResponse> WatchAsync(
         StoreWatchOptions options, CancellationToken cancellationToken = default)
@@ -51,8 +66,8 @@ public sealed partial class VigilStore : IAsyncDisposable, IDisposable
         return new CallerStream<StoreWatchResponse>(watch.ReadResponsesAsync, cancellationToken);
     }
 
-    /// <summary>Discards the history before a revision. The current keys and values stay.</summary>
-    /// <exception cref="StoreException">The revision is already compacted, or is in the future.</exception>
+    /// <summary>Discards the history before a revision. The current keys and values are not affected.</summary>
+    /// <exception cref="StoreException">The revision is already compacted or is in the future.</exception>
     public Task<CompactResult> CompactAsync(long revision, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(revision);
@@ -66,7 +81,7 @@ public sealed partial class VigilStore : IAsyncDisposable, IDisposable
             cancellationToken);
     }
 
-    /// <summary>Ends all watches and pending operations, and unlocks the data directory.</summary>
+    /// <summary>Closes the store, stops all watches and pending operations, and unlocks the data directory.</summary>
     public ValueTask DisposeAsync()
     {
         using (CallerContext.Leave())

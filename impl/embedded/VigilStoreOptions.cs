@@ -3,24 +3,28 @@ using Vigil.Embedded.Hosting;
 
 namespace Vigil.Embedded;
 
-/// <summary>The settings of a <see cref="VigilStore"/>. They are not stored in the data directory.</summary>
+/// <summary>Specifies the settings of a <see cref="VigilStore"/>.</summary>
+/// <remarks>The settings are not saved in the data directory, so pass them each time you open the store.</remarks>
 public sealed record VigilStoreOptions
 {
-    /// <summary>The clock for leases and automatic compaction. The default is the system clock.</summary>
+    /// <summary>Gets the clock for lease expiry and automatic compaction. The default is the system clock.</summary>
     public TimeProvider TimeProvider { get; init; } = RealEnvironment.Time;
 
-    /// <summary>
-    /// Compacts history that is older than this time, which must be at least one second. The time is measured while
-    /// the store is open. If neither this property nor <see cref="RetainRevisions"/> is set, all history is kept.
-    /// </summary>
+    /// <summary>Gets how long the store retains history before it compacts the history automatically.</summary>
+    /// <remarks>
+    /// The time must be at least one second, and it passes only while the store is open. You cannot set both this
+    /// property and <see cref="RetainRevisions"/>. If you set neither, the store keeps all history.
+    /// </remarks>
     public TimeSpan? RetainFor { get; init; }
 
-    /// <summary>
-    /// Compacts all but this number of revisions, when the store is opened and every five minutes. At least 1.
-    /// </summary>
+    /// <summary>Gets the number of revisions that automatic compaction retains.</summary>
+    /// <remarks>
+    /// The number must be at least 1. The store compacts older history when it is opened, and then every five minutes.
+    /// You cannot set both this property and <see cref="RetainFor"/>.
+    /// </remarks>
     public long? RetainRevisions { get; init; }
 
-    /// <summary>The limits of transactions and watch buffers.</summary>
+    /// <summary>Gets the limits for transactions and watch buffers.</summary>
     public StoreOptions Limits { get; init; } = new();
 
     /// <summary>Returns valid options, or the defaults for null.</summary>

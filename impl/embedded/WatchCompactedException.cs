@@ -2,7 +2,8 @@ using Vigil.Core;
 
 namespace Vigil.Embedded;
 
-/// <summary>A watch needs history that was compacted. All earlier events were delivered.</summary>
+/// <summary>The exception that is thrown when a watch needs history that has been compacted.</summary>
+/// <remarks>The watch has delivered all events that precede the missing history.</remarks>
 public sealed class WatchCompactedException : Exception
 {
     internal WatchCompactedException(KeyRange range, long compactRevision)
@@ -10,6 +11,6 @@ public sealed class WatchCompactedException : Exception
             + " StoreWatchOptions.Resync, or read the keys again and watch from the revision of that read + 1.") =>
         CompactRevision = compactRevision;
 
-    /// <summary>The lowest revision that a watch can still start from.</summary>
+    /// <summary>Gets the lowest revision from which a watch can still start.</summary>
     public long CompactRevision { get; }
 }

@@ -1,47 +1,53 @@
 namespace Vigil.Seams;
 
-/// <summary>
-/// A flat directory of files on persistent storage. Thread-safe, but each file must have only one user at a time.
-/// </summary>
+/// <summary>Represents a directory of files on persistent storage. The directory has no subdirectories.</summary>
 /// <remarks>
-/// The real implementation is a directory. The simulated one tracks which writes were synced, and after a crash keeps
-/// an arbitrary part of the others. The contract is that of a worst-case file system: the content of a file is
-/// durable after <see cref="IDiskFile.SyncAsync"/>, and the creation, renaming or deletion of a file after
-/// <see cref="SyncAsync"/>. Every method throws an <see cref="IOException"/> if the device fails; it is then unknown
-/// whether the operation took effect.
+/// <para>Implementations are thread-safe, but each file must have only one user at a time.</para>
+/// <para>
+/// The contract assumes a worst-case file system. The content of a file is durable only after
+/// <see cref="IDiskFile.SyncAsync"/>. Creating, renaming or deleting a file is durable only after
+/// <see cref="SyncAsync"/>.
+/// </para>
+/// <para>
+/// Every method throws an <see cref="IOException"/> if the device fails. The operation may or may not have taken effect
+/// in that case.
+/// </para>
+/// <para>
+/// The production implementation uses a real directory. The simulated implementation tracks which writes were synced.
+/// After a simulated crash, it keeps an arbitrary part of the unsynced writes.
+/// </para>
 /// </remarks>
 public interface IDisk
 {
-    /// <summary>The location of the directory, for messages.</summary>
+    /// <summary>Gets the location of the directory, for use in messages.</summary>
     string Name { get; }
 
     /// <summary>Lists the names of all files, in ordinal order.</summary>
     ValueTask<IReadOnlyList<string>> ListAsync();
 
     /// <summary>Opens a file for reading and writing.</summary>
-    /// <param name="name">The file's name, without a path.</param>
-    /// <param name="create">Whether to create the file, empty, if it does not exist.</param>
+    /// <param name="name">The name of the file, without a path.</param>
+    /// <param name="create"><see langword="true"/> to create an empty file if the file does not exist.</param>
     /// <exception cref="FileNotFoundException">
-    /// The file does not exist, and <paramref name="create"/> is false.
+    /// The file does not exist, and <paramref name="create"/> is <see langword="false"/>.
     /// </exception>
     ValueTask<IDiskFile> OpenAsync(string name, bool create);
 
-    /// <summary>
-    /// Renames a file, which must not be open; atomically replaces an existing file with the new name.
-    /// </summary>
+    /// <summary>Renames a file, which must not be open.</summary>
+    /// <remarks>If a file with the new name exists, it is replaced atomically.</remarks>
     /// <exception cref="FileNotFoundException">There is no file named <paramref name="from"/>.</exception>
     ValueTask RenameAsync(string from, string to);
 
-    /// <summary>Deletes a file, which must not be open; does nothing if it does not exist.</summary>
+    /// <summary>Deletes a file, which must not be open.</summary>
+    /// <remarks>This method does nothing if the file does not exist.</remarks>
     ValueTask DeleteAsync(string name);
 
-    /// <summary>Makes all previous creations, renamings and deletions durable.</summary>
+    /// <summary>Makes all previous create, rename and delete operations in the directory durable.</summary>
     ValueTask SyncAsync();
 
-    /// <summary>
-    /// Locks the directory exclusively for this process, until the result is disposed or the process ends.
-    /// </summary>
-    /// <returns>Null if another process holds the lock.</returns>
+    /// <summary>Locks the directory for exclusive use by this process.</summary>
+    /// <returns>The lock, or <see langword="null"/> if another process holds the lock.</returns>
+    /// <remarks>The directory stays locked until you dispose the lock or the process exits.</remarks>
     /// <exception cref="IOException">The device failed.</exception>
     ValueTask<IDisposable?> LockAsync();
 }

@@ -1,22 +1,23 @@
 namespace Vigil.Seams;
 
-/// <summary>An open file. Not thread-safe. Disposing it closes the file, but does not make writes durable.</summary>
+/// <summary>Represents an open file of an <see cref="IDisk"/>.</summary>
+/// <remarks>A file is not thread-safe. Disposing the file closes it, but does not make its writes durable.</remarks>
 public interface IDiskFile : IDisposable
 {
-    /// <summary>The length of the file in bytes.</summary>
+    /// <summary>Gets the length of the file, in bytes.</summary>
     long Length { get; }
 
     /// <summary>
-    /// Reads from <paramref name="offset"/> until <paramref name="buffer"/> is full or the file ends.
+    /// Reads from <paramref name="offset"/> until <paramref name="buffer"/> is full or the end of the file is reached.
     /// </summary>
-    /// <returns>The number of bytes read; less than requested only at the end of the file.</returns>
+    /// <returns>The number of bytes read, which is less than the buffer's length only at the end of the file.</returns>
     ValueTask<int> ReadAsync(long offset, Memory<byte> buffer);
 
-    /// <summary>
-    /// Like <see cref="ReadAsync"/>, but on the calling thread. Any number of threads may call it at once on a file
-    /// that is not being changed.
-    /// </summary>
-    /// <exception cref="NotSupportedException">The implementation reads only asynchronously.</exception>
+    /// <summary>Reads like <see cref="ReadAsync"/>, but synchronously on the calling thread.</summary>
+    /// <remarks>
+    /// Any number of threads can call this method concurrently, as long as the file is not being changed.
+    /// </remarks>
+    /// <exception cref="NotSupportedException">The implementation supports only asynchronous reads.</exception>
     int Read(long offset, Span<byte> buffer) =>
         throw new NotSupportedException($"{GetType()} does not implement {nameof(IDiskFile)}.{nameof(Read)}.");
 
@@ -28,13 +29,15 @@ public interface IDiskFile : IDisposable
     /// </exception>
     ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> bytes);
 
-    /// <summary>Makes all previous writes durable.</summary>
+    /// <summary>Makes all previous writes to the file durable (fsync).</summary>
     /// <exception cref="IOException">
-    /// The writes may or may not be durable. Retrying proves nothing, because the device may have dropped what it
-    /// could not write.
+    /// The sync failed, and the writes may or may not be durable. A successful retry does not prove that they are
+    /// durable, because the device may have dropped the data that it could not write.
     /// </exception>
     ValueTask SyncAsync();
 
-    /// <summary>Truncates the file, or extends it with zeros, to <paramref name="length"/>.</summary>
+    /// <summary>
+    /// Sets the length of the file to <paramref name="length"/>, by truncating the file or extending it with zeros.
+    /// </summary>
     ValueTask TruncateAsync(long length);
 }

@@ -1,12 +1,17 @@
 namespace Vigil.Seams;
 
-/// <summary>A source of random numbers: the operating system, or the simulator. Thread-safe.</summary>
+/// <summary>Defines a source of random numbers.</summary>
+/// <remarks>
+/// In production, the numbers come from the operating system. In a simulation, the simulator chooses them.
+/// Implementations are thread-safe.
+/// </remarks>
 public interface IEntropy
 {
-    /// <summary>Draws a number in [0, <paramref name="bound"/>).</summary>
+    /// <summary>Returns a random number that is at least 0 and less than <paramref name="bound"/>.</summary>
     /// <param name="site">
-    /// The purpose of the number, as <c>area.what</c>; the simulator labels its choice with it.
+    /// The purpose of the number, in the form <c>area.what</c>, such as <c>lease.id</c>. The simulator uses it to label
+    /// the choice.
     /// </param>
-    /// <param name="bound">Exclusive, at least 1.</param>
+    /// <param name="bound">The exclusive upper bound, which must be at least 1.</param>
     int Next(string site, int bound);
 }

@@ -1,15 +1,19 @@
 namespace Vigil.Seams;
 
-/// <summary>Starts concurrent work. All concurrency in the implementation begins here.</summary>
+/// <summary>
+/// Defines a way to start concurrent work. Vigil's production code starts all its concurrent work through this
+/// interface.
+/// </summary>
 /// <remarks>
-/// The real implementation uses the thread pool. The simulated one runs the work under the simulator's scheduler, as
-/// part of the process that owns the spawner, so that a simulated crash ends it. Thread-safe.
+/// The production implementation uses the thread pool. The simulated implementation runs the work under the simulator's
+/// scheduler. The work belongs to the simulated process that owns the spawner, so a simulated crash of that process
+/// stops the work. Implementations are thread-safe.
 /// </remarks>
 public interface ISpawner
 {
     /// <summary>Starts <paramref name="body"/> and returns immediately.</summary>
-    /// <param name="name">A short name for reports, such as <c>watch.send</c>.</param>
-    /// <param name="body">The work. To make it cancelable, capture a cancellation token.</param>
-    /// <returns>A task that completes or fails with <paramref name="body"/>. It must be awaited.</returns>
+    /// <param name="name">A short name that identifies the work in reports, such as <c>watch.send</c>.</param>
+    /// <param name="body">The work to run. To make the work cancelable, capture a cancellation token.</param>
+    /// <returns>A task that completes or fails when <paramref name="body"/> does. You must await the task.</returns>
     Task Spawn(string name, Func<Task> body);
 }

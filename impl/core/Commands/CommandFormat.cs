@@ -4,8 +4,11 @@ using System.Runtime.InteropServices;
 
 namespace Vigil.Core;
 
-/// <summary>The binary format of commands, for logs and for other members.</summary>
+/// <summary>
+/// Converts commands to and from the binary format that is used in the write-ahead log (WAL) and between members.
+/// </summary>
 /// <remarks>
+/// The format has the following layout:
 /// <code>
 ///   command   1 put | 2 delete | 3 txn | 4 compact: revision | 5 grant: id, seconds | 6 revoke: id, grant
 ///   put       flags (1 prev_kv, 2 ignore_value, 4 ignore_lease) | key | value | lease
@@ -14,8 +17,9 @@ namespace Vigil.Core;
 ///   range     flags (1 keys only, 2 count only) | range | revision | limit | order | target | four bounds
 ///   compare   target | result | range | number | value
 /// </code>
-/// Numbers are LEB128, signed ones zigzag-encoded. Byte strings are prefixed with their length, and a range is two of
-/// them. A command begins with its kind, so kinds can be added; the layout of an existing kind never changes.
+/// Numbers use LEB128 encoding, and signed numbers are zigzag-encoded first. A byte string is prefixed with its length.
+/// A key range consists of two byte strings. Each command begins with its kind, so new kinds can be added. The layout
+/// of an existing kind never changes.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CommandFormat
@@ -61,7 +65,7 @@ public static class CommandFormat
 
     /// <summary>Deserializes a command.</summary>
     /// <exception cref="InvalidDataException">
-    /// The bytes are not a valid command; the message has the position of the error.
+    /// The bytes are not a valid command. The message contains the position of the error.
     /// </exception>
     public static StoreCommand Read(ReadOnlySpan<byte> bytes)
     {

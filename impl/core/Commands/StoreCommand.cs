@@ -2,42 +2,47 @@ using System.ComponentModel;
 
 namespace Vigil.Core;
 
-/// <summary>
-/// A change to a store, as recorded in a replicated log: applying the same commands creates the same store.
-/// </summary>
+/// <summary>Represents a change to a store in the form that a replicated log records.</summary>
 /// <remarks>
-/// Its effect depends only on the store and the command. IDs and times are determined before the command is created.
+/// Stores that apply the same commands in the same order have the same state. The effect of a command depends only on
+/// the command and the state of the store. IDs and times are determined before the command is created.
 /// </remarks>
 public abstract record StoreCommand;
 
-/// <summary>Puts or deletes keys, or runs a transaction.</summary>
-/// <param name="Op">A <see cref="PutOp"/>, a <see cref="DeleteRangeOp"/> or a <see cref="TxnOp"/>.</param>
+/// <summary>Represents a command that puts a key, deletes keys or runs a transaction.</summary>
+/// <param name="Op">
+/// The operation: a <see cref="PutOp"/>, a <see cref="DeleteRangeOp"/> or a <see cref="TxnOp"/>.
+/// </param>
 public sealed record WriteCommand(Op Op) : StoreCommand;
 
-/// <summary>Compacts history, as <see cref="WatchableStore.Compact"/> does.</summary>
+/// <summary>Represents a command that compacts history, like <see cref="WatchableStore.Compact"/>.</summary>
 /// <param name="Revision">The first revision that stays readable.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CompactCommand(long Revision) : StoreCommand;
 
-/// <summary>Grants a lease, as <see cref="WatchableStore.GrantLease"/> does.</summary>
-/// <param name="Id">Not 0.</param>
-/// <param name="Seconds">The time to live.</param>
+/// <summary>Represents a command that grants a lease, like <see cref="WatchableStore.GrantLease"/>.</summary>
+/// <param name="Id">The ID of the lease, which must not be 0.</param>
+/// <param name="Seconds">The time to live, in seconds.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GrantLeaseCommand(long Id, long Seconds) : StoreCommand;
 
-/// <summary>Revokes a lease, as <see cref="WatchableStore.RevokeLease"/> does.</summary>
+/// <summary>Represents a command that revokes a lease, like <see cref="WatchableStore.RevokeLease"/>.</summary>
 /// <param name="Id">The ID of the lease.</param>
 /// <param name="Grant">
-/// The grant that has expired, see <see cref="LeaseInfo.Grant"/>; 0 for the current one, if a client revokes the
-/// lease.
+/// The <see cref="LeaseInfo.Grant"/> number of the lease that has expired. Use 0 to revoke the lease that currently has
+/// the ID, as a client's request does.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RevokeLeaseCommand(long Id, long Grant = 0) : StoreCommand;
 
-/// <summary>The result of a command.</summary>
-/// <param name="Error">The reason why the command was rejected; it changed nothing then.</param>
+/// <summary>Represents the result of a command.</summary>
+/// <param name="Error">
+/// The reason why the command was rejected, or <see cref="StoreError.None"/> if it succeeded. A rejected command
+/// changes nothing.
+/// </param>
 /// <param name="Value">
-/// The result, of the type that the store's method returns; null if the command was rejected.
+/// The result, or <see langword="null"/> if the command was rejected. The result has the same type as the result of the
+/// corresponding method of the store.
 /// </param>
 public readonly record struct CommandResult(StoreError Error, object? Value)
 {
@@ -54,8 +59,8 @@ public readonly record struct CommandResult(StoreError Error, object? Value)
     /// <summary>Releases a result that nobody will read.</summary>
     internal void Discard() => (Value as UnreadAnswer)?.Dispose();
 
-    /// <summary>Converts the result to the type that the store's method returns.</summary>
-    /// <exception cref="InvalidCastException">The result is that of another kind of command.</exception>
+    /// <summary>Converts the result to the type that the corresponding method of the store returns.</summary>
+    /// <exception cref="InvalidCastException">The result belongs to a different kind of command.</exception>
     public Result<T> As<T>()
         where T : class => Error != StoreError.None
             ? Error : (T)(Value ?? throw new InvalidCastException("It has no value."));

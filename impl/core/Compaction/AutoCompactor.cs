@@ -2,7 +2,8 @@ using Vigil.Seams;
 
 namespace Vigil.Core;
 
-/// <summary>Compacts a store periodically, according to a policy, until it is disposed. Thread-safe.</summary>
+/// <summary>Compacts a store periodically according to a policy, until the compactor is disposed.</summary>
+/// <remarks>This type is thread-safe.</remarks>
 public sealed class AutoCompactor : IDisposable
 {
     /// <summary>The number of revisions that are freed before the store's lock is released.</summary>
@@ -17,9 +18,10 @@ public sealed class AutoCompactor : IDisposable
     private readonly object _gate = new();
     private readonly ITimer _timer;
 
-    /// <summary>Evaluates the policy now, and again after each of its intervals.</summary>
+    /// <summary>Initializes a new instance of the <see cref="AutoCompactor"/> class and starts its timer.</summary>
+    /// <remarks>The compactor evaluates the policy immediately, and then at the policy's interval.</remarks>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// The policy's interval is not above zero, or too long for a timer.
+    /// The policy's interval is zero, negative or too long for a timer.
     /// </exception>
     public AutoCompactor(WatchableStore store, ICompactionPolicy policy, TimeProvider time)
     {
@@ -37,14 +39,14 @@ public sealed class AutoCompactor : IDisposable
             static compactor => ((AutoCompactor?)compactor)?.Look(), this, TimeSpan.Zero, policy.Interval);
     }
 
-    /// <summary>How often the store was compacted.</summary>
+    /// <summary>Gets the number of compactions that this instance has performed.</summary>
     public long CompactedTotal
     {
         get => Volatile.Read(ref field);
         private set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Stops compacting.</summary>
+    /// <summary>Stops the periodic compaction.</summary>
     public void Dispose() => _timer.Dispose();
 
     private void Look()

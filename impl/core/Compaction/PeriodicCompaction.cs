@@ -1,11 +1,16 @@
 namespace Vigil.Core;
 
-/// <summary>Retains the history of a period of time.</summary>
+/// <summary>Represents a compaction policy that retains the history of a period of time.</summary>
 /// <remarks>
-/// For example, with a period of one hour, the current revision is recorded every 6 minutes. After an hour there are
-/// eleven records, and the store is compacted at the oldest; from then on once an hour, at the revision of an hour
-/// before. With ten hours, the first compaction happens after ten hours, and then once an hour, at the revision of
-/// ten hours before. Source: etcd <c>server/etcdserver/api/v3compactor/periodic.go</c>.
+/// <para>
+/// The first compaction happens after one period. Later compactions happen once per period or once per hour, whichever
+/// is more frequent. Each compaction uses the newest recorded revision that is at least one period old.
+/// </para>
+/// <para>
+/// For example, with a period of ten hours, the policy records the current revision every 6 minutes. After ten hours,
+/// and then once an hour, the store is compacted at the revision that was current ten hours earlier.
+/// </para>
+/// <para>Based on etcd's <c>server/etcdserver/api/v3compactor/periodic.go</c>.</para>
 /// </remarks>
 public sealed class PeriodicCompaction : ICompactionPolicy
 {
@@ -22,7 +27,10 @@ public sealed class PeriodicCompaction : ICompactionPolicy
     private TimeSpan? _lastAt;
     private long _compacted;
 
-    /// <summary>Retains the history of at least <paramref name="period"/>, which must be above zero.</summary>
+    /// <summary>Initializes a new instance of the <see cref="PeriodicCompaction"/> class.</summary>
+    /// <remarks>
+    /// The policy retains the history of at least <paramref name="period"/>, which must be greater than zero.
+    /// </remarks>
     public PeriodicCompaction(TimeSpan period)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(period, TimeSpan.Zero);

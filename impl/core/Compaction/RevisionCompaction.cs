@@ -1,15 +1,19 @@
 namespace Vigil.Core;
 
-/// <summary>
-/// Retains a fixed number of revisions; checks every five minutes. Source: etcd
-/// <c>server/etcdserver/api/v3compactor/revision.go</c>.
-/// </summary>
+/// <summary>Represents a compaction policy that retains a fixed number of revisions.</summary>
+/// <remarks>
+/// The policy is evaluated every five minutes. Based on etcd's <c>server/etcdserver/api/v3compactor/revision.go</c>.
+/// </remarks>
 public sealed class RevisionCompaction : ICompactionPolicy
 {
     private readonly long _retention;
     private long _compacted;
 
-    /// <summary>Retains <paramref name="retention"/> revisions before the current one; at least 1.</summary>
+    /// <summary>Initializes a new instance of the <see cref="RevisionCompaction"/> class.</summary>
+    /// <remarks>
+    /// The policy retains <paramref name="retention"/> revisions before the current revision. The number must be at
+    /// least 1.
+    /// </remarks>
     public RevisionCompaction(long retention)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(retention, 1);

@@ -1,7 +1,10 @@
 namespace Vigil.Core;
 
-/// <summary>Revokes leases when they expire, until it is disposed. Thread-safe.</summary>
-/// <remarks>Uses a single timer, which is set to the next deadline; it is off while there are no leases.</remarks>
+/// <summary>Revokes leases when they expire, until the instance is disposed.</summary>
+/// <remarks>
+/// This type is thread-safe. It uses a single timer, which is set to the next lease deadline. The timer is stopped
+/// while there are no leases.
+/// </remarks>
 public sealed class LeaseExpiry : IDisposable
 {
     /// <summary>The pause after <see cref="StoreScale.LeasesAtOnce"/> leases have expired.</summary>
@@ -17,7 +20,10 @@ public sealed class LeaseExpiry : IDisposable
     private readonly ITimer _timer;
     private bool _isPausing;
 
-    /// <summary>Starts to revoke the expired leases of <paramref name="lessor"/>.</summary>
+    /// <summary>
+    /// Initializes a new instance of the <see cref="LeaseExpiry"/> class and starts revoking the expired leases of
+    /// <paramref name="lessor"/>.
+    /// </summary>
     public LeaseExpiry(Lessor lessor, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(lessor);

@@ -2,20 +2,18 @@ using Vigil.Seams;
 
 namespace Vigil.Core;
 
-/// <summary>Tracks the remaining time of leases, and revokes those that have expired. Thread-safe.</summary>
+/// <summary>Tracks the remaining time of leases and revokes expired leases.</summary>
 /// <remarks>
+/// <para>This type is thread-safe.</para>
 /// <para>
-/// The store knows which leases exist, but not their remaining time, which only the leader tracks. After a change of
-/// leadership, the new lessor gives every lease its full time to live plus an election time-out, unless the server
-/// has a checkpoint of it: a key may live longer than promised, but never shorter.
+/// The store records which leases exist, but not their remaining time. In a cluster, only the leader tracks that time.
+/// A new leader gives every lease its full time to live plus an election timeout, unless the server has a checkpoint of
+/// the remaining time. A lease can therefore last longer than its time to live, but it never expires early.
 /// </para>
+/// <para>The store raises every time to live to at least 2 seconds.</para>
 /// <para>
-/// The store ensures that every lease has at least <see cref="MvccStore.MinLeaseSeconds"/>
-/// (<see cref="MvccStore"/>).
-/// </para>
-/// <para>
-/// Nothing runs in the background. Call <see cref="ExpireDue"/> after the time that <see cref="UntilDue"/> returns,
-/// or use <see cref="LeaseExpiry"/>. Source: etcd <c>server/lease/lessor.go</c>.
+/// A lessor does no background work. Call <see cref="ExpireDue"/> after the time that <see cref="UntilDue"/> returns,
+/// or use <see cref="LeaseExpiry"/>. Based on etcd's <c>server/lease/lessor.go</c>.
 /// </para>
 /// </remarks>
 public sealed class Lessor
@@ -32,10 +30,12 @@ public sealed class Lessor
     private readonly Dictionary<long, (long Deadline, long Grant)> _deadlines = [];
     private readonly PriorityQueue<long, (long Deadline, long Id)> _queue = new();
 
-    /// <summary>Creates the lessor of a store, which must have only one.</summary>
-    /// <param name="store">The store with the leases.</param>
-    /// <param name="time">Only its monotonic clock is used, not the wall clock.</param>
-    /// <param name="entropy">Draws the IDs of leases.</param>
+    /// <summary>
+    /// Initializes a new instance of the <see cref="Lessor"/> class. A store must have only one lessor.
+    /// </summary>
+    /// <param name="store">The store that contains the leases.</param>
+    /// <param name="time">The time provider. The lessor uses only its monotonic clock, not its wall clock.</param>
+    /// <param name="entropy">The random source that generates lease IDs.</param>
     public Lessor(WatchableStore store, TimeProvider time, IEntropy entropy)
     {
         ArgumentNullException.ThrowIfNull(store);
@@ -67,8 +67,10 @@ public sealed class Lessor
     }
 
     /// <summary>Grants a lease.</summary>
-    /// <param name="id">Not in use; 0 to draw a random one.</param>
-    /// <param name="seconds">The time to live; see <see cref="WatchableStore.GrantLease"/>.</param>
+    /// <param name="id">The ID of the lease, which must not be in use, or 0 to generate a random ID.</param>
+    /// <param name="seconds">
+    /// The time to live, in seconds. For the limits, see <see cref="WatchableStore.GrantLease"/>.
+    /// </param>
     public Result<LeaseGrantResult> Grant(long id, long seconds)
     {
         while (true)
@@ -81,7 +83,7 @@ public sealed class Lessor
         }
     }
 
-    /// <summary>Revokes a lease; its keys are deleted at a single revision.</summary>
+    /// <summary>Revokes a lease and deletes its keys at a single revision.</summary>
     public Result<LeaseRevokeResult> Revoke(long id) =>
         Apply(new RevokeLeaseCommand(id), _store.Apply).As<LeaseRevokeResult>();
 
@@ -186,10 +188,7 @@ public sealed class Lessor
     }
 
     /// <summary>Renews a lease for its full time to live.</summary>
-    /// <returns>
-    /// The new remaining time in seconds; 0 if the lease does not exist, or has expired and its keys are about to be
-    /// deleted.
-    /// </returns>
+    /// <returns>The new remaining time in seconds, or 0 if the lease does not exist or has already expired.</returns>
     public long KeepAlive(long id)
     {
         if (_store.FindGrant(id) is not { } lease)
@@ -214,7 +213,10 @@ public sealed class Lessor
     /// <summary>Gets a lease with its remaining time but without its keys; null if it does not exist.</summary>
     internal LeaseInfo? FindRemaining(long id) => WithTime(id, _store.FindGrant);
 
-    /// <summary>Gets a lease with its keys and its remaining time; null if it does not exist.</summary>
+    /// <summary>Finds a lease by its ID.</summary>
+    /// <returns>
+    /// The lease with its keys and its remaining time, or <see langword="null"/> if the lease does not exist.
+    /// </returns>
     public LeaseInfo? Find(long id) => WithTime(id, _store.FindLease);
 
     private LeaseInfo? WithTime(long id, Func<long, LeaseInfo?> find)
@@ -247,7 +249,10 @@ public sealed class Lessor
         }
     }
 
-    /// <summary>The time until the next lease expires; zero if one has expired, null if there are no leases.</summary>
+    /// <summary>Returns the time until the next lease expires.</summary>
+    /// <returns>
+    /// The time, which is zero if a lease has already expired, or <see langword="null"/> if there are no leases.
+    /// </returns>
     public TimeSpan? UntilDue()
     {
         lock (_gate)
@@ -258,8 +263,8 @@ public sealed class Lessor
         }
     }
 
-    /// <summary>Revokes expired leases; each one that has keys creates its own revision.</summary>
-    /// <param name="leasesMax">The maximum number of leases to revoke now.</param>
+    /// <summary>Revokes expired leases. Each revoked lease that has keys creates its own revision.</summary>
+    /// <param name="leasesMax">The maximum number of leases to revoke in this call.</param>
     /// <returns>The number of revoked leases.</returns>
     public int ExpireDue(int leasesMax)
     {

@@ -1,21 +1,24 @@
 namespace Vigil.Core;
 
-/// <summary>A comparison in a transaction: a property of keys, an operator and an operand.</summary>
+/// <summary>
+/// Represents a condition of a transaction, which compares a property of one or more keys with an operand.
+/// </summary>
 /// <param name="Range">
-/// The keys to compare. The comparison must hold for each of them; a range without keys counts as one missing key.
+/// The keys to compare. The comparison must be true for every key in the range. A range that contains no keys is
+/// treated as one missing key.
 /// </param>
 /// <param name="Target">The property to compare.</param>
-/// <param name="Result">The operator.</param>
+/// <param name="Result">The comparison operator.</param>
 /// <remarks>
-/// The numeric properties of a missing key count as 0; a comparison of its value is always false. Source: etcd API,
-/// <c>Compare</c>.
+/// The numeric properties of a missing key are 0. A comparison with the value of a missing key is always false. This
+/// type corresponds to <c>Compare</c> in etcd's API.
 /// </remarks>
 public sealed record Compare(KeyRange Range, CompareTarget Target, CompareResult Result)
 {
-    /// <summary>The operand for numeric targets.</summary>
+    /// <summary>Gets the operand for the numeric targets: the version, the revisions and the lease ID.</summary>
     public long Number { get; init; }
 
-    /// <summary>The operand for <see cref="CompareTarget.Value"/>.</summary>
+    /// <summary>Gets the operand for <see cref="CompareTarget.Value"/>.</summary>
     public Bytes Value { get; init; }
 
     /// <summary>Formats the comparison for a log, with control characters escaped.</summary>
@@ -50,37 +53,37 @@ public sealed record Compare(KeyRange Range, CompareTarget Target, CompareResult
     };
 }
 
-/// <summary>The operator of a <see cref="Compare"/>. The values are those of etcd's protocol.</summary>
+/// <summary>Specifies the operator of a <see cref="Compare"/>. The values match etcd's protocol.</summary>
 public enum CompareResult
 {
-    /// <summary>=</summary>
+    /// <summary>The property is equal to the operand.</summary>
     Equal = 0,
 
-    /// <summary>&gt;</summary>
+    /// <summary>The property is greater than the operand.</summary>
     Greater = 1,
 
-    /// <summary>&lt;</summary>
+    /// <summary>The property is less than the operand.</summary>
     Less = 2,
 
-    /// <summary>!=</summary>
+    /// <summary>The property is not equal to the operand.</summary>
     NotEqual = 3,
 }
 
-/// <summary>The property that a <see cref="Compare"/> compares. The values are those of etcd's protocol.</summary>
+/// <summary>Specifies the property that a <see cref="Compare"/> compares. The values match etcd's protocol.</summary>
 public enum CompareTarget
 {
-    /// <summary>The number of puts since the key was created.</summary>
+    /// <summary>The version of the key, which is the number of puts since the key was created.</summary>
     Version = 0,
 
-    /// <summary>The creation revision.</summary>
+    /// <summary>The revision at which the key was created.</summary>
     Create = 1,
 
-    /// <summary>The modification revision.</summary>
+    /// <summary>The revision at which the key was last modified.</summary>
     Mod = 2,
 
-    /// <summary>The value.</summary>
+    /// <summary>The value of the key.</summary>
     Value = 3,
 
-    /// <summary>The lease.</summary>
+    /// <summary>The ID of the lease that the key is attached to.</summary>
     Lease = 4,
 }

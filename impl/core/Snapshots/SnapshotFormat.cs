@@ -3,8 +3,9 @@ using System.Buffers.Binary;
 
 namespace Vigil.Core;
 
-/// <summary>The binary format of snapshots, for backups and for other members.</summary>
+/// <summary>Converts snapshots to and from the binary format that is used in backups and between members.</summary>
 /// <remarks>
+/// The format has the following layout:
 /// <code>
 ///   magic "VIGILSN2" | revision | compacted | leases | events | grants   6 x 8 bytes; all is little-endian
 ///   lease            id | seconds | grant                                24 bytes each
@@ -13,8 +14,9 @@ namespace Vigil.Core;
 ///   zeros            up to a multiple of 512, less 4 bytes
 ///   CRC-32C of all before                                                4 bytes
 /// </code>
-/// The previous pair of an event is that of the preceding event (1). Earlier releases included it (2) if it was
-/// compacted.
+/// The last field of an event describes its previous key-value pair. The value 0 means that there is no previous pair,
+/// and 1 means that the previous pair is the pair of the preceding event. Earlier builds wrote 2, followed by the pair
+/// itself, if the previous pair was compacted.
 /// </remarks>
 public static class SnapshotFormat
 {
@@ -34,10 +36,11 @@ public static class SnapshotFormat
     /// <summary>Whether the bytes begin like a snapshot in this format; they may still be corrupt.</summary>
     internal static bool Begins(ReadOnlySpan<byte> bytes) => bytes.StartsWith(Magic);
 
-    /// <summary>Computes the size of the serialized snapshot in bytes.</summary>
+    /// <summary>Computes the size of the serialized snapshot, in bytes.</summary>
     public static long SizeOf(StoreSnapshot snapshot) => Measure(snapshot).Bytes;
 
-    /// <summary>Serializes a snapshot in chunks. Each chunk is only valid until the next one is requested.</summary>
+    /// <summary>Serializes a snapshot as a sequence of chunks.</summary>
+    /// <remarks>Each chunk is valid only until you request the next chunk.</remarks>
     public static IEnumerable<ReadOnlyMemory<byte>> Write(StoreSnapshot snapshot)
     {
         var (count, size) = Measure(snapshot);
@@ -66,9 +69,9 @@ public static class SnapshotFormat
     }
 
     /// <summary>Deserializes a snapshot.</summary>
-    /// <param name="bytes">The complete snapshot.</param>
+    /// <param name="bytes">The complete serialized snapshot.</param>
     /// <exception cref="InvalidDataException">
-    /// The bytes are not a snapshot, or are corrupt; the message has the details.
+    /// The bytes are not a snapshot or are corrupt. The message contains the details.
     /// </exception>
     public static StoreSnapshot Read(ReadOnlySpan<byte> bytes)
     {

@@ -1,6 +1,6 @@
 namespace Vigil.Core;
 
-/// <summary>The complete state of a store at one revision. Immutable.</summary>
+/// <summary>Represents an immutable copy of the complete state of a store at one revision.</summary>
 public sealed class StoreSnapshot
 {
     /// <param name="metadata">The revisions and the leases.</param>
@@ -8,19 +8,21 @@ public sealed class StoreSnapshot
     internal StoreSnapshot(SnapshotMetadata metadata, IEnumerable<Event> stream) =>
         (Metadata, Stream) = (metadata, stream);
 
-    /// <summary>The revision of the snapshot, inclusive.</summary>
+    /// <summary>Gets the last revision that the snapshot includes.</summary>
     public long Revision => Metadata.Revision;
 
-    /// <summary>Lower revisions are not in the snapshot; 0 if history was never compacted.</summary>
+    /// <summary>Gets the revision at which history was compacted, or 0 if history was never compacted.</summary>
+    /// <remarks>Earlier revisions cannot be read from the snapshot.</remarks>
     public long CompactRevision => Metadata.CompactRevision;
 
-    /// <summary>All retained changes, ordered by key and then by revision.</summary>
+    /// <summary>Gets all retained changes, ordered by key and then by revision.</summary>
     public IReadOnlyList<Event> Events => field ??= Stream as IReadOnlyList<Event> ?? [.. Stream];
 
-    /// <summary>All leases by ID, without their keys: each key-value pair has its lease.</summary>
+    /// <summary>Gets all leases, ordered by ID.</summary>
+    /// <remarks>The leases do not list their keys. Instead, each key-value pair has the ID of its lease.</remarks>
     public IReadOnlyList<LeaseInfo> Leases => Metadata.Leases;
 
-    /// <summary>The number of leases that were ever granted.</summary>
+    /// <summary>Gets the total number of leases that the store has ever granted.</summary>
     public long Grants => Metadata.Grants;
 
     internal SnapshotMetadata Metadata { get; }
@@ -41,11 +43,14 @@ public sealed class StoreSnapshot
     internal (long Count, long Bytes)? Measured { get; init; }
 
     /// <summary>
-    /// Creates a snapshot with the same key-value pairs at a later revision, and with all earlier history compacted.
-    /// After a restore from a backup, clients that have seen later revisions than the backup's then learn that these
-    /// are gone, and never see a revision that was used twice.
+    /// Creates a snapshot that has the same key-value pairs at a later revision, with all earlier history compacted.
     /// </summary>
-    /// <param name="by">The number of revisions to add; at least 1.</param>
+    /// <param name="by">The number of revisions to add, which must be at least 1.</param>
+    /// <remarks>
+    /// Use this method when you restore a backup, because clients may have seen revisions that are newer than the
+    /// backup. If you add enough revisions, these clients get a compaction error and never see a revision number used
+    /// twice.
+    /// </remarks>
     public StoreSnapshot Bump(long by)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(by, 1);

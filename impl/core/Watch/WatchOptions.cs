@@ -1,37 +1,40 @@
 namespace Vigil.Core;
 
-/// <summary>What a watcher delivers.</summary>
+/// <summary>Specifies which events a watcher delivers.</summary>
 public sealed record WatchOptions
 {
-    /// <summary>The keys to watch. An empty range is rejected.</summary>
+    /// <summary>Gets the keys to watch. A watcher with an empty range is rejected.</summary>
     public required KeyRange Range { get; init; }
 
-    /// <summary>
-    /// The first revision to deliver, inclusive; 0 for the next one to be written. If it is in the future, the
-    /// watcher waits for it; if it is below the compacted revision, the watcher is canceled at once.
-    /// </summary>
+    /// <summary>Gets the first revision to deliver, or 0 to start with the next revision that is written.</summary>
+    /// <remarks>
+    /// If the revision is in the future, the watcher waits for it. If the revision is less than the compacted revision,
+    /// the watcher is canceled immediately.
+    /// </remarks>
     public long StartRevision { get; init; }
 
-    /// <summary>Whether events include the previous key-value pair.</summary>
+    /// <summary>Gets a value that indicates whether events include the previous key-value pair.</summary>
     public bool PrevKv { get; init; }
 
-    /// <summary>Omits puts.</summary>
+    /// <summary>Gets a value that indicates whether the watcher omits put events.</summary>
     public bool NoPut { get; init; }
 
-    /// <summary>Omits deletes.</summary>
+    /// <summary>Gets a value that indicates whether the watcher omits delete events.</summary>
     public bool NoDelete { get; init; }
 
-    /// <summary>
-    /// The ID of the watcher on its stream; 0 for the next free one, counted from 0. Rejected if it is in use.
-    /// </summary>
+    /// <summary>Gets the ID of the watcher on its stream, or 0 to let the stream assign an ID.</summary>
+    /// <remarks>
+    /// The stream assigns the next free ID, starting at 0. A watcher whose ID is already in use is rejected.
+    /// </remarks>
     public long WatchId { get; init; }
 
-    /// <summary>Whether the watcher receives the responses of <see cref="WatchStream.NotifyProgress"/>.</summary>
+    /// <summary>
+    /// Gets a value that indicates whether the watcher receives progress responses from
+    /// <see cref="WatchStream.NotifyProgress"/>.
+    /// </summary>
     public bool ProgressNotify { get; init; }
 
-    /// <summary>
-    /// Whether the transport may split a large response into fragments. The store doesn't, and only passes this on
-    /// with the events.
-    /// </summary>
+    /// <summary>Gets a value that indicates whether the transport can split a large response into fragments.</summary>
+    /// <remarks>The store itself never splits a response. It only passes this option on with the events.</remarks>
     public bool Fragment { get; init; }
 }

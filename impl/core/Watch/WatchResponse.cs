@@ -1,25 +1,25 @@
 namespace Vigil.Core;
 
-/// <summary>The kind of a <see cref="WatchResponse"/>.</summary>
+/// <summary>Specifies the kind of a <see cref="WatchResponse"/>.</summary>
 public enum WatchResponseKind
 {
-    /// <summary>The watcher was created; its events follow.</summary>
+    /// <summary>The watcher was created. Its events follow in later responses.</summary>
     Created,
 
-    /// <summary>Events, in order and in whole revisions.</summary>
+    /// <summary>The response contains the events of one or more whole revisions, in order.</summary>
     Events,
 
-    /// <summary>All events up to the response's revision were delivered.</summary>
+    /// <summary>All events up to and including the revision of the response have been delivered.</summary>
     Progress,
 
-    /// <summary>The watcher was canceled; this is its last response.</summary>
+    /// <summary>The watcher was canceled. This response is its last.</summary>
     Canceled,
 
-    /// <summary>The watcher was rejected; see <see cref="WatchResponse.CancelReason"/>.</summary>
+    /// <summary>The watcher was rejected. <see cref="WatchResponse.CancelReason"/> contains the reason.</summary>
     Refused,
 }
 
-/// <summary>A response that a <see cref="WatchStream"/> delivers to its reader.</summary>
+/// <summary>Represents a response that a <see cref="WatchStream"/> delivers to its reader.</summary>
 public readonly struct WatchResponse
 {
     internal WatchResponse(WatchResponseKind kind, long watchId, long revision)
@@ -29,38 +29,53 @@ public readonly struct WatchResponse
         Revision = revision;
     }
 
-    /// <summary>The watch ID in responses that don't belong to a single watcher.</summary>
+    /// <summary>The watch ID of responses that do not belong to a single watcher.</summary>
     public const long NoWatchId = -1;
 
-    /// <summary>The kind of the response.</summary>
+    /// <summary>Gets the kind of the response.</summary>
     public WatchResponseKind Kind { get; }
 
-    /// <summary>
-    /// The watcher's ID; <see cref="NoWatchId"/> for a rejection, and for progress of the whole stream.
-    /// </summary>
+    /// <summary>Gets the ID of the watcher that the response belongs to.</summary>
+    /// <remarks>
+    /// The ID is <see cref="NoWatchId"/> for a rejection and for a progress response of the whole stream.
+    /// </remarks>
     public long WatchId { get; }
 
-    /// <summary>
-    /// For progress, the revision up to which everything was delivered, inclusive. For a creation, the store's
-    /// revision at that time; a watcher from the current revision starts after it. Otherwise the store's revision
-    /// when the response was read, which is never below that of an event in it. 0 if the watcher was canceled by a
-    /// compaction.
-    /// </summary>
+    /// <summary>Gets the revision of the response. Its meaning depends on the kind of the response.</summary>
+    /// <remarks>
+    /// <para>In a progress response, all events up to and including this revision have been delivered.</para>
+    /// <para>
+    /// In a creation response, this is the store's revision when the watcher was created. A watcher with a start
+    /// revision of 0 starts at the next revision.
+    /// </para>
+    /// <para>In a cancellation that a compaction caused, the revision is 0.</para>
+    /// <para>
+    /// In other responses, this is the store's revision when the response was produced. It is never less than the
+    /// revision of an event in the response.
+    /// </para>
+    /// </remarks>
     public long Revision { get; }
 
-    /// <summary>The events, or empty.</summary>
+    /// <summary>Gets the events of the response. Other kinds of responses have no events.</summary>
     public ReadOnlyMemory<Event> Events { get; init; }
 
-    /// <summary>Whether the watcher requested <see cref="Event.PrevKv"/>.</summary>
+    /// <summary>Gets a value that indicates whether the watcher requested <see cref="Event.PrevKv"/>.</summary>
     public bool PrevKv => Watch?.PrevKv ?? false;
 
     /// <summary>The watcher's options if there are events; otherwise null.</summary>
     internal WatchOptions? Watch { get; init; }
 
-    /// <summary>The compacted revision that canceled the watcher; 0 if it was canceled for another reason.</summary>
+    /// <summary>Gets the compacted revision if a compaction canceled the watcher; otherwise, 0.</summary>
     public long CompactRevision { get; init; }
 
-    /// <summary>Why the watcher was rejected, in etcd's words, or canceled for its size; otherwise null.</summary>
+    /// <summary>
+    /// Gets the reason why the watcher was rejected, or why it was canceled when the events of one revision were too
+    /// large.
+    /// </summary>
+    /// <remarks>
+    /// The value is <see langword="null"/> in all other responses. A rejection uses etcd's message where etcd has the
+    /// same error.
+    /// </remarks>
     public string? CancelReason { get; init; }
 
     /// <summary>The memory of the events in bytes.</summary>

@@ -3,18 +3,22 @@ using Vigil.Seams;
 
 namespace Vigil.Core;
 
-/// <summary>A stream of responses from many watchers to a single reader; those of each watcher are in order.</summary>
+/// <summary>Represents a stream that delivers the responses of many watchers to a single reader.</summary>
 /// <remarks>
 /// <para>
-/// Any thread may create and cancel watchers at any time; only one reader may wait at a time. Nothing runs in the
-/// background: watchers that are behind read history as part of the reader's calls, so an unread stream costs
-/// nothing.
+/// The responses of each watcher arrive in order. Any thread can create and cancel watchers at any time, but only one
+/// reader can wait at a time.
 /// </para>
 /// <para>
-/// Progress is only reported when all watchers of the stream are synced; until then it is deferred. See
-/// <see cref="RequestProgress"/> and <see cref="StreamAnswers"/>.
+/// The stream does no background work. A watcher that is behind reads history during the reader's calls, so a stream
+/// that nobody reads does no catch-up work.
 /// </para>
-/// <para>Guarded by the store's lock. Source: etcd <c>watcher.go</c> and <c>api/v3rpc/watch.go</c>.</para>
+/// <para>
+/// The stream defers a progress response until all its watchers are up to date. See <see cref="RequestProgress"/>.
+/// </para>
+/// <para>
+/// The store's lock protects the state of the stream. Based on etcd's <c>watcher.go</c> and <c>api/v3rpc/watch.go</c>.
+/// </para>
 /// </remarks>
 public sealed class WatchStream : IDisposable
 {
@@ -54,9 +58,12 @@ public sealed class WatchStream : IDisposable
         MaxWatchers = maxWatchers;
     }
 
-    /// <summary>Creates a watcher.</summary>
-    /// <returns>The watcher's ID; null if it was rejected, in which case the reader gets the reason.</returns>
-    /// <exception cref="ObjectDisposedException">The stream was closed.</exception>
+    /// <summary>Creates a watcher on this stream.</summary>
+    /// <returns>
+    /// The ID of the watcher, or <see langword="null"/> if the watcher was rejected. In that case, the reader receives
+    /// a <see cref="WatchResponseKind.Refused"/> response with the reason.
+    /// </returns>
+    /// <exception cref="ObjectDisposedException">The stream is closed.</exception>
     public long? Create(WatchOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -67,10 +74,10 @@ public sealed class WatchStream : IDisposable
     }
 
     /// <summary>
-    /// Responds to a request that the caller itself rejects: the reader gets the reason, in the order of the
-    /// requests.
+    /// Queues a <see cref="WatchResponseKind.Refused"/> response for a watch request that your own code rejects.
     /// </summary>
-    /// <exception cref="ObjectDisposedException">The stream was closed.</exception>
+    /// <remarks>The reader receives the reason in request order, like the responses to other requests.</remarks>
+    /// <exception cref="ObjectDisposedException">The stream is closed.</exception>
     public void Refuse(string reason)
     {
         ArgumentNullException.ThrowIfNull(reason);
@@ -80,8 +87,15 @@ public sealed class WatchStream : IDisposable
         }
     }
 
-    /// <summary>Cancels a watcher. Undelivered events are dropped, and the reader gets a cancellation.</summary>
-    /// <returns>False if the stream has no such watcher.</returns>
+    /// <summary>Cancels a watcher.</summary>
+    /// <returns>
+    /// <see langword="true"/> if the watcher was canceled; <see langword="false"/> if the stream has no watcher with
+    /// this ID.
+    /// </returns>
+    /// <remarks>
+    /// The watcher's undelivered events are dropped, and the reader receives a <see cref="WatchResponseKind.Canceled"/>
+    /// response.
+    /// </remarks>
     public bool Cancel(long watchId)
     {
         using (_lock.Enter())
@@ -90,12 +104,18 @@ public sealed class WatchStream : IDisposable
         }
     }
 
-    /// <summary>
-    /// Requests a progress response. It is delivered once all watchers have delivered every event up to its revision.
-    /// Each request gets its own response, in the order of the stream's other responses; only while a watcher is
-    /// behind is it deferred, so that others overtake it. There is no response if a watcher waits for a start
-    /// revision in the future.
-    /// </summary>
+    /// <summary>Requests a progress response for the whole stream.</summary>
+    /// <remarks>
+    /// <para>
+    /// The reader receives the progress response after all watchers have delivered every event up to the revision of
+    /// that response.
+    /// </para>
+    /// <para>
+    /// Each request gets its own response, in order with the stream's other responses. The exception is a stream with a
+    /// watcher that is behind: the progress response is then deferred, and later responses can overtake it.
+    /// </para>
+    /// <para>The request gets no response if a watcher is waiting for a future start revision.</para>
+    /// </remarks>
     public void RequestProgress()
     {
         using (_lock.Enter())
@@ -105,9 +125,12 @@ public sealed class WatchStream : IDisposable
     }
 
     /// <summary>
-    /// Sends a progress response to each watcher that requested such notifications and had no events since the last
-    /// call. Watchers that are behind get none, since their events will follow.
+    /// Sends a progress response to each idle watcher that set <see cref="WatchOptions.ProgressNotify"/>.
     /// </summary>
+    /// <remarks>
+    /// A watcher is idle if it had no events since the previous call. A watcher that is behind gets no progress
+    /// response, because it still has events to deliver.
+    /// </remarks>
     public void NotifyProgress()
     {
         using (_lock.Enter())
@@ -130,13 +153,20 @@ public sealed class WatchStream : IDisposable
         }
     }
 
-    /// <summary>The former name of a number that only the server needs.</summary>
+    /// <summary>Gets the number of pending responses other than events. This property is obsolete.</summary>
+    /// <remarks>The number excludes one creation response and one progress response for each watcher.</remarks>
     [Obsolete("Count the responses that were read instead.")]
     public int NoticesCount => UnreadCount;
 
-    /// <summary>Reads the next response, if there is one. The response stays valid after further reads.</summary>
-    /// <returns>False if all responses up to the store's current revision were read, or the stream is closed.</returns>
-    /// <remarks>If it throws, such as for lack of memory, the stream is closed; other streams go on.</remarks>
+    /// <summary>Reads the next response, if one is available.</summary>
+    /// <returns>
+    /// <see langword="true"/> if a response was read; <see langword="false"/> if all responses up to the store's
+    /// current revision have been read or the stream is closed.
+    /// </returns>
+    /// <remarks>
+    /// The response stays valid after later reads. If this method throws an exception, for example because memory runs
+    /// out, the stream is closed. Other streams are not affected.
+    /// </remarks>
     public bool TryRead(out WatchResponse response) => TryRead(CancellationToken.None, out response);
 
     /// <summary>Like the public overload, but checks a token before each step through history.</summary>
@@ -192,12 +222,15 @@ public sealed class WatchStream : IDisposable
         }
     }
 
-    /// <summary>Waits until there may be a response to read.</summary>
-    /// <returns>False if the stream was closed, so that there will be no more responses.</returns>
+    /// <summary>Waits until a response might be available.</summary>
+    /// <returns>
+    /// <see langword="true"/> if you should try to read; <see langword="false"/> if the stream is closed and has no
+    /// more responses.
+    /// </returns>
     /// <exception cref="OperationCanceledException">
-    /// The token was canceled first. Nothing is lost; the call can be repeated.
+    /// The token was canceled. No response is lost, and you can call the method again.
     /// </exception>
-    /// <exception cref="InvalidOperationException">Another reader is waiting.</exception>
+    /// <exception cref="InvalidOperationException">Another reader is already waiting.</exception>
     public ValueTask<bool> WaitToReadAsync(CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)
@@ -229,7 +262,8 @@ public sealed class WatchStream : IDisposable
         }
     }
 
-    /// <summary>Ends all watchers and the reader's wait. May be called at any time, and more than once.</summary>
+    /// <summary>Closes the stream, removes all its watchers and wakes a waiting reader.</summary>
+    /// <remarks>You can call this method at any time, and more than once.</remarks>
     public void Dispose()
     {
         WaitingReader? reader;

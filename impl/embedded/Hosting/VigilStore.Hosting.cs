@@ -7,8 +7,8 @@ namespace Vigil.Embedded;
 /// <content>The members that use the real clock, threads and file system.</content>
 public sealed partial class VigilStore
 {
-    /// <summary>Creates an empty store whose data is lost when the process ends.</summary>
-    /// <param name="options">The settings; null for the defaults.</param>
+    /// <summary>Creates an empty store that keeps its data only in memory.</summary>
+    /// <param name="options">The settings, or <see langword="null"/> to use the defaults.</param>
     public static VigilStore CreateInMemory(VigilStoreOptions? options = null) =>
         new(StoreEngine.CreateInMemory(VigilStoreOptions.Checked(options), RealEnvironment.Instance));
 
@@ -16,17 +16,19 @@ public sealed partial class VigilStore
     public static Task<VigilStore> OpenAsync(string directory, CancellationToken cancellationToken = default) =>
         OpenAsync(directory, options: null, cancellationToken);
 
-    /// <summary>Opens a durable store with all its acknowledged writes, or creates an empty store.</summary>
+    /// <summary>
+    /// Opens a durable store and recovers all its acknowledged writes, or creates an empty durable store.
+    /// </summary>
     /// <param name="directory">
-    /// The data directory, which is created if necessary. It has the format of <c>vigil serve --data-dir</c>, and is
-    /// locked until the store is disposed.
+    /// The data directory, which is created if necessary. The directory has the same format as the directory of
+    /// <c>vigil serve --data-dir</c>. It stays locked until you dispose the store.
     /// </param>
-    /// <param name="options">The settings; null for the defaults.</param>
-    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <param name="options">The settings, or <see langword="null"/> to use the defaults.</param>
+    /// <param name="cancellationToken">A token that cancels the operation.</param>
     /// <exception cref="Storage.StorageException">
     /// The directory is in use, is damaged, contains other files, or belongs to a cluster with several members.
     /// </exception>
-    /// <exception cref="IOException">The directory can't be created, read or written.</exception>
+    /// <exception cref="IOException">The directory cannot be created, read or written.</exception>
     [OverloadResolutionPriority(1)] // Otherwise `new() { ... }` would be taken for a CancellationToken.
     public static Task<VigilStore> OpenAsync(
         string directory, VigilStoreOptions? options, CancellationToken cancellationToken = default)
@@ -38,6 +40,6 @@ public sealed partial class VigilStore
         }
     }
 
-    /// <summary>Like <see cref="DisposeAsync"/>, but blocks the calling thread.</summary>
+    /// <summary>Closes the store like <see cref="DisposeAsync"/>, but blocks the calling thread.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 }

@@ -2,8 +2,11 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Vigil.Seams.Hosting;
 
-/// <summary>The disk of a real program: a directory in the file system. Thread-safe.</summary>
-/// <remarks>Syncs, renames and deletions block neither the caller nor the whole thread pool.</remarks>
+/// <summary>Implements <see cref="IDisk"/> with a directory in the real file system.</summary>
+/// <remarks>
+/// This type is thread-safe. Sync, rename and delete operations do not block the calling thread, and they cannot occupy
+/// all threads of the thread pool.
+/// </remarks>
 public sealed class FileDisk : IDisk
 {
     /// <summary>
@@ -20,9 +23,12 @@ public sealed class FileDisk : IDisk
     private readonly string _path;
     private readonly BlockingCalls _syncs = new();
 
-    /// <summary>Opens a directory. If it does not exist, creates it with access for its owner only.</summary>
-    /// <param name="path">Not empty. A relative path is resolved immediately.</param>
-    /// <exception cref="IOException">The directory can't be created, or is a file.</exception>
+    /// <summary>Initializes a new instance of the <see cref="FileDisk"/> class for a directory.</summary>
+    /// <param name="path">
+    /// The path of the directory, which must not be empty. A relative path is resolved immediately.
+    /// </param>
+    /// <remarks>If the directory does not exist, it is created so that only its owner can access it.</remarks>
+    /// <exception cref="IOException">The directory cannot be created, or the path refers to a file.</exception>
     public FileDisk(string path)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
@@ -35,9 +41,13 @@ public sealed class FileDisk : IDisk
     public string Name => _path;
 
     /// <summary>
-    /// Why the directory is not locked although <see cref="LockAsync"/> returned a lock: its file system has none. Null
-    /// if it is locked.
+    /// Gets the reason why <see cref="LockAsync"/> could not really lock the directory, or <see langword="null"/> if
+    /// there was no problem.
     /// </summary>
+    /// <remarks>
+    /// Some file systems do not support locks. On such a file system, <see cref="LockAsync"/> still returns a lock
+    /// object, but the directory is not protected from other processes.
+    /// </remarks>
     public string? LockTrouble { get; private set; }
 
     /// <inheritdoc/>
@@ -72,7 +82,10 @@ public sealed class FileDisk : IDisk
     public ValueTask SyncAsync() => RunAsync(() => Durable.SyncDirectory(_path));
 
     /// <inheritdoc/>
-    /// <remarks>Uses an advisory lock on a file, which the system releases whenever the process ends.</remarks>
+    /// <remarks>
+    /// This method takes an advisory lock on a file. The operating system releases the lock when the process exits for
+    /// any reason.
+    /// </remarks>
     public ValueTask<IDisposable?> LockAsync() => RunAsync<IDisposable?>(() =>
     {
         var path = Path.Combine(_path, LockFile);
