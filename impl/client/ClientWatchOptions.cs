@@ -2,94 +2,139 @@ using Google.Protobuf;
 
 namespace Vigil.Client;
 
-/// <summary>What a watch delivers, and from which revision.</summary>
+/// <summary>Specifies the keys that a watch observes, its start revision and the responses that it delivers.</summary>
 /// <example>
 /// <c>ClientWatchOptions.For(KeySelector.Prefix("app/")) with { StartRevision = 42, PrevKv = true }</c>
 /// </example>
 public record ClientWatchOptions
 {
-    /// <summary>The first key, inclusive; empty for the lowest possible key.</summary>
+    /// <summary>Gets the first key of the range, inclusive. An empty key means the lowest possible key.</summary>
     public required ByteString Key { get; init; }
 
-    /// <summary>The end of the range, as in <see cref="KeySelector"/>; empty to watch a single key.</summary>
+    /// <summary>
+    /// Gets the end of the range, in the notation of <see cref="KeySelector"/>. An empty value watches a single key.
+    /// </summary>
     public ByteString RangeEnd { get; init; } = ByteString.Empty;
 
     /// <summary>
-    /// The first revision to deliver, inclusive; 0 for the one after the current revision. If it is in the future,
-    /// the watch waits for it. etcd's <c>WithRev</c>.
+    /// Gets the first revision to deliver, inclusive. The default, 0, starts after the store's current revision.
     /// </summary>
+    /// <remarks>
+    /// If the revision is in the future, the watch waits for it. This option corresponds to etcd's <c>WithRev</c>.
+    /// </remarks>
     public long StartRevision { get; init; }
 
     /// <summary>
-    /// Begins with the most recently modified key of the range, as a put; if the range is empty or
-    /// <see cref="NoPut"/> is set, with a progress response instead. Then delivers everything after the revision in
-    /// that response's header. Overrides <see cref="StartRevision"/>. The first event has no previous key-value pair.
-    /// etcd's <c>WithLastRev</c>.
+    /// Gets a value that indicates whether the watch begins with the most recently modified key of the range.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// The first response contains that key as a put event, without a previous key-value pair. If the range is empty or
+    /// <see cref="NoPut"/> is set, the first response is a progress notification instead. The watch then delivers every
+    /// change after the revision in the header of the first response.
+    /// </para>
+    /// <para>
+    /// This option overrides <see cref="StartRevision"/> and can't be combined with <see cref="SnapshotFirst"/>. It
+    /// corresponds to etcd's <c>WithLastRev</c>.
+    /// </para>
+    /// </remarks>
     public bool FromLastRevision { get; init; }
 
     /// <summary>
-    /// Begins with the current contents of the whole range (<see cref="Api.WatchResponse.Snapshot"/>), then delivers
-    /// every later change. Overrides <see cref="StartRevision"/>.
+    /// Gets a value that indicates whether the watch begins with a snapshot, which holds the current contents of the
+    /// range.
     /// </summary>
+    /// <remarks>
+    /// The first response has the contents in <see cref="Api.WatchResponse.Snapshot"/>. The watch then delivers every
+    /// later change. This option overrides <see cref="StartRevision"/>.
+    /// </remarks>
     public bool SnapshotFirst { get; init; }
 
     /// <summary>
-    /// What to do when the watch needs history that was compacted: true delivers the current contents of the whole
-    /// range (<see cref="Api.WatchResponse.Snapshot"/>) and continues from there; false throws
-    /// <see cref="WatchCompactedException"/>. The same applies when the store was reset
-    /// (<see cref="StoreResetException"/>); the snapshot's revision can then be lower than earlier ones.
+    /// Gets a value that indicates whether the watch recovers automatically when it needs history that was compacted.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// If the value is <see langword="true"/>, the watch delivers the current contents of the range in
+    /// <see cref="Api.WatchResponse.Snapshot"/> and continues from there. If the value is <see langword="false"/>, the
+    /// watch throws a <see cref="WatchCompactedException"/>.
+    /// </para>
+    /// <para>
+    /// The option also applies when the store was reset (see <see cref="StoreResetException"/>). After a reset, the
+    /// revision of the snapshot can be lower than revisions that the watch has already delivered.
+    /// </para>
+    /// </remarks>
     public bool Resync { get; init; }
 
     /// <summary>
-    /// Stores the watch's position, so that it survives a restart of the process; null to not store it.
+    /// Gets the object that saves the watch's position, so that the watch can resume after the process restarts. If the
+    /// value is <see langword="null"/>, the position is not saved.
     /// </summary>
     /// <remarks>
-    /// A stored position overrides every other start. It is saved when the next response is requested, so after a
-    /// crash the response that was being processed is delivered again, from the start of its revision, and nothing is
-    /// skipped. There is one exception: with <see cref="FromLastRevision"/>, a consumer that crashes before it has
-    /// processed the first response begins with the key that is the newest by then. For exactly-once processing,
-    /// write the revision (<c>Header.Revision</c> of a snapshot, otherwise that of the last event) in the same
-    /// transaction as the results, and skip responses that are not above it. If the store may be reset, always
-    /// apply a snapshot, because its revision can be lower.
+    /// <para>A saved position overrides all other options that choose where the watch starts.</para>
+    /// <para>
+    /// The watch saves its position when you request the next response. After a crash, the watch therefore delivers the
+    /// response that you were processing again, from the start of its revision, and skips nothing. The one exception is
+    /// <see cref="FromLastRevision"/>: if the process crashes before it has processed the first response, the watch
+    /// begins with the key that is the newest after the restart.
+    /// </para>
+    /// <para>
+    /// For exactly-once processing, write the revision of each response in the same transaction as your results. Use
+    /// <c>Header.Revision</c> for a snapshot, and the revision of the last event for other responses. Skip any response
+    /// whose revision is not higher than the revision that you wrote. If the store might be reset, never skip a
+    /// snapshot, because its revision can be lower.
+    /// </para>
     /// </remarks>
     public IWatchCursorStore? CursorStore { get; init; }
 
-    /// <summary>The name of the position in <see cref="CursorStore"/>. Required when there is a store.</summary>
+    /// <summary>
+    /// Gets the name under which the position is saved. The name is required when <see cref="CursorStore"/> is set.
+    /// </summary>
     public string CursorName { get; init; } = "";
 
-    /// <summary>Whether events include the previous key-value pair. etcd's <c>WithPrevKV</c>.</summary>
+    /// <summary>Gets a value that indicates whether events include the previous key-value pair.</summary>
+    /// <remarks>This option corresponds to etcd's <c>WithPrevKV</c>.</remarks>
     public bool PrevKv { get; init; }
 
-    /// <summary>Omits puts; snapshots are not filtered. etcd's <c>WithFilterPut</c>.</summary>
+    /// <summary>Gets a value that indicates whether the watch omits put events.</summary>
+    /// <remarks>Snapshots are not filtered. This option corresponds to etcd's <c>WithFilterPut</c>.</remarks>
     public bool NoPut { get; init; }
 
-    /// <summary>Omits deletes. etcd's <c>WithFilterDelete</c>.</summary>
+    /// <summary>Gets a value that indicates whether the watch omits delete events.</summary>
+    /// <remarks>This option corresponds to etcd's <c>WithFilterDelete</c>.</remarks>
     public bool NoDelete { get; init; }
 
     /// <summary>
-    /// Whether the server periodically reports progress while there are no events. Such a response has no events.
-    /// etcd's <c>WithProgressNotify</c>.
+    /// Gets a value that indicates whether the server sends periodic progress notifications while there are no events.
     /// </summary>
+    /// <remarks>
+    /// A progress notification is a response without events. This option corresponds to etcd's
+    /// <c>WithProgressNotify</c>.
+    /// </remarks>
     public bool ProgressNotify { get; init; }
 
-    /// <summary>
-    /// Whether a response confirms that the watch was created. It is delivered once, even if the stream breaks.
-    /// etcd's <c>WithCreatedNotify</c>.
-    /// </summary>
+    /// <summary>Gets a value that indicates whether the watch delivers a response that confirms its creation.</summary>
+    /// <remarks>
+    /// The confirmation is delivered only once, even if the watch reconnects. This option corresponds to etcd's
+    /// <c>WithCreatedNotify</c>.
+    /// </remarks>
     public bool CreatedNotify { get; init; }
 
-    /// <summary>
-    /// Lets the server split large responses; they are reassembled before they are delivered. etcd's
+    /// <summary>Gets a value that indicates whether the server can split large responses into fragments.</summary>
+    /// <remarks>
+    /// The client reassembles the fragments before it delivers a response. This option corresponds to etcd's
     /// <c>WithFragment</c>.
-    /// </summary>
+    /// </remarks>
     public bool Fragment { get; init; }
 
     /// <summary>
-    /// Whether the watch leaves a member that has no leader or can't serve a linearizable read, even without
-    /// <see cref="VigilClientOptions.RequireLeader"/>. A partitioned member would keep it open and send nothing.
+    /// Gets a value that indicates whether the watch switches to another server when its server has no leader or can't
+    /// serve a linearizable read.
     /// </summary>
+    /// <remarks>
+    /// Otherwise, a server that is partitioned from its cluster keeps the watch open but sends no events. This option
+    /// applies even if <see cref="VigilClientOptions.RequireLeader"/> is not set.
+    /// </remarks>
     public bool RequireLeader { get; init; }
 
     /// <summary>Is notified of interruptions; null for no notifications.</summary>
@@ -101,7 +146,9 @@ public record ClientWatchOptions
     /// <summary>An empty key means the lowest possible key to a watch; a range request would reject it.</summary>
     internal KeySelector Range => new(Key.IsEmpty ? KeySelector.All.Key : Key, RangeEnd);
 
-    /// <summary>Watches every key in <paramref name="range"/>; a string selects a single key.</summary>
+    /// <summary>
+    /// Creates options that watch every key in <paramref name="range"/>. To watch a single key, pass a string.
+    /// </summary>
     public static ClientWatchOptions For(KeySelector range) => new() { Key = range.Key, RangeEnd = range.RangeEnd };
 
     /// <exception cref="ArgumentException">The options contradict each other.</exception>

@@ -1,12 +1,17 @@
 namespace Vigil.Client;
 
-/// <summary>Stores the positions of watches by name. Only one watch may use a name at a time.</summary>
+/// <summary>Defines methods that save and load the positions of watches by name.</summary>
+/// <remarks>Only one watch at a time may use a given name.</remarks>
 public interface IWatchCursorStore
 {
-    /// <summary>Loads the first revision that was not processed; null if nothing was saved under the name.</summary>
-    /// <exception cref="InvalidDataException">The stored position is corrupt.</exception>
+    /// <summary>Loads the position that is saved under a name.</summary>
+    /// <returns>
+    /// The first revision that has not been processed, or <see langword="null"/> if no position is saved under the
+    /// name.
+    /// </returns>
+    /// <exception cref="InvalidDataException">The saved position is corrupt.</exception>
     ValueTask<long?> LoadAsync(string name, CancellationToken cancellationToken);
 
-    /// <summary>Saves a position durably: after this returns, it survives a crash.</summary>
+    /// <summary>Saves a position durably. After the operation completes, the position survives a crash.</summary>
     ValueTask SaveAsync(string name, long nextRevision, CancellationToken cancellationToken);
 }

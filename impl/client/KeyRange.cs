@@ -3,9 +3,11 @@ using Google.Protobuf;
 
 namespace Vigil.Client;
 
-/// <summary>The former name of <see cref="KeySelector"/>, which has the same members.</summary>
-/// <param name="Key">See <see cref="KeySelector.Key"/>.</param>
-/// <param name="RangeEnd">See <see cref="KeySelector.RangeEnd"/>.</param>
+/// <summary>
+/// Represents a range of keys. This type is obsolete. Use <see cref="KeySelector"/>, which has the same members.
+/// </summary>
+/// <param name="Key">The first key, inclusive. See <see cref="KeySelector.Key"/>.</param>
+/// <param name="RangeEnd">The end of the range. See <see cref="KeySelector.RangeEnd"/>.</param>
 [Obsolete("Use KeySelector, which has the same members.")]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct KeyRange(ByteString Key, ByteString RangeEnd)
@@ -34,10 +36,10 @@ public readonly record struct KeyRange(ByteString Key, ByteString RangeEnd)
     /// <summary>Selects the single key that is the UTF-8 encoding of <paramref name="key"/>.</summary>
     public static implicit operator KeyRange(string key) => Exactly(key);
 
-    /// <summary>The same keys by the former name.</summary>
+    /// <summary>Converts a <see cref="KeySelector"/> to a <c>KeyRange</c> with the same keys.</summary>
     public static implicit operator KeyRange(KeySelector range) => new(range.Key, range.RangeEnd);
 
-    /// <summary>The same keys by the present name, which all methods take.</summary>
+    /// <summary>Converts a <c>KeyRange</c> to a <see cref="KeySelector"/> with the same keys.</summary>
     public static implicit operator KeySelector(KeyRange range) => new(range.Key, range.RangeEnd);
 
     /// <inheritdoc cref="KeySelector.Contains"/>

@@ -2,19 +2,18 @@ using Google.Protobuf;
 
 namespace Vigil.Client;
 
-/// <summary>
-/// A contiguous range of keys, in etcd's notation. A string selects the single key that is its UTF-8 encoding.
-/// </summary>
+/// <summary>Represents a single key or a contiguous range of keys, in etcd's notation.</summary>
+/// <remarks>A string converts implicitly to a selector for a single key, the UTF-8 encoding of the string.</remarks>
 /// <param name="Key">The first key, inclusive.</param>
 /// <param name="RangeEnd">
-/// Empty: only <paramref name="Key"/>. A single zero byte: every key from <paramref name="Key"/> on. Otherwise: the
-/// end of the range, exclusive.
+/// The end of the range, exclusive. An empty value selects only <paramref name="Key"/>. A single zero byte selects
+/// <paramref name="Key"/> and all greater keys.
 /// </param>
 public readonly record struct KeySelector(ByteString Key, ByteString RangeEnd)
 {
     private static readonly ByteString Zero = ByteString.CopyFrom(0);
 
-    /// <summary>Selects all keys.</summary>
+    /// <summary>Gets a selector for all keys.</summary>
     public static KeySelector All => new(Zero, Zero);
 
     /// <summary>Selects a single key.</summary>
@@ -23,17 +22,20 @@ public readonly record struct KeySelector(ByteString Key, ByteString RangeEnd)
     /// <summary>Selects a single key, the UTF-8 encoding of <paramref name="key"/>.</summary>
     public static KeySelector Exactly(string key) => new(ByteString.CopyFromUtf8(key), ByteString.Empty);
 
-    /// <summary>Selects every key that begins with <paramref name="prefix"/>; all keys if it is empty.</summary>
+    /// <summary>
+    /// Selects every key that begins with <paramref name="prefix"/>. An empty prefix selects all keys.
+    /// </summary>
     public static KeySelector Prefix(ReadOnlySpan<byte> prefix) =>
         prefix.IsEmpty ? All : new(ByteString.CopyFrom(prefix), PrefixEnd(prefix));
 
     /// <summary>
-    /// Selects every key that begins with the UTF-8 encoding of <paramref name="prefix"/>; all keys if it is empty.
+    /// Selects every key that begins with the UTF-8 encoding of <paramref name="prefix"/>. An empty prefix selects all
+    /// keys.
     /// </summary>
     public static KeySelector Prefix(string prefix) => Prefix(ByteString.CopyFromUtf8(prefix).Span);
 
     /// <summary>
-    /// Selects every key from the UTF-8 encoding of <paramref name="key"/> on; all keys if it is empty.
+    /// Selects the UTF-8 encoding of <paramref name="key"/> and all greater keys. An empty string selects all keys.
     /// </summary>
     public static KeySelector From(string key) => key.Length == 0 ? All : new(ByteString.CopyFromUtf8(key), Zero);
 
@@ -42,7 +44,9 @@ public readonly record struct KeySelector(ByteString Key, ByteString RangeEnd)
     /// </summary>
     /// <param name="key">The first key, encoded as UTF-8.</param>
     /// <param name="end">
-    /// The end, encoded as UTF-8. If it is not above <paramref name="key"/>, the range is empty.
+    /// The end of the range, encoded as UTF-8. An empty string and a single zero byte have the special meanings
+    /// described for <see cref="RangeEnd"/>. Any other value that is not greater than <paramref name="key"/> selects no
+    /// keys.
     /// </param>
     public static KeySelector Between(string key, string end) =>
         new(ByteString.CopyFromUtf8(key), ByteString.CopyFromUtf8(end));
@@ -50,13 +54,13 @@ public readonly record struct KeySelector(ByteString Key, ByteString RangeEnd)
     /// <summary>Selects the single key that is the UTF-8 encoding of <paramref name="key"/>.</summary>
     public static implicit operator KeySelector(string key) => Exactly(key);
 
-    /// <summary>Whether <paramref name="key"/> is in the range.</summary>
+    /// <summary>Determines whether the range contains <paramref name="key"/>.</summary>
     public bool Contains(ByteString key) => RangeEnd.IsEmpty
         ? key.Equals(Key)
         : Compare(key, Key) >= 0 && (IsOpenEnded || Compare(key, RangeEnd) < 0);
 
-    /// <summary>Whether every key of <paramref name="other"/> is in the range.</summary>
-    /// <remarks>A single key never covers a range: its empty end sorts below every other end.</remarks>
+    /// <summary>Determines whether the range contains every key of <paramref name="other"/>.</summary>
+    /// <remarks>A selector for a single key never covers a selector that has a range end.</remarks>
     public bool Covers(KeySelector other) => other.RangeEnd.IsEmpty
         ? Contains(other.Key)
         : Compare(Key, other.Key) <= 0

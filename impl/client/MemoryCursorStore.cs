@@ -1,6 +1,7 @@
 namespace Vigil.Client;
 
-/// <summary>Keeps positions in memory, for consumers that fail and restart within one process. Thread-safe.</summary>
+/// <summary>Stores watch positions in memory, for consumers that fail and restart within one process.</summary>
+/// <remarks>This class is thread-safe.</remarks>
 public sealed class MemoryCursorStore : IWatchCursorStore
 {
     /// <summary>Guards <see cref="_positions"/>.</summary>

@@ -2,15 +2,21 @@ using Vigil.Api;
 
 namespace Vigil.Client;
 
-/// <summary>
-/// A watch can't continue because the store was reset: its cluster ID changed, or its revision went backwards. This
-/// happens when an in-memory server restarts, or when a cluster is restored from a backup.
-/// </summary>
+/// <summary>The exception that is thrown when a watch can't continue because the store was reset.</summary>
 /// <remarks>
-/// As after a compaction, the history that the watch needs is gone, and the same handler recovers from both: read the
-/// keys again, and watch from the revision of that response + 1. Revisions from before the reset can't be compared
-/// with later ones. <see cref="WatchCompactedException.CompactRevision"/> is the revision of the new store when the
-/// reset was detected.
+/// <para>
+/// A store is reset when an in-memory server restarts, or when a cluster is restored from a backup. The client detects
+/// a reset when the cluster ID changes or the revision decreases.
+/// </para>
+/// <para>
+/// As after a compaction, the history that the watch needs is gone, so one handler can recover from both. Read the keys
+/// again, and start a new watch at the revision of that read plus 1. Don't compare revisions from before the reset with
+/// later revisions.
+/// </para>
+/// <para>
+/// <see cref="WatchCompactedException.CompactRevision"/> is the revision that the new store had when the client
+/// detected the reset.
+/// </para>
 /// </remarks>
 public sealed class StoreResetException : WatchCompactedException
 {

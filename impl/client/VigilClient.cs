@@ -8,17 +8,24 @@ using Vigil.Seams;
 
 namespace Vigil.Client;
 
-/// <summary>A client for Vigil and etcd: reads, writes, and watches that survive broken streams. Thread-safe.</summary>
+/// <summary>
+/// Provides a client for Vigil and etcd that reads, writes and watches keys. Watches resume automatically after a
+/// connection failure.
+/// </summary>
 /// <remarks>
+/// <para>This class is thread-safe.</para>
 /// <para>
-/// When a server rejects a request, the call throws an <see cref="RpcException"/>; compare it with
-/// <see cref="EtcdErrors"/>. When a server can't be reached, or is a learner, the client switches to the next one and
-/// resends reads, and writes that certainly were not applied. Any other write fails with
-/// <see cref="StatusCode.Unavailable"/>, and it is unknown whether it was applied.
+/// When a server rejects a request, the call throws an <see cref="RpcException"/>. To identify the error, compare the
+/// exception with the members of <see cref="EtcdErrors"/>.
 /// </para>
 /// <para>
-/// A request that times out fails with <see cref="StatusCode.DeadlineExceeded"/>; it is likewise unknown whether a
-/// write was applied.
+/// When a server can't be reached, or is a learner (a non-voting member), the client switches to the next server. It
+/// retries reads, and writes that are known not to have been applied. Any other write fails with
+/// <see cref="StatusCode.Unavailable"/>, and might or might not have been applied.
+/// </para>
+/// <para>
+/// A request that times out fails with <see cref="StatusCode.DeadlineExceeded"/>. A write that times out might or might
+/// not have been applied.
 /// </para>
 /// </remarks>
 public sealed class VigilClient : IAsyncDisposable, IDisposable
@@ -43,15 +50,23 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <summary>Disposed with the client; empty when the caller owns the connections.</summary>
     private readonly IReadOnlyList<IDisposable> _owned;
 
-    /// <summary>Creates a client over connections that the caller owns.</summary>
-    /// <param name="endpoints">One for each server; at least one. The first is used until it fails.</param>
-    /// <param name="options">Time-outs, retries and limits.</param>
-    /// <param name="time">The clock for time-outs and backoff.</param>
-    /// <param name="entropy">Adds jitter to the backoff.</param>
-    /// <param name="spawner">
-    /// Runs shared watches; required when <see cref="VigilClientOptions.MergeWatches"/> is set.
+    /// <summary>
+    /// Initializes a new instance of the <see cref="VigilClient"/> class that uses connections owned by the caller.
+    /// </summary>
+    /// <param name="endpoints">
+    /// The connections, one for each server. At least one is required. By default, the client uses the first connection
+    /// until it fails.
     /// </param>
-    /// <exception cref="ArgumentException">There is no endpoint, or an option is out of range.</exception>
+    /// <param name="options">The timeouts, retry settings and limits.</param>
+    /// <param name="time">The clock for timeouts and retry delays.</param>
+    /// <param name="entropy">The source of random jitter for retry delays.</param>
+    /// <param name="spawner">
+    /// The object that starts the background work of shared watches. It is required when
+    /// <see cref="VigilClientOptions.MergeWatches"/> is set.
+    /// </param>
+    /// <exception cref="ArgumentException">
+    /// <paramref name="endpoints"/> is empty, or an option is out of range.
+    /// </exception>
     public VigilClient(
         IReadOnlyList<CallInvoker> endpoints,
         VigilClientOptions options,
@@ -127,14 +142,15 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>
-    /// Returns a client that only sees the keys that begin with <paramref name="prefix"/>, without the prefix: in
-    /// reads, writes, transactions, watches and the keys of leases. etcd's <c>namespace</c>.
-    /// </summary>
-    /// <param name="prefix">Not empty. Its UTF-8 encoding is prepended to every key.</param>
+    /// <summary>Creates a client that sees only the keys that begin with <paramref name="prefix"/>.</summary>
+    /// <remarks>
+    /// The new client adds the prefix to the keys in requests and removes it from the keys in responses. This applies
+    /// to reads, writes, transactions, watches and the keys attached to leases. Users, roles, members and compactions
+    /// still apply to the whole cluster. This method corresponds to etcd's <c>namespace</c> package.
+    /// </remarks>
+    /// <param name="prefix">The prefix, which is encoded as UTF-8. It must not be empty.</param>
     /// <returns>
-    /// A client that shares the connections and the login of this one; dispose it before this one. Users, roles,
-    /// members and compactions are still those of the whole cluster.
+    /// A client that shares the connections and the login of this client. Dispose the returned client first.
     /// </returns>
     public VigilClient WithNamespace(string prefix)
     {
@@ -143,21 +159,23 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         return new VigilClient(endpoints, _backoff, _headers, _options, _time, _spawner, owned: []);
     }
 
-    /// <summary>Puts a key; key and value are encoded as UTF-8.</summary>
+    /// <summary>Sets the value of a key. The key and the value are encoded as UTF-8.</summary>
     public Task<PutResponse> PutAsync(string key, string value, CancellationToken cancellationToken) =>
         PutAsync(ByteString.CopyFromUtf8(key), ByteString.CopyFromUtf8(value), cancellationToken);
 
-    /// <summary>Puts a key.</summary>
-    /// <param name="key">Not empty.</param>
-    /// <param name="value">Not copied: don't modify it before the call completes.</param>
-    /// <param name="cancellationToken">Cancels the call; the write may still be applied.</param>
+    /// <summary>Sets the value of a key.</summary>
+    /// <param name="key">The key. It must not be empty.</param>
+    /// <param name="value">
+    /// The value. The client does not copy it, so don't modify it before the call completes.
+    /// </param>
+    /// <param name="cancellationToken">A token that cancels the call. The write might still be applied.</param>
     public Task<PutResponse> PutAsync(
         ReadOnlyMemory<byte> key,
         ReadOnlyMemory<byte> value,
         CancellationToken cancellationToken) =>
         PutAsync(UnsafeByteOperations.UnsafeWrap(key), UnsafeByteOperations.UnsafeWrap(value), cancellationToken);
 
-    /// <summary>Puts a key, with all options of the request.</summary>
+    /// <summary>Sets the value of a key, using the options in the specified request.</summary>
     public Task<PutResponse> PutAsync(PutRequest request, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             request,
@@ -165,11 +183,11 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, put, options) => endpoint.Kv.PutAsync(put, options),
             cancellationToken);
 
-    /// <summary>Reads the current values of keys, in key order.</summary>
+    /// <summary>Reads the current key-value pairs of a range, in key order.</summary>
     public Task<RangeResponse> GetAsync(KeySelector range, CancellationToken cancellationToken) =>
         GetAsync(new RangeRequest { Key = range.Key, RangeEnd = range.RangeEnd }, cancellationToken);
 
-    /// <summary>Reads keys, with all options of the request.</summary>
+    /// <summary>Reads key-value pairs, using the options in the specified request.</summary>
     public Task<RangeResponse> GetAsync(RangeRequest request, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             request,
@@ -178,21 +196,27 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>
-    /// Reads keys in parts of one revision, so that neither side holds all of them. Only the last part has a header and
-    /// the count. Needs Vigil, or etcd 3.7.
+    /// Reads a range as a stream of responses, so that neither the client nor the server holds the whole range in
+    /// memory.
     /// </summary>
+    /// <remarks>
+    /// All responses show the same revision. Only the last response has a header and the count. This method requires
+    /// Vigil or etcd 3.7.
+    /// </remarks>
     /// <exception cref="RpcException">
-    /// The server rejected the request; or, with <see cref="StatusCode.Unavailable"/>, the stream broke: start again.
+    /// The server rejected the request, or the stream was interrupted. An interrupted stream has the status
+    /// <see cref="StatusCode.Unavailable"/>. In that case, start the read again.
     /// </exception>
     public IAsyncEnumerable<RangeStreamResponse> GetStreamAsync(
         RangeRequest request, CancellationToken cancellationToken) =>
         _streams.StreamAsync((endpoint, options) => endpoint.Kv.RangeStream(request, options), cancellationToken);
 
-    /// <summary>Deletes keys. If no key matches, the call succeeds and the store's revision does not change.</summary>
+    /// <summary>Deletes the keys in a range.</summary>
+    /// <remarks>If no key matches, the call succeeds and the store's revision does not change.</remarks>
     public Task<DeleteRangeResponse> DeleteAsync(KeySelector range, CancellationToken cancellationToken) =>
         DeleteAsync(new DeleteRangeRequest { Key = range.Key, RangeEnd = range.RangeEnd }, cancellationToken);
 
-    /// <summary>Deletes keys, with all options of the request.</summary>
+    /// <summary>Deletes keys, using the options in the specified request.</summary>
     public Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             request,
@@ -200,7 +224,10 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, delete, options) => endpoint.Kv.DeleteRangeAsync(delete, options),
             cancellationToken);
 
-    /// <summary>Evaluates comparisons, then atomically runs one of two lists of operations.</summary>
+    /// <summary>
+    /// Runs a transaction, which atomically evaluates its comparisons and then runs either its success operations or
+    /// its failure operations.
+    /// </summary>
     public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             request,
@@ -209,12 +236,12 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>
-    /// Compacts history: nothing below <paramref name="revision"/> can be read or watched afterwards.
+    /// Discards the history before <paramref name="revision"/>. Earlier revisions can't be read or watched afterward.
     /// </summary>
     public Task<CompactionResponse> CompactAsync(long revision, CancellationToken cancellationToken) =>
         CompactAsync(new CompactionRequest { Revision = revision }, cancellationToken);
 
-    /// <summary>Compacts history, with all options of the request.</summary>
+    /// <summary>Discards old history, using the options in the specified request.</summary>
     public Task<CompactionResponse> CompactAsync(CompactionRequest request, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             request,
@@ -222,14 +249,22 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, compact, options) => endpoint.Kv.CompactAsync(compact, options),
             cancellationToken);
 
-    /// <summary>Watches for changes. Each is delivered once and in order, and a revision is never split.</summary>
-    /// <param name="options">What to watch, and from which revision.</param>
-    /// <param name="cancellationToken">Ends the watch with an <see cref="OperationCanceledException"/>.</param>
-    /// <returns>
-    /// A sequence that never ends by itself. Responses are read from the server only as fast as they are consumed.
-    /// When a stream breaks, the watch resumes on the next server after the last delivered event; the consumer does
-    /// not notice.
-    /// </returns>
+    /// <summary>Watches a key or a range of keys for changes.</summary>
+    /// <remarks>
+    /// <para>
+    /// The watch delivers each change once and in order. The changes of one revision always arrive in the same
+    /// response.
+    /// </para>
+    /// <para>
+    /// When the stream to the server fails, the watch resumes transparently on the next server, after the last
+    /// delivered event. The client reads responses from the server only as fast as you consume them.
+    /// </para>
+    /// </remarks>
+    /// <param name="options">The keys to watch, the start revision and other options.</param>
+    /// <param name="cancellationToken">
+    /// A token that stops the watch. The enumeration then throws an <see cref="OperationCanceledException"/>.
+    /// </param>
+    /// <returns>An endless sequence of responses.</returns>
     /// <exception cref="WatchCompactedException">The watch needs history that was compacted.</exception>
     /// <exception cref="StoreResetException">The store lost its data, or was restored from a backup.</exception>
     /// <exception cref="WatchCanceledException">
@@ -242,10 +277,10 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         ClientWatchOptions options, CancellationToken cancellationToken) =>
         Watch(options, cancellationToken);
 
-    /// <summary>
-    /// Like <see cref="WatchAsync(ClientWatchOptions, CancellationToken)"/>; the returned handle can also request the
-    /// watch's progress.
-    /// </summary>
+    /// <summary>Creates a watch and returns a handle that can also request progress notifications.</summary>
+    /// <remarks>
+    /// The watch behaves as described for <see cref="WatchAsync(ClientWatchOptions, CancellationToken)"/>.
+    /// </remarks>
     /// <exception cref="ArgumentException">The options contradict each other.</exception>
     public WatchHandle Watch(ClientWatchOptions options, CancellationToken cancellationToken) =>
         Watch(options, observer: null, cancellationToken);
@@ -287,7 +322,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
-    /// Ends shared watches and closes the connections that the client owns. Pending requests and watches fail.
+    /// Stops shared watches and closes the connections that the client owns. Pending requests and watches fail.
     /// </summary>
     public ValueTask DisposeAsync()
     {
@@ -297,10 +332,11 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>
-    /// Like <see cref="DisposeAsync"/>, but does not wait for shared watches to end; closing the connections ends
-    /// them.
-    /// </summary>
+    /// <summary>Closes the connections that the client owns.</summary>
+    /// <remarks>
+    /// Unlike <see cref="DisposeAsync"/>, this method does not wait for shared watches to stop. They stop when their
+    /// connections close.
+    /// </remarks>
     public void Dispose()
     {
         _ending.Cancel();
@@ -352,17 +388,21 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
 
     // --- Leases: keys that are deleted unless their lease is kept alive.
 
-    /// <summary>Grants a lease. Keys attached to it are deleted when the lease expires.</summary>
+    /// <summary>Grants a lease. The keys attached to a lease are deleted when the lease expires.</summary>
     /// <param name="timeToLive">
-    /// Rounded up to whole seconds; the server may grant more, and returns the granted time.
+    /// The requested time to live (TTL), which is rounded up to whole seconds. The server can grant a longer TTL. The
+    /// response contains the granted TTL.
     /// </param>
-    /// <param name="cancellationToken">Cancels the call; the lease may still be granted, and then expires.</param>
+    /// <param name="cancellationToken">
+    /// A token that cancels the call. The lease might still be granted, and then expires after its TTL.
+    /// </param>
     public Task<LeaseGrantResponse> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken) =>
         GrantLeaseAsync(
             new LeaseGrantRequest { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds) },
             cancellationToken);
 
-    /// <summary>Grants a lease, with all options of the request. With an ID of 0 the server chooses one.</summary>
+    /// <summary>Grants a lease, using the options in the specified request.</summary>
+    /// <remarks>If the ID in the request is 0, the server chooses an ID.</remarks>
     public Task<LeaseGrantResponse> GrantLeaseAsync(LeaseGrantRequest request, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             request,
@@ -370,7 +410,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, grant, options) => endpoint.Lease.LeaseGrantAsync(grant, options),
             cancellationToken);
 
-    /// <summary>Revokes a lease; its keys are deleted at a single revision.</summary>
+    /// <summary>Revokes a lease and deletes all of its keys in a single revision.</summary>
     public Task<LeaseRevokeResponse> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             new LeaseRevokeRequest { ID = leaseId },
@@ -379,9 +419,9 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>
-    /// Gets the remaining time of a lease, and optionally its keys. A time to live of -1 means that the lease does
-    /// not exist.
+    /// Gets the remaining time to live (TTL) of a lease and, optionally, the keys attached to the lease.
     /// </summary>
+    /// <returns>The server's response. A TTL of -1 means that the lease does not exist.</returns>
     public Task<LeaseTimeToLiveResponse> GetLeaseAsync(
         long leaseId,
         bool withKeys,
@@ -400,9 +440,9 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, list, options) => endpoint.Lease.LeaseLeasesAsync(list, options),
             cancellationToken);
 
-    /// <summary>Renews a lease once, for its full time to live.</summary>
-    /// <returns>The server's response; a time to live of 0 means that the lease no longer exists.</returns>
-    /// <remarks>All renewals of a client share one stream to the server.</remarks>
+    /// <summary>Renews a lease once, for its full time to live (TTL).</summary>
+    /// <remarks>All lease renewals of a client share one stream to the server.</remarks>
+    /// <returns>The server's response. A TTL of 0 means that the lease has expired or was revoked.</returns>
     public Task<LeaseKeepAliveResponse> KeepLeaseAliveOnceAsync(long leaseId, CancellationToken cancellationToken)
     {
         using (CallerContext.Leave())
@@ -411,15 +451,17 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>
-    /// Renews a lease whenever a third of its time to live has passed, for as long as the result is enumerated. All
-    /// leases of a client share one stream; if it breaks, it is replaced by one to the next server.
-    /// </summary>
+    /// <summary>Keeps a lease alive for as long as you enumerate the returned sequence.</summary>
+    /// <remarks>
+    /// The client renews the lease each time a third of its time to live (TTL) has passed. All lease renewals of a
+    /// client share one stream. If that stream fails, the client opens a new stream to the next server.
+    /// </remarks>
     /// <returns>
-    /// Every renewal. The sequence ends after a response with a time to live of 0: the lease has ended.
+    /// The response to each renewal. The sequence ends after a response with a TTL of 0, which means that the lease has
+    /// expired or was revoked.
     /// </returns>
     /// <exception cref="OperationCanceledException">
-    /// <paramref name="cancellationToken"/> was canceled. The lease lasts until it expires.
+    /// <paramref name="cancellationToken"/> was canceled. The lease remains valid until it expires.
     /// </exception>
     public IAsyncEnumerable<LeaseKeepAliveResponse> KeepLeaseAliveAsync(
         long leaseId,
@@ -429,11 +471,12 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
 
     // --- Cluster membership and leadership.
 
-    /// <summary>Lists the members of the cluster, as known to the server in use.</summary>
+    /// <summary>Lists the members of the cluster, as known to the server that handles the request.</summary>
     public Task<MemberListResponse> ListMembersAsync(CancellationToken cancellationToken) =>
         ListMembersAsync(new MemberListRequest(), cancellationToken);
 
-    /// <summary>Lists the members of the cluster; with a linearizable request, the result is up to date.</summary>
+    /// <summary>Lists the members of the cluster, using the options in the specified request.</summary>
+    /// <remarks>To get a result that is guaranteed to be up to date, send a linearizable request.</remarks>
     public Task<MemberListResponse> ListMembersAsync(
         MemberListRequest request, CancellationToken cancellationToken) =>
         _requests.SendAsync(
@@ -442,13 +485,14 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, query, options) => endpoint.Cluster.MemberListAsync(query, options),
             cancellationToken);
 
-    /// <summary>
-    /// Replaces the client's endpoints by the client URLs of the current members. Learners and members that were
-    /// never started are left out. Calls that are under way on other endpoints continue. etcd's <c>Sync</c>.
-    /// </summary>
-    /// <returns>The new endpoints; if empty, the client keeps those it has.</returns>
+    /// <summary>Replaces the client's endpoints with the client URLs of the cluster's current members.</summary>
+    /// <remarks>
+    /// Learners and members that have never started are excluded. Calls in progress on the previous endpoints continue.
+    /// This method corresponds to etcd's <c>Sync</c>.
+    /// </remarks>
+    /// <returns>The new endpoints. If the list is empty, the client keeps its current endpoints.</returns>
     /// <exception cref="InvalidOperationException">
-    /// The client was created with connections that the caller owns.
+    /// The client was created with connections that the caller owns, or by <see cref="WithNamespace"/>.
     /// </exception>
     public Task<IReadOnlyList<string>> SyncEndpointsAsync(CancellationToken cancellationToken)
     {
@@ -472,10 +516,15 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>Adds a member to the cluster; start it afterwards.</summary>
-    /// <param name="peerUrls">The URLs at which the other members will reach it. At least one.</param>
-    /// <param name="isLearner">Whether it joins as a learner, without a vote, until it is promoted.</param>
-    /// <param name="cancellationToken">Cancels the call; the member may still be added.</param>
+    /// <summary>Adds a member to the cluster. Start the new member after this call completes.</summary>
+    /// <param name="peerUrls">
+    /// The URLs at which the other members reach the new member. At least one is required.
+    /// </param>
+    /// <param name="isLearner">
+    /// <see langword="true"/> to add the member as a learner, which has no vote until it is promoted;
+    /// <see langword="false"/> to add a voting member.
+    /// </param>
+    /// <param name="cancellationToken">A token that cancels the call. The member might still be added.</param>
     public Task<MemberAddResponse> AddMemberAsync(
         IEnumerable<string> peerUrls, bool isLearner, CancellationToken cancellationToken)
     {
@@ -488,7 +537,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
     }
 
-    /// <summary>Removes a member permanently.</summary>
+    /// <summary>Permanently removes a member from the cluster.</summary>
     public Task<MemberRemoveResponse> RemoveMemberAsync(ulong id, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             new MemberRemoveRequest { ID = id },
@@ -509,7 +558,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
     }
 
-    /// <summary>Promotes a learner to a voting member; rejected until it has caught up with the leader.</summary>
+    /// <summary>Promotes a learner to a voting member.</summary>
+    /// <remarks>The server rejects the request until the learner has caught up with the leader.</remarks>
     public Task<MemberPromoteResponse> PromoteMemberAsync(ulong id, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             new MemberPromoteRequest { ID = id },
@@ -517,11 +567,10 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, promote, options) => endpoint.Cluster.MemberPromoteAsync(promote, options),
             cancellationToken);
 
-    /// <summary>
-    /// Transfers leadership to another member. Only the leader accepts this: use a client for it alone.
-    /// </summary>
-    /// <param name="id">The member that is to become leader.</param>
-    /// <param name="cancellationToken">Cancels the call; leadership may still be transferred.</param>
+    /// <summary>Transfers leadership to another member.</summary>
+    /// <remarks>Only the leader accepts this request, so use a client whose only endpoint is the leader.</remarks>
+    /// <param name="id">The ID of the member that becomes the leader.</param>
+    /// <param name="cancellationToken">A token that cancels the call. Leadership might still be transferred.</param>
     public Task<MoveLeaderResponse> MoveLeaderAsync(ulong id, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             new MoveLeaderRequest { TargetID = id },
@@ -531,7 +580,10 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
 
     // --- Maintenance of the server in use. To address a particular server, create a client for it alone.
 
-    /// <summary>Gets the server's status: its version, its database size and the current leader.</summary>
+    /// <summary>
+    /// Gets the status of the server, including its version, its database size and the current leader.
+    /// </summary>
+    /// <remarks>To address a specific server, use a client whose only endpoint is that server.</remarks>
     public Task<StatusResponse> GetStatusAsync(CancellationToken cancellationToken) =>
         _requests.SendAsync(
             new StatusRequest(),
@@ -539,7 +591,10 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, query, options) => endpoint.Maintenance.StatusAsync(query, options),
             cancellationToken);
 
-    /// <summary>Releases unused space of the server's database; the server may be slow meanwhile.</summary>
+    /// <summary>
+    /// Releases unused space in the server's database. The server might respond slowly in the meantime.
+    /// </summary>
+    /// <remarks>To address a specific server, use a client whose only endpoint is that server.</remarks>
     public Task<DefragmentResponse> DefragmentAsync(CancellationToken cancellationToken) =>
         _requests.SendAsync(
             new DefragmentRequest(),
@@ -548,10 +603,11 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>
-    /// Hashes all keys and their history up to a revision. Members with the same data return the same hash.
+    /// Computes a hash of all keys and their history up to a revision. Members with the same data return the same hash.
     /// </summary>
-    /// <param name="revision">Inclusive; 0 for the current one.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <remarks>To address a specific server, use a client whose only endpoint is that server.</remarks>
+    /// <param name="revision">The last revision to include, or 0 for the current revision.</param>
+    /// <param name="cancellationToken">A token that cancels the call.</param>
     public Task<HashKVResponse> HashKvAsync(long revision, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             new HashKVRequest { Revision = revision },
@@ -559,7 +615,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, query, options) => endpoint.Maintenance.HashKVAsync(query, options),
             cancellationToken);
 
-    /// <summary>Lists, activates or deactivates alarms. Idempotent.</summary>
+    /// <summary>Lists, activates or deactivates alarms. The call is idempotent.</summary>
     public Task<AlarmResponse> AlarmAsync(AlarmRequest request, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             request,
@@ -567,10 +623,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, alarm, options) => endpoint.Maintenance.AlarmAsync(alarm, options),
             cancellationToken);
 
-    /// <summary>
-    /// Validates, starts or cancels the downgrade of a cluster of etcd 3.5 or later. Vigil does not support
-    /// downgrades.
-    /// </summary>
+    /// <summary>Validates, starts or cancels the downgrade of an etcd cluster.</summary>
+    /// <remarks>This method requires etcd 3.5 or later. Vigil does not support downgrades.</remarks>
     public Task<DowngradeResponse> DowngradeAsync(DowngradeRequest request, CancellationToken cancellationToken) =>
         _requests.SendAsync(
             request,
@@ -578,12 +632,11 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, downgrade, options) => endpoint.Maintenance.DowngradeAsync(downgrade, options),
             cancellationToken);
 
-    /// <summary>
-    /// Streams a snapshot of the server's whole state. The last 32 bytes are the SHA-256 hash of everything before
-    /// them.
-    /// </summary>
+    /// <summary>Streams a snapshot of the server's entire state.</summary>
+    /// <remarks>The last 32 bytes of the snapshot are the SHA-256 hash of all preceding bytes.</remarks>
     /// <exception cref="RpcException">
-    /// The server rejected the request; or, with <see cref="StatusCode.Unavailable"/>, the stream broke: start again.
+    /// The server rejected the request, or the stream was interrupted. An interrupted stream has the status
+    /// <see cref="StatusCode.Unavailable"/>. In that case, request the snapshot again.
     /// </exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was canceled.</exception>
     public IAsyncEnumerable<SnapshotResponse> SnapshotAsync(CancellationToken cancellationToken) =>
@@ -591,8 +644,11 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (endpoint, options) => endpoint.Maintenance.Snapshot(new SnapshotRequest(), options),
             cancellationToken);
 
-    /// <summary>Like <see cref="SnapshotAsync"/>, but asks for etcd's own format, which etcd can restore.</summary>
-    /// <remarks>Earlier releases of Vigil ignore that, and send their own format.</remarks>
+    /// <summary>Streams a snapshot of the server's entire state in etcd's format, which etcd can restore.</summary>
+    /// <remarks>
+    /// Apart from the format, this method behaves like <see cref="SnapshotAsync"/>. Earlier builds of the Vigil server
+    /// ignore the requested format and send Vigil's own format.
+    /// </remarks>
     public IAsyncEnumerable<SnapshotResponse> SnapshotForEtcdAsync(CancellationToken cancellationToken) =>
         _streams.StreamAsync(
             static (endpoint, options) => endpoint.Maintenance.Snapshot(
@@ -602,10 +658,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
 
     // --- Users, roles and permissions.
 
-    /// <summary>
-    /// Enables authentication: from then on, every request needs a user with permission for it. The user <c>root</c>
-    /// must exist and have the role <c>root</c>.
-    /// </summary>
+    /// <summary>Enables authentication. Every later request requires a user who has the necessary permission.</summary>
+    /// <remarks>The user <c>root</c> must already exist and have the role <c>root</c>.</remarks>
     public Task<AuthEnableResponse> EnableAuthAsync(CancellationToken cancellationToken) =>
         SendAsync(
             new AuthEnableRequest(),
@@ -613,7 +667,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (auth, request, options) => auth.AuthEnableAsync(request, options),
             cancellationToken);
 
-    /// <summary>Disables authentication: every client may then do everything.</summary>
+    /// <summary>Disables authentication, which gives every client full access.</summary>
     public Task<AuthDisableResponse> DisableAuthAsync(CancellationToken cancellationToken) =>
         SendAsync(
             new AuthDisableRequest(),
@@ -622,7 +676,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>
-    /// Gets whether authentication is enabled, and the revision of the auth store, which counts changes.
+    /// Gets whether authentication is enabled, and the authentication revision, which counts the changes to users and
+    /// roles.
     /// </summary>
     public Task<AuthStatusResponse> GetAuthStatusAsync(CancellationToken cancellationToken) =>
         SendAsync(
@@ -632,9 +687,12 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Adds a user.</summary>
-    /// <param name="name">Not empty.</param>
-    /// <param name="password">Null for a user who authenticates by a client certificate with this common name.</param>
-    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    /// <param name="name">The user name. It must not be empty.</param>
+    /// <param name="password">
+    /// The password, or <see langword="null"/> for a user who authenticates with a client certificate. The common name
+    /// of that certificate must equal <paramref name="name"/>.
+    /// </param>
+    /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthUserAddResponse> AddUserAsync(string name, string? password, CancellationToken cancellationToken) =>
         SendAsync(
             new AuthUserAddRequest
@@ -647,10 +705,10 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             static (auth, request, options) => auth.UserAddAsync(request, options),
             cancellationToken);
 
-    /// <summary>Changes a user's password; tokens that were issued for the old one become invalid.</summary>
-    /// <param name="name">The user.</param>
+    /// <summary>Changes a user's password. Tokens that were issued for the old password become invalid.</summary>
+    /// <param name="name">The user name.</param>
     /// <param name="password">The new password.</param>
-    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthUserChangePasswordResponse> ChangePasswordAsync(
         string name, string password, CancellationToken cancellationToken) =>
         SendAsync(
@@ -660,8 +718,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Deletes a user.</summary>
-    /// <param name="name">The user.</param>
-    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    /// <param name="name">The user name.</param>
+    /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthUserDeleteResponse> DeleteUserAsync(string name, CancellationToken cancellationToken) =>
         SendAsync(
             new AuthUserDeleteRequest { Name = name },
@@ -670,8 +728,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Gets the roles of a user.</summary>
-    /// <param name="name">The user.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <param name="name">The user name.</param>
+    /// <param name="cancellationToken">A token that cancels the call.</param>
     public Task<AuthUserGetResponse> GetUserAsync(string name, CancellationToken cancellationToken) =>
         SendAsync(
             new AuthUserGetRequest { Name = name },
@@ -688,9 +746,9 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Grants a role to a user.</summary>
-    /// <param name="user">The user.</param>
-    /// <param name="role">The role.</param>
-    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    /// <param name="user">The user name.</param>
+    /// <param name="role">The role name.</param>
+    /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthUserGrantRoleResponse> GrantRoleAsync(
         string user, string role, CancellationToken cancellationToken) =>
         SendAsync(
@@ -700,9 +758,9 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Revokes a role from a user.</summary>
-    /// <param name="user">The user.</param>
-    /// <param name="role">The role.</param>
-    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    /// <param name="user">The user name.</param>
+    /// <param name="role">The role name.</param>
+    /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthUserRevokeRoleResponse> RevokeRoleAsync(
         string user, string role, CancellationToken cancellationToken) =>
         SendAsync(
@@ -712,8 +770,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Adds a role without any permissions.</summary>
-    /// <param name="role">Not empty.</param>
-    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    /// <param name="role">The role name. It must not be empty.</param>
+    /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthRoleAddResponse> AddRoleAsync(string role, CancellationToken cancellationToken) =>
         SendAsync(
             new AuthRoleAddRequest { Name = role },
@@ -722,8 +780,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Deletes a role and revokes it from all users.</summary>
-    /// <param name="role">The role.</param>
-    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    /// <param name="role">The role name.</param>
+    /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthRoleDeleteResponse> DeleteRoleAsync(string role, CancellationToken cancellationToken) =>
         SendAsync(
             new AuthRoleDeleteRequest { Role = role },
@@ -732,8 +790,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Gets the permissions of a role.</summary>
-    /// <param name="role">The role.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <param name="role">The role name.</param>
+    /// <param name="cancellationToken">A token that cancels the call.</param>
     public Task<AuthRoleGetResponse> GetRoleAsync(string role, CancellationToken cancellationToken) =>
         SendAsync(
             new AuthRoleGetRequest { Role = role },
@@ -750,10 +808,12 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Grants a role permission to read a range of keys, to write it, or both.</summary>
-    /// <param name="role">The role.</param>
-    /// <param name="type">The permission; replaces the role's existing permission for the same range.</param>
-    /// <param name="range">The keys.</param>
-    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    /// <param name="role">The role name.</param>
+    /// <param name="type">
+    /// The kind of access to grant. It replaces the role's existing permission for the same range.
+    /// </param>
+    /// <param name="range">The keys that the permission applies to.</param>
+    /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthRoleGrantPermissionResponse> GrantPermissionAsync(
         string role, Permission.Types.Type type, KeySelector range, CancellationToken cancellationToken) =>
         SendAsync(
@@ -767,9 +827,9 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Revokes a role's permission for a range of keys.</summary>
-    /// <param name="role">The role.</param>
-    /// <param name="range">Exactly the range that was granted.</param>
-    /// <param name="cancellationToken">Cancels the call; the change may still be applied.</param>
+    /// <param name="role">The role name.</param>
+    /// <param name="range">The range of keys. It must exactly match the range that was granted.</param>
+    /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthRoleRevokePermissionResponse> RevokePermissionAsync(
         string role, KeySelector range, CancellationToken cancellationToken) =>
         SendAsync(

@@ -2,65 +2,94 @@ using Grpc.Core;
 
 namespace Vigil.Client;
 
-/// <summary>Time-outs, retries and limits of a <see cref="VigilClient"/>.</summary>
+/// <summary>Specifies the timeouts, retry settings and limits of a <see cref="VigilClient"/>.</summary>
 public sealed record VigilClientOptions
 {
-    /// <summary>
-    /// The time limit for a request, including all its attempts, and for opening a watch's stream. Above zero, or
+    /// <summary>Gets the time limit for a request, including all its attempts. The default is 5 seconds.</summary>
+    /// <remarks>
+    /// The limit also applies to opening the stream of a watch. The value must be positive, or
     /// <see cref="Timeout.InfiniteTimeSpan"/> for no limit.
-    /// </summary>
+    /// </remarks>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Whether calls and streams are spread over all servers in turn, as etcd's clients do, instead of using one
-    /// server until it fails. A server that failed is skipped for <see cref="BackoffMax"/>, unless all of them
-    /// failed. Consecutive serializable reads may then go back in time.
+    /// Gets a value that indicates whether the client sends calls and streams to all servers in turn, as etcd's clients
+    /// do. By default, the client uses one server until that server fails.
     /// </summary>
+    /// <remarks>
+    /// The client skips a failed server for <see cref="BackoffMax"/>, unless all servers have failed. With this option,
+    /// a serializable read can return older data than the previous read did.
+    /// </remarks>
     public bool RoundRobin { get; init; }
 
-    /// <summary>The maximum number of attempts for a request that is safe to retry. At least 1.</summary>
+    /// <summary>
+    /// Gets the maximum number of attempts for a request that is safe to retry. The default is 5, and the minimum is 1.
+    /// </summary>
     public int AttemptsMax { get; init; } = 5;
 
-    /// <summary>
-    /// The longest pause after the first failure; it doubles with each consecutive failure. Above zero.
-    /// </summary>
+    /// <summary>Gets the maximum retry delay after the first failure. The default is 50 milliseconds.</summary>
+    /// <remarks>
+    /// The maximum doubles with each consecutive failure. The actual delay is a random value between half the maximum
+    /// and the maximum. The value must be positive.
+    /// </remarks>
     public TimeSpan BackoffMin { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The upper limit of the pause between attempts. At least <see cref="BackoffMin"/>.</summary>
+    /// <summary>Gets the upper limit of the retry delay. The default is 3 seconds.</summary>
+    /// <remarks>The value must be at least <see cref="BackoffMin"/>.</remarks>
     public TimeSpan BackoffMax { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>The maximum total size of a response that arrives in fragments, in bytes. At least 1.</summary>
+    /// <summary>
+    /// Gets the maximum total size, in bytes, of a response that arrives in fragments. The default is 256 MiB, and the
+    /// minimum is 1.
+    /// </summary>
     public int FragmentedBytesMax { get; init; } = 256 * 1024 * 1024;
 
     /// <summary>
-    /// The user to log in as, before the first call and whenever the server no longer accepts the token; null to not
-    /// log in. Ignored while authentication is disabled on the server.
+    /// Gets the name of the user to log in as. If the value is <see langword="null"/>, the client does not log in.
     /// </summary>
+    /// <remarks>
+    /// The client logs in before its first call, and again whenever the server stops accepting its token. The user name
+    /// is ignored while authentication is disabled on the server.
+    /// </remarks>
     public string? User { get; init; }
 
-    /// <summary>The user's password. Over <c>http</c> it is sent in clear text.</summary>
+    /// <summary>Gets the user's password.</summary>
+    /// <remarks>Over <c>http</c>, the password is sent in plain text.</remarks>
     public string Password { get; init; } = "";
 
     /// <summary>
-    /// Whether a server without a leader fails requests and watches at once, instead of leaving them waiting: etcd's
-    /// metadata <c>hasleader</c>. With several servers, the client then tries the next one. The watches of caches and
-    /// recipes always require a leader.
+    /// Gets a value that indicates whether a server without a leader fails requests and watches immediately instead of
+    /// letting them wait.
     /// </summary>
+    /// <remarks>
+    /// If the client has several endpoints, it then tries the next one. The watches of caches and recipes, such as
+    /// locks, always require a leader. This option corresponds to etcd's <c>hasleader</c> metadata.
+    /// </remarks>
     public bool RequireLeader { get; init; }
 
-    /// <summary>
-    /// Whether a watch may share the server watch of another one whose range covers its own. Each keeps its own start
-    /// revision, filters and pace. Consumers then receive the same event objects: don't modify them.
-    /// </summary>
+    /// <summary>Gets a value that indicates whether watches can share one watch on the server.</summary>
+    /// <remarks>
+    /// A watch can share the server-side watch of another watch whose range covers its own range. Each watch keeps its
+    /// own start revision and filters, and is consumed at its own pace. Consumers of a shared watch receive the same
+    /// event objects, so don't modify the events.
+    /// </remarks>
     public bool MergeWatches { get; init; }
 
     /// <summary>
-    /// The maximum number of events buffered for one consumer of a shared watch; a single response may exceed it. A
-    /// consumer that falls further behind continues on a server watch of its own. At least 1.
+    /// Gets the maximum number of events that the client buffers for one consumer of a shared watch. The default is
+    /// 4,096, and the minimum is 1.
     /// </summary>
+    /// <remarks>
+    /// A single response can exceed the limit. A consumer that falls further behind continues on its own server-side
+    /// watch.
+    /// </remarks>
     public int SharedEventsMax { get; init; } = 4096;
 
-    /// <summary>The same limit in bytes; see <see cref="SharedEventsMax"/>.</summary>
+    /// <summary>
+    /// Gets the maximum number of bytes that the client buffers for one consumer of a shared watch. The default is 4
+    /// MiB, and the minimum is 1.
+    /// </summary>
+    /// <remarks>The limit works in the same way as <see cref="SharedEventsMax"/>.</remarks>
     public long SharedBytesMax { get; init; } = 4 * 1024 * 1024;
 
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range; the exception names it.</exception>

@@ -2,10 +2,15 @@ using Vigil.Api;
 
 namespace Vigil.Client;
 
-/// <summary>The server canceled a watch for a reason that a retry would meet again.</summary>
+/// <summary>
+/// The exception that is thrown when the server cancels a watch for a reason that a retry would not resolve.
+/// </summary>
 public class WatchCanceledException : Exception
 {
-    /// <summary>Creates the exception for the <paramref name="response"/> that canceled the watch.</summary>
+    /// <summary>
+    /// Initializes a new instance of the <see cref="WatchCanceledException"/> class with the
+    /// <paramref name="response"/> that canceled the watch.
+    /// </summary>
     public WatchCanceledException(WatchResponse response)
         : this(response, response.CancelReason)
     {
@@ -19,9 +24,11 @@ public class WatchCanceledException : Exception
         Reason = reason;
     }
 
-    /// <summary>The reason, in etcd's words; empty if the server gave none.</summary>
+    /// <summary>
+    /// Gets the reason for the cancellation, in etcd's wording. The string is empty if the server gave no reason.
+    /// </summary>
     public string Reason { get; }
 
-    /// <summary>The response that canceled the watch.</summary>
+    /// <summary>Gets the response that canceled the watch.</summary>
     public WatchResponse Response { get; }
 }

@@ -2,12 +2,14 @@ using Vigil.Api;
 
 namespace Vigil.Client;
 
-/// <summary>
-/// A watch needs history that was compacted. Read the keys again, and watch from the revision of that response + 1.
-/// </summary>
+/// <summary>The exception that is thrown when a watch needs history that was compacted.</summary>
+/// <remarks>To recover, read the keys again, and start a new watch at the revision of that read plus 1.</remarks>
 public class WatchCompactedException : WatchCanceledException
 {
-    /// <summary>Creates the exception for the <paramref name="response"/> that canceled the watch.</summary>
+    /// <summary>
+    /// Initializes a new instance of the <see cref="WatchCompactedException"/> class with the
+    /// <paramref name="response"/> that canceled the watch.
+    /// </summary>
     public WatchCompactedException(WatchResponse response)
         : base(response, EtcdErrors.Compacted.Message)
     {
@@ -19,6 +21,6 @@ public class WatchCompactedException : WatchCanceledException
     {
     }
 
-    /// <summary>The lowest revision that a watch can still start from.</summary>
+    /// <summary>Gets the lowest revision that a watch can still start from.</summary>
     public long CompactRevision => Response.CompactRevision;
 }

@@ -3,10 +3,10 @@ using Vigil.Seams;
 
 namespace Vigil.Client;
 
-/// <summary>A watch. It starts when it is enumerated, which is possible only once.</summary>
+/// <summary>Represents a watch as an asynchronous sequence of responses.</summary>
 /// <remarks>
-/// After a cancellation, the enumeration throws an <see cref="OperationCanceledException"/> with the token that was
-/// canceled.
+/// The watch starts when you enumerate it, and you can enumerate it only once. After a cancellation, the enumeration
+/// throws an <see cref="OperationCanceledException"/> that carries the canceled token.
 /// </remarks>
 public sealed class WatchHandle : IAsyncEnumerable<WatchResponse>
 {
@@ -20,11 +20,12 @@ public sealed class WatchHandle : IAsyncEnumerable<WatchResponse>
         _responses = new CallerStream<WatchResponse>(feed.ReadAllAsync, cancellationToken);
     }
 
-    /// <summary>
-    /// Requests a progress notification. It arrives among the responses, as one without events, after everything up
-    /// to its revision was delivered. There is none while the watch waits for a start revision in the future. May be
-    /// called at any time, concurrently with the enumeration.
-    /// </summary>
+    /// <summary>Requests a progress notification, which the watch delivers as a response without events.</summary>
+    /// <remarks>
+    /// The notification arrives after all events up to its revision. No notification arrives while the watch waits for
+    /// a start revision in the future. You can call this method at any time, including concurrently with the
+    /// enumeration.
+    /// </remarks>
     public Task RequestProgressAsync()
     {
         using (CallerContext.Leave())

@@ -2,7 +2,10 @@ using System.ComponentModel;
 
 namespace Vigil.Client;
 
-/// <summary>The former name of <see cref="ClientWatchOptions"/>, which has the same members.</summary>
+/// <summary>
+/// Specifies the options of a watch. This type is obsolete. Use <see cref="ClientWatchOptions"/>, which has the same
+/// members.
+/// </summary>
 [Obsolete("Use ClientWatchOptions, which has the same members.")]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WatchOptions : ClientWatchOptions

@@ -6,17 +6,23 @@ using Vigil.Seams;
 
 namespace Vigil.Client.Caching;
 
-/// <summary>
-/// An in-memory copy of a range of keys, kept up to date by a watch. Reads need no call, and are consistent as of a
-/// known revision. Thread-safe.
-/// </summary>
+/// <summary>Represents an in-memory copy of a range of keys that a watch keeps up to date.</summary>
 /// <remarks>
-/// The cache may lag behind the store. To see a particular write, wait for its revision (<see cref="WaitForAsync"/>).
-/// If the watch needs history that was compacted, the cache reads the range again. Before 3.4.25 and 3.5.8, etcd may
-/// report progress ahead of events (etcd #15220); with such a server the wait may end too early.
 /// <para>
-/// The cache leaves a member that has no leader, and sets <see cref="Failure"/> while it can't reach another one. If
-/// the store is reset (see <see cref="StoreResetException"/>), it reads the range again, and its revision can decrease.
+/// Reads from the cache don't contact the server, and are consistent as of a known revision. This class is thread-safe.
+/// </para>
+/// <para>
+/// The cache can lag behind the store. To see a particular write, pass its revision to <see cref="WaitForAsync"/>. With
+/// etcd versions before 3.4.25 and 3.5.8, that wait can complete too early, because the server can report progress
+/// ahead of events (etcd issue 15220).
+/// </para>
+/// <para>
+/// If the watch needs history that was compacted, the cache reads the range again. It does the same if the store is
+/// reset (see <see cref="StoreResetException"/>). After a reset, the revision of the cache can decrease.
+/// </para>
+/// <para>
+/// If its server has no leader, the cache switches to another server. While it can't reach a server that has a leader,
+/// the cache sets <see cref="Failure"/>.
 /// </para>
 /// </remarks>
 public sealed class RangeCache : IAsyncDisposable, IWatchHealth
@@ -52,7 +58,7 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
         _watch = client.Watch(options, _ending.Token);
     }
 
-    /// <summary>The most recent state that the cache has received.</summary>
+    /// <summary>Gets the most recent state that the cache has received.</summary>
     public RangeView Current
     {
         get
@@ -65,10 +71,13 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
     }
 
     /// <summary>
-    /// The reason why the cache is not being updated; null while it is. A <see cref="TimeoutException"/> means that no
-    /// member with a leader has been reachable for 10 seconds: the cache keeps retrying, and clears the failure when it
-    /// succeeds. Any other failure, such as a revoked permission, is permanent.
+    /// Gets the reason why the cache is not being updated, or <see langword="null"/> if there is no failure.
     /// </summary>
+    /// <remarks>
+    /// A <see cref="TimeoutException"/> means that no member with a leader has been reachable for 10 seconds. The cache
+    /// keeps retrying, and clears the failure when it reconnects. Any other failure, such as a revoked permission, is
+    /// permanent.
+    /// </remarks>
     public Exception? Failure
     {
         get
@@ -80,10 +89,10 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
         }
     }
 
-    /// <summary>Reads a range, and keeps it up to date until the cache is disposed.</summary>
-    /// <param name="client">The client to read and watch with.</param>
-    /// <param name="range">The keys; all of them are held in memory.</param>
-    /// <param name="cancellationToken">Cancels waiting for the first read.</param>
+    /// <summary>Creates a cache that reads a range and keeps it up to date until the cache is disposed.</summary>
+    /// <param name="client">The client that the cache uses to read and watch the range.</param>
+    /// <param name="range">The keys to cache. The cache holds all of them in memory.</param>
+    /// <param name="cancellationToken">A token that cancels the wait for the first read.</param>
     /// <exception cref="Grpc.Core.RpcException">The range can't be read.</exception>
     public static Task<RangeCache> OpenAsync(
         VigilClient client, KeySelector range, CancellationToken cancellationToken)
@@ -97,15 +106,17 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
 
     /// <summary>Waits until the cache includes every change up to a revision.</summary>
     /// <remarks>
-    /// While the cache is reconnecting, this waits even for a revision that it has reached, because the store may have
-    /// been reset in the meantime. <see cref="Current"/> never waits.
+    /// While the cache is reconnecting, this method waits even for a revision that the cache has already reached,
+    /// because the store might have been reset in the meantime. <see cref="Current"/> never waits.
     /// </remarks>
-    /// <param name="revision">For example, the one in the response to a write. May be in the future.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <returns>The range at that revision or a later one.</returns>
+    /// <param name="revision">
+    /// The revision to wait for, such as the revision in the response to a write. It can be in the future.
+    /// </param>
+    /// <param name="cancellationToken">A token that cancels the wait.</param>
+    /// <returns>A view of the range at <paramref name="revision"/> or a later revision.</returns>
     /// <exception cref="InvalidOperationException">
-    /// The cache is no longer updated, or the store was reset during the wait and has not reached the revision. The
-    /// inner exception is the reason.
+    /// The cache has permanently stopped updating, or the store was reset during the wait and has not reached the
+    /// revision. The inner exception gives the reason.
     /// </exception>
     public Task<RangeView> WaitForAsync(long revision, CancellationToken cancellationToken)
     {
@@ -115,7 +126,7 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
         }
     }
 
-    /// <summary>Ends the watch. The cached state can still be read.</summary>
+    /// <summary>Stops updating the cache. You can still read the cached state afterward.</summary>
     public ValueTask DisposeAsync()
     {
         using (CallerContext.Leave())

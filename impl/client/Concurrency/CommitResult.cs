@@ -2,10 +2,16 @@ using Vigil.Api;
 
 namespace Vigil.Client.Concurrency;
 
-/// <summary>The outcome of a transaction that was applied exactly once.</summary>
-/// <param name="Succeeded">Whether its comparisons succeeded, so that the first list of operations ran.</param>
-/// <param name="Revision">The store's revision after the transaction; that of its writes, if it had any.</param>
+/// <summary>Represents the outcome of a transaction that was applied exactly once.</summary>
+/// <param name="Succeeded">
+/// <see langword="true"/> if the comparisons succeeded and the success operations ran; <see langword="false"/> if the
+/// failure operations ran.
+/// </param>
+/// <param name="Revision">
+/// The store's revision after the transaction. If the transaction wrote any keys, this is the revision of those writes.
+/// </param>
 /// <param name="Responses">
-/// The responses to its operations, in order; null if they were lost, although the outcome itself is known.
+/// The responses to the operations, in order. The value is <see langword="null"/> if the server's response was lost and
+/// only the outcome is known.
 /// </param>
 public sealed record CommitResult(bool Succeeded, long Revision, IReadOnlyList<ResponseOp>? Responses);

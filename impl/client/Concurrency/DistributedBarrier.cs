@@ -3,23 +3,26 @@ using Vigil.Api;
 
 namespace Vigil.Client.Concurrency;
 
-/// <summary>A barrier that one client closes, and whose opening releases all waiters at once. Thread-safe.</summary>
+/// <summary>
+/// Represents a distributed barrier. One client closes the barrier, and opening it releases all waiters at once.
+/// </summary>
 /// <remarks>
-/// Its state outlives sessions. Source: etcd <c>client/v3/experimental/recipes/barrier.go</c>, whose users see the
-/// same barrier.
+/// The barrier keeps its state after the session ends. It is compatible with the barrier in etcd's
+/// <c>client/v3/experimental/recipes/barrier.go</c>. This class is thread-safe.
 /// </remarks>
-/// <param name="session">The session that makes each change exactly once.</param>
-/// <param name="name">The barrier's key; the same for all participants.</param>
+/// <param name="session">The session that commits each change exactly once.</param>
+/// <param name="name">The key of the barrier. All participants must use the same name.</param>
 public sealed class DistributedBarrier(Session session, string name)
 {
     private readonly ByteString _key = ByteString.CopyFromUtf8(name);
 
-    /// <summary>
-    /// Closes the barrier: callers that wait from now on block until it is opened. etcd's <c>Hold</c>.
-    /// </summary>
-    /// <returns>False if it was already closed.</returns>
+    /// <summary>Closes the barrier, so that callers of <see cref="WaitAsync"/> wait until it is opened.</summary>
+    /// <remarks>This method corresponds to etcd's <c>Hold</c>.</remarks>
+    /// <returns>
+    /// <see langword="true"/> if this call closed the barrier; <see langword="false"/> if it was already closed.
+    /// </returns>
     /// <exception cref="SessionLostException">
-    /// It is unknown whether the barrier was closed; this call will not close it later.
+    /// The session has ended. The call might or might not have closed the barrier, but it can't take effect later.
     /// </exception>
     public Task<bool> CloseAsync(CancellationToken cancellationToken)
     {
@@ -31,15 +34,16 @@ public sealed class DistributedBarrier(Session session, string name)
         return session.ToEndAsync(async _ => (await session.CommitToEndAsync(txn)).Succeeded, cancellationToken);
     }
 
-    /// <summary>Opens the barrier and releases all waiters. etcd's <c>Release</c>.</summary>
+    /// <summary>Opens the barrier and releases all waiters.</summary>
+    /// <remarks>This method corresponds to etcd's <c>Release</c>.</remarks>
     /// <exception cref="SessionLostException">
-    /// It is unknown whether the barrier was opened; this call will not open it later.
+    /// The session has ended. The call might or might not have opened the barrier, but it can't take effect later.
     /// </exception>
     public Task OpenAsync(CancellationToken cancellationToken) =>
         session.CommitAsync(new TxnRequest { Success = { Keys.Delete(_key) } }, cancellationToken);
 
-    /// <summary>Waits until the barrier is opened; returns at once if it is open.</summary>
-    /// <exception cref="SessionLostException">The session ended first.</exception>
+    /// <summary>Waits until the barrier is opened. If the barrier is already open, the method does not wait.</summary>
+    /// <exception cref="SessionLostException">The session ended before the barrier was opened.</exception>
     public Task WaitAsync(CancellationToken cancellationToken) =>
         session.WhileOpenAsync(OpenedAsync, cancellationToken);
 

@@ -4,23 +4,31 @@ using Vigil.Seams;
 
 namespace Vigil.Client.Concurrency;
 
-/// <summary>A first-in, first-out queue, each of whose items is dequeued once. Thread-safe.</summary>
+/// <summary>Represents a distributed first-in, first-out queue.</summary>
 /// <remarks>
-/// An item is enqueued and dequeued exactly once, even if responses are lost. A consumer that crashes loses the item
-/// that it dequeued: if the work must be done regardless, record it elsewhere until it is. Items outlive sessions.
+/// <para>
+/// Each item is enqueued and dequeued exactly once, even if responses are lost. Items stay in the queue after the
+/// session ends. This class is thread-safe.
+/// </para>
+/// <para>
+/// If a consumer crashes, the item that it dequeued is lost. If the work must survive a crash, record it elsewhere
+/// until it is complete.
+/// </para>
 /// </remarks>
-/// <param name="session">The session that makes each change exactly once.</param>
-/// <param name="name">The same for all participants. The queue's keys begin with the name and a slash.</param>
+/// <param name="session">The session that commits each change exactly once.</param>
+/// <param name="name">
+/// The name of the queue. All participants must use the same name. The queue's keys begin with the name and a slash.
+/// </param>
 public sealed class DistributedQueue(Session session, string name)
 {
     private readonly KeySelector _items = KeySelector.Prefix(name + "/");
 
-    /// <summary>Appends an item to the queue.</summary>
-    /// <param name="item">Any bytes.</param>
-    /// <param name="cancellationToken">Cancels the wait; the item may still be added.</param>
-    /// <returns>The revision at which the item was added; items are ordered by it.</returns>
+    /// <summary>Adds an item to the end of the queue.</summary>
+    /// <param name="item">The item, which can contain any bytes.</param>
+    /// <param name="cancellationToken">A token that cancels the wait. The item might still be added.</param>
+    /// <returns>The revision at which the item was added. The queue orders items by this revision.</returns>
     /// <exception cref="SessionLostException">
-    /// It is unknown whether the item was added; this call will not add it later.
+    /// The session has ended. The call might or might not have added the item, but it can't take effect later.
     /// </exception>
     /// <exception cref="Grpc.Core.RpcException">The server rejected the request.</exception>
     public Task<long> EnqueueAsync(ReadOnlyMemory<byte> item, CancellationToken cancellationToken)
@@ -30,13 +38,13 @@ public sealed class DistributedQueue(Session session, string name)
         return session.ToEndAsync(async _ => (await session.CommitToEndAsync(txn)).Revision, cancellationToken);
     }
 
-    /// <summary>Removes the oldest item, and waits for one if necessary.</summary>
+    /// <summary>Removes and returns the oldest item. If the queue is empty, the method waits for an item.</summary>
     /// <param name="cancellationToken">
-    /// Cancels the wait while the queue is empty. Once the removal of an item has begun, the call returns only when
-    /// its outcome is known.
+    /// A token that cancels the wait while the queue is empty. After the removal of an item has begun, the call
+    /// completes only when the outcome is known.
     /// </param>
     /// <exception cref="SessionLostException">
-    /// The session has ended; an item may have been removed and lost.
+    /// The session has ended. An item might have been removed and lost.
     /// </exception>
     /// <exception cref="Grpc.Core.RpcException">The server rejected the request.</exception>
     public Task<ReadOnlyMemory<byte>> DequeueAsync(CancellationToken cancellationToken)

@@ -5,31 +5,37 @@ using Vigil.Seams;
 
 namespace Vigil.Client.Concurrency;
 
-/// <summary>Elects one leader at a time, who can publish a value to all observers. Thread-safe.</summary>
+/// <summary>
+/// Represents an election that has one leader at a time. The leader can publish a value to all observers.
+/// </summary>
 /// <remarks>
-/// Users of etcd's <c>Election</c> service and of the <c>Election</c> in etcd's clients take part in the same
-/// election.
+/// Callers of etcd's <c>Election</c> service and of the <c>Election</c> in etcd's clients take part in the same
+/// election as callers of this class. This class is thread-safe.
 /// </remarks>
-/// <param name="session">The session that holds the leadership; its end resigns.</param>
-/// <param name="name">The same for all candidates; any bytes. Their keys begin with the name and a slash.</param>
+/// <param name="session">The session that holds the leadership. The leader resigns when the session ends.</param>
+/// <param name="name">
+/// The name of the election, which can contain any bytes. All candidates must use the same name. The candidates' keys
+/// begin with the name and a slash.
+/// </param>
 public sealed class LeaderElection(Session session, ByteString name)
 {
     private readonly KeySelector _candidates = KeySelector.Prefix(Keys.Below(name).Span);
     private readonly Claims _claims = new(
         session, Keys.Below(name), KeySelector.Prefix(Keys.Below(name).Span), places: 1);
 
-    /// <summary>Creates an election whose name is text.</summary>
-    /// <param name="session">The session that holds the leadership; its end resigns.</param>
-    /// <param name="name">The name, encoded as UTF-8.</param>
+    /// <summary>Initializes a new instance of the <see cref="LeaderElection"/> class with a string name.</summary>
+    /// <param name="session">The session that holds the leadership. The leader resigns when the session ends.</param>
+    /// <param name="name">The name of the election, which is encoded as UTF-8.</param>
     public LeaderElection(Session session, string name)
         : this(session, ByteString.CopyFromUtf8(name))
     {
     }
 
-    /// <summary>Waits until this session is elected. Dispose the result to resign.</summary>
-    /// <param name="value">The value that the leader publishes, such as its address.</param>
-    /// <param name="cancellationToken">Cancels the wait and withdraws the candidacy.</param>
-    /// <exception cref="SessionLostException">The session ended first.</exception>
+    /// <summary>Enters the election as a candidate, and waits until this candidate is elected.</summary>
+    /// <param name="value">The value to publish as the leader, such as an address.</param>
+    /// <param name="cancellationToken">A token that cancels the wait and withdraws the candidacy.</param>
+    /// <returns>The leadership. Dispose it to resign.</returns>
+    /// <exception cref="SessionLostException">The session ended before the candidate was elected.</exception>
     /// <exception cref="Grpc.Core.RpcException">The server rejected the request.</exception>
     public Task<Leadership> CampaignAsync(string value, CancellationToken cancellationToken) =>
         CampaignAsync(ByteString.CopyFromUtf8(value), cancellationToken);
@@ -38,18 +44,25 @@ public sealed class LeaderElection(Session session, ByteString name)
     public Task<Leadership> CampaignAsync(ByteString value, CancellationToken cancellationToken) =>
         _claims.OwnAsync(value, held => new Leadership(session, held), cancellationToken);
 
-    /// <summary>Gets the current leader's key; its value is what the leader published.</summary>
-    /// <returns>Null if there is no leader.</returns>
+    /// <summary>
+    /// Gets the key-value pair of the current leader, which holds the value that the leader published.
+    /// </summary>
+    /// <returns>The leader's key-value pair, or <see langword="null"/> if there is no leader.</returns>
     /// <exception cref="SessionLostException">The session has ended.</exception>
     public Task<KeyValue?> LeaderAsync(CancellationToken cancellationToken) =>
         session.WhileOpenAsync(async token => (await OldestAsync(token)).Kvs.FirstOrDefault(), cancellationToken);
 
-    /// <summary>Observes the values that leaders publish, beginning with the current leader, in order.</summary>
-    /// <param name="cancellationToken">Ends the observation with an <see cref="OperationCanceledException"/>.</param>
-    /// <returns>
-    /// A sequence that never ends by itself. It has every value that a leader publishes while it is observed, unless
-    /// history is compacted meanwhile. Leaders that resign immediately may be missed.
-    /// </returns>
+    /// <summary>
+    /// Observes the values that leaders publish, in order, beginning with the value of the current leader.
+    /// </summary>
+    /// <remarks>
+    /// The sequence includes every value that a leader publishes while that leader is being observed, unless history is
+    /// compacted in the meantime. It can miss a leader that resigns immediately.
+    /// </remarks>
+    /// <param name="cancellationToken">
+    /// A token that stops the observation. The enumeration then throws an <see cref="OperationCanceledException"/>.
+    /// </param>
+    /// <returns>An endless sequence of the leaders' key-value pairs.</returns>
     /// <exception cref="SessionLostException">
     /// The session has ended, and no member with a leader has been reachable for at least 10 seconds.
     /// </exception>

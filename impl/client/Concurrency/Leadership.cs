@@ -3,7 +3,10 @@ using Vigil.Api;
 
 namespace Vigil.Client.Concurrency;
 
-/// <summary>A leadership, held until it is disposed or the session ends. Thread-safe.</summary>
+/// <summary>
+/// Represents the leadership of an election, which lasts until this object is disposed or the session ends.
+/// </summary>
+/// <remarks>This class is thread-safe.</remarks>
 public sealed class Leadership : LockHandle
 {
     internal Leadership(Session session, LockHandle held)
@@ -11,10 +14,10 @@ public sealed class Leadership : LockHandle
     {
     }
 
-    /// <summary>Publishes a new value.</summary>
-    /// <param name="value">The value that observers will receive.</param>
-    /// <param name="cancellationToken">Cancels the wait; the value may still be published.</param>
-    /// <exception cref="SessionLostException">This session is no longer the leader.</exception>
+    /// <summary>Publishes a new value to the observers of the election.</summary>
+    /// <param name="value">The value to publish.</param>
+    /// <param name="cancellationToken">A token that cancels the wait. The value might still be published.</param>
+    /// <exception cref="SessionLostException">The leadership has ended.</exception>
     public Task ProclaimAsync(string value, CancellationToken cancellationToken) =>
         Session.WhileOpenAsync(
             async _ =>

@@ -4,8 +4,9 @@ using Vigil.Api;
 namespace Vigil.Client.Concurrency;
 
 /// <summary>
-/// A lock or a place that a session holds until the handle is disposed or the session ends. Thread-safe.
+/// Represents a lock or a semaphore permit that is held until the handle is disposed or the session ends.
 /// </summary>
+/// <remarks>This class is thread-safe.</remarks>
 public class LockHandle : IAsyncDisposable
 {
     private protected LockHandle(Session session, ByteString key, long fence)
@@ -15,18 +16,22 @@ public class LockHandle : IAsyncDisposable
         Fence = fence;
     }
 
-    /// <summary>The key that represents the lock in the store; deleting it releases the lock.</summary>
+    /// <summary>Gets the key that represents the lock in the store. Deleting the key releases the lock.</summary>
     public ByteString Key { get; }
 
     /// <summary>
-    /// The fencing token, higher than that of every earlier holder. To protect a resource outside the store, let it
-    /// remember the highest token that it has seen, and reject requests with a lower one.
+    /// Gets the fencing token, a number that increases from each holder of an exclusive lock to the next.
     /// </summary>
+    /// <remarks>
+    /// Use the token to protect a resource outside the store. Send the token with each request. The resource must
+    /// remember the highest token that it has seen, and reject requests with a lower token.
+    /// </remarks>
     public long Fence { get; }
 
     /// <summary>
-    /// A comparison that succeeds while the lock is held. A transaction that includes it writes nothing once another
-    /// session may hold the lock, whether or not it is sent by <see cref="Session.CommitAsync"/>. etcd's
+    /// Gets a comparison that succeeds only while the lock is held. A transaction that includes the comparison doesn't
+    /// run its success operations after the lock is released or its lease expires. This holds whether or not you send
+    /// the transaction with <see cref="Session.CommitAsync"/>. This property corresponds to the etcd mutex method
     /// <c>IsOwner</c>.
     /// </summary>
     public Compare IsOwner => Keys.IsAsMade(Key, Fence);
@@ -34,14 +39,15 @@ public class LockHandle : IAsyncDisposable
     /// <summary>See <see cref="Session.Lost"/>.</summary>
     public CancellationToken Lost => Session.Lost;
 
-    /// <summary>See <see cref="Session.IsLost"/>.</summary>
+    /// <summary>Gets a value that indicates whether the session has ended. See <see cref="Session.IsLost"/>.</summary>
     public bool IsLost => Session.IsLost;
 
     private protected Session Session { get; }
 
-    /// <summary>
-    /// Releases the lock. Completes when the release is certain: a server has confirmed it, or the session has ended.
-    /// </summary>
+    /// <summary>Releases the lock.</summary>
+    /// <remarks>
+    /// The operation completes when a server has confirmed the release, or when the session has ended.
+    /// </remarks>
     public ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);

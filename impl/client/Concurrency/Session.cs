@@ -6,21 +6,24 @@ using Vigil.Seams;
 namespace Vigil.Client.Concurrency;
 
 /// <summary>
-/// A lease that is kept alive for as long as the process can reach a server. Locks and the other recipes hold their
-/// keys by it. Thread-safe.
+/// Represents a lease that is kept alive for as long as the process can reach a server. Locks and the other recipes
+/// attach their keys to this lease.
 /// </summary>
 /// <remarks>
+/// <para>This class is thread-safe. It is based on etcd's <c>client/v3/concurrency/session.go</c>.</para>
 /// <para>
-/// The session ends when it is disposed, when the server reports that the lease is gone, or when the lease's time to
-/// live has passed since the last successful renewal was sent. The latter relies on this machine's clock, so it
-/// doesn't prove that no other session holds the same lock. To make sure that only the holder of a lock writes, add
-/// <see cref="LockHandle.IsOwner"/> to the transaction, or check the fencing token (<see cref="LockHandle.Fence"/>).
+/// The session ends when it is disposed, when the server reports that the lease is gone, or when the server rejects a
+/// renewal. It also ends when the lease's time to live (TTL) has passed since the last successful renewal was sent.
 /// </para>
 /// <para>
-/// The session also ends when it detects that the store was reset (see <see cref="StoreResetException"/>): a backup may
-/// contain its lease, but not the locks that it has acquired since.
+/// The TTL is measured with this machine's clock, so an open session doesn't prove that no other session holds the same
+/// lock. To ensure that only the holder of a lock writes, add <see cref="LockHandle.IsOwner"/> to the transaction, or
+/// check the fencing token (<see cref="LockHandle.Fence"/>).
 /// </para>
-/// <para>Source: etcd <c>client/v3/concurrency/session.go</c>.</para>
+/// <para>
+/// Finally, the session ends when it detects that the store was reset (see <see cref="StoreResetException"/>). A
+/// restored backup can contain the session's lease without the locks that the session acquired after the backup.
+/// </para>
 /// </remarks>
 public sealed class Session : IAsyncDisposable
 {
@@ -54,21 +57,21 @@ public sealed class Session : IAsyncDisposable
         _journal = new Journal(this, options.JournalPrefix);
     }
 
-    /// <summary>The client that the session uses; not disposed with it.</summary>
+    /// <summary>Gets the client that the session uses. Disposing the session does not dispose the client.</summary>
     public VigilClient Client { get; }
 
-    /// <summary>The ID of the lease. Keys that are attached to it are deleted when the session ends.</summary>
+    /// <summary>Gets the ID of the lease. Keys attached to the lease are deleted when the session ends.</summary>
     public long LeaseId { get; }
 
-    /// <summary>
-    /// Canceled when the session ends for any reason. Pass it to work that depends on what the session holds.
-    /// </summary>
+    /// <summary>Gets a token that is canceled when the session ends for any reason.</summary>
+    /// <remarks>Pass the token to work that depends on the session's locks or leadership.</remarks>
     public CancellationToken Lost { get; }
 
-    /// <summary>
-    /// Whether the session has ended. After the process was suspended, this is up to date at once, <see cref="Lost"/>
-    /// only a moment later.
-    /// </summary>
+    /// <summary>Gets a value that indicates whether the session has ended.</summary>
+    /// <remarks>
+    /// When a suspended process resumes, this property is accurate immediately, whereas <see cref="Lost"/> is canceled
+    /// a moment later.
+    /// </remarks>
     public bool IsLost
     {
         get
@@ -88,12 +91,13 @@ public sealed class Session : IAsyncDisposable
     public static Task<Session> OpenAsync(VigilClient client, CancellationToken cancellationToken) =>
         OpenAsync(client, new SessionOptions(), cancellationToken);
 
-    /// <summary>Opens a session. Dispose it to end it.</summary>
-    /// <param name="client">The client that the session uses for as long as it lasts.</param>
-    /// <param name="options">The time to live, and where to keep records.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="ArgumentOutOfRangeException">The time to live is not above zero.</exception>
-    /// <exception cref="RpcException">No server granted the lease; the call can be retried.</exception>
+    /// <summary>Opens a session with the specified options.</summary>
+    /// <param name="client">The client that the session uses for its whole lifetime.</param>
+    /// <param name="options">The time to live, and the key prefix for the session's commit records.</param>
+    /// <param name="cancellationToken">A token that cancels the call.</param>
+    /// <returns>The new session. Dispose it to end the session.</returns>
+    /// <exception cref="ArgumentOutOfRangeException">The time to live is not positive.</exception>
+    /// <exception cref="RpcException">No server granted the lease. You can retry the call.</exception>
     public static Task<Session> OpenAsync(
         VigilClient client, SessionOptions options, CancellationToken cancellationToken)
     {
@@ -107,20 +111,23 @@ public sealed class Session : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Commits a transaction exactly once, even if responses are lost: it is resent until its outcome is known, and
-    /// only the first request to arrive is applied.
-    /// </summary>
+    /// <summary>Commits a transaction exactly once, even if responses are lost.</summary>
     /// <remarks>
-    /// It continues after <see cref="Lost"/> is canceled, because the lease may last longer than this machine knows.
+    /// The session resends the transaction until the outcome is known. The server applies only the first request that
+    /// arrives. The retries continue after <see cref="Lost"/> is canceled, because the lease can last longer on the
+    /// server than the local clock suggests.
     /// </remarks>
     /// <param name="request">
-    /// The transaction. Of the servers' limit (128 by default), 127 comparisons and 126 operations in each list are
-    /// available.
+    /// The transaction. The session uses part of the server's limit on operations for its commit record. With the
+    /// default limit of 128, the transaction can have 127 comparisons, 126 success operations and 126 failure
+    /// operations.
     /// </param>
-    /// <param name="cancellationToken">Cancels the wait; the transaction may still be committed, once.</param>
+    /// <param name="cancellationToken">
+    /// A token that cancels the wait. The transaction might still be committed, at most once.
+    /// </param>
     /// <exception cref="SessionLostException">
-    /// The lease has ended. It is unknown whether the transaction was committed; it will not be committed later.
+    /// The lease has expired or was revoked. The transaction might or might not have been committed, but it can't be
+    /// committed later.
     /// </exception>
     /// <exception cref="RpcException">The server rejected the transaction.</exception>
     public Task<CommitResult> CommitAsync(TxnRequest request, CancellationToken cancellationToken)
@@ -129,8 +136,10 @@ public sealed class Session : IAsyncDisposable
         return ToEndAsync(_ => CommitToEndAsync(request), cancellationToken);
     }
 
-    /// <summary>Revokes the lease, so that others can acquire at once what the session held.</summary>
-    /// <remarks>If no server can be reached before the lease expires, this returns after that time.</remarks>
+    /// <summary>
+    /// Ends the session and revokes its lease, so that other sessions can acquire its locks immediately.
+    /// </summary>
+    /// <remarks>If no server can be reached, the operation gives up after the lease's time to live.</remarks>
     public ValueTask DisposeAsync()
     {
         using (CallerContext.Leave())

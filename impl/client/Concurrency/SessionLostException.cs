@@ -1,14 +1,18 @@
 namespace Vigil.Client.Concurrency;
 
-/// <summary>
-/// A <see cref="Session"/> has ended, so other sessions may hold what it held. Open a new session, and acquire again
-/// what is still needed.
-/// </summary>
+/// <summary>The exception that is thrown when an operation needs a <see cref="Session"/> that has ended.</summary>
+/// <remarks>
+/// Other sessions might now hold the locks of the ended session. Open a new session, and acquire the locks that you
+/// still need.
+/// </remarks>
 public sealed class SessionLostException : Exception
 {
-    /// <summary>Creates the exception.</summary>
-    /// <param name="message">What ended, and what to do about it.</param>
-    /// <param name="cause">The failure that revealed it; null if the lease expired by the local clock.</param>
+    /// <summary>Initializes a new instance of the <see cref="SessionLostException"/> class.</summary>
+    /// <param name="message">The message that describes the error and how to recover.</param>
+    /// <param name="cause">
+    /// The exception that revealed the end of the session, or <see langword="null"/> if there is none, as when the
+    /// lease expired according to the local clock.
+    /// </param>
     public SessionLostException(string message, Exception? cause)
         : base(message, cause)
     {

@@ -1,17 +1,21 @@
 namespace Vigil.Client.Concurrency;
 
-/// <summary>Options of a <see cref="Session"/>: its time to live, and where it keeps its records.</summary>
+/// <summary>Specifies the options of a <see cref="Session"/>.</summary>
 public sealed record SessionOptions
 {
-    /// <summary>
-    /// How long the session survives without contact to its process. Rounded up to whole seconds; the server may
-    /// grant more. Above zero. etcd's <c>WithTTL</c>.
-    /// </summary>
+    /// <summary>Gets how long the session's lease lasts without a renewal. The default is 60 seconds.</summary>
+    /// <remarks>
+    /// The value must be positive, and is rounded up to whole seconds. The server can grant a longer time. This option
+    /// corresponds to etcd's <c>WithTTL</c>.
+    /// </remarks>
     public TimeSpan TimeToLive { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// The prefix of the keys in which the session records its commits. They are deleted when it ends. The client's
-    /// user needs permission to write there.
+    /// Gets the prefix of the keys in which the session records its commits. The default is <c>vigil.sessions/</c>.
     /// </summary>
+    /// <remarks>
+    /// These keys are deleted when the session ends. If authentication is enabled, the client's user needs permission
+    /// to read and write keys with this prefix.
+    /// </remarks>
     public string JournalPrefix { get; init; } = "vigil.sessions/";
 }

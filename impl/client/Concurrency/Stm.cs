@@ -3,26 +3,30 @@ using Vigil.Api;
 namespace Vigil.Client.Concurrency;
 
 /// <summary>
-/// Software transactional memory: runs code that reads and writes keys as if no other client did. It runs on a single
-/// revision of the store, and again on a newer one if anything that it read was changed before it committed.
-/// Thread-safe.
+/// Provides software transactional memory (STM), which runs code that reads and writes keys in isolation from other
+/// clients.
 /// </summary>
 /// <remarks>
-/// Transactions are serializable, and commit exactly once even if responses are lost. Source: etcd
-/// <c>client/v3/concurrency/stm.go</c>.
+/// <para>
+/// The code reads from a single revision of the store. If any data that it read changes before the commit, the code
+/// runs again on a newer revision. Transactions are serializable, and commit exactly once even if responses are lost.
+/// </para>
+/// <para>This class is thread-safe. It is based on etcd's <c>client/v3/concurrency/stm.go</c>.</para>
 /// </remarks>
 /// <param name="session">The session that commits each transaction exactly once.</param>
 public sealed class Stm(Session session)
 {
-    /// <summary>Runs a transaction until it commits.</summary>
+    /// <summary>Runs a transaction, and retries it until it commits.</summary>
     /// <param name="body">
-    /// The transaction's code. It may run several times, so it must not have other side effects. If it throws, the
-    /// transaction ends and nothing is written.
+    /// The code of the transaction. It can run several times, so it must have no side effects outside the transaction.
+    /// If it throws an exception, the transaction ends without writing anything.
     /// </param>
-    /// <param name="cancellationToken">Cancels the call; the transaction may still be committed, once.</param>
-    /// <returns>The result of the body's last run.</returns>
+    /// <param name="cancellationToken">
+    /// A token that cancels the call. The transaction might still be committed, at most once.
+    /// </param>
+    /// <returns>A task that completes with the result, if any, of the last run of <paramref name="body"/>.</returns>
     /// <exception cref="SessionLostException">
-    /// It is unknown whether the transaction was committed; it will not be committed later.
+    /// The session has ended. The transaction might or might not have been committed, but it can't be committed later.
     /// </exception>
     /// <exception cref="Grpc.Core.RpcException">The server rejected the transaction.</exception>
     public Task<T> RunAsync<T>(Func<StmTransaction, Task<T>> body, CancellationToken cancellationToken)

@@ -3,7 +3,8 @@ using Vigil.Api;
 
 namespace Vigil.Client.Concurrency;
 
-/// <summary>The reads and writes of a transaction of <see cref="Stm"/>, for use by its body. Not thread-safe.</summary>
+/// <summary>Provides the read and write operations for the body of an <see cref="Stm"/> transaction.</summary>
+/// <remarks>This class is not thread-safe.</remarks>
 public sealed class StmTransaction
 {
     private readonly Session _session;
@@ -21,10 +22,11 @@ public sealed class StmTransaction
         _cancellationToken = cancellationToken;
     }
 
-    /// <summary>
-    /// Gets the value of a key: the one that this transaction wrote, otherwise the one at the transaction's revision.
-    /// </summary>
-    /// <returns>Null if the key does not exist.</returns>
+    /// <summary>Gets the value of a key, including any change that this transaction has made to it.</summary>
+    /// <remarks>
+    /// If the transaction has not written the key, the method returns the value at the transaction's revision.
+    /// </remarks>
+    /// <returns>The value, or <see langword="null"/> if the key does not exist.</returns>
     public Task<ByteString?> GetAsync(string key) => GetAsync(ByteString.CopyFromUtf8(key));
 
     /// <inheritdoc cref="GetAsync(string)"/>
@@ -39,12 +41,13 @@ public sealed class StmTransaction
     }
 
     /// <summary>
-    /// Gets the keys of a range in key order, as of the transaction's revision; excludes the transaction's own
-    /// writes.
+    /// Gets the key-value pairs of a range in key order, as of the transaction's revision. The result does not include
+    /// the transaction's own writes.
     /// </summary>
     /// <remarks>
-    /// A transaction that writes compares every key and every range that it read. Servers accept 127 such comparisons
-    /// unless their <c>--max-txn-ops</c> is changed, and reject the commit if there are more.
+    /// When a transaction that writes is committed, it needs one comparison for each key and each range that it read.
+    /// By default, a server accepts 127 such comparisons and rejects a commit that has more. The server's
+    /// <c>--max-txn-ops</c> flag changes the limit.
     /// </remarks>
     public async Task<IReadOnlyList<KeyValue>> RangeAsync(KeySelector range)
     {
@@ -62,13 +65,15 @@ public sealed class StmTransaction
         return found;
     }
 
-    /// <summary>Puts a key on commit; key and value are encoded as UTF-8.</summary>
+    /// <summary>
+    /// Sets the value of a key when the transaction commits. The key and the value are encoded as UTF-8.
+    /// </summary>
     public void Put(string key, string value) => Put(ByteString.CopyFromUtf8(key), ByteString.CopyFromUtf8(value));
 
-    /// <summary>Puts a key on commit.</summary>
+    /// <summary>Sets the value of a key when the transaction commits.</summary>
     public void Put(ByteString key, ByteString value) => _writes[key] = value;
 
-    /// <summary>Deletes a key on commit, if it exists.</summary>
+    /// <summary>Deletes a key, if it exists, when the transaction commits.</summary>
     public void Delete(string key) => Delete(ByteString.CopyFromUtf8(key));
 
     /// <inheritdoc cref="Delete(string)"/>

@@ -6,11 +6,12 @@ using Vigil.Seams.Hosting;
 namespace Vigil.Client.Hosting;
 
 /// <summary>
-/// Stores each position in a file of its own, so that it survives crashes of the process and power failures.
+/// Stores each watch position in its own file, so that the position survives process crashes and power failures.
 /// </summary>
 /// <remarks>
-/// A position is written to a temporary file, synced and renamed, so a crash leaves either the old or the new
-/// position; when saving has returned, the new one. Different names may be used concurrently.
+/// To save a position, this class writes a temporary file, flushes it to disk and renames it. A crash during the save
+/// leaves either the old or the new position. After the save completes, the new position is durable. You can use
+/// different names concurrently.
 /// </remarks>
 public sealed class FileCursorStore : IWatchCursorStore
 {
@@ -18,7 +19,10 @@ public sealed class FileCursorStore : IWatchCursorStore
 
     private readonly string _directory;
 
-    /// <summary>Stores positions in <paramref name="directory"/>, which is created if it does not exist.</summary>
+    /// <summary>
+    /// Initializes a new instance of the <see cref="FileCursorStore"/> class that stores positions in
+    /// <paramref name="directory"/>. The directory is created if it does not exist.
+    /// </summary>
     /// <exception cref="IOException">The directory can't be created.</exception>
     public FileCursorStore(string directory)
     {

@@ -6,32 +6,35 @@ using Vigil.Seams.Hosting;
 namespace Vigil.Client.Hosting;
 
 /// <summary>
-/// Creates clients with real connections, the system clock and the operating system's random numbers.
+/// Provides methods that create clients with real network connections, the system clock and the operating system's
+/// random number generator.
 /// </summary>
 /// <remarks>
-/// Clients connect directly to their endpoints, as etcd's clients do: proxies from the environment
-/// (<c>http_proxy</c>, <c>https_proxy</c>, <c>all_proxy</c>) and <see cref="HttpClient.DefaultProxy"/> are ignored.
-/// To use a proxy, create a <see cref="VigilClient"/> with your own channels.
+/// Like etcd's clients, these clients connect directly to their endpoints. They ignore
+/// <see cref="HttpClient.DefaultProxy"/> and the environment variables <c>http_proxy</c>, <c>https_proxy</c> and
+/// <c>all_proxy</c>. To use a proxy, pass your own gRPC channels to the <see cref="VigilClient"/> constructor.
 /// </remarks>
 public static class VigilChannel
 {
-    /// <summary>
-    /// Creates a client for the servers at <paramref name="endpoints"/>. It owns its connections: dispose it.
-    /// </summary>
+    /// <summary>Creates a client for the servers at <paramref name="endpoints"/>.</summary>
     /// <param name="endpoints">
-    /// Addresses such as <c>http://127.0.0.1:2379</c>, where <c>http</c> is the default scheme, or <c>unix://</c>
-    /// followed by the path of a socket. At least one. The client connects on first use.
+    /// The addresses of the servers, such as <c>http://127.0.0.1:2379</c>. At least one is required. The default scheme
+    /// is <c>http</c>. For a Unix domain socket, use <c>unix://</c> followed by the socket's path.
     /// </param>
-    /// <returns>The client.</returns>
+    /// <returns>A client that connects on first use. Dispose the client to close its connections.</returns>
     /// <exception cref="UriFormatException">An address is malformed.</exception>
-    /// <exception cref="ArgumentException">There is no endpoint, or an option is out of range.</exception>
+    /// <exception cref="ArgumentException">
+    /// <paramref name="endpoints"/> is empty, or an option is out of range.
+    /// </exception>
     public static VigilClient Connect(params IReadOnlyList<string> endpoints) =>
         Connect(endpoints, new VigilClientOptions(), new VigilChannelOptions());
 
-    /// <summary>
-    /// Like <see cref="Connect(IReadOnlyList{string})"/>, with custom options. The default scheme is <c>https</c> if
-    /// <see cref="VigilChannelOptions.Tls"/> is set.
-    /// </summary>
+    /// <summary>Creates a client for the servers at <paramref name="endpoints"/>, with the specified options.</summary>
+    /// <remarks>
+    /// The addresses have the same format as for <see cref="Connect(IReadOnlyList{string})"/>. If
+    /// <see cref="VigilChannelOptions.Tls"/> is set, the default scheme is <c>https</c>. Dispose the client to close
+    /// its connections.
+    /// </remarks>
     public static VigilClient Connect(
         IReadOnlyList<string> endpoints,
         VigilClientOptions options,

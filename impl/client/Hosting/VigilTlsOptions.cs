@@ -1,24 +1,31 @@
 namespace Vigil.Client.Hosting;
 
-/// <summary>
-/// The certificates of a client's TLS connections. Files are PEM. They are read when the client is created, and again
-/// for new connections when they have changed; open connections go on.
-/// </summary>
+/// <summary>Specifies the certificates for a client's TLS connections.</summary>
+/// <remarks>
+/// All files must be in PEM format. The client reads them when it is created. If the files change, the client reads
+/// them again for new connections. Open connections are not affected.
+/// </remarks>
 public sealed record VigilTlsOptions
 {
-    /// <summary>The trusted certificate authorities; null for those that the machine trusts.</summary>
+    /// <summary>
+    /// Gets the path of the file with the trusted certificate authorities (CAs), or <see langword="null"/> to use the
+    /// CAs that the machine trusts.
+    /// </summary>
     public string? TrustedCaFile { get; init; }
 
-    /// <summary>The client's certificate, followed by any intermediate certificates. Null for none.</summary>
+    /// <summary>
+    /// Gets the path of the file with the client certificate, followed by any intermediate certificates. If the value
+    /// is <see langword="null"/>, the client presents no certificate.
+    /// </summary>
     public string? CertFile { get; init; }
 
-    /// <summary>
-    /// The certificate's private key, unencrypted. Required if <see cref="CertFile"/> is set, otherwise null.
-    /// </summary>
+    /// <summary>Gets the path of the file with the certificate's unencrypted private key.</summary>
+    /// <remarks>
+    /// The path is required if <see cref="CertFile"/> is set, and must be <see langword="null"/> otherwise.
+    /// </remarks>
     public string? KeyFile { get; init; }
 
-    /// <summary>
-    /// Whether to accept any server certificate. For tests only: this allows man-in-the-middle attacks.
-    /// </summary>
+    /// <summary>Gets a value that indicates whether the client accepts any server certificate.</summary>
+    /// <remarks>Use this option only in tests, because it allows man-in-the-middle attacks.</remarks>
     public bool SkipVerification { get; init; }
 }
