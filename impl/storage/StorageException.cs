@@ -1,9 +1,10 @@
 namespace Vigil.Storage;
 
-/// <summary>
-/// The data on the disk can't be used: they are corrupt, foreign, of another version, or in use. The message says
-/// what is wrong, where, and what to do. Nothing was changed or deleted.
-/// </summary>
+/// <summary>The exception that is thrown when the data on disk can't be used.</summary>
+/// <remarks>
+/// The data is corrupt, was not written by Vigil, has an unsupported version, or is already in use. The message
+/// describes the problem, its location and a suggested fix. Nothing on disk was changed or deleted.
+/// </remarks>
 public sealed class StorageException : Exception
 {
     /// <summary>Creates the exception.</summary>

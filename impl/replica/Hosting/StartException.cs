@@ -1,9 +1,7 @@
 namespace Vigil.Server.Hosting;
 
-/// <summary>
-/// A member can't start with its configuration. The message contains the cause and a remedy; nothing on its disk was
-/// changed.
-/// </summary>
+/// <summary>The exception that is thrown when a member can't start with its configuration.</summary>
+/// <remarks>The message contains the cause and a suggested fix. The member's data on disk is unchanged.</remarks>
 public sealed class StartException : Exception
 {
     /// <summary>Creates the exception with a message.</summary>

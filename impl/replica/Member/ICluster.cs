@@ -6,12 +6,14 @@ using Vigil.Server.Auth;
 
 namespace Vigil.Server;
 
-/// <summary>A member's current state in its cluster.</summary>
-/// <param name="Term">Raft's term; at least 1.</param>
-/// <param name="Leader">The leader's id; 0 if none is known.</param>
-/// <param name="Committed">The index of the last entry that is known to be committed.</param>
-/// <param name="Applied">The index of the last entry that this member has applied.</param>
-/// <param name="IsLearner">Whether the member is a learner, which has no vote.</param>
+/// <summary>Represents a member's current state in its cluster.</summary>
+/// <param name="Term">The Raft term, which is at least 1.</param>
+/// <param name="Leader">The ID of the leader, or 0 if no leader is known.</param>
+/// <param name="Committed">The index of the last Raft log entry that is known to be committed.</param>
+/// <param name="Applied">The index of the last Raft log entry that this member has applied.</param>
+/// <param name="IsLearner">
+/// <see langword="true"/> if the member is a learner, which has no vote; otherwise, <see langword="false"/>.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterStatus(long Term, ulong Leader, long Committed, long Applied, bool IsLearner)
 {
@@ -20,40 +22,45 @@ public sealed record ClusterStatus(long Term, ulong Leader, long Committed, long
 }
 
 /// <summary>
-/// Changes the state that all members share: every member applies the same commands in the same order. Thread-safe.
+/// Defines operations on the state that all members share. Every member applies the same commands in the same order.
 /// </summary>
 /// <remarks>
-/// Failures are one of <see cref="EtcdErrors"/>: no leader, leader changed, timed out, stopped. A change may still
-/// take effect after such an error.
+/// <para>
+/// An operation can fail with one of the <see cref="EtcdErrors"/> because there is no leader, the leader changed, the
+/// request timed out or the member stopped. A change might still take effect after such an error.
+/// </para>
+/// <para>The members of this interface are thread-safe.</para>
 /// </remarks>
 public interface ICluster
 {
-    /// <summary>This member's current state.</summary>
+    /// <summary>Gets this member's current state.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     ClusterStatus Status { get; }
 
-    /// <summary>Raft's term; cheaper than <see cref="Status"/>.</summary>
+    /// <summary>Gets the Raft term. This property is cheaper to read than <see cref="Status"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     long Term { get; }
 
     /// <summary>
-    /// Cancelled when this member has known no leader for an election time-out; replaced by a new token when it knows
-    /// one again.
+    /// Gets a token that is canceled when this member has been without a known leader for one election timeout.
     /// </summary>
+    /// <remarks>When the member learns of a leader again, this property returns a new token.</remarks>
     [EditorBrowsable(EditorBrowsableState.Never)]
     CancellationToken Leaderless { get; }
 
-    /// <summary>The members, as far as this one knows; each is a copy.</summary>
+    /// <summary>Gets a copy of the cluster's member list, as known to this member.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     IReadOnlyList<Api.Member> Members { get; }
 
-    /// <summary>
-    /// Changes the store on every member. For the host's own code, which has full access; clients use the gRPC
-    /// services.
-    /// </summary>
-    /// <param name="command">The command.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>The result on this member, once the change is committed and can't be lost.</returns>
+    /// <summary>Applies a command to the store on every member.</summary>
+    /// <remarks>
+    /// This method is for the host's own code, and does not check permissions. Clients use the gRPC services instead.
+    /// </remarks>
+    /// <param name="command">The command to apply.</param>
+    /// <param name="cancellationToken">A token that cancels the wait. The command might still be applied.</param>
+    /// <returns>
+    /// The result of the command on this member. It is returned after the change is committed and can't be lost.
+    /// </returns>
     ValueTask<CommandResult> ProposeAsync(StoreCommand command, CancellationToken cancellationToken);
 
     /// <summary>
@@ -70,22 +77,23 @@ public interface ICluster
     /// <returns>The token of a login; otherwise null.</returns>
     internal ValueTask<string?> ChangeAuthAsync(AuthChange change, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Completes when a read of this member's store shows everything that was acknowledged before the call.
-    /// </summary>
+    /// <summary>Waits until this member's store includes every write that was acknowledged before the call.</summary>
+    /// <remarks>To make a read linearizable, call this method before you read from the store.</remarks>
     ValueTask ConfirmReadAsync(CancellationToken cancellationToken);
 
-    /// <summary>Raises or disarms an alarm on every member.</summary>
-    /// <returns>The alarm if it changed; otherwise nothing.</returns>
+    /// <summary>Raises or clears an alarm on every member.</summary>
+    /// <returns>A list with the alarm if its state changed; otherwise, an empty list.</returns>
     [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask<IReadOnlyList<AlarmMember>> AlarmAsync(AlarmRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Raises the NOSPACE alarm for this member, without waiting.</summary>
+    /// <summary>
+    /// Raises the <c>NOSPACE</c> alarm for this member, without waiting for the alarm to take effect.
+    /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     void RaiseNoSpace();
 
     /// <summary>Renews a lease.</summary>
-    /// <returns>Its TTL in seconds; 0 if the lease does not exist or has expired.</returns>
+    /// <returns>The lease's time to live in seconds, or 0 if the lease does not exist or has expired.</returns>
     [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask<long> KeepAliveAsync(long id, CancellationToken cancellationToken);
 
@@ -93,7 +101,8 @@ public interface ICluster
     /// <returns>The result of <see cref="KeepAliveAsync"/> for each lease.</returns>
     internal ValueTask<long[]> RenewAsync(long[] ids, CancellationToken cancellationToken);
 
-    /// <summary>The granted TTL and the remaining time of a lease in seconds; null if it does not exist.</summary>
+    /// <summary>Gets the granted and the remaining time to live of a lease.</summary>
+    /// <returns>Both times in seconds, or <see langword="null"/> if the lease does not exist.</returns>
     [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask<(long Granted, long Remaining)?> FindLeaseAsync(long id, CancellationToken cancellationToken);
 
@@ -110,11 +119,11 @@ public interface ICluster
     [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask UpdateMemberAsync(ulong id, IReadOnlyList<string> peerUrls, CancellationToken cancellationToken);
 
-    /// <summary>Promotes a learner to a voter.</summary>
+    /// <summary>Promotes a learner to a voting member.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask PromoteMemberAsync(ulong id, CancellationToken cancellationToken);
 
-    /// <summary>Transfers leadership to another member; only the leader can.</summary>
+    /// <summary>Transfers leadership to another member. Only the leader can perform this operation.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     ValueTask MoveLeaderAsync(ulong id, CancellationToken cancellationToken);
 }

@@ -1,6 +1,6 @@
 namespace Vigil.Server;
 
-/// <summary>The limits of the services.</summary>
+/// <summary>Specifies a server's limits on requests, data size, memory and watches.</summary>
 public sealed record ServerLimits
 {
     /// <summary>
@@ -8,10 +8,11 @@ public sealed record ServerLimits
     /// </summary>
     internal const int GrpcOverheadBytes = 512 * 1024;
 
-    /// <summary>
-    /// The maximum size of a request in bytes; larger ones are refused. Fragments of watch responses may be half a
-    /// MiB larger.
-    /// </summary>
+    /// <summary>Gets the maximum size of a request in bytes. The default is 1.5 MiB.</summary>
+    /// <remarks>
+    /// The server rejects larger requests. The limit also applies to fragments of watch responses, which can be up to
+    /// 512 KiB larger.
+    /// </remarks>
     public int RequestBytesMax { get; init; } = 3 * 512 * 1024;
 
     /// <summary>
@@ -27,51 +28,66 @@ public sealed record ServerLimits
     internal int FragmentBytes =>
         MaxFragmentBytes ?? (int)Math.Min(int.MaxValue, (long)RequestBytesMax + GrpcOverheadBytes);
 
-    /// <summary>
-    /// The maximum size of a key in bytes; at least 1. By default, only <see cref="RequestBytesMax"/> limits it, as in
-    /// etcd.
-    /// </summary>
+    /// <summary>Gets the maximum size of a key in bytes. The minimum is 1.</summary>
+    /// <remarks>By default, only <see cref="RequestBytesMax"/> limits the size, as in etcd.</remarks>
     public int KeyBytesMax { get; init; } = int.MaxValue;
 
-    /// <summary>
-    /// The maximum size of a value in bytes; at least 0. By default, only <see cref="RequestBytesMax"/> limits it.
-    /// </summary>
+    /// <summary>Gets the maximum size of a value in bytes. The minimum is 0.</summary>
+    /// <remarks>By default, only <see cref="RequestBytesMax"/> limits the size.</remarks>
     public int ValueBytesMax { get; init; } = int.MaxValue;
 
     /// <summary>
-    /// The maximum size of keys, values and their history, in bytes. A request that would exceed it raises the alarm
-    /// <c>NOSPACE</c>; then nothing can be added until a tenth is free again. 0 or below for no limit.
+    /// Gets the maximum total size of keys, values and their history, in bytes. The default is 2 GiB. Zero or a
+    /// negative value means no limit.
     /// </summary>
+    /// <remarks>
+    /// A request that would exceed the quota raises the <c>NOSPACE</c> alarm. The server then rejects writes that add
+    /// data until one tenth of the quota is free again.
+    /// </remarks>
     public long QuotaBytes { get; init; } = 2L * 1024 * 1024 * 1024;
 
     /// <summary>
-    /// The memory that the member may use, in bytes; 0 or below for no limit. It needs 250 MB itself, or two thirds of
-    /// a smaller budget. A third of the rest limits what its store keeps in memory, like <see cref="QuotaBytes"/>: the
-    /// index with a data directory, and all data without one.
+    /// Gets the amount of memory that the member can use, in bytes. The default, zero, or a negative value means no
+    /// limit.
     /// </summary>
+    /// <remarks>
+    /// The member reserves 250 MB for itself, or two thirds of the budget if that is less. The store can keep one third
+    /// of the remainder in memory. This limit is enforced in the same way as <see cref="QuotaBytes"/>. With a data
+    /// directory, only the index counts toward the limit. Without a data directory, all data counts.
+    /// </remarks>
     public long MemoryBudgetBytes { get; init; }
 
     /// <summary>
-    /// The interval of progress notifications for idle watches that request them. Up to a tenth is added at random,
-    /// so that they are not all sent at once. Above zero.
+    /// Gets the interval between progress notifications for idle watches that request them. The default is 10 minutes.
     /// </summary>
+    /// <remarks>
+    /// The server adds up to 10 percent of random jitter, so that it doesn't send all notifications at once. The value
+    /// must be positive.
+    /// </remarks>
     public TimeSpan ProgressInterval { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// The maximum number of concurrent watch streams; more are refused as too many requests. At least 1.
+    /// Gets the maximum number of concurrent watch streams. The default is 100,000, and the minimum is 1.
     /// </summary>
+    /// <remarks>The server rejects additional streams with etcd's "too many requests" error.</remarks>
     public int WatchStreamsMax { get; init; } = 100_000;
 
-    /// <summary>The maximum number of watches on one stream; more are refused with the reason. At least 1.</summary>
+    /// <summary>
+    /// Gets the maximum number of watches on one stream. The default is 1,000,000, and the minimum is 1.
+    /// </summary>
+    /// <remarks>The server rejects additional watches with a response that gives the reason.</remarks>
     public int WatchesPerStreamMax { get; init; } = 1_000_000;
 
     /// <summary>
-    /// The maximum number of responses that wait for a client that does not read, not counting one creation and one
-    /// progress notification per watch. A client that exceeds it loses its stream. At least 1.
+    /// Gets the maximum number of unread responses on one watch stream. The default is 10,000, and the minimum is 1.
     /// </summary>
+    /// <remarks>
+    /// The server closes the stream of a client that exceeds the limit because it doesn't read its responses. For each
+    /// watch, one creation response and one progress notification don't count toward the limit.
+    /// </remarks>
     public int UnreadAnswersMax { get; init; } = 10_000;
 
-    /// <summary>The former name of <see cref="UnreadAnswersMax"/>.</summary>
+    /// <summary>Gets the value of <see cref="UnreadAnswersMax"/>. This property is obsolete.</summary>
     [Obsolete("Use UnreadAnswersMax.")]
     public int UnreadNoticesMax
     {

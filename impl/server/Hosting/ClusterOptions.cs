@@ -1,6 +1,8 @@
 namespace Vigil.Server.Hosting;
 
-/// <summary>Whether a member with an empty data directory founds a cluster or joins one.</summary>
+/// <summary>
+/// Specifies whether a member with an empty data directory creates a new cluster or joins an existing cluster.
+/// </summary>
 public enum InitialClusterState
 {
     /// <summary>The member is one of the initial members of a new cluster.</summary>
@@ -10,94 +12,141 @@ public enum InitialClusterState
     Existing,
 }
 
-/// <summary>The configuration of a durable member's cluster.</summary>
+/// <summary>Specifies the cluster configuration of a member that has a data directory.</summary>
 /// <remarks>
-/// The initial settings are only used while the data directory is empty; afterwards the members are read from the
-/// log.
+/// The options whose names begin with <c>Initial</c> apply only while the data directory is empty. After that, the
+/// member reads the cluster's membership from its write-ahead log (WAL).
 /// </remarks>
 public sealed record ClusterOptions
 {
     /// <summary>
-    /// The URLs to listen on for other members, in the format of <see cref="VigilServerOptions.ListenClientUrls"/>
-    /// but without sockets. At least one; either all or none with <c>https</c>.
+    /// Gets or sets the URLs on which the member listens for other members. The default is
+    /// <c>http://127.0.0.1:2380</c>.
     /// </summary>
+    /// <remarks>
+    /// The URLs have the same format as <see cref="VigilServerOptions.ListenClientUrls"/>, except that Unix domain
+    /// sockets are not allowed. At least one URL is required. Either all URLs or none must use <c>https</c>.
+    /// </remarks>
     public IReadOnlyList<string> ListenPeerUrls { get; set; } = ["http://127.0.0.1:2380"];
 
     /// <summary>
-    /// The URLs at which other members reach this one, as in <see cref="InitialCluster"/>; null for
-    /// <see cref="ListenPeerUrls"/>. The members use the first one that answers.
+    /// Gets or sets the URLs at which other members reach this member, or <see langword="null"/> to use
+    /// <see cref="ListenPeerUrls"/>.
     /// </summary>
+    /// <remarks>
+    /// The URLs must match this member's URLs in <see cref="InitialCluster"/>. Other members use the first URL that
+    /// responds.
+    /// </remarks>
     public IReadOnlyList<string>? AdvertisePeerUrls { get; set; }
 
     /// <summary>
-    /// The initial members, the same on each of them: <c>a=http://10.0.0.1:2380,b=http://10.0.0.2:2380</c>. Null if
-    /// this is the only member.
+    /// Gets or sets the names and peer URLs of the initial members, or <see langword="null"/> if this member is the
+    /// only member.
     /// </summary>
+    /// <remarks>
+    /// The value must be the same on all initial members. An example is
+    /// <c>a=http://10.0.0.1:2380,b=http://10.0.0.2:2380</c>.
+    /// </remarks>
     public string? InitialCluster { get; set; }
 
-    /// <summary>Whether this member founds a new cluster or joins an existing one.</summary>
+    /// <summary>Gets or sets whether this member creates a new cluster or joins an existing cluster.</summary>
     public InitialClusterState InitialClusterState { get; set; }
 
-    /// <summary>Distinguishes this cluster from others with the same names and addresses.</summary>
+    /// <summary>
+    /// Gets or sets a token that distinguishes this cluster from other clusters with the same member names and
+    /// addresses. The default is <c>etcd-cluster</c>.
+    /// </summary>
     public string InitialClusterToken { get; set; } = "etcd-cluster";
 
     /// <summary>
-    /// A file with the secret that the members share, the same on all of them: at least 16 bytes, not counting
-    /// surrounding white space. It is read at the start. Null for none: then anyone who can reach the peer URL is
-    /// served.
+    /// Gets or sets the path of the file with the secret that members use to authenticate each other.
     /// </summary>
+    /// <remarks>
+    /// The secret must be the same on all members and at least 16 bytes long, not counting surrounding white space. The
+    /// member reads the file at startup. If the value is <see langword="null"/>, the member requires no secret from
+    /// anyone who can reach its peer URL.
+    /// </remarks>
     public string? PeerSecretFile { get; set; }
 
     /// <summary>
-    /// The TLS configuration for members' <c>https</c> URLs, including the certificate that is presented to other
-    /// members; null for none.
+    /// Gets or sets the TLS configuration for <c>https</c> peer URLs, or <see langword="null"/> for no TLS
+    /// configuration.
     /// </summary>
+    /// <remarks>The configuration includes the certificate that this member presents to other members.</remarks>
     public TlsOptions? Tls { get; set; }
 
-    /// <summary>The interval of a leader's heartbeats. Above zero; the same on all members.</summary>
+    /// <summary>Gets or sets the interval between the leader's heartbeats. The default is 100 milliseconds.</summary>
+    /// <remarks>The value must be positive and the same on all members.</remarks>
     public TimeSpan HeartbeatInterval { get; set; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// The time without a leader's heartbeat after which a new one is elected; randomized up to twice that. At least
-    /// five heartbeats and at most 50 s; the same on all members.
+    /// Gets or sets how long a member waits without a heartbeat from the leader before it starts an election. The
+    /// default is 1 second.
     /// </summary>
+    /// <remarks>
+    /// The actual wait is a random time between this value and twice this value. The value must be at least five
+    /// heartbeat intervals, at most 50 seconds, and the same on all members.
+    /// </remarks>
     public TimeSpan ElectionTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How often this member compares its content with that of the others, in addition to once at its start; zero for
-    /// never. A member that differs from a majority stops; if there is no majority, the CORRUPT alarm is raised.
+    /// Gets or sets the interval at which this member compares its data with the data of the other members. The default
+    /// is 1 hour.
     /// </summary>
+    /// <remarks>
+    /// The member also compares its data at startup. A value of zero disables all comparisons. A member whose data
+    /// differs from the majority's data stops. If no majority agrees, the <c>CORRUPT</c> alarm is raised.
+    /// </remarks>
     public TimeSpan CorruptCheckInterval { get; set; } = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// Whether adding, removing or promoting a member is refused unless a majority of the members could write
-    /// afterwards; like etcd's <c>--strict-reconfig-check</c>. The same on all members.
+    /// Gets or sets a value that indicates whether the cluster rejects a membership change after which no majority
+    /// could accept writes. The default is <see langword="true"/>.
     /// </summary>
+    /// <remarks>
+    /// The check applies to adding, removing and promoting a member. The value must be the same on all members. This
+    /// option corresponds to etcd's <c>--strict-reconfig-check</c>.
+    /// </remarks>
     public bool StrictReconfigCheck { get; set; } = true;
 
-    /// <summary>The number of learners that the cluster may have at a time; the same on all members.</summary>
+    /// <summary>
+    /// Gets or sets the maximum number of learners (non-voting members) in the cluster. The default is 1.
+    /// </summary>
+    /// <remarks>The value must be the same on all members.</remarks>
     public int LearnersMax { get; set; } = 1;
 
     /// <summary>
-    /// Whether this start removes all other members, to continue after their loss. It is refused if a majority can be
-    /// reached, or a member with a newer log.
+    /// Gets or sets a value that indicates whether the member removes all other members from the cluster at startup.
     /// </summary>
+    /// <remarks>
+    /// Use this option to recover after the other members are lost. The member does not start if it can reach a
+    /// majority of the cluster, or a member with a newer Raft log.
+    /// </remarks>
     public bool ForceNewCluster { get; set; }
 
     /// <summary>
-    /// The bytes of log or of values after which a snapshot is taken, unless the last manifest was larger. At least 1.
+    /// Gets or sets how many bytes of new WAL entries or new values trigger a snapshot. The default is 16 MiB, and the
+    /// minimum is 1.
     /// </summary>
+    /// <remarks>
+    /// If the previous snapshot, not counting its values, is larger than this limit, the member waits until that many
+    /// bytes are written.
+    /// </remarks>
     public long SnapshotAfterBytes { get; set; } = 16 << 20;
 
     /// <summary>
-    /// The number of entries after which a snapshot is taken even if their size is below
-    /// <see cref="SnapshotAfterBytes"/>, unless the last manifest was larger than they are. At least 1; null for no
-    /// such limit.
+    /// Gets or sets how many new WAL entries trigger a snapshot before <see cref="SnapshotAfterBytes"/> is reached, or
+    /// <see langword="null"/> for no such limit.
     /// </summary>
+    /// <remarks>
+    /// The member still waits until the new data is at least as large as the previous snapshot, not counting that
+    /// snapshot's values. The minimum is 1.
+    /// </remarks>
     public long? SnapshotAfterEntries { get; set; }
 
     /// <summary>
-    /// The number of entries before a snapshot that are kept, for members that are slightly behind. At least 0.
+    /// Gets or sets the number of Raft log entries before a snapshot that the member keeps, so that slightly lagging
+    /// members can catch up. The default is 5,000, and the minimum is 0.
     /// </summary>
     public int KeepEntries { get; set; } = 5000;
 

@@ -3,11 +3,11 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Vigil.Server.Hosting;
 
-/// <summary>Former overloads of <see cref="VigilServices"/>.</summary>
+/// <summary>Provides obsolete overloads of the methods in <see cref="VigilServices"/>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FormerVigilServices
 {
-    /// <summary>Adds a member and its services, as options that were created before.</summary>
+    /// <summary>Adds a member and its services, configured by an existing options object.</summary>
     [Obsolete("Use AddVigil(options => …), which sets the same properties.")]
     public static IServiceCollection AddVigil(this IServiceCollection services, VigilServerOptions options)
     {

@@ -1,49 +1,74 @@
 namespace Vigil.Server.Hosting;
 
-/// <summary>The configuration of HTTP: pages for operators, and limits of connections.</summary>
+/// <summary>Specifies the server's HTTP endpoints and connection limits.</summary>
 public sealed record HttpOptions
 {
-    /// <summary>
-    /// The URLs on which only HTTP/1.1 is served, in the format of <see cref="VigilServerOptions.ListenClientUrls"/>;
-    /// the latter then serve only gRPC. Empty to serve both on the same URLs.
-    /// </summary>
+    /// <summary>Gets or sets the URLs that serve only HTTP/1.1 requests.</summary>
+    /// <remarks>
+    /// The URLs have the same format as <see cref="VigilServerOptions.ListenClientUrls"/>. If this list is not empty,
+    /// the client URLs serve only gRPC. If it is empty, which is the default, the client URLs serve both gRPC and
+    /// HTTP/1.1.
+    /// </remarks>
     public IReadOnlyList<string> ListenClientHttpUrls { get; set; } = [];
 
     /// <summary>
-    /// Additional URLs on which only metrics and health are served, for monitoring that must not have access to the
-    /// keys. In the format of <see cref="VigilServerOptions.ListenClientUrls"/>; empty for none.
+    /// Gets or sets additional URLs that serve only metrics and health checks. The list is empty by default.
     /// </summary>
+    /// <remarks>
+    /// Use these URLs for monitoring systems that must not have access to the keys. The URLs have the same format as
+    /// <see cref="VigilServerOptions.ListenClientUrls"/>.
+    /// </remarks>
     public IReadOnlyList<string> ListenMetricsUrls { get; set; } = [];
 
     /// <summary>
-    /// The allowed host names of unencrypted HTTP/1.1 requests, without ports; protects against DNS rebinding from a
-    /// browser. Empty, or with <c>*</c>, for all.
+    /// Gets or sets the host names, without ports, that unencrypted HTTP/1.1 requests are allowed to address.
     /// </summary>
+    /// <remarks>
+    /// The list protects against DNS rebinding attacks from a browser. An empty list, which is the default, or a list
+    /// that contains <c>*</c> allows all host names.
+    /// </remarks>
     public IReadOnlyList<string> HostWhitelist { get; set; } = [];
 
-    /// <summary>Whether etcd's JSON gateway is served at <c>/v3/</c>, for clients without gRPC.</summary>
+    /// <summary>
+    /// Gets or sets a value that indicates whether the server serves etcd's JSON gateway at <c>/v3/</c>, for clients
+    /// without gRPC. The default is <see langword="true"/>.
+    /// </summary>
     public bool HasJsonGateway { get; set; } = true;
 
     /// <summary>
-    /// Whether <c>/ui</c> serves a web page with keys, watches, members and leases. It needs the JSON gateway.
+    /// Gets or sets a value that indicates whether the server serves its web UI at <c>/ui</c>. The default is
+    /// <see langword="true"/>.
     /// </summary>
+    /// <remarks>The UI shows keys, watches, members and leases. It requires the JSON gateway.</remarks>
     public bool HasUi { get; set; } = true;
 
-    /// <summary>The maximum number of concurrent calls and streams on one connection. At least 1.</summary>
+    /// <summary>
+    /// Gets or sets the maximum number of concurrent calls and streams on one connection. The minimum is 1. By default,
+    /// there is no limit.
+    /// </summary>
     public int StreamsPerConnectionMax { get; set; } = int.MaxValue;
 
     /// <summary>
-    /// The idle time after which a client is pinged, to detect clients that have disappeared. At least a second, or 0
-    /// for never.
+    /// Gets or sets how long a connection can be idle before the server pings the client. The default is 1 minute.
     /// </summary>
+    /// <remarks>
+    /// The pings detect clients that have disappeared. The value must be at least 1 second, or zero to disable the
+    /// pings.
+    /// </remarks>
     public TimeSpan PingInterval { get; set; } = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// The minimum time between a client's pings while nothing else is sent to it; clients that ping more often are
-    /// disconnected. Zero for no minimum; etcd's default is 5 s.
+    /// Gets or sets the minimum time between a client's pings while the server sends nothing else to that client.
     /// </summary>
+    /// <remarks>
+    /// The server disconnects clients that ping more often. The default, zero, means no minimum. etcd's default is 5
+    /// seconds.
+    /// </remarks>
     public TimeSpan PingPauseMin { get; set; }
 
-    /// <summary>The time a client has to answer a ping before its connection is closed. At least a second.</summary>
+    /// <summary>
+    /// Gets or sets how long the server waits for the response to a ping before it closes the connection. The default
+    /// is 20 seconds, and the minimum is 1 second.
+    /// </summary>
     public TimeSpan PingTimeout { get; set; } = TimeSpan.FromSeconds(20);
 }

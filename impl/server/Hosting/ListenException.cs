@@ -1,8 +1,7 @@
 namespace Vigil.Server.Hosting;
 
-/// <summary>
-/// The server can't listen on a configured URL. The message contains the URL, the cause and a remedy.
-/// </summary>
+/// <summary>The exception that is thrown when the server can't listen on a configured URL.</summary>
+/// <remarks>The message contains the URL, the cause and a suggested fix.</remarks>
 public sealed class ListenException : IOException
 {
     /// <summary>Creates the exception for <paramref name="url"/>.</summary>

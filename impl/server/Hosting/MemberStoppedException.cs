@@ -1,6 +1,6 @@
 namespace Vigil.Server.Hosting;
 
-/// <summary>Why a member stopped by itself.</summary>
+/// <summary>Specifies why a member stopped on its own.</summary>
 public enum MemberStop
 {
     /// <summary>The disk failed or is full. Acknowledged writes are not lost.</summary>
@@ -9,11 +9,12 @@ public enum MemberStop
     /// <summary>The member was removed from its cluster.</summary>
     Removed,
 
-    /// <summary>The member reached an invalid state: a bug, or damaged data.</summary>
+    /// <summary>The member reached an invalid state because of a bug or corrupt data.</summary>
     Broken,
 }
 
-/// <summary>A member has stopped by itself. The message contains the cause and a remedy.</summary>
+/// <summary>The exception that is thrown when a member has stopped on its own.</summary>
+/// <remarks>The message contains the cause and a suggested fix.</remarks>
 public sealed class MemberStoppedException : Exception
 {
     /// <summary>Creates the exception with a cause.</summary>
@@ -23,6 +24,6 @@ public sealed class MemberStoppedException : Exception
         Stop = stop;
     }
 
-    /// <summary>The reason why the member stopped.</summary>
+    /// <summary>Gets the reason why the member stopped.</summary>
     public MemberStop Stop { get; }
 }

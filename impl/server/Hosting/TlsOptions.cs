@@ -2,73 +2,112 @@ using System.Security.Authentication;
 
 namespace Vigil.Server.Hosting;
 
-/// <summary>The TLS configuration of a member's connections, either with clients or with other members.</summary>
+/// <summary>
+/// Specifies the TLS configuration for a member's connections, either with clients or with other members.
+/// </summary>
 /// <remarks>
-/// All files are PEM. They are checked for changes at each new connection, so certificates can be replaced while the
-/// member runs; open connections are not affected. While a certificate and its key do not match, such as between the
-/// replacement of the two files, the previous pair stays in use.
+/// <para>
+/// Certificate and key files must be in PEM format. The member checks the files for changes at each new connection, so
+/// you can replace certificates while it runs. Open connections are not affected.
+/// </para>
+/// <para>
+/// If a certificate and its key do not match, for example because only one of the two files has been replaced so far,
+/// the member keeps using the previous pair.
+/// </para>
 /// </remarks>
 public sealed record TlsOptions
 {
     /// <summary>
-    /// The server certificate, followed by any intermediate certificates. Members also use it as their client
-    /// certificate when they call others, so it must be valid for both purposes. Null for none.
+    /// Gets or sets the path of the file with the server certificate, followed by any intermediate certificates. The
+    /// value is <see langword="null"/> if there is no such file.
     /// </summary>
+    /// <remarks>
+    /// A member also presents its peer certificate as a client certificate when it calls other members. That
+    /// certificate must therefore be valid for both server and client authentication.
+    /// </remarks>
     public string? CertFile { get; set; }
 
-    /// <summary>
-    /// The certificate's private key, not encrypted. Null if and only if <see cref="CertFile"/> is null.
-    /// </summary>
+    /// <summary>Gets or sets the path of the file with the certificate's unencrypted private key.</summary>
+    /// <remarks>
+    /// The path is required if <see cref="CertFile"/> is set, and must be <see langword="null"/> otherwise.
+    /// </remarks>
     public string? KeyFile { get; set; }
 
     /// <summary>
-    /// The trusted certificate authorities for client certificates, which are then required; between members also for
-    /// the other member's server certificate. Null for the authorities that the operating system trusts.
+    /// Gets or sets the path of the file with the trusted certificate authorities (CAs), or <see langword="null"/> to
+    /// use the CAs that the operating system trusts.
     /// </summary>
+    /// <remarks>
+    /// The member verifies client certificates against these CAs. Setting this option makes client certificates
+    /// required. Between members, the CAs also verify the other member's server certificate.
+    /// </remarks>
     public string? TrustedCaFile { get; set; }
 
-    /// <summary>
-    /// Whether a client certificate is required. As in etcd, a <see cref="TrustedCaFile"/> implies this.
-    /// </summary>
+    /// <summary>Gets or sets a value that indicates whether clients must present a certificate.</summary>
+    /// <remarks>
+    /// As in etcd, setting <see cref="TrustedCaFile"/> also makes a certificate required. The common name of a client
+    /// certificate identifies a user only if this option is <see langword="true"/>.
+    /// </remarks>
     public bool ClientCertAuth { get; set; }
 
     /// <summary>
-    /// A certificate revocation list, PEM or DER: clients with a revoked certificate are refused. As in etcd, neither
-    /// its signature nor its expiry is checked. Null for none.
+    /// Gets or sets the path of a certificate revocation list in PEM or DER format, or <see langword="null"/> for no
+    /// list.
     /// </summary>
+    /// <remarks>
+    /// The member rejects clients whose certificate is revoked. As in etcd, neither the signature nor the expiration
+    /// date of the list is checked.
+    /// </remarks>
     public string? CrlFile { get; set; }
 
     /// <summary>
-    /// The common name that the other side's certificate must have; null for any. Can't be combined with
-    /// <see cref="AllowedHostName"/>.
+    /// Gets or sets the common name that the remote party's certificate must have, or <see langword="null"/> to allow
+    /// any common name.
     /// </summary>
+    /// <remarks>This option can't be combined with <see cref="AllowedHostName"/>.</remarks>
     public string? AllowedCommonName { get; set; }
 
-    /// <summary>The host name that the other side's certificate must be valid for; null for any.</summary>
+    /// <summary>
+    /// Gets or sets the host name that the remote party's certificate must be valid for, or <see langword="null"/> to
+    /// allow any host name.
+    /// </summary>
     public string? AllowedHostName { get; set; }
 
     /// <summary>
-    /// Whether a client certificate, if it contains addresses or names, must match the address that the client
-    /// connects from. etcd checks this between members.
+    /// Gets or sets a value that indicates whether a client certificate must match the address that the client connects
+    /// from.
     /// </summary>
+    /// <remarks>
+    /// The check applies only to certificates that contain IP addresses or host names. etcd performs this check between
+    /// members.
+    /// </remarks>
     public bool ChecksAddress { get; set; }
 
     /// <summary>
-    /// Whether to generate a self-signed certificate at the start if there is no <see cref="CertFile"/>; it is kept
-    /// in memory only. It protects against eavesdropping but not against a man in the middle, since clients can't
-    /// verify it.
+    /// Gets or sets a value that indicates whether the member generates a self-signed certificate at startup if
+    /// <see cref="CertFile"/> is not set.
     /// </summary>
+    /// <remarks>
+    /// The certificate is kept only in memory. It protects against eavesdropping, but not against man-in-the-middle
+    /// attacks, because clients can't verify it.
+    /// </remarks>
     public bool IsSelfSigned { get; set; }
 
-    /// <summary>The validity of the self-signed certificate in years of 365 days. At least 1.</summary>
+    /// <summary>
+    /// Gets or sets how long the self-signed certificate is valid, in years of 365 days. The default and the minimum
+    /// are 1.
+    /// </summary>
     public int SelfSignedYears { get; set; } = 1;
 
-    /// <summary>The accepted TLS versions: 1.2, 1.3 or both.</summary>
+    /// <summary>Gets or sets the accepted TLS versions: TLS 1.2, TLS 1.3 or both. The default is both.</summary>
     public SslProtocols Protocols { get; set; } = SslProtocols.Tls12 | SslProtocols.Tls13;
 
     /// <summary>
-    /// The accepted cipher suites of TLS 1.2, by their names in RFCs or in Go; those of TLS 1.3 are always accepted.
-    /// Empty for the operating system's defaults. Not supported on Windows.
+    /// Gets or sets the accepted TLS 1.2 cipher suites. An empty list uses the operating system's defaults.
     /// </summary>
+    /// <remarks>
+    /// Specify each cipher suite by its RFC name or its name in Go. The TLS 1.3 cipher suites are always accepted. This
+    /// option is not supported on Windows.
+    /// </remarks>
     public IReadOnlyList<string> CipherSuites { get; set; } = [];
 }

@@ -15,16 +15,22 @@ using Vigil.Server.Node.Proofs;
 
 namespace Vigil.Server.Hosting;
 
-/// <summary>Maps Vigil's services to the routes of a host.</summary>
+/// <summary>
+/// Provides extension methods that map Vigil's services and configure the listeners of an ASP.NET Core host.
+/// </summary>
 public static class VigilEndpoints
 {
     /// <summary>
-    /// Maps etcd's services and, for a durable member, the service that other members call. The latter is only
-    /// reachable through listeners marked with <see cref="UseVigilPeers"/>, and clients' services only through the
-    /// others; calls through the wrong listener are refused, whatever else the host does.
+    /// Maps etcd's gRPC services. For a member with a data directory, also maps the peer service that other members
+    /// call.
     /// </summary>
-    /// <param name="routes">The routes of a host that has called <see cref="VigilServices.AddVigil"/>.</param>
-    /// <returns>The same routes.</returns>
+    /// <remarks>
+    /// The peer service is reachable only through listeners that are marked with <see cref="UseVigilPeers"/>. The
+    /// client services are reachable only through the other listeners. A call through the wrong listener is rejected,
+    /// regardless of the host's other configuration.
+    /// </remarks>
+    /// <param name="routes">The route builder of a host that has called <see cref="VigilServices.AddVigil"/>.</param>
+    /// <returns>The same route builder, so that calls can be chained.</returns>
     public static IEndpointRouteBuilder MapVigil(this IEndpointRouteBuilder routes)
     {
         var streams = routes.ServiceProvider.GetRequiredService<OpenStreams>();
@@ -46,11 +52,11 @@ public static class VigilEndpoints
     }
 
     /// <summary>
-    /// Reserves a listener for other members: its connections only reach the service that members call. Keep it on a
-    /// network that only the members can access.
+    /// Reserves a listener for other members. Connections to this listener can reach only the peer service.
     /// </summary>
-    /// <param name="listen">The listener; it must serve HTTP/2.</param>
-    /// <returns>The same listener.</returns>
+    /// <remarks>Keep the listener on a network that only the members can access.</remarks>
+    /// <param name="listen">The listener, which must serve HTTP/2.</param>
+    /// <returns>The same listener, so that calls can be chained.</returns>
     public static ListenOptions UseVigilPeers(this ListenOptions listen)
     {
         listen.Use(next => connection =>
@@ -61,14 +67,15 @@ public static class VigilEndpoints
         return listen;
     }
 
-    /// <summary>
-    /// Secures a listener like <c>vigil serve</c> does: certificates are reloaded when their files change, and the
-    /// services can authenticate a user by the common name of a client certificate.
-    /// </summary>
+    /// <summary>Configures a listener to use TLS in the same way as <c>vigil serve</c>.</summary>
+    /// <remarks>
+    /// Certificates are reloaded when their files change. The services can authenticate a user by the common name of a
+    /// client certificate.
+    /// </remarks>
     /// <param name="listen">A listener of a host that has called <see cref="VigilServices.AddVigil"/>.</param>
-    /// <param name="options">The certificates, and what is required of clients.</param>
-    /// <returns>The same listener; middleware added afterwards sees decrypted data.</returns>
-    /// <exception cref="StartException">A file can't be used, or the options are contradictory.</exception>
+    /// <param name="options">The server's certificates and the requirements for client certificates.</param>
+    /// <returns>The same listener. Connection middleware that you add afterward sees decrypted data.</returns>
+    /// <exception cref="StartException">A file can't be used, or the options contradict each other.</exception>
     public static ListenOptions UseVigilTls(this ListenOptions listen, TlsOptions options)
     {
         ServerTls.Open(options, "--", ["localhost"]).Use(listen);

@@ -18,9 +18,10 @@ using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting;
 
-/// <summary>
-/// A complete server in this process: Kestrel, the services, and a store in memory or a durable member.
-/// </summary>
+/// <summary>Represents a complete Vigil server that runs in the current process.</summary>
+/// <remarks>
+/// The server consists of Kestrel, etcd's services and a store, which is either in memory or in a data directory.
+/// </remarks>
 public sealed class VigilHost : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -37,7 +38,9 @@ public sealed class VigilHost : IAsyncDisposable
         Urls = all[..listeners.Clients.Count];
     }
 
-    /// <summary>The URLs on which it listens for clients, with the actual ports.</summary>
+    /// <summary>
+    /// Gets the URLs on which the server listens for clients, with the ports that are actually in use.
+    /// </summary>
     public IReadOnlyList<string> Urls { get; }
 
     /// <summary>Warnings about the given options. Usually empty.</summary>
@@ -46,14 +49,17 @@ public sealed class VigilHost : IAsyncDisposable
     /// <summary>The durable member's data; null if everything is in memory.</summary>
     internal DurableMember? Member => _member.Durable;
 
-    /// <summary>
-    /// Starts a server, which accepts requests when this method returns. By then it has applied all writes that it
-    /// knows to be committed. Writes may have to wait for the cluster's first leader.
-    /// </summary>
-    /// <exception cref="ListenException">A URL can't be listened on.</exception>
+    /// <summary>Starts a server.</summary>
+    /// <remarks>
+    /// When the operation completes, the server accepts requests and has applied all writes that it knows to be
+    /// committed. New writes might have to wait until the cluster elects its first leader.
+    /// </remarks>
+    /// <exception cref="ListenException">The server can't listen on one of its URLs.</exception>
     /// <exception cref="StartException">The member can't start with these options.</exception>
-    /// <exception cref="Storage.StorageException">The data in its directory can't be used.</exception>
-    /// <exception cref="MemberStoppedException">The member stopped while it replayed its WAL.</exception>
+    /// <exception cref="Storage.StorageException">The data in the data directory can't be used.</exception>
+    /// <exception cref="MemberStoppedException">
+    /// The member stopped while it was replaying its write-ahead log (WAL).
+    /// </exception>
     public static Task<VigilHost> StartAsync(VigilServerOptions options, CancellationToken cancellationToken)
     {
         using (CallerContext.Leave())
@@ -62,8 +68,8 @@ public sealed class VigilHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts a server for a test: in memory, at a free port of the loopback address.</summary>
-    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <summary>Starts an in-memory server for a test, on a free port of the loopback address.</summary>
+    /// <param name="cancellationToken">A token that cancels the startup.</param>
     public static Task<VigilHost> StartForTestAsync(CancellationToken cancellationToken = default) =>
         StartAsync(new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, cancellationToken);
 
@@ -81,10 +87,12 @@ public sealed class VigilHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until the process receives a signal to stop (Ctrl+C, SIGTERM) or <paramref name="cancellationToken"/> is
-    /// cancelled.
+    /// Waits until the process receives a stop signal (Ctrl+C or SIGTERM), or until
+    /// <paramref name="cancellationToken"/> is canceled.
     /// </summary>
-    /// <exception cref="MemberStoppedException">The durable member stopped by itself.</exception>
+    /// <exception cref="MemberStoppedException">
+    /// The member stopped on its own. This happens only to a member with a data directory.
+    /// </exception>
     public Task WaitAsync(CancellationToken cancellationToken)
     {
         using (CallerContext.Leave())
@@ -105,11 +113,12 @@ public sealed class VigilHost : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Ends all watch streams, transfers leadership if this member leads, gives running requests up to 5 s to finish,
-    /// and stops listening.
-    /// </summary>
-    /// <remarks>Further calls do nothing and do not wait for the first.</remarks>
+    /// <summary>Stops the server.</summary>
+    /// <remarks>
+    /// If this member is the leader, it first transfers leadership. The server then closes all watch streams, gives
+    /// running requests up to 5 seconds to finish, and stops listening. Later calls to this method do nothing, and do
+    /// not wait for the first call to complete.
+    /// </remarks>
     public ValueTask DisposeAsync()
     {
         using (CallerContext.Leave())

@@ -3,75 +3,93 @@ using Vigil.Core;
 
 namespace Vigil.Server.Hosting;
 
-/// <summary>The configuration of a server.</summary>
+/// <summary>Specifies the configuration of a server.</summary>
 public sealed record VigilServerOptions
 {
     /// <summary>
-    /// The URLs to listen on for clients: <c>http</c> or <c>https</c>, an IP address or <c>localhost</c>, and a port.
-    /// With an IP address, port 0 selects a free one. Unix sockets are <c>unix://</c> or <c>unixs://</c> and a path.
-    /// At least one.
+    /// Gets or sets the URLs on which the server listens for clients. The default is <c>http://127.0.0.1:2379</c>.
     /// </summary>
+    /// <remarks>
+    /// At least one URL is required. A URL consists of the scheme <c>http</c> or <c>https</c>, an IP address or
+    /// <c>localhost</c>, and a port. With an IP address, port 0 selects a free port. For a Unix domain socket, use
+    /// <c>unix://</c>, or <c>unixs://</c> for TLS, followed by the socket's path.
+    /// </remarks>
     public IReadOnlyList<string> ListenClientUrls { get; set; } = ["http://127.0.0.1:2379"];
 
-    /// <summary>The URLs that are advertised to clients; null for <see cref="ListenClientUrls"/>.</summary>
+    /// <summary>
+    /// Gets or sets the URLs that the server advertises to clients, or <see langword="null"/> to use
+    /// <see cref="ListenClientUrls"/>.
+    /// </summary>
     public IReadOnlyList<string>? AdvertiseClientUrls { get; set; }
 
     /// <summary>
-    /// The member's name, for display; not empty. In <see cref="ClusterOptions.InitialCluster"/> it identifies this
-    /// member.
+    /// Gets or sets the member's display name, which must not be empty. The default is <c>default</c>.
     /// </summary>
+    /// <remarks>The name also identifies this member in <see cref="ClusterOptions.InitialCluster"/>.</remarks>
     public string Name { get; set; } = "default";
 
     /// <summary>
-    /// The etcd version that is reported to clients, <c>3.4.0</c> or later: some clients choose calls or print
-    /// warnings depending on it. It does not change what the server supports.
+    /// Gets or sets the etcd version that the server reports to clients. The version must be <c>3.4.0</c> or later.
     /// </summary>
+    /// <remarks>
+    /// Some clients use the version to choose their calls or to print warnings. The value does not change which
+    /// features the server supports.
+    /// </remarks>
     public string EtcdVersion { get; set; } = Versions.Served;
 
     /// <summary>
-    /// Whether all clients get snapshots in etcd's format, which etcd and its tools can restore; otherwise only those
-    /// that ask for it.
+    /// Gets or sets a value that indicates whether the server sends snapshots in etcd's format to all clients.
     /// </summary>
+    /// <remarks>
+    /// etcd and its tools can restore snapshots in this format. If the value is <see langword="false"/>, only clients
+    /// that request etcd's format receive it.
+    /// </remarks>
     public bool SendEtcdSnapshots { get; set; }
 
     /// <summary>
-    /// The directory for the member's log and snapshots, created if it does not exist. Null to keep everything in
-    /// memory.
+    /// Gets or sets the directory for the member's write-ahead log (WAL) and snapshots, or <see langword="null"/> to
+    /// keep all data in memory.
     /// </summary>
+    /// <remarks>The directory is created if it does not exist.</remarks>
     public string? DataDir { get; set; }
 
-    /// <summary>The cluster's configuration. Ignored without a <see cref="DataDir"/>.</summary>
+    /// <summary>Gets or sets the cluster configuration, which is ignored unless <see cref="DataDir"/> is set.</summary>
     public ClusterOptions Cluster { get; set; } = new();
 
     /// <summary>
-    /// The TLS configuration for clients' <c>https</c> and <c>unixs</c> URLs; null if there are none.
+    /// Gets or sets the TLS configuration for <c>https</c> and <c>unixs</c> client URLs, or <see langword="null"/> if
+    /// there are no such URLs.
     /// </summary>
     public TlsOptions? Tls { get; set; }
 
-    /// <summary>The configuration of HTTP: pages for operators, and limits of connections.</summary>
+    /// <summary>Gets or sets the options for HTTP endpoints and connection limits.</summary>
     public HttpOptions Http { get; set; } = new();
 
-    /// <summary>The configuration of metrics, the audit log and warnings about slow operations.</summary>
+    /// <summary>Gets or sets the options for metrics, the audit log and warnings about slow operations.</summary>
     public ObservingOptions Observing { get; set; } = new();
 
-    /// <summary>The store's limits.</summary>
+    /// <summary>Gets or sets the limits of the key-value store.</summary>
     public StoreOptions Store { get; set; } = new();
 
-    /// <summary>The limits of the services.</summary>
+    /// <summary>Gets or sets the limits on requests, data size, memory and watches.</summary>
     public ServerLimits Limits { get; set; } = new();
 
-    /// <summary>How users authenticate.</summary>
+    /// <summary>Gets or sets the options for user authentication.</summary>
     public AuthOptions Auth { get; set; } = new();
 
-    /// <summary>The automatic compaction policy; null for none. Each server needs its own instance.</summary>
+    /// <summary>
+    /// Gets or sets the policy for automatic compaction, or <see langword="null"/> to disable automatic compaction.
+    /// </summary>
+    /// <remarks>Don't share a policy instance between servers.</remarks>
     public ICompactionPolicy? AutoCompaction { get; set; }
 
     /// <summary>
-    /// The allowed CORS origins for calls to the JSON gateway from a browser, such as <c>https://example.com</c>;
-    /// <c>*</c> for all.
+    /// Gets or sets the CORS origins from which a browser can call the JSON gateway, such as
+    /// <c>https://example.com</c>. The default, <c>*</c>, allows all origins.
     /// </summary>
     public IReadOnlyList<string> Cors { get; set; } = ["*"];
 
-    /// <summary>Configures logging; null for no logs. Clients receive errors in any case.</summary>
+    /// <summary>Gets or sets a delegate that configures logging, or <see langword="null"/> for no logging.</summary>
+    /// <remarks>Clients receive errors whether or not logging is configured.</remarks>
     public Action<ILoggingBuilder>? Logging { get; set; }
 }

@@ -20,24 +20,36 @@ using Vigil.Server.Node.Proofs;
 
 namespace Vigil.Server.Hosting;
 
-/// <summary>Adds Vigil to an ASP.NET Core host.</summary>
+/// <summary>Provides an extension method that adds Vigil to an ASP.NET Core host.</summary>
 public static class VigilServices
 {
-    /// <summary>
-    /// Adds a member and its services: in memory, or durable with a <see cref="VigilServerOptions.DataDir"/>. Map
-    /// them with <see cref="VigilEndpoints.MapVigil"/>; Kestrel must listen for HTTP/2.
-    /// </summary>
+    /// <summary>Adds a Vigil member and its gRPC services to a host.</summary>
     /// <remarks>
-    /// The options are validated when the services are mapped or the host starts. If the host has already registered
-    /// a <see cref="TimeProvider"/>, an <see cref="IEntropy"/> or an <see cref="ISpawner"/>, that one is used. The
-    /// host itself configures where Kestrel listens: <see cref="VigilServerOptions.ListenClientUrls"/> only
-    /// determines what the member advertises. The host's code may read and watch the
-    /// <see cref="Core.WatchableStore"/>, but must write through <see cref="ICluster"/>: direct writes to the store
-    /// of a durable member throw <see cref="InvalidOperationException"/>.
+    /// <para>
+    /// The member keeps its data in memory unless <see cref="VigilServerOptions.DataDir"/> is set. The options are
+    /// validated when the services are mapped or the host starts.
+    /// </para>
+    /// <para>
+    /// Map the services with <see cref="VigilEndpoints.MapVigil"/>, and configure Kestrel to listen for HTTP/2. Your
+    /// host decides where Kestrel listens. <see cref="VigilServerOptions.ListenClientUrls"/> determines only the URLs
+    /// that the member advertises.
+    /// </para>
+    /// <para>
+    /// If the host has already registered a <see cref="TimeProvider"/>, an <see cref="IEntropy"/> or an
+    /// <see cref="ISpawner"/>, the member uses that registration.
+    /// </para>
+    /// <para>
+    /// Your code can read and watch the <see cref="Core.WatchableStore"/>, but must write through
+    /// <see cref="ICluster"/>. If the member has a data directory, a direct write to the store throws an
+    /// <see cref="InvalidOperationException"/>.
+    /// </para>
     /// </remarks>
-    /// <param name="services">The host's services.</param>
-    /// <param name="configure">Configures the options; null for a member in memory with all defaults.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection of the host.</param>
+    /// <param name="configure">
+    /// A delegate that configures the options, or <see langword="null"/> for an in-memory member with the default
+    /// options.
+    /// </param>
+    /// <returns>The same service collection, so that calls can be chained.</returns>
     public static IServiceCollection AddVigil(
         this IServiceCollection services, Action<VigilServerOptions>? configure = null)
     {

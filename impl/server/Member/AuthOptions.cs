@@ -4,23 +4,27 @@ using Vigil.Server.Auth.Jwt;
 
 namespace Vigil.Server;
 
-/// <summary>
-/// How users authenticate. Whether authentication is required is not an option: it is enabled and disabled by
-/// requests.
-/// </summary>
+/// <summary>Specifies how users authenticate.</summary>
+/// <remarks>
+/// These options don't control whether authentication is required. Clients enable and disable authentication through
+/// the API.
+/// </remarks>
 public sealed record AuthOptions
 {
-    /// <summary>Settings for signed tokens (JWT); null for random tokens, which the members store.</summary>
+    /// <summary>
+    /// Gets the options for JSON Web Tokens (JWTs), or <see langword="null"/> to use random tokens, which the members
+    /// store.
+    /// </summary>
     public JwtOptions? Jwt { get; init; }
 
     /// <summary>
-    /// The time after which an unused random token expires; above zero. 5 minutes by default, as in etcd.
+    /// Gets the time after which an unused random token expires. The default is 5 minutes, as in etcd.
     /// </summary>
+    /// <remarks>The value must be positive.</remarks>
     public TimeSpan TokenTtl { get; init; } = CallerOptions.Default.TokenTtl;
 
-    /// <summary>
-    /// The bcrypt cost of password hashes, from 4 to 31: each step doubles the time. 10 by default, as in etcd.
-    /// </summary>
+    /// <summary>Gets the bcrypt cost of password hashes, from 4 to 31. The default is 10, as in etcd.</summary>
+    /// <remarks>Each increment doubles the time that it takes to hash a password.</remarks>
     public int BcryptCost { get; init; } = 10;
 
     /// <summary>The keys that <see cref="Jwt"/> refers to.</summary>
