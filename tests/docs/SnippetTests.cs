@@ -11,7 +11,8 @@ public sealed class SnippetTests
 {
     private const string Gap = "// …";
 
-    private static readonly string[] Guides = ["docs/guides/race-finder.md", "docs/guides/simulated-machines.md"];
+    private static readonly string[] Guides =
+        ["docs/guides/race-finder.md", "docs/guides/simulated-machines.md", "docs/guides/fast-mode.md"];
 
     private static readonly string[] Compiled = ["samples/", "properties/", "scenarios/", "tests/"];
 
