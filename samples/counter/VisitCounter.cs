@@ -1,0 +1,13 @@
+namespace Vigil.Samples.Counter;
+
+public sealed class VisitCounter
+{
+    private int _total;
+
+    public int Total => _total;
+
+    public void Add()
+    {
+        _total++;
+    }
+}
