@@ -4,26 +4,31 @@ using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Coyote;
 
-/// <summary>Like <see cref="Simulation"/>, but Coyote decides which process of the test takes the next step.</summary>
+/// <summary>
+/// Runs a service in fast mode like <see cref="Simulation"/>, but lets Coyote decide which process takes the next step.
+/// </summary>
 /// <remarks>
-/// The default strategy of the options, <see cref="Strategy.Random"/>, selects <see cref="Strategy.CoyoteRandom"/>.
+/// If the options have the default strategy, <see cref="Strategy.Random"/>, the search uses
+/// <see cref="Strategy.CoyoteRandom"/>.
 /// </remarks>
 public static class CoyoteSimulation
 {
-    /// <summary>Runs executions until one fails or the maximum is reached, and shrinks the failure.</summary>
-    /// <param name="options">The strategy, which is one of Coyote's, and the limits of the search.</param>
-    /// <param name="test">The test. It must create everything anew each time it is called.</param>
+    /// <summary>Runs executions until one fails or a limit is reached, and shrinks the failure.</summary>
+    /// <param name="options">The limits of the search, and one of Coyote's strategies.</param>
+    /// <param name="test">The test. It must create all its state each time it is called.</param>
     /// <exception cref="ArgumentException">The strategy is neither the default nor one of Coyote's.</exception>
     public static SimulationResult Search(SimulationOptions options, Func<SimWorld, Task> test) =>
         Simulation.Search(WithEngine(options), test);
 
     /// <inheritdoc cref="Simulation.Check(Func{SimWorld, Task}, SimulationOptions?, string)"/>
-    /// <param name="test">The test. It must create everything anew each time it is called.</param>
+    /// <param name="test">The test. It must create all its state each time it is called.</param>
     /// <param name="options">
-    /// The strategy, which is one of Coyote's, and the limits of the search; null for the defaults with
+    /// The limits of the search, and one of Coyote's strategies; or <see langword="null"/> for the default limits with
     /// <see cref="Strategy.CoyoteRandom"/>.
     /// </param>
-    /// <param name="name">Supplied by the compiler: the name of the calling method, as test filters know it.</param>
+    /// <param name="name">
+    /// The name of the calling method, which test filters use. The compiler supplies this value.
+    /// </param>
     /// <exception cref="ArgumentException">The strategy is neither the default nor one of Coyote's.</exception>
     public static SimulationResult? Check(
         Func<SimWorld, Task> test, SimulationOptions? options = null, [CallerMemberName] string name = "") =>

@@ -1,6 +1,9 @@
 namespace Vigil.Sim.Concurrency;
 
-/// <summary>Thrown when no sequential order explains concurrent calls, or when they violate an invariant.</summary>
+/// <summary>
+/// The exception that is thrown when the results of concurrent calls match no sequential order, or when the calls
+/// violate an invariant.
+/// </summary>
 public sealed class ConcurrencyException : Exception
 {
     internal ConcurrencyException(string message, Exception? cause = null)

@@ -6,7 +6,7 @@ namespace Vigil.Sim.Concurrency;
 public sealed partial class ConcurrentTest<T>
 {
     /// <summary>Declares an operation with no arguments.</summary>
-    /// <param name="operation">Calls the instance. A task is awaited.</param>
+    /// <param name="operation">Calls the instance. A returned task is awaited.</param>
     /// <param name="name">The name in reports; the source text by default.</param>
     public ConcurrentTest<T> Operation<TResult>(
         Func<T, TResult> operation, [CallerArgumentExpression(nameof(operation))] string name = "") =>
@@ -20,7 +20,9 @@ public sealed partial class ConcurrentTest<T>
         Add(operation, name);
 
     /// <summary>Declares a cancelable operation with no arguments.</summary>
-    /// <param name="operation">Calls the instance. The token may be canceled. A task is awaited.</param>
+    /// <param name="operation">
+    /// Calls the instance with a token that may be canceled. A returned task is awaited.
+    /// </param>
     /// <param name="name">The name in reports; the source text by default.</param>
     public ConcurrentTest<T> Operation<TResult>(
         Func<T, CancellationToken, TResult> operation,
@@ -28,7 +30,7 @@ public sealed partial class ConcurrentTest<T>
         Add(operation, name);
 
     /// <summary>Declares a cancelable operation with no arguments and no result.</summary>
-    /// <param name="operation">Calls the instance. The token may be canceled.</param>
+    /// <param name="operation">Calls the instance with a token that may be canceled.</param>
     /// <param name="name">The name in reports; the source text by default.</param>
     public ConcurrentTest<T> Operation(
         Action<T, CancellationToken> operation, [CallerArgumentExpression(nameof(operation))] string name = "") =>
@@ -36,7 +38,7 @@ public sealed partial class ConcurrentTest<T>
 
     /// <summary>Declares an operation with one generated argument.</summary>
     /// <param name="first">Generates the first argument.</param>
-    /// <param name="operation">Calls the instance. A task is awaited.</param>
+    /// <param name="operation">Calls the instance. A returned task is awaited.</param>
     /// <param name="name">The name in reports; the source text by default.</param>
     public ConcurrentTest<T> Operation<T1, TResult>(
         Gen<T1> first,
@@ -54,7 +56,9 @@ public sealed partial class ConcurrentTest<T>
 
     /// <summary>Declares a cancelable operation with one generated argument.</summary>
     /// <param name="first">Generates the first argument.</param>
-    /// <param name="operation">Calls the instance. The token may be canceled. A task is awaited.</param>
+    /// <param name="operation">
+    /// Calls the instance with a token that may be canceled. A returned task is awaited.
+    /// </param>
     /// <param name="name">The name in reports; the source text by default.</param>
     public ConcurrentTest<T> Operation<T1, TResult>(
         Gen<T1> first,
@@ -64,7 +68,7 @@ public sealed partial class ConcurrentTest<T>
 
     /// <summary>Declares a cancelable operation with one generated argument and no result.</summary>
     /// <param name="first">Generates the first argument.</param>
-    /// <param name="operation">Calls the instance. The token may be canceled.</param>
+    /// <param name="operation">Calls the instance with a token that may be canceled.</param>
     /// <param name="name">The name in reports; the source text by default.</param>
     public ConcurrentTest<T> Operation<T1>(
         Gen<T1> first,
@@ -75,7 +79,7 @@ public sealed partial class ConcurrentTest<T>
     /// <summary>Declares an operation with two generated arguments.</summary>
     /// <param name="first">Generates the first argument.</param>
     /// <param name="second">Generates the second argument.</param>
-    /// <param name="operation">Calls the instance. A task is awaited.</param>
+    /// <param name="operation">Calls the instance. A returned task is awaited.</param>
     /// <param name="name">The name in reports; the source text by default.</param>
     public ConcurrentTest<T> Operation<T1, T2, TResult>(
         Gen<T1> first,
@@ -99,7 +103,9 @@ public sealed partial class ConcurrentTest<T>
     /// <summary>Declares a cancelable operation with two generated arguments.</summary>
     /// <param name="first">Generates the first argument.</param>
     /// <param name="second">Generates the second argument.</param>
-    /// <param name="operation">Calls the instance. The token may be canceled. A task is awaited.</param>
+    /// <param name="operation">
+    /// Calls the instance with a token that may be canceled. A returned task is awaited.
+    /// </param>
     /// <param name="name">The name in reports; the source text by default.</param>
     public ConcurrentTest<T> Operation<T1, T2, TResult>(
         Gen<T1> first,
@@ -111,7 +117,7 @@ public sealed partial class ConcurrentTest<T>
     /// <summary>Declares a cancelable operation with two generated arguments and no result.</summary>
     /// <param name="first">Generates the first argument.</param>
     /// <param name="second">Generates the second argument.</param>
-    /// <param name="operation">Calls the instance. The token may be canceled.</param>
+    /// <param name="operation">Calls the instance with a token that may be canceled.</param>
     /// <param name="name">The name in reports; the source text by default.</param>
     public ConcurrentTest<T> Operation<T1, T2>(
         Gen<T1> first,
@@ -124,7 +130,7 @@ public sealed partial class ConcurrentTest<T>
     /// <param name="first">Generates the first argument.</param>
     /// <param name="second">Generates the second argument.</param>
     /// <param name="third">Generates the third argument.</param>
-    /// <param name="operation">Calls the instance. A task is awaited.</param>
+    /// <param name="operation">Calls the instance. A returned task is awaited.</param>
     /// <param name="name">The name in reports; the source text by default.</param>
     public ConcurrentTest<T> Operation<T1, T2, T3, TResult>(
         Gen<T1> first,
@@ -152,7 +158,9 @@ public sealed partial class ConcurrentTest<T>
     /// <param name="first">Generates the first argument.</param>
     /// <param name="second">Generates the second argument.</param>
     /// <param name="third">Generates the third argument.</param>
-    /// <param name="operation">Calls the instance. The token may be canceled. A task is awaited.</param>
+    /// <param name="operation">
+    /// Calls the instance with a token that may be canceled. A returned task is awaited.
+    /// </param>
     /// <param name="name">The name in reports; the source text by default.</param>
     public ConcurrentTest<T> Operation<T1, T2, T3, TResult>(
         Gen<T1> first,
@@ -166,7 +174,7 @@ public sealed partial class ConcurrentTest<T>
     /// <param name="first">Generates the first argument.</param>
     /// <param name="second">Generates the second argument.</param>
     /// <param name="third">Generates the third argument.</param>
-    /// <param name="operation">Calls the instance. The token may be canceled.</param>
+    /// <param name="operation">Calls the instance with a token that may be canceled.</param>
     /// <param name="name">The name in reports; the source text by default.</param>
     public ConcurrentTest<T> Operation<T1, T2, T3>(
         Gen<T1> first,

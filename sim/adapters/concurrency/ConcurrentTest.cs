@@ -3,7 +3,14 @@ using Vigil.Sim.Control;
 
 namespace Vigil.Sim.Concurrency;
 
-/// <summary>The declaration of a concurrent test. Each method returns a new declaration.</summary>
+/// <summary>
+/// Represents the declaration of a concurrent test: the operations to call and how to check their results.
+/// </summary>
+/// <remarks>
+/// A declaration is immutable. Each method that configures the test returns a new declaration. The test generates
+/// scenarios. A scenario consists of sequential calls, then concurrent calls on several threads, and then more
+/// sequential calls.
+/// </remarks>
 /// <typeparam name="T">The type under test.</typeparam>
 public sealed partial class ConcurrentTest<T>
     where T : notnull
@@ -20,10 +27,10 @@ public sealed partial class ConcurrentTest<T>
     internal Specification Specification { get; }
 
     /// <summary>
-    /// Restricts the last operation to one thread, as for the reader of a single-consumer queue. Operations with the
-    /// same thread never overlap.
+    /// Restricts the most recently declared operation to one thread, such as the reader of a single-consumer queue.
     /// </summary>
-    /// <param name="thread">The thread, from 1 to 3.</param>
+    /// <remarks>Operations that are restricted to the same thread never overlap.</remarks>
+    /// <param name="thread">The number of the thread, from 1 to 3.</param>
     public ConcurrentTest<T> OnThread(int thread)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(thread, 1);
@@ -50,7 +57,7 @@ public sealed partial class ConcurrentTest<T>
         return new ConcurrentTest<T>(Specification with { CreateModel = () => create() }, typeof(TModel));
     }
 
-    /// <summary>Declares what the last operation does to the model.</summary>
+    /// <summary>Declares the equivalent of the most recently declared operation on the model.</summary>
     /// <param name="operation">
     /// A lambda with explicit parameter types, which takes the model and then the arguments of the operation:
     /// <c>(Queue&lt;int&gt; model, int item) => model.Enqueue(item)</c>.
@@ -62,9 +69,9 @@ public sealed partial class ConcurrentTest<T>
     }
 
     /// <summary>Sets the maximum numbers of calls in a scenario.</summary>
-    /// <param name="before">The calls before the threads start, from 0 to 50.</param>
-    /// <param name="perThread">The calls of each thread, from 1 to 5.</param>
-    /// <param name="after">The calls after the threads end, from 0 to 50.</param>
+    /// <param name="before">The maximum number of calls before the threads start, from 0 to 50.</param>
+    /// <param name="perThread">The maximum number of calls on each thread, from 1 to 5.</param>
+    /// <param name="after">The maximum number of calls after the threads end, from 0 to 50.</param>
     public ConcurrentTest<T> WithMaxCalls(int before = 3, int perThread = 3, int after = 3)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(before);
@@ -81,19 +88,19 @@ public sealed partial class ConcurrentTest<T>
     /// The results of the calls must match some sequential order in which a call that ended before another call
     /// started comes first. Exceptions, cancellations and calls that never return count as results.
     /// </remarks>
-    /// <param name="test">Supplied by the compiler: the name of the calling test.</param>
+    /// <param name="test">The name of the calling test. The compiler supplies this value.</param>
     /// <exception cref="ControlledTestFailedException">The search found a failure.</exception>
-    /// <exception cref="ControlledTestException">The test cannot be searched.</exception>
+    /// <exception cref="ControlledTestException">The race finder does not support the test.</exception>
     public Task CheckAsync([CallerMemberName] string test = "") => SimulatedHost.CheckAsync(Validate(), test);
 
     /// <summary>Checks an invariant instead of linearizability.</summary>
     /// <remarks>
-    /// The invariant is checked after the threads and after the last call. Return values are not compared. Exceptions
-    /// and calls that never return must still match some sequential order.
+    /// The invariant is checked after the threads end and after the last call. Return values are not compared.
+    /// Exceptions and calls that never return must still match some sequential order.
     /// </remarks>
     /// <param name="invariant">Returns whether the state of the instance is valid.</param>
     /// <param name="name">The name of the invariant in reports; its source text by default.</param>
-    /// <param name="test">Supplied by the compiler: the name of the calling test.</param>
+    /// <param name="test">The name of the calling test. The compiler supplies this value.</param>
     /// <inheritdoc cref="CheckAsync" path="/exception"/>
     public Task CheckInvariantAsync(
         Func<T, bool> invariant,
@@ -108,7 +115,7 @@ public sealed partial class ConcurrentTest<T>
     /// <summary>Checks an invariant that is written with assertions.</summary>
     /// <param name="invariant">Throws an exception if the state of the instance is invalid.</param>
     /// <param name="name">The name of the invariant in reports; its source text by default.</param>
-    /// <param name="test">Supplied by the compiler: the name of the calling test.</param>
+    /// <param name="test">The name of the calling test. The compiler supplies this value.</param>
     /// <inheritdoc cref="CheckInvariantAsync(Func{T, bool}, string, string)" path="/remarks"/>
     public Task CheckInvariantAsync(
         Action<T> invariant,
@@ -132,7 +139,7 @@ public sealed partial class ConcurrentTest<T>
     }
 
     /// <summary>Checks linearizability on real threads, which can also show the effects of weak memory.</summary>
-    /// <remarks>A failure is not shrunk and does not replay. Every call must return by itself.</remarks>
+    /// <remarks>A failure is not shrunk and cannot be replayed. No call may block forever.</remarks>
     /// <param name="scenarios">The number of scenarios.</param>
     /// <param name="seed">The seed of the first scenario.</param>
     /// <exception cref="ConcurrencyException">A scenario failed.</exception>

@@ -1,6 +1,6 @@
 namespace Vigil.Sim.Concurrency;
 
-/// <summary>Tests a class for races, given only its operations.</summary>
+/// <summary>Tests a class for race conditions by generating concurrent calls to its operations.</summary>
 /// <example>
 /// <code>
 /// [Simulated]
@@ -15,7 +15,8 @@ public static class Concurrently
     /// <summary>Starts the declaration of a test.</summary>
     /// <typeparam name="T">The type under test.</typeparam>
     /// <param name="create">
-    /// Creates a new instance in the same initial state on every call. A disposable instance is disposed after use.
+    /// A function that creates a new instance, in the same initial state on every call. A disposable instance is
+    /// disposed after use.
     /// </param>
     public static ConcurrentTest<T> Test<T>(Func<T> create)
         where T : notnull

@@ -8,9 +8,11 @@ namespace Vigil.Sim.FsCheck;
 /// <summary>Marks an FsCheck property whose inputs and schedules are derived from one seed.</summary>
 /// <remarks>
 /// If <c>Simulation.Check</c> or <c>CoyoteSimulation.Check</c> fails in the property, the input is shrunk first, and
-/// then the schedule of the final input. The failure message has commands that reproduce both. Inputs run one at a
-/// time, so <see cref="PropertyAttribute.Parallelism"/> is ignored. Use <see cref="Seed"/> instead of
-/// <see cref="PropertyAttribute.Replay"/>, which causes the test to fail.
+/// then the schedule of the final input. The failure message contains commands that reproduce both.
+/// <para>
+/// Inputs run one at a time, so <see cref="PropertyAttribute.Parallelism"/> is ignored. Setting
+/// <see cref="PropertyAttribute.Replay"/> fails the test. Use <see cref="Seed"/> instead.
+/// </para>
 /// </remarks>
 [AttributeUsage(AttributeTargets.Method)]
 [XunitTestCaseDiscoverer("Vigil.Sim.FsCheck.SeededPropertyDiscoverer", "Vigil.Simulation.FsCheck")]

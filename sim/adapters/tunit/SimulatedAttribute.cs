@@ -6,13 +6,17 @@ using Vigil.Sim.Strategies;
 
 namespace Vigil.Simulation.TUnit;
 
-/// <summary>
-/// Stands beside <c>[Test]</c>: the test runs under one schedule after another until it fails.
-/// </summary>
+/// <summary>Runs a test under the race finder. Use this attribute together with <c>[Test]</c>.</summary>
 /// <remarks>
-/// The search controls its tasks, threads, locks, timers, clocks and sockets, in virtual time and in a separate
-/// process. A failure has its story and a file that replays it. A test that can't be searched is skipped, with the
-/// reason. On an assembly, each test runs as usual, and is searched as well.
+/// The test runs under many schedules until it fails or the search reaches a limit. It runs in a separate process and
+/// in virtual time. The race finder controls its tasks, threads, locks, timers, clocks and sockets.
+/// <para>
+/// A failure includes the trace and a schedule file that replays it. If the race finder does not support the test, the
+/// test is skipped, and the result gives the reason.
+/// </para>
+/// <para>
+/// If you apply this attribute to an assembly, each test runs normally and also runs under the race finder.
+/// </para>
 /// </remarks>
 [AttributeUsage(AttributeTargets.Method | AttributeTargets.Assembly)]
 public sealed class SimulatedAttribute : Attribute, ITestRegisteredEventReceiver, ITestExecutor
@@ -20,7 +24,10 @@ public sealed class SimulatedAttribute : Attribute, ITestRegisteredEventReceiver
     /// <inheritdoc cref="ScheduleOptions.Executions"/>
     public int Executions { get; set; } = 1000;
 
-    /// <summary>The real time after which the search stops, in seconds; 0 for the default.</summary>
+    /// <summary>
+    /// Gets or sets the real-time limit of the search, in seconds, or 0 for the default that <see cref="Executions"/>
+    /// describes.
+    /// </summary>
     public int Seconds { get; set; }
 
     /// <inheritdoc cref="ScheduleOptions.Seed"/>

@@ -1,6 +1,6 @@
 namespace Vigil.Sim.Etcd;
 
-/// <summary>The faults that a <see cref="SimEtcd"/> aims at its clients.</summary>
+/// <summary>Specifies the faults that a <see cref="SimEtcd"/> injects to test its clients.</summary>
 [Flags]
 public enum EtcdFaults
 {

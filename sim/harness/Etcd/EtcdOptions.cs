@@ -1,6 +1,6 @@
 namespace Vigil.Sim.Etcd;
 
-/// <summary>The configuration of a <see cref="SimEtcd"/>.</summary>
+/// <summary>Represents the configuration of a <see cref="SimEtcd"/>.</summary>
 public sealed class EtcdOptions
 {
     /// <summary>The default of <see cref="SettleTime"/>, in seconds.</summary>

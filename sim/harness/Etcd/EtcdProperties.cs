@@ -4,10 +4,12 @@ using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
 
-/// <summary>Checks linearizable revisions, gap-free watches and compaction errors through an adapter.</summary>
+/// <summary>
+/// Checks that a store or client library has linearizable revisions, gap-free watches and correct compaction errors.
+/// </summary>
 /// <remarks>
-/// Three clients write, read, compact and watch concurrently. A violation fails the execution. The store must be empty
-/// and at revision 1, and nothing else may write to it.
+/// Three clients write, read, compact and watch concurrently, each through an <see cref="IEtcdAdapter"/>. A violation
+/// fails the execution. The store must be empty and at revision 1, and nothing else may write to it.
 /// </remarks>
 public static class EtcdProperties
 {

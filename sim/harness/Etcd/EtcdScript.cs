@@ -4,13 +4,15 @@ using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
 
-/// <summary>An immutable sequence of writes that <see cref="SimEtcd"/> makes while it injects faults.</summary>
+/// <summary>
+/// Represents an immutable sequence of writes that a <see cref="SimEtcd"/> performs while it injects faults.
+/// </summary>
 public sealed class EtcdScript
 {
     /// <summary>A key that the test doesn't use. Writes to this key only advance the revision.</summary>
     internal static readonly Blob OtherKey = Blob.Utf8("~other");
 
-    /// <summary>Creates a script without writes.</summary>
+    /// <summary>Initializes a new instance of the <see cref="EtcdScript"/> class that contains no writes.</summary>
     public EtcdScript()
         : this([])
     {
@@ -21,11 +23,14 @@ public sealed class EtcdScript
     /// <summary>Gets the transactions. Shrinking empties a step, so that later faults keep their positions.</summary>
     internal ImmutableList<KvRequest[]> Steps { get; }
 
-    /// <summary>Generates up to 12 puts, deletions and transactions. A failure shrinks them.</summary>
+    /// <summary>Generates a script of up to 12 puts, deletions and transactions.</summary>
+    /// <remarks>If the test fails, the script is shrunk.</remarks>
     /// <param name="world">The world of the execution, whose seed determines the script.</param>
     /// <param name="prefix">The prefix of the keys.</param>
-    /// <param name="names">The names that follow the prefix; null for a, b, c and d.</param>
-    /// <param name="values">The values to choose from; null for a different number in each step.</param>
+    /// <param name="names">The key names that follow the prefix, or <see langword="null"/> for a, b, c and d.</param>
+    /// <param name="values">
+    /// The values to choose from, or <see langword="null"/> to write a different number in each step.
+    /// </param>
     /// <exception cref="ArgumentException">A list is empty, or a key would be empty.</exception>
     public static EtcdScript Generate(
         SimWorld world, string prefix, IReadOnlyList<string>? names = null, IReadOnlyList<string>? values = null)
@@ -34,15 +39,15 @@ public sealed class EtcdScript
         return new ScriptGenerator(prefix, names, values).Generate(world);
     }
 
-    /// <summary>Returns this script followed by a put.</summary>
+    /// <summary>Returns a new script that consists of this script followed by a put.</summary>
     /// <exception cref="ArgumentException">The key is empty.</exception>
     public EtcdScript Put(string key, string value) => new(Steps.Add([PutOf(key, value)]));
 
-    /// <summary>Returns this script followed by the deletion of a key.</summary>
+    /// <summary>Returns a new script that consists of this script followed by the deletion of a key.</summary>
     /// <exception cref="ArgumentException">The key is empty.</exception>
     public EtcdScript Delete(string key) => new(Steps.Add([DeleteOf(key)]));
 
-    /// <summary>Lists the writes.</summary>
+    /// <summary>Returns a string that lists the writes.</summary>
     public override string ToString() =>
         string.Join("; ", Steps.Where(static step => step.Length > 0).Select(EtcdText.Of));
 

@@ -4,7 +4,7 @@ using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
 
-/// <summary>An etcd-compatible server or cluster in a simulation, which aims faults at its clients.</summary>
+/// <summary>Represents a simulated etcd-compatible server or cluster that injects faults to test its clients.</summary>
 /// <remarks>An instance belongs to one execution of a test.</remarks>
 public sealed class SimEtcd
 {
@@ -32,12 +32,12 @@ public sealed class SimEtcd
     /// <summary>Gets the world of the execution, for invariants, delays and other machines.</summary>
     public SimWorld World { get; }
 
-    /// <summary>Gets the revision of the last write that any member has applied; 1 before the first write.</summary>
+    /// <summary>Gets the revision of the last write that any member has applied, or 1 before the first write.</summary>
     public long Revision => _servers.History.Revision;
 
     /// <summary>Starts the members, and waits for a leader. <c>[EtcdProperty]</c> calls this method for you.</summary>
-    /// <param name="world">The world of the execution, in the fast mode or with simulated machines.</param>
-    /// <param name="options">The configuration; null for one member and all faults.</param>
+    /// <param name="world">The world of the execution, in fast mode or with simulated machines.</param>
+    /// <param name="options">The configuration, or <see langword="null"/> for one member and all faults.</param>
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     /// <exception cref="InvalidOperationException">The world already has a simulated etcd.</exception>
     public static async Task<SimEtcd> StartAsync(SimWorld world, EtcdOptions? options = null)
@@ -66,7 +66,9 @@ public sealed class SimEtcd
     /// <summary>Starts a client program on its own machine.</summary>
     /// <param name="name">A unique name, which the trace shows.</param>
     /// <param name="main">The program. It starts again after a crash. An exception fails the test.</param>
-    /// <param name="options">The restart policy and the disk of the machine; null for the defaults.</param>
+    /// <param name="options">
+    /// The restart policy and disk options of the machine, or <see langword="null"/> for the defaults.
+    /// </param>
     /// <returns>The machine, whose <see cref="SimMachine.Completion"/> completes when the program returns.</returns>
     /// <exception cref="ArgumentException">The name is in use.</exception>
     public SimMachine StartClient(string name, Func<EtcdApp, Task> main, MachineOptions? options = null)
@@ -80,14 +82,16 @@ public sealed class SimEtcd
         return World.Start(name, process => main(new EtcdApp(World, _servers.Names, process)), options ?? new());
     }
 
-    /// <summary>Makes the writes of a script in order, and aims faults at the clients meanwhile.</summary>
-    /// <param name="script">The writes; null if only the clients write.</param>
+    /// <summary>Performs the writes of a script in order, and injects faults at the same time.</summary>
+    /// <param name="script">The writes, or <see langword="null"/> if only the clients write.</param>
     /// <returns>A task that completes when all faults except a partitioned member have ended.</returns>
     /// <exception cref="InvalidOperationException">Another script is running.</exception>
     public Task RunAsync(EtcdScript? script = null) => RunAsync(script, EtcdFaults.None);
 
     /// <summary>Gives the clients <see cref="EtcdOptions.SettleTime"/> to recover, without new faults.</summary>
-    /// <remarks>If clients still write then, this method waits up to another minute for a quiet moment.</remarks>
+    /// <remarks>
+    /// If clients are still writing after that time, this method waits up to another minute for a pause in the writes.
+    /// </remarks>
     public Task SettleAsync() => World.Test.Spawn("etcd.settle", async () =>
     {
         await _run;
@@ -118,8 +122,10 @@ public sealed class SimEtcd
     public Task DeleteAsync(string key) => WriteAsync(EtcdScript.DeleteOf(key));
 
     /// <summary>Returns the keys with a prefix and their values as UTF-8 text, in ordinal order.</summary>
-    /// <param name="prefix">The prefix; empty for all keys. The returned keys include the prefix.</param>
-    /// <param name="revision">Any revision so far, even a compacted revision; null for <see cref="Revision"/>.</param>
+    /// <param name="prefix">The prefix, or an empty string for all keys. The returned keys include the prefix.</param>
+    /// <param name="revision">
+    /// The revision to read, which can be a compacted revision, or <see langword="null"/> for <see cref="Revision"/>.
+    /// </param>
     /// <exception cref="ArgumentOutOfRangeException">The revision is negative or in the future.</exception>
     public IReadOnlyDictionary<string, string> Contents(string prefix, long? revision = null)
     {
@@ -142,18 +148,23 @@ public sealed class SimEtcd
         return contents;
     }
 
-    /// <summary>Returns all changes so far of the keys with a prefix, in order, including compacted changes.</summary>
+    /// <summary>Returns all changes to the keys with a prefix so far, in order, including compacted changes.</summary>
     public IReadOnlyList<EtcdEvent> Events(string prefix) =>
         [.. _servers.History.Since(revision: 0, RangeOf(prefix)).Select(static one => StoreHistory.ToEvent(one.Kv))];
 
-    /// <summary>Fails the execution unless a list has each change of the watched keys once and in order.</summary>
+    /// <summary>
+    /// Fails the execution unless the events contain each change to the watched keys exactly once and in order.
+    /// </summary>
     /// <remarks>
-    /// Call this method after <see cref="SettleAsync"/>. The list may omit the changes that a client read by listing
-    /// the prefix. If the client began with a watch, the list may also omit the changes before that watch.
+    /// Call this method after <see cref="SettleAsync"/>. The events can omit the changes that a client already read by
+    /// listing the prefix. If the client began with a watch, the events can also omit the changes before that watch.
     /// </remarks>
     /// <param name="prefix">The watched prefix.</param>
     /// <param name="events">The events that a client received, across all its watches of the prefix.</param>
-    /// <param name="client">The name of that client; null to accept the lists and watches of any client.</param>
+    /// <param name="client">
+    /// The name of the client that received the events, or <see langword="null"/> to accept the reads and watches of
+    /// any client.
+    /// </param>
     /// <exception cref="ArgumentException">No client has that name.</exception>
     public void AssertGapFree(string prefix, IEnumerable<EtcdEvent> events, string? client = null)
     {

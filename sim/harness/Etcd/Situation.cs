@@ -1,9 +1,10 @@
 namespace Vigil.Sim.Etcd;
 
-/// <summary>A situation that a client of etcd must handle. Results count the executions in which it occurred.</summary>
+/// <summary>Specifies a situation that an etcd client must handle.</summary>
+/// <remarks>The result of a test counts the executions in which each situation occurred.</remarks>
 public enum Situation
 {
-    /// <summary>A watched key changed between a client's list and the creation of its watch.</summary>
+    /// <summary>A watched key changed after a client listed the keys and before it created its watch.</summary>
     WriteBetweenListAndWatch = 0,
 
     /// <summary>A client created a watch after a fault had ended an earlier watch.</summary>
@@ -12,7 +13,7 @@ public enum Situation
     /// <summary>A client's watch was canceled, because the history that it needed was compacted.</summary>
     ResumedAfterCompaction = 2,
 
-    /// <summary>That compacted history contained the deletion of a watched key.</summary>
+    /// <summary>The compacted history that a client's watch needed contained the deletion of a watched key.</summary>
     DeleteCompacted = 3,
 
     /// <summary>A client's write was applied, but the response was lost.</summary>

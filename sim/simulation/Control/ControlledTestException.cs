@@ -1,6 +1,8 @@
 namespace Vigil.Sim.Control;
 
-/// <summary>Thrown when a test can't be run under control. The message says why.</summary>
+/// <summary>
+/// The exception that is thrown when the race finder cannot run a test. The message gives the reason.
+/// </summary>
 public sealed class ControlledTestException : Exception
 {
     internal ControlledTestException(string message)

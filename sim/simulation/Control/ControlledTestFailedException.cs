@@ -1,9 +1,9 @@
 namespace Vigil.Sim.Control;
 
-/// <summary>
-/// Thrown when a test fails under a schedule. The message has the failure, the seed, the story, and the commands that
-/// reproduce it.
-/// </summary>
+/// <summary>The exception that is thrown when a test fails under one of the explored schedules.</summary>
+/// <remarks>
+/// The message contains the failure, the seed, the trace, and the commands that reproduce the failure.
+/// </remarks>
 public sealed class ControlledTestFailedException : Exception
 {
     internal ControlledTestFailedException(string message, string stackTrace = "")
@@ -12,6 +12,9 @@ public sealed class ControlledTestFailedException : Exception
         StackTrace = stackTrace.Length > 0 ? stackTrace : null;
     }
 
-    /// <summary>The stack trace of the test's own exception; null if it threw none, as in a deadlock.</summary>
+    /// <summary>
+    /// Gets the stack trace of the exception that the test threw, or <see langword="null"/> if the test threw none, as
+    /// in a deadlock.
+    /// </summary>
     public override string? StackTrace { get; }
 }

@@ -1,9 +1,9 @@
 namespace Vigil.Sim.Control;
 
-/// <summary>Faults that can be injected around an unmodified test.</summary>
+/// <summary>Specifies the faults that the race finder injects into an unmodified test.</summary>
 /// <remarks>
-/// Each kind occurs at most once in an execution. The search chooses when and how severely, or that it does not
-/// occur; shrinking prefers that.
+/// Each kind of fault occurs at most once in an execution. The search chooses whether it occurs, when, and how severe
+/// it is. Shrinking removes the faults that a failure does not need.
 /// </remarks>
 [Flags]
 public enum Faults
@@ -12,8 +12,8 @@ public enum Faults
     None = 0,
 
     /// <summary>
-    /// All threads stand still for up to a minute, as in a long garbage collection or on a suspended machine: time
-    /// passes, and all timers that expire meanwhile are due at once.
+    /// All threads stop for up to a minute, as during a long garbage collection or on a suspended machine. All timers
+    /// that expire during the pause become due at the same time.
     /// </summary>
     Pause = 1,
 
@@ -24,23 +24,24 @@ public enum Faults
     Clock = 2,
 
     /// <summary>
-    /// A request of an <c>HttpClient</c> does not arrive, or its response is late or lost. Handlers that retry see
-    /// this.
+    /// An <c>HttpClient</c> request does not arrive, or its response is delayed or lost. The message handlers of the
+    /// client, such as retry handlers, see the fault.
     /// </summary>
     Http = 4,
 
-    /// <summary>What a socket sends arrives late or in two parts, or its connection is reset.</summary>
+    /// <summary>Data that a socket sends is delayed or split in two parts, or the connection is reset.</summary>
     Socket = 8,
 
     /// <summary>
-    /// Another thread cancels a <c>CancellationTokenSource</c> that the test has created. The test may then end with an
-    /// <c>OperationCanceledException</c>. The search still escalates.
+    /// Another thread cancels a <c>CancellationTokenSource</c> that the test created. The test is then allowed to end
+    /// with an <c>OperationCanceledException</c>. This fault does not turn off <see cref="ScheduleOptions.Escalates"/>.
     /// </summary>
     Cancel = 16,
 
     /// <summary>
-    /// Another thread disposes an object that the test has created. The test may then end with an
-    /// <c>ObjectDisposedException</c> or be canceled. The search still escalates.
+    /// Another thread disposes an object that the test created. The test is then allowed to end with an
+    /// <c>ObjectDisposedException</c> or to be canceled. This fault does not turn off
+    /// <see cref="ScheduleOptions.Escalates"/>.
     /// </summary>
     Dispose = 32,
 }

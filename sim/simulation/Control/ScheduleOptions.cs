@@ -3,16 +3,16 @@ using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Control;
 
-/// <summary>The options of <see cref="Schedules.CheckAsync"/>.</summary>
+/// <summary>Represents the options of the race finder for <see cref="Schedules.CheckAsync"/>.</summary>
 public sealed record ScheduleOptions
 {
     /// <summary>The real time after which a search that escalates stops, unless it has another limit.</summary>
     internal static readonly TimeSpan TimeDefault = TimeSpan.FromSeconds(20);
 
-    /// <summary>The maximum number of executions. At least 1.</summary>
+    /// <summary>Gets or sets the maximum number of executions, which must be at least 1.</summary>
     /// <remarks>
-    /// Unless this or <see cref="Time"/> is set, a search that escalates runs from 1,000 to 10,000 executions, the more
-    /// the more its threads share, for at most 20 seconds.
+    /// If you set neither this property nor a time limit, an escalating search runs 1,000 to 10,000 executions and
+    /// stops after at most 20 seconds. A test with more shared-memory accesses gets more executions.
     /// </remarks>
     public int Executions
     {
@@ -20,44 +20,62 @@ public sealed record ScheduleOptions
         init => GivenExecutions = value;
     }
 
-    /// <summary>The real time after which the search stops, not counting the shrinking of a failure.</summary>
+    /// <summary>
+    /// Gets or sets the real-time limit of the search, or <see langword="null"/> for the default that
+    /// <see cref="Executions"/> describes.
+    /// </summary>
+    /// <remarks>The time for shrinking a failure is not counted.</remarks>
     public TimeSpan? Time { get; init; }
 
-    /// <summary>The real time after which the shrinking of a failure stops.</summary>
+    /// <summary>Gets or sets the real-time limit for shrinking a failure. The default is 10 seconds.</summary>
     public TimeSpan ShrinkTime { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// True, by default, to go on by itself from waits to locks, to what threads share in the test's projects and
-    /// packages, and to short stalls of the machine. A strategy, most faults, <see cref="SwitchesAtLocks"/> and
-    /// <see cref="FindsRaces"/> turn that off: the search then does what they say.
+    /// Gets or sets a value indicating whether the search escalates. The default is <see langword="true"/>.
     /// </summary>
+    /// <remarks>
+    /// An escalating search first switches threads only where they wait. It then also preempts threads at locks and at
+    /// shared-memory accesses in the test's projects and packages, and it injects short stalls.
+    /// <para>
+    /// The search does not escalate if you set <see cref="SwitchesAtLocks"/>, <see cref="FindsRaces"/>, a strategy
+    /// other than <c>Random</c>, or a fault other than <c>Cancel</c> and <c>Dispose</c>. It then does only what those
+    /// options specify.
+    /// </para>
+    /// </remarks>
     public bool Escalates { get; init; } = true;
 
-    /// <summary>The seed of the first execution. Each later execution takes the next number.</summary>
+    /// <summary>Gets or sets the seed of the first execution. The default is 1.</summary>
+    /// <remarks>Each later execution uses the next number.</remarks>
     public ulong Seed { get; init; } = 1;
 
-    /// <summary>The search strategy.</summary>
+    /// <summary>Gets or sets the search strategy. The default is <c>Random</c>.</summary>
     public Strategy Strategy { get; init; }
 
-    /// <summary>
-    /// True to also switch threads before a free lock is entered. This finds failures that need a switch between two
-    /// critical sections, and takes more steps.
-    /// </summary>
+    /// <summary>Gets or sets a value indicating whether threads also switch before they enter a free lock.</summary>
+    /// <remarks>
+    /// This option finds failures that need a thread switch between two critical sections. Executions take more steps.
+    /// </remarks>
     public bool SwitchesAtLocks { get; init; }
 
     /// <summary>
-    /// True to also switch threads where the test's own projects use a field or a collection. A data race found there
-    /// is a failure, even if the test passes. Takes many more steps.
+    /// Gets or sets a value indicating whether threads also switch at locks and wherever the test's own projects access
+    /// a field or a collection.
     /// </summary>
+    /// <remarks>
+    /// A data race at such an access is a failure, even if the test passes. Executions take many more steps.
+    /// </remarks>
     public bool FindsRaces { get; init; }
 
-    /// <summary>The faults to inject, each at most once in an execution: <c>Faults.Pause | Faults.Http</c>.</summary>
+    /// <summary>
+    /// Gets or sets the faults to inject, such as <c>Faults.Pause | Faults.Http</c>. The default is none.
+    /// </summary>
+    /// <remarks>Each kind of fault occurs at most once in an execution.</remarks>
     public Faults Faults { get; init; }
 
     /// <summary>
-    /// True to load the test's assemblies anew for each execution, so that static fields start as in a new process.
-    /// Takes much longer.
+    /// Gets or sets a value indicating whether the test's assemblies are reloaded for each execution.
     /// </summary>
+    /// <remarks>Static fields then start with the same values as in a new process. The search is much slower.</remarks>
     public bool ResetsStatics { get; init; }
 
     /// <summary>The number of executions if it was set; otherwise null.</summary>

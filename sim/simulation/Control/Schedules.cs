@@ -4,27 +4,42 @@ using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Control;
 
-/// <summary>Checks a test of any framework under many schedules of its threads, locks and timers.</summary>
+/// <summary>
+/// Runs the race finder from a test of any framework. The race finder explores the interleavings of threads, locks and
+/// timers.
+/// </summary>
 public static class Schedules
 {
     /// <summary>
-    /// Runs a test under one schedule after another until it fails. The exception has the story, the seed and the
-    /// command that reproduces the failure.
+    /// Runs a test under many schedules, and throws an exception if the test fails under one of them.
     /// </summary>
     /// <remarks>
-    /// The test runs in a separate process, in a copy of .NET that is built at the first use on a machine, which
-    /// takes half a minute. Its class is created anew for each execution, with its setup and teardown. A test that
-    /// can't be searched, such as one that starts a process, is run once as it is, and the reason is written to the
-    /// console.
+    /// The exception message contains the trace, the seed, and the command that reproduces the failure.
+    /// <para>
+    /// The test runs in a separate process on an instrumented runtime. The first use on a machine builds that runtime,
+    /// which takes about half a minute. Each execution creates a new instance of the test class and runs its setup and
+    /// teardown.
+    /// </para>
+    /// <para>
+    /// If the race finder does not support the test, for example because the test starts a process, the test runs once
+    /// normally and the reason is written to the console.
+    /// </para>
     /// </remarks>
     /// <param name="test">
-    /// A method, or a lambda that captures nothing: the other process does not have the captured variables.
+    /// The test: a method, or a lambda that captures no variables. Captured variables would not exist in the other
+    /// process.
     /// </param>
-    /// <param name="options">The options of the search; null for one that escalates by itself.</param>
-    /// <param name="name">Supplied by the compiler: the name of the calling method, as test filters know it.</param>
+    /// <param name="options">
+    /// The options of the search, or <see langword="null"/> for the default escalating search.
+    /// </param>
+    /// <param name="name">
+    /// The name of the calling method, which test filters use. The compiler supplies this value.
+    /// </param>
     /// <exception cref="ControlledTestFailedException">The test failed under a schedule.</exception>
-    /// <exception cref="ControlledTestException">The test can't be run this way. The message says why.</exception>
-    /// <exception cref="ArgumentException">The test captures variables of the method around it.</exception>
+    /// <exception cref="ControlledTestException">
+    /// The race finder cannot run the test. The message gives the reason.
+    /// </exception>
+    /// <exception cref="ArgumentException">The test captures variables of the enclosing method.</exception>
     /// <example><c>[Test] public Task Nobody_waits_for_ever() => Schedules.CheckAsync(TwoUsersAsync);</c></example>
     public static async Task CheckAsync(
         Func<Task> test, ScheduleOptions? options = null, [CallerMemberName] string name = "")
@@ -41,9 +56,13 @@ public static class Schedules
     }
 
     /// <summary>
-    /// The same for a test that starts unmodified programs on simulated machines. Each has its own threads, timers,
-    /// sockets, files and environment.
+    /// Runs a test that starts unmodified programs on simulated machines under many schedules, and throws an exception
+    /// if the test fails under one of them.
     /// </summary>
+    /// <remarks>
+    /// Each machine has its own threads, timers, sockets, files and environment variables. Unlike
+    /// <see cref="CheckAsync"/>, this method throws an exception if the race finder does not support the test.
+    /// </remarks>
     /// <inheritdoc cref="CheckAsync" path="/param|/exception"/>
     public static async Task CheckMachinesAsync(
         Func<SimWorld, Task> test, ScheduleOptions? options = null, [CallerMemberName] string name = "")

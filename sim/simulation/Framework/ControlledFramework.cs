@@ -11,7 +11,7 @@ namespace Vigil.Sim.Framework;
 /// </remarks>
 internal sealed class ControlledFramework
 {
-    /// <summary>The environment variable with the path of another cache folder.</summary>
+    /// <summary>The folder for the instrumented runtime, instead of the user's cache folder.</summary>
     public const string CacheVariable = "VIGIL_SIM_FRAMEWORKS";
 
     /// <summary>The errors of a file that another process has locked.</summary>

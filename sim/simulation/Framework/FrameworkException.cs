@@ -1,6 +1,9 @@
 namespace Vigil.Sim.Framework;
 
-/// <summary>Thrown when the controlled framework can't be built. The message says why, and what to do.</summary>
+/// <summary>
+/// The exception that is thrown when the instrumented runtime cannot be built. The message gives the reason and a
+/// remedy.
+/// </summary>
 public sealed class FrameworkException : Exception
 {
     /// <summary>Creates the exception for a release of .NET that lacks a method to hook.</summary>

@@ -1,55 +1,63 @@
 namespace Vigil.Sim.Strategies;
 
-/// <summary>The strategy that makes the choices of a search.</summary>
+/// <summary>Specifies how a search makes its choices, such as which step runs next.</summary>
 public enum Strategy
 {
-    /// <summary>A random walk, in which all values are equally likely.</summary>
+    /// <summary>A random walk: all options of each choice are equally likely.</summary>
     Random,
 
-    /// <summary>Coyote schedules the processes, at random.</summary>
+    /// <summary>Coyote schedules the processes at random.</summary>
     CoyoteRandom,
 
-    /// <summary>Coyote schedules the processes by Q-learning, which prefers what led to rare states.</summary>
+    /// <summary>
+    /// Coyote schedules the processes with Q-learning, which prefers choices that led to rare states.
+    /// </summary>
     CoyoteQLearning,
 
-    /// <summary>PCT for bugs of depth 2: lanes run by priority, with one change of priority.</summary>
+    /// <summary>
+    /// Probabilistic concurrency testing (PCT) for bugs of depth 2. Logical threads run by priority, with one priority
+    /// change in each execution.
+    /// </summary>
     Pct2,
 
-    /// <summary>PCT for bugs of depth 3.</summary>
+    /// <summary>Probabilistic concurrency testing (PCT) for bugs of depth 3.</summary>
     Pct3,
 
-    /// <summary>PCT for bugs of depth 3 that turns into a random walk, so that no lane starves.</summary>
+    /// <summary><see cref="Pct3"/> followed by a random walk, so that no logical thread starves.</summary>
     FairPct3,
 
     /// <summary>
-    /// Partial-order sampling: each step has a random priority, and a new one after a conflict.
+    /// Partial-order sampling (POS). Each step has a random priority, and gets a new priority after a conflict.
     /// </summary>
     Pos,
 
-    /// <summary>All interleavings are about equally likely.</summary>
+    /// <summary>A uniform random walk (URW): all interleavings are about equally likely.</summary>
     Urw,
 
-    /// <summary>The same for the steps that touch one shared object, another one in each execution.</summary>
+    /// <summary>
+    /// A selectively uniform random walk (SURW): all interleavings of the steps that access one shared object are about
+    /// equally likely. The object varies between executions.
+    /// </summary>
     Surw,
 
     /// <summary>
-    /// Lanes run one after another, except at two points where the one whose turn it is waits.
+    /// Delay bounding. Logical threads run one after another, except at two points where the next thread is delayed.
     /// </summary>
     Delay2,
 
-    /// <summary>Choices that were often made in a state become less likely there.</summary>
+    /// <summary>Q-learning. A choice that was often made in a state becomes less likely in that state.</summary>
     QLearning,
 
-    /// <summary>The choices of executions that showed something new, changed in a few places.</summary>
+    /// <summary>Repeats the choices of executions that showed new behavior, with a few choices changed.</summary>
     Mutation,
 
-    /// <summary>All of Vigil's own; those that show more new behavior run more often.</summary>
+    /// <summary>A mix of Vigil's own strategies. Strategies that find more new behavior run more often.</summary>
     Portfolio,
 
-    /// <summary>Coyote schedules the processes by priority, with a few changes of priority.</summary>
+    /// <summary>Coyote schedules the processes by priority, with a few priority changes (PCT).</summary>
     CoyotePct,
 
-    /// <summary>The same, but Coyote turns to random choices, so that no process starves.</summary>
+    /// <summary><see cref="CoyotePct"/> followed by random choices, so that no process starves.</summary>
     CoyoteFairPct,
 
     /// <summary>Coyote runs the processes one after another, except at a few points where one is delayed.</summary>

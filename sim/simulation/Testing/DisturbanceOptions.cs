@@ -1,13 +1,13 @@
 namespace Vigil.Sim.Testing;
 
-/// <summary>The kinds of faults that can be injected.</summary>
+/// <summary>Specifies the kinds of faults that <see cref="SimWorld.Disturb"/> can inject.</summary>
 [Flags]
 public enum Disturbances
 {
     /// <summary>No faults.</summary>
     None = 0,
 
-    /// <summary>The connections between two machines break.</summary>
+    /// <summary>The connections between two machines are reset.</summary>
     Reset = 1,
 
     /// <summary>No message gets through between two machines for a while.</summary>
@@ -24,26 +24,30 @@ public enum Disturbances
     /// <summary>A machine is paused for a while, as in a long garbage collection.</summary>
     Pause = 16,
 
-    /// <summary>A machine is killed and starts again without its memory.</summary>
+    /// <summary>The process of a machine is killed and restarted. It loses its in-memory state.</summary>
     Restart = 32,
 
     /// <summary>The wall clock of a machine jumps.</summary>
     ClockJump = 64,
 
-    /// <summary>A machine loses its power and starts again. What it did not sync to its disk may be lost.</summary>
+    /// <summary>A machine loses power and restarts. Data that it did not sync to its disk can be lost.</summary>
     PowerCut = 128,
 
-    /// <summary>A machine gets SIGTERM, is killed if it still runs after 30 seconds, and starts again later.</summary>
+    /// <summary>
+    /// The process of a machine receives SIGTERM, is killed if it still runs after 30 seconds, and restarts later.
+    /// </summary>
     Stop = 256,
 
-    /// <summary>The disk of a machine has no room for a while.</summary>
+    /// <summary>The disk of a machine is full for a while.</summary>
     FullDisk = 512,
 
-    /// <summary>The syncs of a machine take much longer for a while.</summary>
+    /// <summary>Each fsync on a machine takes much longer for a while.</summary>
     SlowDisk = 1024,
 }
 
-/// <summary>Stronger forms of the <see cref="Disturbances"/>. Real systems must survive all of them.</summary>
+/// <summary>
+/// Specifies stronger forms of the <see cref="Disturbances"/>. Real systems must survive all of them.
+/// </summary>
 [Flags]
 public enum FaultPatterns
 {
@@ -72,27 +76,37 @@ public enum FaultPatterns
     All = Groups | Overlap | Downtime | TestLinks | Splits,
 }
 
-/// <summary>Which faults are injected, how often and for how long.</summary>
+/// <summary>Represents which faults <see cref="SimWorld.Disturb"/> injects, how often, and for how long.</summary>
 public sealed record DisturbanceOptions
 {
-    /// <summary>The kinds of faults. By default, those of the network, and pauses.</summary>
+    /// <summary>Gets the kinds of faults to inject. The default is the network faults and pauses.</summary>
     public Disturbances Kinds { get; init; } = Disturbances.Reset | Disturbances.Partition | Disturbances.HalfOpen
         | Disturbances.SlowLink | Disturbances.Pause;
 
-    /// <summary>The stronger forms of the faults. The default is none.</summary>
+    /// <summary>Gets the stronger forms of the faults to enable. The default is none.</summary>
     /// <remarks><see cref="FaultPatterns.All"/> is recommended for new tests.</remarks>
     public FaultPatterns Patterns { get; init; }
 
-    /// <summary>The machines that faults may affect; empty for all machines that are alive at the time.</summary>
+    /// <summary>
+    /// Gets the names of the machines that faults can affect. The default, an empty list, means all machines that are
+    /// alive at the time of the fault.
+    /// </summary>
     public IReadOnlyList<string> Machines { get; init; } = [];
 
-    /// <summary>The maximum number of faults in an execution; 0 for none.</summary>
+    /// <summary>Gets the maximum number of faults in an execution, or 0 for none. The default is 2.</summary>
     public int FaultsMax { get; init; } = 2;
 
-    /// <summary>The maximum fault-free time before each fault. Must be positive.</summary>
+    /// <summary>
+    /// Gets the maximum fault-free time before each fault, which must be positive. The default is 20 seconds.
+    /// </summary>
     public TimeSpan QuietMax { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>The possible durations of temporary faults, and distances of clock jumps. At least one.</summary>
+    /// <summary>
+    /// Gets the possible durations of temporary faults, which are also the possible sizes of clock jumps.
+    /// </summary>
+    /// <remarks>
+    /// The list must not be empty. The default is 50 milliseconds, 1 second, 5 seconds and 30 seconds.
+    /// </remarks>
     public IReadOnlyList<TimeSpan> Durations { get; init; } =
     [
         TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(30),

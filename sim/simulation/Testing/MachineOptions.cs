@@ -1,6 +1,6 @@
 namespace Vigil.Sim.Testing;
 
-/// <summary>What happens when the process of a machine ends by itself.</summary>
+/// <summary>Specifies what happens when the process of a simulated machine exits or crashes by itself.</summary>
 public enum RestartPolicy
 {
     /// <summary>The machine stays down. An unhandled exception fails the test.</summary>
@@ -8,47 +8,53 @@ public enum RestartPolicy
 
     /// <summary>The process restarts after an unhandled exception or a nonzero exit code.</summary>
     /// <remarks>
-    /// The exit code is the result of the machine's function if that returns a task of an integer, and otherwise
-    /// <see cref="Environment.ExitCode"/>.
+    /// If the machine's function returns a <c>Task&lt;int&gt;</c>, its result is the exit code. Otherwise, the exit
+    /// code is <see cref="Environment.ExitCode"/>.
     /// </remarks>
     OnFailure = 1,
 
-    /// <summary>The process restarts after any exit. It also exits when the machine's function returns.</summary>
+    /// <summary>The process restarts after any exit. A return from the machine's function counts as an exit.</summary>
     Always = 2,
 }
 
-/// <summary>What a power cut can do to the files that an unmodified program has not synced.</summary>
+/// <summary>Specifies what a power cut can do to the files that an unmodified program has not synced.</summary>
 public enum DiskModel
 {
     /// <summary>
-    /// As on a journaling Linux file system: sectors are atomic, an append can be cut short, directory changes keep
-    /// their order, and everything is durable after 35 seconds.
+    /// A journaling Linux file system: sector writes are atomic, an append can be truncated, directory changes keep
+    /// their order, and all changes are durable after 35 seconds.
     /// </summary>
     Linux = 0,
 
     /// <summary>
-    /// Sectors can be torn and garbled, each directory change can be lost by itself, and only a sync makes data
-    /// durable. <see cref="MachineProcess.Disk"/> always uses this model.
+    /// A worst-case disk: sectors can be torn and garbled, each directory change can be lost independently, and only an
+    /// fsync makes data durable. <see cref="MachineProcess.Disk"/> always uses this model.
     /// </summary>
     Adversarial = 1,
 }
 
-/// <summary>The configuration of a simulated machine.</summary>
+/// <summary>Represents the configuration of a simulated machine.</summary>
 public sealed record MachineOptions
 {
-    /// <summary>What happens when the process ends by itself. Failed assertions always fail the test.</summary>
+    /// <summary>
+    /// Gets what happens when the process exits or crashes by itself. The default is <see cref="RestartPolicy.Never"/>.
+    /// </summary>
+    /// <remarks>A failed assertion fails the test under every policy.</remarks>
     public RestartPolicy Restart { get; init; }
 
-    /// <summary>The time between the end of the process and its restart. The default is one second.</summary>
+    /// <summary>Gets the time between the exit of the process and its restart. The default is 1 second.</summary>
     public TimeSpan RestartDelay { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>What a power cut can do to unsynced files.</summary>
+    /// <summary>Gets what a power cut can do to unsynced files. The default is <see cref="DiskModel.Linux"/>.</summary>
     public DiskModel Disk { get; init; }
 
-    /// <summary>Absolute paths that are redirected to the machine's disk, which protects the real files.</summary>
+    /// <summary>
+    /// Gets the absolute paths that are redirected to the machine's disk, so that the real files stay unchanged.
+    /// </summary>
     /// <remarks>
-    /// A mounted directory is empty at first. A mounted file begins as a copy of the real file, if there is one. A
-    /// path that doesn't exist is a file if it has an extension; end it with a separator to mount a directory.
+    /// A mounted directory is initially empty. A mounted file starts as a copy of the real file, if one exists. A path
+    /// that does not exist is treated as a file if it has an extension. To mount such a path as a directory, end it
+    /// with a directory separator.
     /// </remarks>
     public IReadOnlyList<string> Mounts { get; init; } = [];
 }

@@ -7,12 +7,18 @@ using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Testing;
 
-/// <summary>One run of a machine's program: its clock, random numbers, tasks, and gRPC services and clients.</summary>
+/// <summary>
+/// Represents one run of a simulated machine's program. Provides its clock, random numbers, tasks, and gRPC services
+/// and clients.
+/// </summary>
 /// <remarks>
-/// In the fast mode, the program must take the time from <see cref="Clock"/>, and every await must resume in its
-/// original context: no <c>ConfigureAwait(false)</c>, <c>Task.Run</c>, thread or real timer. Code that escapes the
-/// simulation fails the execution. In a <c>[Simulated]</c> test it may be any code, which uses files and sockets in
-/// place of <see cref="Disk"/>, <see cref="Serve"/> and <see cref="Connect"/>.
+/// In fast mode, the program must get the time from <see cref="Clock"/>, and every await must resume in its original
+/// context. Do not use <c>ConfigureAwait(false)</c>, <c>Task.Run</c>, threads or real timers. Code that escapes the
+/// simulation fails the execution.
+/// <para>
+/// In a <c>[Simulated]</c> test, the program can be unmodified code. It then uses ordinary files and sockets instead of
+/// <see cref="Disk"/>, <see cref="Serve"/> and <see cref="Connect"/>.
+/// </para>
 /// </remarks>
 public sealed class MachineProcess : ISpawner, IEntropy
 {
@@ -27,16 +33,14 @@ public sealed class MachineProcess : ISpawner, IEntropy
         Disk = new SimDisk(process, disk);
     }
 
-    /// <summary>The machine's name.</summary>
+    /// <summary>Gets the name of the machine.</summary>
     public string Name => _process.Name;
 
-    /// <summary>The machine's clock and timers, in virtual time.</summary>
+    /// <summary>Gets the machine's clock and timers, which run in virtual time.</summary>
     public TimeProvider Clock => _process.Clock;
 
-    /// <summary>
-    /// The machine's disk, which the next run of the program finds as this one left it. After
-    /// <see cref="SimMachine.CutPower"/>, anything that was not synced may be lost.
-    /// </summary>
+    /// <summary>Gets the machine's disk, which keeps its files when the program restarts.</summary>
+    /// <remarks>After <see cref="SimMachine.CutPower"/>, data that was not synced can be lost.</remarks>
     public IDisk Disk { get; }
 
     internal SimProcess Process => _process;
@@ -45,18 +49,18 @@ public sealed class MachineProcess : ISpawner, IEntropy
     internal int? ExitCode { get; private set; }
 
     /// <summary>
-    /// Runs the <c>Main</c> or the top-level statements of a program, and waits for its foreground threads. The process
-    /// then ends when the machine's function returns.
+    /// Runs the <c>Main</c> method or the top-level statements of a program, and waits for its foreground threads.
     /// </summary>
+    /// <remarks>After this call, the process exits when the machine's function returns.</remarks>
     /// <param name="program">The program's assembly.</param>
-    /// <param name="arguments">Its command line.</param>
+    /// <param name="arguments">The command-line arguments.</param>
     /// <param name="hasOwnStatics">
-    /// True to load the program and its packages anew, so that this run shares no static fields with another, except
-    /// those of .NET and ASP.NET Core. Its code is then compiled again, which takes much longer.
+    /// <see langword="true"/> to reload the program and its packages, so that this run has its own static fields. The
+    /// static fields of .NET and ASP.NET Core remain shared. The code is compiled again, which is much slower.
     /// </param>
-    /// <returns>Its exit code.</returns>
+    /// <returns>The exit code of the program.</returns>
     /// <exception cref="ArgumentException">The assembly has no entry point.</exception>
-    /// <exception cref="InvalidOperationException">The test runs in the fast mode.</exception>
+    /// <exception cref="InvalidOperationException">The test runs in fast mode.</exception>
     public async Task<int> RunMainAsync(Assembly program, string[] arguments, bool hasOwnStatics = false)
     {
         ArgumentNullException.ThrowIfNull(program);
@@ -65,10 +69,12 @@ public sealed class MachineProcess : ISpawner, IEntropy
         return ExitCode.Value;
     }
 
-    /// <summary>Serves gRPC services: <c>process.Serve(server => Locks.BindService(server, service))</c>.</summary>
-    /// <param name="bind">
-    /// Binds the generated services. Each call runs as a task of this process. More services can be added later.
-    /// </param>
+    /// <summary>Serves gRPC services on this machine.</summary>
+    /// <remarks>
+    /// For example: <c>process.Serve(server => Locks.BindService(server, service))</c>. Each gRPC call runs as a task
+    /// of this process. Call this method again to add more services.
+    /// </remarks>
+    /// <param name="bind">A function that binds the generated services.</param>
     public void Serve(Action<ServiceBinderBase> bind)
     {
         ArgumentNullException.ThrowIfNull(bind);
@@ -78,23 +84,27 @@ public sealed class MachineProcess : ISpawner, IEntropy
     }
 
     /// <summary>
-    /// Returns what a generated client takes instead of a channel: <c>new
-    /// Locks.LocksClient(process.Connect("server"))</c>.
+    /// Returns a call invoker for another machine, which you pass to a generated gRPC client instead of a channel.
     /// </summary>
+    /// <remarks>For example: <c>new Locks.LocksClient(process.Connect("server"))</c>.</remarks>
     /// <param name="machine">
-    /// The machine to call. If no machine of that name serves, calls fail with <see cref="StatusCode.Unavailable"/>.
+    /// The name of the machine to call. If no machine with that name is serving, calls fail with
+    /// <see cref="StatusCode.Unavailable"/>.
     /// </param>
     public CallInvoker Connect(string machine) => _world.Network.Connect(_process, machine);
 
-    /// <summary>Starts a concurrent task. If it throws, the execution fails.</summary>
+    /// <summary>
+    /// Starts a concurrent task in this process. If the task throws an exception, the execution fails.
+    /// </summary>
     public Task Spawn(string name, Func<Task> body) => _process.Spawn(name, body);
 
     /// <inheritdoc/>
     public int Next(string site, int bound) => _process.Next(site, bound);
 
-    /// <summary>Waits in this machine's virtual time.</summary>
+    /// <summary>Returns a task that completes after a delay on this machine's virtual clock.</summary>
     public Task Delay(TimeSpan time) => Task.Delay(time, _process.Clock, CancellationToken.None);
 
-    /// <summary>Adds a line to the story. The text is part of the execution's hash.</summary>
+    /// <summary>Adds a line to the trace.</summary>
+    /// <remarks>The text is part of the execution's hash, so it must be deterministic.</remarks>
     public void Note(string text) => _world.Note(Name, text);
 }

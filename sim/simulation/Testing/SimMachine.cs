@@ -3,12 +3,13 @@ using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Testing;
 
-/// <summary>
-/// A machine that runs one program. The test controls it here; its program sees a <see cref="MachineProcess"/>.
-/// </summary>
+/// <summary>Represents a simulated machine that runs one program.</summary>
 /// <remarks>
-/// Divergence: a kill happens where code awaits, blocks or is paused by the search, or before it sends something or
-/// changes a file; never in the code between.
+/// The test controls the machine through this class. The program itself receives a <see cref="MachineProcess"/>.
+/// <para>
+/// Unlike a real kill, a simulated kill takes effect only where the code awaits, blocks, is preempted by the search,
+/// sends data or changes a file. It never takes effect between those points.
+/// </para>
 /// </remarks>
 public sealed class SimMachine
 {
@@ -51,33 +52,48 @@ public sealed class SimMachine
         }
     }
 
-    /// <summary>The name that other machines connect to.</summary>
+    /// <summary>Gets the host name that other machines connect to.</summary>
     public string Name { get; }
 
-    /// <summary>False from the end of its process, as by <see cref="Kill"/>, until a restart.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the process is running. The value is <see langword="false"/> after the process
+    /// has exited or <see cref="Kill"/> has ended it, until a restart.
+    /// </summary>
     public bool IsAlive => Process.IsAlive;
 
-    /// <summary>True from <see cref="Pause"/> until <see cref="Resume"/>.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the machine is paused, from <see cref="Pause"/> until <see cref="Resume"/>.
+    /// </summary>
     public bool IsPaused => Process.IsPaused;
 
-    /// <summary>The exit code of the last process that has ended; null while the first process runs.</summary>
-    /// <remarks>As in a shell, it is 134 after a crash, 137 after a kill, and 143 after an unhandled SIGTERM.</remarks>
+    /// <summary>
+    /// Gets the exit code of the last process that exited, or <see langword="null"/> while the first process is
+    /// running.
+    /// </summary>
+    /// <remarks>
+    /// As in a shell, the exit code is 134 after a crash, 137 after a kill, and 143 after an unhandled SIGTERM.
+    /// </remarks>
     public int? ExitCode { get; private set; }
 
-    /// <summary>How often the program was started again, by the test, a fault or the restart policy.</summary>
+    /// <summary>
+    /// Gets the number of times that the test, a fault or the restart policy has restarted the program.
+    /// </summary>
     public int Restarts { get; private set; }
 
     /// <summary>
-    /// Completes when the program returns, in any of its runs, or when the machine is killed. It never fails. An exit
-    /// after which the restart policy starts the program again doesn't count.
+    /// Gets a task that completes when any run of the program returns, or when the machine is killed.
     /// </summary>
+    /// <remarks>
+    /// The task never fails. It does not complete at an exit after which the restart policy restarts the program.
+    /// </remarks>
     public Task Completion => _end.Task;
 
-    /// <summary>
-    /// The folder that is the machine's disk for <c>System.IO</c>, and its program's working and home directory. What
-    /// the test itself writes there is durable.
-    /// </summary>
-    /// <exception cref="InvalidOperationException">The test runs in the fast mode.</exception>
+    /// <summary>Gets the folder that serves as the machine's disk for <c>System.IO</c>.</summary>
+    /// <remarks>
+    /// This folder is also the program's working directory and home directory. Files that the test itself writes there
+    /// are durable immediately.
+    /// </remarks>
+    /// <exception cref="InvalidOperationException">The test runs in fast mode.</exception>
     public string Folder => _world.HostFor(nameof(Folder)).FolderOf(this);
 
     internal MachineOptions Options { get; }
@@ -94,15 +110,18 @@ public sealed class SimMachine
     /// <summary>The current run of the program.</summary>
     internal SimProcess Process { get; private set; }
 
-    /// <summary>Returns the location at which the test finds a file of the machine.</summary>
-    /// <param name="path">A path as the program uses it: relative, or in <see cref="MachineOptions.Mounts"/>.</param>
-    /// <exception cref="InvalidOperationException">The test runs in the fast mode.</exception>
+    /// <summary>Returns the path at which the test can access one of the machine's files.</summary>
+    /// <param name="path">
+    /// The path that the program uses: a relative path, or a path in <see cref="MachineOptions.Mounts"/>.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The test runs in fast mode.</exception>
     public string PathOf(string path) => _world.HostFor(nameof(PathOf)).PathOf(this, path);
 
-    /// <summary>
-    /// Kills the program: no more of its code runs, not even a <c>finally</c>, and its connections break. Only
-    /// <see cref="Restart"/> and <see cref="CutPower"/> start it again.
-    /// </summary>
+    /// <summary>Kills the process and breaks its connections.</summary>
+    /// <remarks>
+    /// No more code of the process runs, not even <c>finally</c> blocks. The restart policy does not apply: only
+    /// <see cref="Restart"/> and <see cref="CutPower"/> start the program again.
+    /// </remarks>
     public void Kill()
     {
         End("FAULT killed", isSilent: false, Killed);
@@ -110,10 +129,11 @@ public sealed class SimMachine
         _world.Host?.HaltIfKilled();
     }
 
-    /// <summary>
-    /// Sends SIGTERM. A program that handles it, as .NET's hosts do, ends when it returns; any other ends at once.
-    /// </summary>
-    /// <returns>A task that completes when the process has ended.</returns>
+    /// <summary>Sends SIGTERM to the process.</summary>
+    /// <remarks>
+    /// A program that handles the signal, as .NET hosts do, exits when it returns. Any other program exits immediately.
+    /// </remarks>
+    /// <returns>A task that completes when the process has exited.</returns>
     public Task StopAsync()
     {
         if (!IsAlive)
@@ -133,9 +153,10 @@ public sealed class SimMachine
         return _stopped.Task;
     }
 
-    /// <summary>Kills the program and starts it again from the beginning.</summary>
+    /// <summary>Kills the process, if it is running, and starts the program again from the beginning.</summary>
     /// <param name="isSilent">
-    /// False to break its connections at once; true to let the peers find out only by their keep-alive timeouts.
+    /// <see langword="false"/> to break the connections immediately; <see langword="true"/> to let the peers notice
+    /// only through their keep-alive timeouts.
     /// </param>
     public void Restart(bool isSilent = false)
     {
@@ -145,10 +166,8 @@ public sealed class SimMachine
         _world.Host?.HaltIfKilled();
     }
 
-    /// <summary>
-    /// Cuts the machine's power, and starts it again. The search decides what is left on the disk of what was not
-    /// synced.
-    /// </summary>
+    /// <summary>Cuts the machine's power and restarts the machine.</summary>
+    /// <remarks>The search decides which unsynced data remains on the disk.</remarks>
     public void CutPower()
     {
         LosePower("FAULT loses its power and restarts");
@@ -157,9 +176,11 @@ public sealed class SimMachine
     }
 
     /// <summary>
-    /// Like <see cref="CutPower"/>, but the machine stays off until <see cref="Restart"/>. Meanwhile it doesn't
-    /// respond, so connection attempts time out instead of being refused.
+    /// Cuts the machine's power like <see cref="CutPower"/>, but leaves the machine off until <see cref="Restart"/>.
     /// </summary>
+    /// <remarks>
+    /// While the machine is off, it does not respond, so connection attempts time out instead of being refused.
+    /// </remarks>
     public void PowerOff()
     {
         LosePower("FAULT loses its power");
@@ -167,8 +188,10 @@ public sealed class SimMachine
         _world.Host?.HaltIfKilled();
     }
 
-    /// <summary>Limits the room on the machine's disk: writes beyond it fail as on a full one.</summary>
-    /// <param name="freeBytes">The room that is left now, at least 0; null removes the limit.</param>
+    /// <summary>Limits the free space on the machine's disk. Writes beyond the limit fail as on a full disk.</summary>
+    /// <param name="freeBytes">
+    /// The number of bytes that are free from now on, at least 0; or <see langword="null"/> to remove the limit.
+    /// </param>
     public void LimitDisk(long? freeBytes)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(freeBytes ?? 0, nameof(freeBytes));
@@ -176,7 +199,7 @@ public sealed class SimMachine
         Disk.Faults = Disk.Faults with { CapacityBytes = Disk.UsedBytes + freeBytes };
     }
 
-    /// <summary>Lets each sync of the machine's disk take some time; zero ends that.</summary>
+    /// <summary>Makes each fsync on the machine's disk take the specified time. Zero ends the slowdown.</summary>
     public void SlowDisk(TimeSpan sync)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(sync, TimeSpan.Zero);
@@ -185,9 +208,10 @@ public sealed class SimMachine
         Disk.Faults = Disk.Faults with { SlowSyncPercent = isSlow ? 100 : 0, SlowSync = sync };
     }
 
-    /// <summary>
-    /// Pauses the machine: nothing runs on it until <see cref="Resume"/>, and then everything that has become due.
-    /// </summary>
+    /// <summary>Pauses the machine until <see cref="Resume"/> is called.</summary>
+    /// <remarks>
+    /// No code runs on a paused machine. When the machine resumes, it runs all work that became due during the pause.
+    /// </remarks>
     public void Pause()
     {
         if (!IsPaused)
@@ -197,7 +221,7 @@ public sealed class SimMachine
         }
     }
 
-    /// <summary>Resumes the machine.</summary>
+    /// <summary>Resumes a paused machine.</summary>
     public void Resume()
     {
         if (IsPaused)
@@ -207,9 +231,8 @@ public sealed class SimMachine
         }
     }
 
-    /// <summary>
-    /// Moves the machine's wall clock forward, or back by a negative time. Timers and timestamps are not affected.
-    /// </summary>
+    /// <summary>Moves the machine's wall clock forward, or backward if the value is negative.</summary>
+    /// <remarks>Timers and timestamps are not affected.</remarks>
     public void JumpClock(TimeSpan by)
     {
         _world.Log(Name, $"FAULT wall clock jumps by {by.TotalSeconds:0.###} s");

@@ -7,11 +7,12 @@ using Vigil.Sim.Testing.Hosting;
 namespace Vigil.Sim.Testing;
 
 /// <summary>
-/// The simulated environment of one execution of a test: machines, their network, faults and invariants.
+/// Represents the simulated environment of one execution of a test: the machines, their network, faults and invariants.
 /// </summary>
 /// <remarks>
-/// Each execution gets a new one, and the test must create everything else anew too: no state may carry over from one
-/// execution to the next. Not thread-safe, and need not be: only one step runs at a time.
+/// Each execution gets a new world. The test must also create all its other state in each execution, because no state
+/// may carry over to the next execution. This class is not thread-safe. It does not need to be, because only one step
+/// runs at a time.
 /// </remarks>
 public sealed class SimWorld
 {
@@ -38,10 +39,10 @@ public sealed class SimWorld
         _test.OnFailure = (task, failure) => Threw(TestExecution.Name, task, failure);
     }
 
-    /// <summary>The test's own clock, in virtual time.</summary>
+    /// <summary>Gets the test's own clock, which runs in virtual time.</summary>
     public TimeProvider Clock => _test.Clock;
 
-    /// <summary>The machines started so far, in that order.</summary>
+    /// <summary>Gets the machines that have been started so far, in the order in which they were started.</summary>
     public IReadOnlyList<SimMachine> Machines => _machines;
 
     internal SimNetwork Network { get; }
@@ -76,20 +77,16 @@ public sealed class SimWorld
     /// <summary>
     /// Starts a machine that runs an asynchronous program, such as a client or a service with a loop.
     /// </summary>
-    /// <param name="name">The name that other machines connect to. Must be unique.</param>
-    /// <param name="main">
-    /// The machine's program. It starts again from the beginning each time the machine is restarted.
-    /// </param>
-    /// <exception cref="ArgumentException">A machine of that name already exists.</exception>
+    /// <param name="name">The unique host name that other machines connect to.</param>
+    /// <param name="main">The machine's program. It runs again from the beginning after each restart.</param>
+    /// <exception cref="ArgumentException">A machine with that name already exists.</exception>
     public SimMachine Start(string name, Func<MachineProcess, Task> main) => Start(name, drift: 0, main);
 
-    /// <summary>Starts a machine with a restart policy, mounted paths or another disk model.</summary>
-    /// <param name="name">The name that other machines connect to. Must be unique.</param>
-    /// <param name="main">
-    /// The machine's program. It starts again from the beginning each time the machine is restarted.
-    /// </param>
+    /// <summary>Starts a machine with options, such as a restart policy, mounted paths or a disk model.</summary>
+    /// <param name="name">The unique host name that other machines connect to.</param>
+    /// <param name="main">The machine's program. It runs again from the beginning after each restart.</param>
     /// <param name="options">The machine's configuration.</param>
-    /// <exception cref="ArgumentException">A machine of that name already exists, or a mount is invalid.</exception>
+    /// <exception cref="ArgumentException">A machine with that name already exists, or a mount is invalid.</exception>
     public SimMachine Start(string name, Func<MachineProcess, Task> main, MachineOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -123,32 +120,37 @@ public sealed class SimWorld
         return started;
     }
 
-    /// <summary>Starts a machine that only serves.</summary>
-    /// <param name="name">The name that other machines connect to. Must be unique.</param>
-    /// <param name="main">
-    /// Sets the machine up. Other steps may run first, and calls are refused until then: await
-    /// <see cref="SimMachine.Completion"/> to be sure that it is set up. It runs again each time the machine is
-    /// restarted.
-    /// </param>
-    /// <exception cref="ArgumentException">A machine of that name already exists.</exception>
+    /// <summary>
+    /// Starts a machine with a synchronous setup function, such as a server that only responds to calls.
+    /// </summary>
+    /// <remarks>
+    /// Other steps can run before the setup, and calls to the machine fail until then. To wait for the setup, await
+    /// <see cref="SimMachine.Completion"/>.
+    /// </remarks>
+    /// <param name="name">The unique host name that other machines connect to.</param>
+    /// <param name="main">The function that sets up the machine. It runs again after each restart.</param>
+    /// <exception cref="ArgumentException">A machine with that name already exists.</exception>
     public SimMachine Start(string name, Action<MachineProcess> main) => Start(name, AsAsync(main));
 
-    /// <summary>Waits in virtual time.</summary>
+    /// <summary>Returns a task that completes after a delay in virtual time.</summary>
     public Task Delay(TimeSpan time) => Task.Delay(time, _test.Clock, CancellationToken.None);
 
-    /// <summary>Chooses a parameter of the test itself: how many clients, who does what, for how long.</summary>
-    /// <param name="site">What is chosen, as <c>area.what</c>.</param>
-    /// <param name="bound">The number of possible values; at least 1.</param>
+    /// <summary>
+    /// Lets the search choose a parameter of the test, such as the number of clients or the next operation.
+    /// </summary>
+    /// <param name="site">A label for the choice, in the form <c>area.what</c>.</param>
+    /// <param name="bound">The number of possible values, at least 1.</param>
     /// <returns>
-    /// A number in [0, <paramref name="bound"/>). Shrinking moves it towards 0, which should be the simplest value.
+    /// A number in [0, <paramref name="bound"/>). Shrinking moves the number toward 0, so make 0 the simplest case.
     /// </returns>
     public int Choose(string site, int bound) => _scheduler.Choices.Next(ChoiceKind.Workload, site, bound);
 
-    /// <summary>Fails the execution unless a condition holds now.</summary>
-    /// <param name="condition">What must be true.</param>
-    /// <param name="message">The failure message: what it means that the condition does not hold.</param>
+    /// <summary>Fails the execution if a condition is false.</summary>
+    /// <param name="condition">The condition that must be true.</param>
+    /// <param name="message">The failure message, which describes what went wrong if the condition is false.</param>
     /// <param name="expression">
-    /// Supplied by the compiler. Distinguishes this check from others while a failure is shrunk.
+    /// The source text of the condition, which identifies this check during shrinking. The compiler supplies this
+    /// value.
     /// </param>
     public void Check(
         bool condition, string message, [CallerArgumentExpression(nameof(condition))] string expression = "")
@@ -161,31 +163,37 @@ public sealed class SimWorld
     }
 
     /// <summary>
-    /// Checks an invariant after each step from now on, and fails the execution as soon as it does not hold.
+    /// Registers an invariant that is checked after every later step. The execution fails as soon as the invariant is
+    /// violated.
     /// </summary>
     /// <param name="law">The failure message: a sentence that says what went wrong.</param>
-    /// <param name="holds">Returns whether the invariant holds. Must not change anything.</param>
+    /// <param name="holds">A function that returns whether the invariant holds. It must not have side effects.</param>
     public void Always(string law, Func<bool> holds) => _laws.Add((law, holds));
 
-    /// <summary>Fails the execution because a law is broken.</summary>
+    /// <summary>Fails the execution because a property is violated.</summary>
     /// <param name="law">
-    /// The name of the law, with which the failure message begins. A shrunk failure breaks the same law.
+    /// The name of the property. The failure message starts with this name, and a shrunk failure violates the same
+    /// property.
     /// </param>
-    /// <param name="message">What happened instead.</param>
+    /// <param name="message">A description of the violation.</param>
     public void Fail(string law, string message) => Break(new Broken(law, $"{law}: {message}"));
 
     /// <summary>
-    /// Counts a situation that the test is meant to reach. With <see cref="SimulationResult.Reached"/> a test can make
-    /// sure that its laws did not hold merely because nothing happened.
+    /// Records that the execution reached a coverage point, which is a situation that the test is meant to cover.
     /// </summary>
-    /// <param name="mark">The name of the situation.</param>
+    /// <remarks>
+    /// Use <see cref="SimulationResult.Reached"/> to verify that the test did not pass only because the situation never
+    /// occurred.
+    /// </remarks>
+    /// <param name="mark">The name of the coverage point.</param>
     public void Reach(string mark) => Marks.Add(mark, 1);
 
-    /// <summary>Adds a line to the story. The text is part of the execution's hash.</summary>
+    /// <summary>Adds a line to the trace.</summary>
+    /// <remarks>The text is part of the execution's hash, so it must be deterministic.</remarks>
     public void Note(string text) => Note(TestExecution.Name, text);
 
     /// <summary>
-    /// Breaks every connection between two machines, at both ends at once. Messages in flight are lost.
+    /// Resets all connections between two machines, at both ends at once. Messages in flight are lost.
     /// </summary>
     public void Reset(string one, string other)
     {
@@ -194,10 +202,11 @@ public sealed class SimWorld
         Faults.Reset(Route.Between(one, other));
     }
 
-    /// <summary>
-    /// Blocks all messages from one machine to another until <see cref="Unblock"/>, as a broken route does. If that
-    /// lasts until keep-alive pings fail, calls end with the status that .NET gives for it, <c>Internal</c>.
-    /// </summary>
+    /// <summary>Blocks all messages from one machine to another until <see cref="Unblock"/> is called.</summary>
+    /// <remarks>
+    /// The opposite direction is not affected. If the block lasts until keep-alive pings fail, gRPC calls end with the
+    /// status <c>Internal</c>, as they do in .NET.
+    /// </remarks>
     public void Block(string from, string to)
     {
         Mention(from, to);
@@ -205,10 +214,11 @@ public sealed class SimWorld
         Faults.LogBlocked(new Route(from, to));
     }
 
-    /// <summary>
-    /// Ends <see cref="Block"/>. Delayed messages arrive, unless their connection was given up in the meantime.
-    /// </summary>
-    /// <remarks>A partition from <see cref="Disturb"/> is independent, and lasts until its own end.</remarks>
+    /// <summary>Removes a block that <see cref="Block"/> added.</summary>
+    /// <remarks>
+    /// Delayed messages then arrive, unless their connection has timed out. A partition that <see cref="Disturb"/>
+    /// injected is independent of this method, and lasts until its own end.
+    /// </remarks>
     public void Unblock(string from, string to)
     {
         Mention(from, to);
@@ -216,16 +226,18 @@ public sealed class SimWorld
         Faults.LogUnblocked(new Route(from, to));
     }
 
-    /// <summary>Adds latency to each message from one machine to another; zero removes it.</summary>
+    /// <summary>Adds latency to each message from one machine to another. Zero removes the added latency.</summary>
     public void Slow(string from, string to, TimeSpan extra)
     {
         Mention(from, to);
         Faults.SetLatency([new Route(from, to)], extra);
     }
 
-    /// <summary>Injects faults that the search chooses: which, when, where and for how long.</summary>
-    /// <param name="options">Which faults to inject; null for the defaults, without restarts and clock jumps.</param>
-    /// <returns>A task that completes when the last fault is over.</returns>
+    /// <summary>Starts injecting faults. The search chooses their kind, time, target and duration.</summary>
+    /// <param name="options">
+    /// The faults to inject, or <see langword="null"/> for the defaults, which are network faults and pauses.
+    /// </param>
+    /// <returns>A task that completes when the last fault has ended.</returns>
     public Task Disturb(DisturbanceOptions? options = null)
     {
         var disturbance = new WorldFaults(this, options ?? new DisturbanceOptions(), ++_disturbances);

@@ -7,21 +7,25 @@ using Vigil.Sim.Testing.Hosting;
 namespace Vigil.Sim.Testing;
 
 /// <summary>
-/// Runs a service under a simulated scheduler, network and clock, and searches its interleavings for failures.
+/// Runs a service in fast mode, with a simulated scheduler, network and clock, and explores its interleavings.
 /// </summary>
 /// <remarks>
-/// A test is a function that takes a <see cref="SimWorld"/>: it starts machines, waits for their work, and says what
-/// must hold. It runs once for each execution, and the search decides everything that happens in it. Each of these
-/// methods is synchronous and runs each execution on one thread; several calls may run concurrently. A step that takes
-/// longer than <see cref="SimulationOptions.StepTimeMax"/> of real time ends the search with a failure, and its
-/// thread is left behind.
+/// A test is a function that takes a <see cref="SimWorld"/>. It starts machines, waits for their work, and checks
+/// properties. The function runs once for each execution, and the search makes every nondeterministic choice in it.
+/// <para>
+/// The methods of this class are synchronous and run each execution on one thread. You can make several calls
+/// concurrently. If a step takes more real time than <see cref="SimulationOptions.StepTimeMax"/>, the search ends with
+/// a failure and abandons the thread of that step.
+/// </para>
 /// </remarks>
 public static class Simulation
 {
-    /// <summary>Runs executions until one fails or the maximum is reached, and shrinks the failure.</summary>
+    /// <summary>Runs executions until one fails or a limit is reached, and shrinks the failure.</summary>
     /// <param name="options">The strategy and limits of the search.</param>
-    /// <param name="test">The test. It must create everything anew each time it is called.</param>
-    /// <exception cref="ArgumentException">The strategy is one of Coyote's, which has a search of its own.</exception>
+    /// <param name="test">The test. It must create all its state each time it is called.</param>
+    /// <exception cref="ArgumentException">
+    /// The strategy is one of Coyote's. Use <c>CoyoteSimulation</c> for those strategies.
+    /// </exception>
     public static SimulationResult Search(SimulationOptions options, Func<SimWorld, Task> test) =>
         Search(options, test, static tally => tally.RunAll());
 
@@ -47,26 +51,35 @@ public static class Simulation
     }
 
     /// <summary>
-    /// Searches, and throws a failure with its story, seed and the command that reproduces it: a one-line test for
-    /// any framework.
+    /// Explores the interleavings of a test, and throws an exception if the test fails. You can call this method from
+    /// any test framework.
     /// </summary>
     /// <remarks>
-    /// The schedule of a failure is saved in the folder <c>failures</c> next to the test's binaries. With
-    /// VIGIL_TEST_SCHEDULE set to that file, the test replays it instead of searching; a schedule of another test is
-    /// ignored. VIGIL_TEST_SEED sets the first seed of the search, and VIGIL_TEST_EXECUTIONS its number of executions,
-    /// without a limit of time. An HTML page of the failure is saved beside the schedule.
+    /// The exception message contains the trace, the seed, and the command that reproduces the failure. The schedule
+    /// file and an HTML report of the failure are saved in the folder <c>failures</c> next to the test's binaries.
+    /// <para>
+    /// If the environment variable VIGIL_TEST_SCHEDULE names such a schedule file, the test replays the file instead of
+    /// searching. A schedule of another test is ignored. VIGIL_TEST_SEED sets the first seed of the search.
+    /// VIGIL_TEST_EXECUTIONS sets the number of executions and removes the time limit.
+    /// </para>
     /// <para>
     /// For an FsCheck property, use <c>[SeededProperty]</c> from the package Vigil.Simulation.FsCheck. In any other
     /// FsCheck property, the schedule is neither shrunk nor saved, because it can't be replayed without its input.
     /// </para>
     /// </remarks>
-    /// <param name="test">The test. It must create everything anew each time it is called.</param>
-    /// <param name="options">The strategy and limits of the search; null for the defaults.</param>
-    /// <param name="name">Supplied by the compiler: the name of the calling method, as test filters know it.</param>
-    /// <returns>The result of the search; null when a schedule was replayed and nothing failed.</returns>
+    /// <param name="test">The test. It must create all its state each time it is called.</param>
+    /// <param name="options">The strategy and limits of the search, or <see langword="null"/> for the defaults.</param>
+    /// <param name="name">
+    /// The name of the calling method, which test filters use. The compiler supplies this value.
+    /// </param>
+    /// <returns>
+    /// The result of the search, or <see langword="null"/> if a schedule was replayed and the test passed.
+    /// </returns>
     /// <exception cref="SimulationFailedException">The test failed.</exception>
     /// <exception cref="ScheduleFormatException">VIGIL_TEST_SCHEDULE names a file that can't be replayed.</exception>
-    /// <exception cref="InvalidOperationException">A situation that the test requires was too rare.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// A situation that the test requires occurred in too few executions.
+    /// </exception>
     /// <exception cref="FormatException">VIGIL_TEST_SEED or VIGIL_TEST_EXECUTIONS is invalid.</exception>
     /// <example><c>[Fact] public void Nobody_waits_for_ever() => Simulation.Check(RunAsync);</c></example>
     public static SimulationResult? Check(
@@ -142,13 +155,13 @@ public static class Simulation
             : null;
     }
 
-    /// <summary>Runs the one execution of a seed, without shrinking its failure.</summary>
+    /// <summary>Runs the single execution that a seed determines. A failure is not shrunk.</summary>
     /// <param name="seed">The seed that a failure reports.</param>
     /// <param name="options">The options of the search that found the failure.</param>
     /// <param name="test">The test.</param>
     /// <exception cref="ArgumentException">
-    /// The strategy learns from earlier executions, so the seed alone does not determine this one; replay the
-    /// schedule.
+    /// The strategy learns from earlier executions, so the seed alone does not determine the execution. Replay the
+    /// schedule instead.
     /// </exception>
     public static SimulationResult Run(ulong seed, SimulationOptions options, Func<SimWorld, Task> test)
     {
@@ -160,10 +173,11 @@ public static class Simulation
                 nameof(options));
     }
 
-    /// <summary>
-    /// Replays a schedule choice by choice. If the service has changed, up to 2,000 similar and random executions
-    /// search for the same failure.
-    /// </summary>
+    /// <summary>Replays a recorded schedule.</summary>
+    /// <remarks>
+    /// If the service has changed so that the schedule does not fit, this method searches up to 2,000 similar and
+    /// random executions for the same failure.
+    /// </remarks>
     /// <param name="schedule">A recorded schedule, such as <see cref="SimulationFailure.Schedule"/>.</param>
     /// <param name="test">The test.</param>
     public static SimulationReplay Replay(SimulationSchedule schedule, Func<SimWorld, Task> test)

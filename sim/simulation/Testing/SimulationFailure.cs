@@ -5,7 +5,7 @@ using static Vigil.Sim.Testing.FailureSections;
 
 namespace Vigil.Sim.Testing;
 
-/// <summary>A failing execution, after shrinking.</summary>
+/// <summary>Represents a failing execution after shrinking.</summary>
 public sealed record SimulationFailure
 {
     private const string Unstable =
@@ -17,42 +17,46 @@ public sealed record SimulationFailure
         + "Use [SeededProperty] from the package Vigil.Simulation.FsCheck instead of [Property]. It shrinks\n"
         + "the schedule too, and prints one seed that reproduces both the input and the schedule.";
 
-    /// <summary>What went wrong.</summary>
+    /// <summary>Gets the failure message.</summary>
     public required string Message { get; init; }
 
-    /// <summary>The seed of the original execution, before shrinking.</summary>
+    /// <summary>Gets the seed of the original execution, before shrinking.</summary>
     public required ulong Seed { get; init; }
 
-    /// <summary>The hash of the original execution.</summary>
+    /// <summary>Gets the hash of the original execution.</summary>
     public required ulong Hash { get; init; }
 
-    /// <summary>The number of the execution in its search, counted from 1; 0 when no search found it.</summary>
+    /// <summary>
+    /// Gets the one-based number of the execution in its search, or 0 if the failure does not come from a search.
+    /// </summary>
     public required int Execution { get; init; }
 
-    /// <summary>The number of choices in the original execution.</summary>
+    /// <summary>Gets the number of choices in the original execution.</summary>
     public required int ChoicesFound { get; init; }
 
-    /// <summary>The shrunk execution, ready to be replayed.</summary>
+    /// <summary>Gets the schedule of the shrunk execution, which you can replay.</summary>
     public required SimulationSchedule Schedule { get; init; }
 
     /// <summary>
-    /// What happened in the shrunk execution, in order: messages, faults and notes. The last line is the failure.
+    /// Gets the trace of the shrunk execution: its messages, faults and notes in order. The last line is the failure.
     /// </summary>
     public IReadOnlyList<string> Story => [.. Lines.Select(static line => $"{line}")];
 
-    /// <summary>
-    /// False when the same choices led to a different execution: the test then depends on something that the
-    /// simulation does not control, and the failure could neither be shrunk nor replayed.
-    /// </summary>
+    /// <summary>Gets a value indicating whether the same choices led to the same execution again.</summary>
+    /// <remarks>
+    /// If the value is <see langword="false"/>, the test depends on something that the simulation does not control, and
+    /// the failure can be neither shrunk nor replayed.
+    /// </remarks>
     public required bool IsDeterministic { get; init; }
 
-    /// <summary>
-    /// Commands that reproduce the failure in any shell and folder: first by its schedule, then by its seed. Empty when
-    /// only the methods of <see cref="Simulation"/> can.
-    /// </summary>
+    /// <summary>Gets the commands that reproduce the failure: first from its schedule, then from its seed.</summary>
+    /// <remarks>
+    /// The commands work in any shell and folder. The list is empty if only the methods of <see cref="Simulation"/> can
+    /// reproduce the failure.
+    /// </remarks>
     public IReadOnlyList<string> Commands { get; init; } = [];
 
-    /// <summary>The whole failure as text, with numbered lines of the story.</summary>
+    /// <summary>Returns the full failure report, including the numbered lines of the trace.</summary>
     public override string ToString()
     {
         var changed = Schedule.Choices.Count(static choice => choice.Value > 0);
@@ -87,9 +91,8 @@ public sealed record SimulationFailure
     /// <summary>The story, before it is formatted as text.</summary>
     internal IReadOnlyList<TraceLine> Lines { get; init; } = [];
 
-    /// <summary>
-    /// The failure as a self-contained HTML page: a lane for each machine or thread, and time from top to bottom.
-    /// </summary>
+    /// <summary>Returns a self-contained HTML report of the failure.</summary>
+    /// <remarks>The report has a column for each machine or thread. Time runs from top to bottom.</remarks>
     public string ToPage() => PageWriter.Write(TestPage.Of(this));
 
     /// <summary>How to reproduce the failure.</summary>

@@ -3,59 +3,68 @@ using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Testing;
 
-/// <summary>The strategy and limits of a search.</summary>
+/// <summary>Represents the strategy and limits of a search in fast mode.</summary>
 public sealed record SimulationOptions
 {
-    /// <summary>The seed of the first execution. Each later execution takes the next number.</summary>
+    /// <summary>Gets the seed of the first execution. The default is 1.</summary>
+    /// <remarks>Each later execution uses the next number.</remarks>
     public ulong Seed { get; init; } = 1;
 
-    /// <summary>The maximum number of executions. At least 1.</summary>
+    /// <summary>Gets the maximum number of executions, which must be at least 1. The default is 1,000.</summary>
     public int Executions { get; init; } = 1000;
 
-    /// <summary>
-    /// The real time after which the search stops, once an execution has ended; null for no limit. Shrinking a failure
-    /// is not counted.
-    /// </summary>
+    /// <summary>Gets the real-time limit of the search, or <see langword="null"/> for no limit.</summary>
+    /// <remarks>
+    /// The search finishes the current execution before it stops. The time for shrinking a failure is not counted.
+    /// </remarks>
     public TimeSpan? Time { get; init; }
 
-    /// <summary>The number of executions that run at once, each on its own thread. From 1 to 512.</summary>
+    /// <summary>Gets the number of executions that run in parallel, from 1 to 512. The default is 1.</summary>
     /// <remarks>
-    /// The result is the same for every number. With more than one, executions must not share mutable state.
-    /// Strategies that need the result of each execution for the next run one at a time.
+    /// Each worker has its own thread. The number of workers does not change the result. With more than one worker,
+    /// executions must not share mutable state. Strategies that learn from earlier executions run one execution at a
+    /// time.
     /// </remarks>
     public int Workers { get; init; } = 1;
 
-    /// <summary>
-    /// The search strategy. Coyote's strategies need <c>CoyoteSimulation</c> of the package Vigil.Simulation.Coyote.
-    /// </summary>
+    /// <summary>Gets the search strategy. The default is <c>Random</c>.</summary>
+    /// <remarks>
+    /// For Coyote's strategies, use <c>CoyoteSimulation</c> from the package Vigil.Simulation.Coyote.
+    /// </remarks>
     public Strategy Strategy { get; init; }
 
     /// <summary>
-    /// The maximum number of steps in an execution; one that has not ended by then fails. At least 1.
+    /// Gets the maximum number of steps in an execution, which must be at least 1. The default is 100,000.
     /// </summary>
+    /// <remarks>An execution that exceeds this limit fails.</remarks>
     public int StepsMax { get; init; } = 100_000;
 
     /// <summary>
-    /// The maximum number of steps while virtual time stands still; an execution with more fails. At least 1.
+    /// Gets the maximum number of steps without an advance of virtual time, which must be at least 1. The default is
+    /// 25,000.
     /// </summary>
     /// <remarks>
-    /// This ends code that yields in a loop until something happens: time can't advance while it does.
+    /// An execution that exceeds this limit fails. The limit detects code that yields in a loop until something
+    /// happens, because virtual time cannot advance during such a loop.
     /// </remarks>
     public int StepsAtOneTimeMax { get; init; } = SimulationSchedule.StepsAtOneTimeDefault;
 
-    /// <summary>
-    /// The real time that a step may take before the search ends with a failure that names it; zero for no limit.
-    /// </summary>
+    /// <summary>Gets the real-time limit for one step, or zero for no limit. The default is 30 seconds.</summary>
     /// <remarks>
-    /// A step can't be stopped, so its thread is left behind. The limit does not apply while a debugger is attached.
-    /// With zero the search runs on the calling thread, otherwise on one of its own.
+    /// If a step exceeds the limit, the search ends with a failure that names the step. The step cannot be stopped, so
+    /// its thread is abandoned. The limit does not apply while a debugger is attached. With zero, the search runs on
+    /// the calling thread. Otherwise, it runs on a dedicated thread.
     /// </remarks>
     public TimeSpan StepTimeMax { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The maximum number of executions to shrink a failure; 0 to leave it as it was found.</summary>
+    /// <summary>
+    /// Gets the maximum number of executions for shrinking a failure, or 0 to skip shrinking. The default is 4,000.
+    /// </summary>
     public int ShrinkExecutionsMax { get; init; } = 4_000;
 
-    /// <summary>The behavior of the network without faults: by default, latencies of 1 to 10 ms.</summary>
+    /// <summary>
+    /// Gets the behavior of the network when no fault is active. The default has latencies of 1 to 10 milliseconds.
+    /// </summary>
     public LinkOptions Link { get; init; } = new() { LatencyMin = TimeSpan.FromMilliseconds(1), Latencies = 10 };
 
     /// <summary>
@@ -67,11 +76,14 @@ public sealed record SimulationOptions
     /// <summary>Runs the executions of a strategy that this library does not have; null for none.</summary>
     internal SearchEngine? Engine { get; init; }
 
-    /// <summary>Stops the search after the current execution; the result is what was found by then.</summary>
+    /// <summary>
+    /// Gets a token that stops the search after the current execution. The search then returns its result so far.
+    /// </summary>
     public CancellationToken Stop { get; init; }
 
     /// <summary>
-    /// Called after each execution of the search with the number of executions so far; null for no callback.
+    /// Gets a callback that receives the number of completed executions after each execution, or <see langword="null"/>
+    /// for no callback.
     /// </summary>
     public Action<int>? OnProgress { get; init; }
 }

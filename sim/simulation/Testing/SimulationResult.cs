@@ -1,21 +1,28 @@
 namespace Vigil.Sim.Testing;
 
-/// <summary>The result of a search.</summary>
-/// <param name="Executions">The number of executions, including the failing one but not those that shrank it.</param>
-/// <param name="Choices">The total number of choices in them.</param>
-/// <param name="Steps">The total number of steps in them.</param>
-/// <param name="Simulated">The total virtual time that passed in them.</param>
-/// <param name="Hash">
-/// A hash of everything that was chosen, sent and noted: the same whenever and wherever the search is repeated.
+/// <summary>Represents the result of a search.</summary>
+/// <param name="Executions">
+/// The number of executions, including the failing execution but excluding the executions for shrinking.
 /// </param>
-/// <param name="Failure">The first failure, shrunk; null when every execution passed.</param>
+/// <param name="Choices">The total number of choices in these executions.</param>
+/// <param name="Steps">The total number of steps in these executions.</param>
+/// <param name="Simulated">The total virtual time that passed in these executions.</param>
+/// <param name="Hash">
+/// A hash of all choices, messages and notes. Repeating the search gives the same hash on any machine.
+/// </param>
+/// <param name="Failure">
+/// The first failure after shrinking, or <see langword="null"/> if every execution passed.
+/// </param>
 public sealed record SimulationResult(
     int Executions, long Choices, long Steps, TimeSpan Simulated, ulong Hash, SimulationFailure? Failure)
 {
     /// <summary>
-    /// The estimated chance, from 0 to 1, that one more execution would have an order of dependent steps that none so
-    /// far had (Good and Turing). Near 0, a longer search is unlikely to find more.
+    /// Gets the estimated probability, from 0 to 1, that one more execution would show a new behavior.
     /// </summary>
+    /// <remarks>
+    /// A behavior is an equivalence class of executions that have the same order of dependent steps. The value is a
+    /// Good-Turing estimate. If it is near 0, a longer search is unlikely to find more.
+    /// </remarks>
     public double NewBehaviorChance { get; init; } = 1;
 
     internal MarkCounts Marks { get; init; } = new();
@@ -23,22 +30,31 @@ public sealed record SimulationResult(
     internal FaultTally Faults { get; } = new();
 
     /// <summary>
-    /// Why the faults tested less than the test asked for: a machine name is unknown, or a call of
-    /// <see cref="SimWorld.Disturb"/> never injected a fault. Null if neither is the case.
+    /// Gets the reason why the search injected fewer faults than the test asked for, or <see langword="null"/> if there
+    /// is no such reason.
     /// </summary>
+    /// <remarks>
+    /// The possible reasons are that a fault names an unknown machine, or that a call to <see cref="SimWorld.Disturb"/>
+    /// never injected a fault.
+    /// </remarks>
     public string? Incomplete => Faults.Gap;
 
-    /// <summary>Returns how many faults of some kinds <see cref="SimWorld.Disturb"/> has injected.</summary>
+    /// <summary>
+    /// Returns the number of faults of the specified kinds that <see cref="SimWorld.Disturb"/> injected.
+    /// </summary>
     /// <param name="kinds">One kind, or several kinds whose counts are added.</param>
     public long Injected(Disturbances kinds) =>
         Enum.GetValues<Disturbances>().Where(kind => kinds.HasFlag(kind)).Sum(kind => Faults.Injected[$"{kind}"]);
 
-    /// <summary>How often the executions called <see cref="SimWorld.Reach"/> with a mark; 0 for never.</summary>
+    /// <summary>
+    /// Returns how many times the executions called <see cref="SimWorld.Reach"/> for a coverage point, or 0 if they
+    /// never did.
+    /// </summary>
     public long Reached(string mark) => Marks[mark];
 
-    /// <summary>Throws if the search found a failure, which fails a test of any framework.</summary>
+    /// <summary>Throws an exception if the search found a failure. This fails the test in any test framework.</summary>
     /// <exception cref="SimulationFailedException">
-    /// The search found a failure; the message is the whole story.
+    /// The search found a failure. The message contains the full report with the trace.
     /// </exception>
     public void ThrowIfFailed()
     {
@@ -49,7 +65,10 @@ public sealed record SimulationResult(
     }
 }
 
-/// <summary>Thrown when a search found a failure. The message is <see cref="SimulationFailure.ToString"/>.</summary>
+/// <summary>
+/// The exception that is thrown when a search finds a failure. The message is the result of
+/// <see cref="SimulationFailure.ToString"/>.
+/// </summary>
 public sealed class SimulationFailedException : Exception
 {
     internal SimulationFailedException(SimulationFailure failure)
@@ -58,6 +77,6 @@ public sealed class SimulationFailedException : Exception
         Failure = failure;
     }
 
-    /// <summary>The failure.</summary>
+    /// <summary>Gets the failure.</summary>
     public SimulationFailure Failure { get; }
 }

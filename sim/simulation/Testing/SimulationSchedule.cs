@@ -5,33 +5,32 @@ using Vigil.Sim.Engine.Schedules;
 
 namespace Vigil.Sim.Testing;
 
-/// <summary>
-/// The recorded choices of a test's execution, from which it can be replayed. A schedule file holds them as text.
-/// </summary>
+/// <summary>Represents the recorded choices of an execution, from which the execution can be replayed.</summary>
+/// <remarks>A schedule file contains a schedule as JSON.</remarks>
 public sealed record SimulationSchedule
 {
     /// <summary>More than correct services take, and few enough to be reached quickly.</summary>
     internal const int StepsAtOneTimeDefault = 25_000;
 
-    /// <summary>The choices, in order.</summary>
+    /// <summary>Gets the choices in order.</summary>
     public required IReadOnlyList<Choice> Choices { get; init; }
 
-    /// <summary>The order of events by name, to replay it on a service that has changed since.</summary>
+    /// <summary>Gets the order of the steps by name, which guides a replay after the service has changed.</summary>
     public required EventOrder Order { get; init; }
 
-    /// <summary>The hash of the execution.</summary>
+    /// <summary>Gets the hash of the execution.</summary>
     public required ulong Hash { get; init; }
 
-    /// <summary>The seed of the execution that this was shrunk from.</summary>
+    /// <summary>Gets the seed of the original execution, before shrinking.</summary>
     public required ulong Seed { get; init; }
 
-    /// <summary>The strategy that found it.</summary>
+    /// <summary>Gets the name of the strategy that found the execution.</summary>
     public required string Strategy { get; init; }
 
-    /// <summary>The failure message; empty when the execution passes.</summary>
+    /// <summary>Gets the failure message, or an empty string if the execution passes.</summary>
     public required string Message { get; init; }
 
-    /// <summary>The name of the test; empty when it is unknown.</summary>
+    /// <summary>Gets the name of the test, or an empty string if the name is unknown.</summary>
     public string Test { get; init; } = "";
 
     /// <summary>The location of the test; null for a test of machines, which only its own program can run.</summary>
@@ -43,16 +42,16 @@ public sealed record SimulationSchedule
     /// <summary>The <see cref="Broken.Key"/> of the failure; empty if unknown, as before format 4.</summary>
     internal string Check { get; init; } = "";
 
-    /// <summary>The behavior of the network.</summary>
+    /// <summary>Gets the behavior of the network.</summary>
     public required LinkOptions Link { get; init; }
 
-    /// <summary>The maximum number of steps.</summary>
+    /// <summary>Gets the maximum number of steps.</summary>
     public required int StepsMax { get; init; }
 
-    /// <summary>The maximum number of steps while virtual time stands still.</summary>
+    /// <summary>Gets the maximum number of steps without an advance of virtual time.</summary>
     public int StepsAtOneTimeMax { get; init; } = StepsAtOneTimeDefault;
 
-    /// <summary>Writes the schedule as JSON, for <see cref="Read"/>.</summary>
+    /// <summary>Returns the schedule as JSON, in the format that <see cref="Read"/> accepts.</summary>
     public string Write()
     {
         var setup = new TestSetup(Link, StepsMax, StepsAtOneTimeMax, Test, Check, Place, Input);
@@ -60,9 +59,9 @@ public sealed record SimulationSchedule
             new RecordedExecution<TestSetup>(Message, Strategy, Seed, Hash, setup, Choices, Order));
     }
 
-    /// <summary>Reads the output of <see cref="Write"/>.</summary>
+    /// <summary>Parses a schedule from the JSON that <see cref="Write"/> returns.</summary>
     /// <exception cref="ScheduleFormatException">
-    /// The text is not a schedule, or its format is of a later version. The message says why.
+    /// The text is not a schedule, or it has a newer format than this build supports. The message gives the reason.
     /// </exception>
     public static SimulationSchedule Read(string text)
     {

@@ -6,17 +6,18 @@ using Vigil.Sim.Control.Machines;
 namespace Vigil.Sim.Control.Races;
 
 /// <summary>
-/// Called by instrumented code before it uses what threads may share. Not intended for other callers.
+/// Provides the hooks that instrumented code calls, for example before a shared-memory access. This class supports the
+/// race finder and is not intended to be used from your code.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SharedAccess
 {
-    /// <summary>Called before code uses a field, or the contents of a collection.</summary>
+    /// <summary>Called before code accesses a field or the contents of a collection.</summary>
     /// <param name="owner">
-    /// The object with the field, or the collection. For a static field, its class if that is generic, and null
-    /// otherwise.
+    /// The object that has the field, or the collection. For a static field, the declaring class if it is generic;
+    /// otherwise, <see langword="null"/>.
     /// </param>
-    /// <param name="use">The number of the place in the code.</param>
+    /// <param name="use">The number that identifies this access in the code.</param>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Before(object? owner, int use) =>
         (Controller.Current as Hooks)?.Using(owner, SharedUses.Find(use));
@@ -32,7 +33,7 @@ public static class SharedAccess
     public static void Created(object? made) => (Controller.Current as Hooks)?.Created(made);
 
     /// <summary>Called when ASP.NET Core begins to serve a request.</summary>
-    /// <param name="context">Its context of the request.</param>
+    /// <param name="context">The context of the request.</param>
     public static void Serving(object context) => (Controller.Current as Hooks)?.Serving(context);
 
     /// <summary>Called by the constructors of a class that has a finalizer.</summary>
@@ -47,7 +48,10 @@ public static class SharedAccess
 
     /// <summary>Called when SQLite decides whether to pool a connection.</summary>
     /// <param name="isRequested">Whether the connection string asks for pooling.</param>
-    /// <returns>False in a test with machines, whose processes must not share connections.</returns>
+    /// <returns>
+    /// <see langword="false"/> in a test with simulated machines, whose processes must not share connections;
+    /// otherwise, <paramref name="isRequested"/>.
+    /// </returns>
     public static bool Pools(bool isRequested) => isRequested && !ControlledThreads.Plan.HasMachines;
 
     /// <summary>Called before SQLite opens a database.</summary>
@@ -66,12 +70,14 @@ public static class SharedAccess
     /// <returns>0, or -1 for an error.</returns>
     public static int Sync(object file) => NativeSyncs.Sync(file);
 
-    /// <summary>Called before an operation that does not report what it touches.</summary>
-    /// <param name="what">What it may touch, as a number of <see cref="Outside"/>.</param>
+    /// <summary>Called before an operation that does not report which objects it accesses.</summary>
+    /// <param name="what">A code for the objects that the operation can access.</param>
     public static void Leaving(int what) => (Controller.Current as Hooks)?.Leaving((Outside)what);
 
-    /// <summary>Called after such an operation, unless it ended with an exception.</summary>
-    /// <param name="what">The same number.</param>
+    /// <summary>
+    /// Called after an operation that <see cref="Leaving"/> announced, unless the operation threw an exception.
+    /// </summary>
+    /// <param name="what">The code that was passed to <see cref="Leaving"/>.</param>
     public static void Returned(int what) => (Controller.Current as Hooks)?.Returned((Outside)what);
 
     /// <summary>Called when code has created an object.</summary>

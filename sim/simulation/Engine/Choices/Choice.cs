@@ -3,19 +3,21 @@ using System.Globalization;
 
 namespace Vigil.Sim.Engine.Choices;
 
-/// <summary>A choice that was made in an execution.</summary>
-/// <param name="Kind">What it decided.</param>
-/// <param name="Site">Where it was made, as <c>area.what</c>.</param>
+/// <summary>Represents one decision that the search made in an execution.</summary>
+/// <param name="Kind">The kind of decision.</param>
+/// <param name="Site">The label of the code that asked for the decision, in the form <c>area.what</c>.</param>
 /// <param name="Bound">The number of possible values.</param>
 /// <param name="Value">The chosen value, in [0, <paramref name="Bound"/>).</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Choice(ChoiceKind Kind, string Site, int Bound, int Value)
 {
-    /// <summary>The choice as text for <see cref="ParseAll"/>: <c>Step:step:3:1</c>.</summary>
+    /// <summary>
+    /// Returns the choice in the format that <see cref="ParseAll"/> reads, such as <c>Step:step:3:1</c>.
+    /// </summary>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{Kind}:{Site}:{Bound}:{Value}");
 
-    /// <summary>Reads choices that are separated by commas; an empty text has none.</summary>
+    /// <summary>Parses a comma-separated list of choices. An empty string yields an empty list.</summary>
     /// <exception cref="FormatException">The text is not a list of choices.</exception>
     public static IReadOnlyList<Choice> ParseAll(string text)
     {

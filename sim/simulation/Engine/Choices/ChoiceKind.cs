@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Vigil.Sim.Engine.Choices;
 
-/// <summary>What a choice decides.</summary>
+/// <summary>Specifies what a choice decides.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum ChoiceKind
 {
@@ -15,18 +15,18 @@ public enum ChoiceKind
     /// <summary>Whether, when and how something fails.</summary>
     Fault = 2,
 
-    /// <summary>A random number drawn by the code under test.</summary>
+    /// <summary>A random number that the code under test generates.</summary>
     Entropy = 3,
 
     /// <summary>What the clients do.</summary>
     Workload = 4,
 
-    /// <summary>What a crash leaves of unsynced data, and whether a disk fails.</summary>
+    /// <summary>Which unsynced data survives a crash, and whether a disk fails.</summary>
     Disk = 5,
 
     /// <summary>
-    /// An addition to a workload. Additions have a random stream of their own, so that new ones leave the rest of a
-    /// seed's execution unchanged.
+    /// An optional addition to a workload. Additions use a separate random stream, so a new kind of addition does not
+    /// change the rest of a seed's execution.
     /// </summary>
     Addition = 6,
 

@@ -2,11 +2,12 @@ using System.ComponentModel;
 
 namespace Vigil.Sim.Engine.Choices;
 
-/// <summary>
-/// The events of an execution in order, by name. This part of a schedule stays useful after the build has changed.
-/// </summary>
-/// <param name="Labels">The labels of the lanes that had steps.</param>
-/// <param name="Steps">The steps in order, each as the index of its lane in <paramref name="Labels"/>.</param>
+/// <summary>Represents the order of the steps of an execution, by the names of their logical threads.</summary>
+/// <remarks>Unlike the recorded choices, this part of a schedule remains useful after the code has changed.</remarks>
+/// <param name="Labels">The names of the logical threads that ran steps.</param>
+/// <param name="Steps">
+/// The steps in order. Each step is the index of its logical thread in <paramref name="Labels"/>.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EventOrder(IReadOnlyList<string> Labels, IReadOnlyList<int> Steps)
 {

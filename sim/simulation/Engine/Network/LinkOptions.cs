@@ -1,26 +1,30 @@
 namespace Vigil.Sim.Engine.Network;
 
-/// <summary>The behavior of the network between two processes without faults.</summary>
+/// <summary>Represents the behavior of the simulated network between two processes when no fault is active.</summary>
 public record LinkOptions
 {
-    /// <summary>The minimum latency of a message.</summary>
+    /// <summary>Gets the minimum latency of a message.</summary>
     public TimeSpan LatencyMin { get; init; }
 
-    /// <summary>
-    /// The number of possible latencies, each <see cref="LatencyStep"/> above the last. With 1 every message has the
-    /// minimum, and the order of arrival is chosen step by step instead. At least 1.
-    /// </summary>
+    /// <summary>Gets the number of possible latencies, which must be at least 1. The default is 1.</summary>
+    /// <remarks>
+    /// The latencies start at <see cref="LatencyMin"/> and are <see cref="LatencyStep"/> apart. With 1, every message
+    /// has the minimum latency, and the scheduler chooses the order of arrival.
+    /// </remarks>
     public int Latencies { get; init; } = 1;
 
-    /// <summary>The difference between successive latencies.</summary>
+    /// <summary>Gets the difference between successive latencies. The default is 1 millisecond.</summary>
     public TimeSpan LatencyStep { get; init; } = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>
-    /// The number of unread bytes at which a stream makes its sender wait, in each direction. A single message may
-    /// exceed it.
-    /// </summary>
+    /// <summary>Gets the flow-control window of a stream in each direction, in bytes. The default is 65,535.</summary>
+    /// <remarks>
+    /// The sender waits when this many bytes are unread. A single message can be larger than the window.
+    /// </remarks>
     public int WindowBytes { get; init; } = 65_535;
 
-    /// <summary>How long a connection can be interrupted before either end gives it up, as HTTP/2 pings do.</summary>
+    /// <summary>
+    /// Gets how long a connection can be interrupted before either end closes it, as with HTTP/2 keep-alive pings. The
+    /// default is 10 seconds.
+    /// </summary>
     public TimeSpan KeepAliveTimeout { get; init; } = TimeSpan.FromSeconds(10);
 }

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Vigil.Sim.Failures;
 
 /// <summary>
-/// The exception by the namespace that it had before, for programs that catch it. Use
-/// <see cref="Engine.Schedules.ScheduleFormatException"/>.
+/// Keeps code that catches the exception by this namespace working. Use
+/// <see cref="Engine.Schedules.ScheduleFormatException"/> instead.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public class ScheduleFormatException(string message) : Exception(message);

@@ -1,4 +1,6 @@
 namespace Vigil.Sim.Engine.Schedules;
 
-/// <summary>Thrown when this build can't read a schedule file. The message says why.</summary>
+/// <summary>
+/// The exception that is thrown when this build cannot read a schedule file. The message gives the reason.
+/// </summary>
 public sealed class ScheduleFormatException(string message) : Failures.ScheduleFormatException(message);

@@ -12,13 +12,13 @@ namespace Vigil.Sim.Testing.Hosting;
 /// <param name="Folder">The folder in which failures are saved.</param>
 internal sealed record TestSettings(string Schedule, string Seed, string Folder)
 {
-    /// <summary>The environment variable for <see cref="Schedule"/>.</summary>
+    /// <summary>The path of a schedule file. The test that the file belongs to replays it.</summary>
     public const string ScheduleVariable = "VIGIL_TEST_SCHEDULE";
 
-    /// <summary>The environment variable for <see cref="Seed"/>.</summary>
+    /// <summary>The first seed of each search, such as <c>42</c> or <c>0x2a</c>.</summary>
     public const string SeedVariable = "VIGIL_TEST_SEED";
 
-    /// <summary>The environment variable for <see cref="Executions"/>.</summary>
+    /// <summary>The number of executions in each search. It replaces the test's own limits.</summary>
     public const string ExecutionsVariable = "VIGIL_TEST_EXECUTIONS";
 
     /// <summary>
