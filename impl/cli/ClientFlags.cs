@@ -11,34 +11,39 @@ namespace Vigil.Cli;
 internal sealed class ClientFlags
 {
     private readonly GlobalFlag _endpoints = new(
-        "--endpoints", "Servers, separated by commas; the first is used until it fails", "127.0.0.1:2379");
+        "--endpoints", "Server addresses, separated by commas; the first is used until it fails", "127.0.0.1:2379");
 
     private readonly GlobalFlag _writeOut = new(
-        "--write-out", "Format of the answer: simple, json, fields, table or protobuf", "simple", "-w");
+        "--write-out", "The output format: simple, json, fields, table or protobuf", "simple", "-w")
+    {
+        Option = { HelpName = "format" },
+    };
 
     private readonly GlobalFlag _commandTimeout = new(
-        "--command-timeout", "Time limit of a request; a watch has none", "5s");
+        "--command-timeout", "Timeout for a request; it does not apply to watches", "5s");
 
     private readonly GlobalFlag _dialTimeout = new(
-        "--dial-timeout", "Time limit for connecting", "2s");
+        "--dial-timeout", "Timeout for connecting", "2s");
 
     private readonly GlobalFlag _keepAliveTime = new(
         "--keepalive-time", "Ping the server after this long without traffic", "10s");
 
     private readonly GlobalFlag _keepAliveTimeout = new(
-        "--keepalive-timeout", "Time limit for the answer to a ping", "6s");
+        "--keepalive-timeout", "Timeout for the response to a ping", "6s");
 
     private readonly GlobalFlag _user = new(
         "--user", "User name, or name:password, for a server with authentication; prompts for a missing password", "");
 
     private readonly GlobalFlag _password = new(
-        "--password", "The password, if --user has none; other users of this machine may see it", "");
+        "--password",
+        "The password, if --user does not include it; other users of this machine may be able to see it",
+        "");
 
     private readonly GlobalFlag _requestBytes = new(
-        "--max-request-bytes", "Maximum size of a request in bytes; 0 for no limit but the server's", "0");
+        "--max-request-bytes", "Maximum size of a request in bytes; with 0, only the limit of the server applies", "0");
 
     private readonly GlobalFlag _responseBytes = new(
-        "--max-recv-bytes", "Maximum size of an answer in bytes; 0 for no limit", "0");
+        "--max-recv-bytes", "Maximum size of a response in bytes; 0 for no limit", "0");
 
     private readonly GlobalFlag _discovery = new("--discovery-srv", "Refused", "", "-d") { Option = { Hidden = true } };
 

@@ -7,21 +7,35 @@ namespace Vigil.Cli;
 internal sealed class TlsFlags
 {
     private readonly GlobalFlag _authority = new(
-        "--cacert", "A PEM file with the authorities trusted for servers; this machine's by default", "");
+        "--cacert",
+        "A PEM file with the CA certificates for verifying servers; the default is this machine's trust store",
+        "")
+    {
+        Option = { HelpName = "file" },
+    };
 
     private readonly GlobalFlag _certificate = new(
-        "--cert", "A PEM file with the client certificate, for a server that requires one; with --key", "");
+        "--cert", "A PEM file with the client certificate, for a server that requires one; also give --key", "")
+    {
+        Option = { HelpName = "file" },
+    };
 
-    private readonly GlobalFlag _key = new("--key", "A PEM file with the unencrypted key of --cert", "");
+    private readonly GlobalFlag _key = new("--key", "A PEM file with the unencrypted private key for --cert", "")
+    {
+        Option = { HelpName = "file" },
+    };
 
     private readonly GlobalFlag _isPlain = new(
         "--insecure-transport",
         "Connect without TLS to endpoints that have neither http:// nor https://; no effect with --cacert or --cert",
-        "true");
+        "true")
+    {
+        Option = { HelpName = "bool" },
+    };
 
     private readonly Option<bool> _skips = Flag.Create(
         "--insecure-skip-tls-verify",
-        "Accept any server certificate: for tests only, since anybody can then intercept the connection");
+        "Accept any server certificate; use this only in tests, because anyone can then intercept the connection");
 
     public TlsFlags() => _skips.Recursive = true;
 

@@ -117,11 +117,11 @@ internal static class VigilCommand
     {
         var flags = new ClientFlags(terminal);
         var root = new RootCommand(
-            "An etcd-compatible key-value store with watch: the server, and etcdctl's commands.\n"
-            + "Each command's help has examples: vigil serve --help\n\n"
-            + "A global flag can also be set by an environment variable, such as --write-out by VIGIL_WRITE_OUT or"
-            + " ETCDCTL_WRITE_OUT. The command line takes precedence, then VIGIL_, then ETCDCTL_. watch also reads"
-            + " ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END.")
+            "An etcd-compatible key-value store. This program contains the server and the commands of etcdctl.\nThe"
+            + " help of each command has examples: vigil serve --help\n\nYou can also set a global flag with an"
+            + " environment variable, such as VIGIL_WRITE_OUT or ETCDCTL_WRITE_OUT for --write-out. The command line"
+            + " takes precedence over VIGIL_ variables, which take precedence over ETCDCTL_ variables. The watch"
+            + " command also reads ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END.")
         {
             ServeCommand.Create(terminal, flags),
             RequestCommands.Put(terminal, flags),

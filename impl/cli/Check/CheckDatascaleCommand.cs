@@ -16,7 +16,7 @@ internal static class CheckDatascaleCommand
         var arguments = Positionals.None();
         var check = new CheckFlags("/etcdctl-check-datascale/");
         var command = new Command("datascale", Examples.Append(
-            "Checks how much memory a server needs for different amounts of data: the first",
+            "Checks how much memory a server needs for an amount of data. Measures the first server in --endpoints",
             "vigil check datascale",
             "vigil check datascale --load=m --auto-compact --auto-defrag"));
         arguments.AddTo(command);

@@ -7,13 +7,14 @@ internal sealed class CheckFlags(string prefix)
 {
     private readonly Option<string> _load = new("--load")
     {
-        Description = "The workload's size: s(small), m(medium), l(large) or xl(xLarge)",
+        Description = "The size of the workload: s (small), m (medium), l (large) or xl (extra large)",
         DefaultValueFactory = _ => "s",
+        HelpName = "size",
     };
 
     private readonly Option<string> _prefix = new("--prefix")
     {
-        Description = "The prefix of the check's keys, which are deleted afterwards",
+        Description = "The prefix of the check's keys, which are deleted afterward",
         DefaultValueFactory = _ => prefix,
     };
 

@@ -23,7 +23,8 @@ internal static class CheckPerfCommand
             DefaultValueFactory = _ => "60s",
         };
         var command = new Command("perf", Examples.Append(
-            "Checks the performance of the cluster: puts at the load's pace, then PASS or FAIL",
+            "Checks the performance of the cluster. Sends puts at the rate that --load selects, and prints PASS or"
+            + " FAIL",
             "vigil check perf",
             "vigil check perf --load=m --duration=10s --auto-compact"));
         arguments.AddTo(command);

@@ -9,7 +9,9 @@ internal static class CompactionCommand
 {
     public static Command Create(Terminal terminal, ClientFlags flags)
     {
-        var arguments = new Positionals("revision", "The revision; earlier ones can't be read or watched afterwards");
+        var arguments = new Positionals(
+            "revision",
+            "The revision to compact to; earlier revisions can't be read or watched afterward");
         var physical = Flag.Create("--physical", "Wait until the space has been freed");
         var command = new Command("compaction", Examples.Append(
             "Compacts the event history",

@@ -11,7 +11,7 @@ internal static class DefragCommand
         var arguments = Positionals.None();
         var choice = new EndpointChoice(flags);
         var command = new Command("defrag", Examples.Append(
-            "Removes compacted values from the files of the given members, one after the other",
+            "Removes compacted values from the files of the given members, one member at a time",
             "vigil defrag",
             "vigil defrag --cluster"));
         var directory = new Option<string?>("--data-dir") { Description = "Refused", Hidden = true };

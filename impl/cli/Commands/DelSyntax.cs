@@ -12,10 +12,10 @@ internal sealed class DelSyntax : IRequestSyntax
     private readonly Option<bool> _prefix = Flag.Create("--prefix", "All keys with this prefix");
     private readonly Option<bool> _fromKey = Flag.Create(
         "--from-key", "All keys greater than or equal to this one, by byte value");
-    private readonly Option<bool> _prevKv = Flag.Create("--prev-kv", "Show the deleted pairs");
+    private readonly Option<bool> _prevKv = Flag.Create("--prev-kv", "Show the deleted key-value pairs");
 
     private readonly Option<bool> _range = Flag.Create(
-        "--range", "Delete a range without etcdctl 3.6's delay of 2 seconds; vigil never delays");
+        "--range", "Has no effect; it skips a delay of 2 seconds in etcdctl 3.6, which vigil does not have");
 
     public void AddTo(Command command)
     {

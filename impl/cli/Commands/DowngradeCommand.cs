@@ -15,8 +15,8 @@ internal static class DowngradeCommand
     public static Command Create(Terminal terminal, ClientFlags flags) => GroupCommand.Create(
         "downgrade",
         Examples.Append(
-            "Prepares the way back to an earlier version. Only data-dir is for Vigil; the others are for clusters of"
-            + " etcd 3.5 and later",
+            "Prepares a downgrade to an earlier version. Only the data-dir command applies to Vigil; the other"
+            + " commands are for clusters of etcd 3.5 and later",
             "vigil downgrade data-dir /var/lib/vigil",
             "vigil downgrade validate 3.5"),
         DataDir(terminal),
@@ -30,7 +30,7 @@ internal static class DowngradeCommand
     {
         var arguments = new Positionals("data-dir", "The data directory of a stopped member");
         var command = new Command("data-dir", Examples.Append(
-            "Converts a stopped member's data directory, so that the previous release starts on it",
+            "Converts a stopped member's data directory to format 1, for the earlier builds that use that format",
             "vigil downgrade data-dir /var/lib/vigil"));
         arguments.AddTo(command);
         command.SetAction(async (parsed, _) =>

@@ -16,7 +16,7 @@ internal static class EndpointHealthCommand
     {
         var arguments = Positionals.None();
         var command = new Command("health", Examples.Append(
-            "Checks whether the servers in --endpoints answer",
+            "Checks whether the servers in --endpoints respond",
             "vigil endpoint health",
             "vigil endpoint health --cluster -w json"));
         arguments.AddTo(command);

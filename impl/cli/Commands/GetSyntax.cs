@@ -18,10 +18,10 @@ internal sealed class GetSyntax : IRequestSyntax
     private readonly Option<bool> _keysOnly = Flag.Create("--keys-only", "Omit the values");
     private readonly Option<bool> _valueOnly = Flag.Create(
         "--print-value-only",
-        "Show only the values; for the simple format");
+        "Show only the values; applies to --write-out=simple");
     private readonly Option<bool> _countOnly = Flag.Create(
         "--count-only",
-        "Show only the number of keys; for the fields format");
+        "Show only the number of keys; requires --write-out=fields");
     private readonly Option<long> _limit = GoInteger.Option("--limit", "Maximum number of keys; 0 for all");
     private readonly Option<long> _revision = GoInteger.Option(
         "--rev", "The revision to read at; 0 for the current one");
@@ -35,15 +35,16 @@ internal sealed class GetSyntax : IRequestSyntax
     private readonly Option<long> _maxMod = GoInteger.Option(
         "--max-mod-rev", "Omit keys last modified after this revision");
 
-    private readonly Option<string> _order = new("--order") { Description = "ASCEND or DESCEND" };
+    private readonly Option<string> _order = new("--order") { Description = "The sort order: ASCEND or DESCEND" };
     private readonly Option<string> _sortBy = new("--sort-by")
     {
-        Description = "CREATE, KEY, MODIFY, VALUE, or VERSION",
+        Description = "The field to sort by: CREATE, KEY, MODIFY, VALUE or VERSION",
+        HelpName = "field",
     };
 
     private readonly Option<string> _consistency = new("--consistency")
     {
-        Description = "l: linearizable; s: serializable, which may be stale",
+        Description = "The consistency level: l for linearizable, or s for serializable, which may be stale",
         DefaultValueFactory = _ => "l",
     };
 

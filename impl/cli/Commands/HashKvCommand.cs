@@ -9,11 +9,11 @@ internal static class HashKvCommand
 {
     public static Command Create(Terminal terminal, ClientFlags flags)
     {
-        var arguments = new Positionals("filename", "A file written by snapshot save, of Vigil or of etcd");
+        var arguments = new Positionals("filename", "A snapshot file from Vigil or etcd");
         var revision = GoInteger.Option("--rev", "The last revision to hash; 0 for the latest one");
         var command = new Command("hashkv", Examples.Append(
-            "Prints the KV history hash of a given file: hash, revision, compacted revision. The hash equals that of"
-            + " endpoint hashkv for a server with the same data",
+            "Prints the hash of the keys and history in a snapshot file. The output has the hash, the revision and the"
+            + " compacted revision. A server with the same data reports the same hash for endpoint hashkv",
             "vigil hashkv backup.db",
             "vigil hashkv etcd.db --rev=1234 -w json"));
         arguments.AddTo(command);

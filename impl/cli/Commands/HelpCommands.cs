@@ -8,7 +8,7 @@ internal static class HelpCommands
 {
     public static Command Help(RootCommand root)
     {
-        var arguments = new Positionals("[<command>]", "The command; none for all");
+        var arguments = new Positionals("[<command>]", "The command; omit it to list all commands");
         var command = new Command("help", Examples.Append(
             "Shows the help of a command", "vigil help", "vigil help lease grant"));
         arguments.AddTo(command);
@@ -25,7 +25,7 @@ internal static class HelpCommands
     public static Command Options(RootCommand root)
     {
         var command = new Command("options", Examples.Append(
-            "Shows the global flags; they may precede or follow any command but serve",
+            "Shows the global flags. They can precede or follow any command except serve",
             "vigil options"));
         command.SetAction(parsed => HelpPage.WriteTable(
             parsed.InvocationConfiguration.Output, "Global flags",

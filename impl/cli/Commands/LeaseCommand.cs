@@ -19,7 +19,9 @@ internal static class LeaseCommand
 
     private static Command Grant(Terminal terminal, ClientFlags flags)
     {
-        var arguments = new Positionals("ttl", "Seconds from the last keep-alive until its keys are deleted");
+        var arguments = new Positionals(
+            "ttl",
+            "The time to live: the seconds after the last keep-alive at which the lease expires");
         var command = new Command("grant", Examples.Append(
             "Creates leases",
             "vigil lease grant 60",
@@ -38,9 +40,9 @@ internal static class LeaseCommand
 
     private static Command Revoke(Terminal terminal, ClientFlags flags)
     {
-        var arguments = new Positionals("leaseID", "The lease, in hexadecimal");
+        var arguments = new Positionals("leaseID", "The lease ID, in hexadecimal");
         var command = new Command("revoke", Examples.Append(
-            "Revokes leases: ends them now, and deletes their keys",
+            "Revokes a lease and deletes its keys",
             "vigil lease revoke 32695410dcc0ca06"));
         arguments.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
@@ -56,10 +58,10 @@ internal static class LeaseCommand
 
     private static Command TimeToLive(Terminal terminal, ClientFlags flags)
     {
-        var arguments = new Positionals("leaseID", "The lease, in hexadecimal");
+        var arguments = new Positionals("leaseID", "The lease ID, in hexadecimal");
         var keys = Flag.Create("--keys", "List the keys attached to the lease");
         var command = new Command("timetolive", Examples.Append(
-            "Shows a lease: its TTL, and with --keys its keys",
+            "Shows the TTL of a lease, and its keys with --keys",
             "vigil lease timetolive 32695410dcc0ca06",
             "vigil lease timetolive 32695410dcc0ca06 --keys -w json"));
         arguments.AddTo(command);

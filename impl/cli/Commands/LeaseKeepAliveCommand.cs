@@ -13,10 +13,10 @@ internal static class LeaseKeepAliveCommand
 {
     public static Command Create(Terminal terminal, ClientFlags flags)
     {
-        var arguments = new Positionals("leaseID", "The lease, in hexadecimal");
-        var once = Flag.Create("--once", "Renew it once");
+        var arguments = new Positionals("leaseID", "The lease ID, in hexadecimal");
+        var once = Flag.Create("--once", "Renew the lease once and exit");
         var command = new Command("keep-alive", Examples.Append(
-            "Keeps leases alive (renew), until ^C or until the lease has ended",
+            "Renews a lease until Ctrl+C, or until the lease expires or is revoked",
             "vigil lease keep-alive 32695410dcc0ca06",
             "vigil lease keep-alive --once 32695410dcc0ca06"));
         arguments.AddTo(command);

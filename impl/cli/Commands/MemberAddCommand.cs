@@ -11,10 +11,10 @@ internal static class MemberAddCommand
     public static Command Create(Terminal terminal, ClientFlags flags)
     {
         var arguments = new Positionals("name", "The name that the new member will be started with");
-        var urls = new Option<string>("--peer-urls") { Description = "Its URLs for members, separated by commas" };
-        var learner = Flag.Create("--learner", "Add it as a learner, which has no vote until it is promoted");
+        var urls = new Option<string>("--peer-urls") { Description = "The peer URLs, separated by commas" };
+        var learner = Flag.Create("--learner", "Add the member as a learner, which does not vote until it is promoted");
         var command = new Command("add", Examples.Append(
-            "Adds a member into the cluster, and prints how to start it",
+            "Adds a member to the cluster, and prints how to start it",
             "vigil member add d --peer-urls=http://10.0.0.4:2380",
             "vigil member add d --peer-urls=http://10.0.0.4:2380 --learner"));
         arguments.AddTo(command);

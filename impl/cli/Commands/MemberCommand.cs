@@ -10,11 +10,11 @@ internal static class MemberCommand
 {
     public static Command Create(Terminal terminal, ClientFlags flags) => GroupCommand.Create(
         "member",
-        Examples.Append("Membership related commands", "vigil member list -w table"),
+        Examples.Append("Manages the members of the cluster", "vigil member list -w table"),
         MemberAddCommand.Create(terminal, flags),
         OfOne(
             "remove",
-            "Removes a member from the cluster for good: its data can't be used again",
+            "Removes a member from the cluster permanently. The member's data can't be used again",
             terminal,
             flags,
             async (id, client, printer, cancellationToken) =>
@@ -23,7 +23,7 @@ internal static class MemberCommand
         Update(terminal, flags),
         OfOne(
             "promote",
-            "Promotes a non-voting member in the cluster",
+            "Promotes a learner to a voting member",
             terminal,
             flags,
             async (id, client, printer, cancellationToken) =>
@@ -37,7 +37,7 @@ internal static class MemberCommand
         ClientFlags flags,
         Func<ulong, VigilClient, IPrinter, CancellationToken, Task> send)
     {
-        var arguments = new Positionals("memberID", "The member, in hexadecimal");
+        var arguments = new Positionals("memberID", "The member ID, in hexadecimal");
         var command = new Command(name, Examples.Append(description, $"vigil member {name} c89feb932daef420"));
         arguments.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
@@ -53,11 +53,11 @@ internal static class MemberCommand
 
     private static Command Update(Terminal terminal, ClientFlags flags)
     {
-        var arguments = new Positionals("memberID", "The member, in hexadecimal");
+        var arguments = new Positionals("memberID", "The member ID, in hexadecimal");
         var urls =
-            new Option<string>("--peer-urls") { Description = "Its new URLs for members, separated by commas" };
+            new Option<string>("--peer-urls") { Description = "The new peer URLs, separated by commas" };
         var command = new Command("update", Examples.Append(
-            "Updates a member in the cluster: where the others reach it",
+            "Updates the peer URLs of a member",
             "vigil member update c89feb932daef420 --peer-urls=http://10.0.0.5:2380"));
         arguments.AddTo(command);
         command.Options.Add(urls);
@@ -82,7 +82,8 @@ internal static class MemberCommand
         var arguments = Positionals.None();
         var consistency = new Option<string>("--consistency")
         {
-            Description = "s: the members that the server in use knows; l: linearizable, which needs a majority",
+            Description = "The consistency level: s for one server's own view, or l for linearizable, which needs a"
+                + " quorum",
             DefaultValueFactory = _ => "s",
         };
         consistency.CompletionSources.Add("s", "l");

@@ -28,10 +28,13 @@ internal sealed class MemberReplaceCommand(VigilClient client, Terminal terminal
 
     public static Command Create(Terminal terminal, ClientFlags flags)
     {
-        var arguments = new Positionals("<memberID> <name>", "The old member in hexadecimal, and its successor's name");
-        var urls = new Option<string>("--peer-urls") { Description = "The successor's URLs, separated by commas" };
+        var arguments = new Positionals(
+            "<memberID> <name>",
+            "The old member's ID in hexadecimal, and the new member's name");
+        var urls = new Option<string>("--peer-urls") { Description = "The new peer URLs, separated by commas" };
         var command = new Command("replace", Examples.Append(
-            "Replaces a member: adds a learner, waits until you have started it, promotes it, and removes the old one",
+            "Replaces a member. The command adds a learner, waits for you to start it, promotes it, and removes the"
+            + " old member",
             "vigil member replace c89feb932daef420 d --peer-urls=http://10.0.0.4:2380"));
         arguments.AddTo(command);
         command.Options.Add(urls);

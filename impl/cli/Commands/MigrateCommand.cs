@@ -15,8 +15,8 @@ internal static class MigrateCommand
             "source", "A snapshot that etcdctl saved, or the data directory of a stopped member");
         var syntax = new RestoreSyntax();
         var command = new Command("migrate", Examples.Append(
-            "Makes a data directory from etcd's: with all keys, their history, leases, users, roles and members. Run it"
-            + " once for each member, with the same source",
+            "Creates a Vigil data directory from etcd data. It includes all keys, their history, leases, users, roles"
+            + " and members. Run this command once for each member, with the same source",
             "vigil migrate backup.db --data-dir /var/lib/vigil",
             "vigil migrate /var/lib/etcd --data-dir /var/lib/vigil",
             "vigil migrate backup.db --data-dir /var/lib/vigil --name a"));

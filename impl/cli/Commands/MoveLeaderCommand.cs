@@ -7,9 +7,9 @@ internal static class MoveLeaderCommand
 {
     public static Command Create(Terminal terminal, ClientFlags flags)
     {
-        var arguments = new Positionals("transferee-member-id", "The new leader, in hexadecimal");
+        var arguments = new Positionals("transferee-member-id", "The member ID of the new leader, in hexadecimal");
         var command = new Command("move-leader", Examples.Append(
-            "Transfers leadership to another cluster member; --endpoints must name the leader's",
+            "Transfers leadership to another member. --endpoints must include the current leader",
             "vigil --endpoints=10.0.0.1:2379,10.0.0.2:2379 move-leader c89feb932daef420"));
         arguments.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>

@@ -12,14 +12,15 @@ internal sealed class PutSyntax : IRequestSyntax
 
     private readonly Positionals _arguments = new(
         "<key> [<value>]",
-        "The key and its value; without a value, it is read from stdin");
+        "The key and its value; if you omit the value, it is read from stdin");
     private readonly Option<bool> _prevKv = Flag.Create("--prev-kv", "Show the key as it was before the put");
     private readonly Option<bool> _ignoreValue = Flag.Create("--ignore-value", "Keep the current value");
     private readonly Option<bool> _ignoreLease = Flag.Create("--ignore-lease", "Keep the current lease");
     private readonly Option<string> _lease = new("--lease")
     {
-        Description = "The lease to attach the key to, in hexadecimal",
+        Description = "The ID of the lease to attach the key to, in hexadecimal",
         DefaultValueFactory = _ => "0",
+        HelpName = "id",
     };
 
     public void AddTo(Command command)

@@ -27,7 +27,7 @@ internal static class RequestCommands
         var syntax = new GetSyntax();
         var command = Create("get", "Gets the key or a range of keys", syntax,
             "vigil get greeting", "vigil get app/ --prefix --keys-only", "vigil get greeting --rev=4 -w json");
-        var stream = Flag.Create("--stream", "Let the server send the keys in parts, which saves its memory");
+        var stream = Flag.Create("--stream", "Let the server send the keys in parts, which uses less server memory");
         command.Options.Add(stream);
         command.SetAction(async (parsed, cancellationToken) =>
         {

@@ -14,21 +14,27 @@ internal sealed class RestoreSyntax
     private readonly Option<string> _name = Text("--name", "The member's name", "default");
     private readonly Option<string?> _initial = new("--initial-cluster")
     {
-        Description = "The members of the new cluster; this one alone by default",
+        Description = "The members of the new cluster; the default is this member alone",
+        HelpName = "members",
     };
     private readonly Option<string> _token = Text(
-        "--initial-cluster-token", "Distinguishes clusters with the same names and addresses", "etcd-cluster");
+        "--initial-cluster-token",
+        "A token that distinguishes clusters with the same member names and addresses",
+        "etcd-cluster");
     private readonly Option<string> _advertise = Text(
-        "--initial-advertise-peer-urls", "Where the other members will reach this one", "http://127.0.0.1:2380");
+        "--initial-advertise-peer-urls",
+        "The URLs at which other members will reach this member",
+        "http://127.0.0.1:2380");
     private readonly Option<bool> _skipHashCheck = Flag.Create(
         "--skip-hash-check", "Accept the file even if its checksum is missing or wrong");
     private readonly Option<long> _bump = new("--bump-revision")
     {
-        Description = "Raise the revision by this much: more than was written since the snapshot",
+        Description = "Increase the revision by this amount; choose more than the number of writes since the snapshot",
+        HelpName = "count",
     };
     private readonly Option<bool> _mark = Flag.Create(
         "--mark-compacted",
-        "Compact up to the bumped revision, so that earlier watches are cancelled (required with --bump-revision)");
+        "Compact up to the increased revision, so that older watches are canceled; required with --bump-revision");
 
     private readonly Option<string?> _walDir = new("--wal-dir") { Description = "Refused", Hidden = true };
     private readonly Option<long> _memoryMap = new("--initial-memory-map-size")

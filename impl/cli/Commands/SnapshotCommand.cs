@@ -18,10 +18,10 @@ internal static class SnapshotCommand
     private static Command Save(Terminal terminal, ClientFlags flags)
     {
         var arguments = new Positionals(
-            "filename", "The file to write; an existing one is replaced once the snapshot is complete");
-        var forEtcd = Flag.Create("--etcd-format", "Write etcd's own format, from which etcd can be restored");
+            "filename", "The file to write; an existing file is replaced when the snapshot is complete");
+        var forEtcd = Flag.Create("--etcd-format", "Use etcd's format, so that you can restore etcd from the file");
         var command = new Command("save", Examples.Append(
-            "Saves a snapshot of one member to a given file; verifies its SHA-256",
+            "Saves a snapshot of one member to a file, and verifies its SHA-256 checksum",
             "vigil snapshot save backup.db",
             "vigil snapshot save backup.db --etcd-format",
             "vigil --endpoints=10.0.0.1:2379 --command-timeout=10m snapshot save backup.db"));

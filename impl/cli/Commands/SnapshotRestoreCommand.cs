@@ -10,11 +10,11 @@ internal static class SnapshotRestoreCommand
 {
     public static Command Create(Terminal terminal)
     {
-        var arguments = new Positionals("filename", "A file written by snapshot save, of Vigil or of etcd");
+        var arguments = new Positionals("filename", "A snapshot file from Vigil or etcd");
         var syntax = new RestoreSyntax();
         var command = new Command("restore", Examples.Append(
-            "Restores a snapshot to a data directory; serve starts a new cluster with it. Run it once for each"
-            + " member, with the same file",
+            "Restores a snapshot to a data directory, on which serve starts a new cluster. Run this command once for"
+            + " each member, with the same file",
             "vigil snapshot restore backup.db --data-dir /var/lib/vigil",
             "vigil snapshot restore backup.db --data-dir a --name a --initial-advertise-peer-urls http://10.0.0.1:2380 "
             + "\\\n    --initial-cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380",
@@ -44,9 +44,9 @@ internal static class SnapshotRestoreCommand
 
     public static Command CreateStatus(Terminal terminal, ClientFlags flags)
     {
-        var arguments = new Positionals("filename", "A file written by snapshot save, of Vigil or of etcd");
+        var arguments = new Positionals("filename", "A snapshot file from Vigil or etcd");
         var command = new Command("status", Examples.Append(
-            "Gets the status of a given snapshot file: hash, revision, total keys, total size",
+            "Prints the status of a snapshot file: hash, revision, total keys, total size",
             "vigil snapshot status backup.db -w table"));
         arguments.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>

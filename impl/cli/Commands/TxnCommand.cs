@@ -10,8 +10,9 @@ internal static class TxnCommand
         var arguments = Positionals.None();
         var interactive = Flag.Create("--interactive", "Prompt for each part", "-i");
         var command = new Command("txn", Examples.Append(
-            "Runs requests in one transaction. It reads from stdin, one per line: compares, requests"
-            + " to run if all of them hold, and requests to run otherwise. An empty line ends each part",
+            "Runs requests in one transaction. The command reads three parts from stdin: the comparisons, the requests"
+            + " to run if all comparisons are true, and the requests to run otherwise. Write one item per line, and end"
+            + " each part with an empty line",
             """printf 'mod("a") > "0"\n\nput a 5\nget a\n\nput a 6\n\n' | vigil txn"""));
         arguments.AddTo(command);
         command.Options.Add(interactive);

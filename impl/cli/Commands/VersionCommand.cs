@@ -17,7 +17,7 @@ internal static class VersionCommand
     public static Command Create(Terminal terminal)
     {
         var command = new Command("version", Examples.Append(
-            "Prints the version: of vigil, and of the etcd API that it serves",
+            "Prints the version of vigil and of the etcd API that it serves",
             "vigil version"));
         command.SetAction(_ =>
         {

@@ -19,9 +19,8 @@ internal static class WalCommand
     {
         var arguments = new Positionals("data-dir", "A member's data directory; it may be in use");
         var command = new Command("dump", Examples.Append(
-            "Prints the contents of a member's data directory: its identity, snapshots, and each entry of the log."
-            + " Changes nothing.\n"
-            + "Exits with 1 if anything in it is damaged or missing",
+            "Prints the contents of a member's data directory: its identity, its snapshots, and each WAL entry. The"
+            + " directory is not changed.\nExits with code 1 if anything in the directory is damaged or missing",
             "vigil wal dump /var/lib/vigil",
             "vigil wal dump /var/lib/vigil -w json"));
         arguments.AddTo(command);

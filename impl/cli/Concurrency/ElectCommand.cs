@@ -12,9 +12,10 @@ internal static class ElectCommand
     {
         var arguments = new Positionals(
             "<election-name> [<proposal>]", "The election, and the value to publish as its leader");
-        var listens = Flag.Create("--listen", "Show each leader's key and value, until ^C", "-l");
+        var listens = Flag.Create("--listen", "Show each leader's key and value until Ctrl+C", "-l");
         var command = new Command("elect", Examples.Append(
-            "Observes and participates in leader election: prints its key when it is elected, and resigns at ^C",
+            "Takes part in or observes a leader election. A candidate prints its key when it is elected, and resigns"
+            + " on Ctrl+C",
             "vigil elect billing 10.0.0.7:8080",
             "vigil elect billing --listen"));
         arguments.AddTo(command);

@@ -13,12 +13,12 @@ internal static class LockCommand
         {
             Description = "Seconds after which others can get the lock if this process stops renewing it",
             DefaultValueFactory = _ => 10,
+            HelpName = "seconds",
         };
         var command = new Command("lock", Examples.Append(
-            "Acquires a named lock; prints its key, and holds it until ^C. With a command, runs that while it holds the"
-            + " lock, and exits with its code.\n"
-            + "The command gets the environment variables ETCD_LOCK_KEY, and ETCD_LOCK_REV, a number that grows with"
-            + " each holder",
+            "Acquires a named lock. Prints the lock's key, and holds the lock until Ctrl+C. If you give a command,"
+            + " vigil runs it while holding the lock, and exits with the command's exit code.\nThe command gets the"
+            + " environment variables ETCD_LOCK_KEY and ETCD_LOCK_REV. ETCD_LOCK_REV increases with each holder",
             "vigil lock report",
             "vigil lock report --ttl 30 -- sh -c 'make report && echo done'"));
         arguments.AddTo(command);

@@ -16,8 +16,8 @@ internal static class MakeMirrorCommand
     {
         var syntax = new MirrorSyntax();
         var command = new Command("make-mirror", Examples.Append(
-            "Makes a mirror at the destination etcd cluster: copies all keys and then each change, until ^C. Either"
-            + " side may be Vigil or etcd. It waits while either of them is down",
+            "Mirrors keys to another cluster. The command copies all keys, and then each change until Ctrl+C. Each"
+            + " side can be Vigil or etcd. If either side is down, the command waits",
             "vigil make-mirror 10.0.0.9:2379",
             "vigil --endpoints 10.0.0.1:2379 make-mirror --prefix app/ --dest-prefix copy/ 10.0.0.9:2379",
             "vigil make-mirror --rev 1234 https://10.0.0.9:2379 --dest-cacert ca.crt --dest-user root"));

@@ -28,19 +28,24 @@ internal sealed class MirrorSyntax
     {
         Description = "Maximum number of operations in a transaction at the destination",
         DefaultValueFactory = _ => 128,
+        HelpName = "count",
     };
     private readonly Option<string> _authority = Text(
-        "--dest-cacert", "A PEM file with the authorities that the destination's certificate is checked against");
+        "--dest-cacert", "A PEM file with the CA certificates for verifying the destination",
+        helpName: "file");
     private readonly Option<string> _certificate = Text(
-        "--dest-cert", "A PEM file with the client certificate for the destination; with --dest-key");
-    private readonly Option<string> _key = Text("--dest-key", "A PEM file with the key of --dest-cert");
+        "--dest-cert", "A PEM file with the client certificate for the destination; also give --dest-key",
+        helpName: "file");
+    private readonly Option<string> _key = Text(
+        "--dest-key", "A PEM file with the private key for --dest-cert",
+        helpName: "file");
     private readonly Option<bool> _isPlain = Flag.Create(
         "--dest-insecure-transport",
         "Connect without TLS to a destination that has neither http:// nor https://; =false for TLS");
     private readonly Option<string> _user = Text(
         "--dest-user", "User name, or name:password, for the destination; prompts for a missing password");
     private readonly Option<string> _password = Text(
-        "--dest-password", "The password, if --dest-user has none");
+        "--dest-password", "The password, if --dest-user does not include it");
 
     public void AddTo(Command command)
     {
@@ -113,6 +118,6 @@ internal sealed class MirrorSyntax
     private static string? FileOf(ParseResult parsed, Option<string> option) =>
         parsed.GetRequiredValue(option) is { Length: > 0 } path ? path : null;
 
-    private static Option<string> Text(string name, string description) =>
-        new(name) { Description = description, DefaultValueFactory = _ => "" };
+    private static Option<string> Text(string name, string description, string? helpName = null) =>
+        new(name) { Description = description, DefaultValueFactory = _ => "", HelpName = helpName };
 }

@@ -11,19 +11,19 @@ namespace Vigil.Cli.Serve;
 internal sealed class CertificateFlags(string own, string others, string who, Option<string?>[] allowed)
 {
     private readonly Option<string?> _cert = Path(
-        $"{own}cert-file", $"A PEM file with the certificate to show to {who}; for URLs with https");
+        $"{own}cert-file", $"A PEM file with the certificate to present to {who} on https URLs");
     private readonly Option<string?> _key = Path(
-        $"{own}key-file", $"A PEM file with the unencrypted key of {own}cert-file");
+        $"{own}key-file", $"A PEM file with the unencrypted private key for {own}cert-file");
     private readonly Option<string?> _trusted = Path(
         $"{own}trusted-ca-file",
-        $"A PEM file with the authorities trusted for {who}, who must then show a certificate");
+        $"A PEM file with the CA certificates for verifying {who}, which must then present a certificate");
     private readonly Option<string?> _revoked = Path(
         $"{others}crl-file", $"A file with the revoked certificates of {who}, in PEM or DER");
     private readonly Option<bool> _auth = Flag.Create(
-        $"{others}{(own == others ? "client-" : "")}cert-auth", $"Whether {who} must show a certificate");
+        $"{others}{(own == others ? "client-" : "")}cert-auth", $"Require {who} to present a certificate");
     private readonly Option<bool> _auto = Flag.Create(
         $"{own}auto-tls",
-        $"Make a self-signed certificate at each start, unless {own}cert-file is given");
+        $"Generate a self-signed certificate at each start, unless {own}cert-file is given");
 
     public IEnumerable<Option> Options => [_cert, _key, _trusted, _auth, _revoked, .. allowed, _auto];
 

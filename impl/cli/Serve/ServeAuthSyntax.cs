@@ -11,14 +11,16 @@ internal sealed class ServeAuthSyntax
 
     private readonly Option<string> _token = ServeFlag.Text(
         TokenFlag.Name,
-        "The kind of tokens: simple, which the members keep in memory, or signed ones, such as"
-            + " jwt,sign-method=RS256,priv-key=<file>,pub-key=<file>,ttl=5m",
-        "simple");
+        "The token type: simple for tokens that the members keep in memory, or jwt with options for signed tokens,"
+        + " such as jwt,sign-method=RS256,priv-key=<file>,pub-key=<file>,ttl=5m",
+        "simple",
+        helpName: "type");
     private readonly Option<long> _ttl = ServeFlag.Number(
         "--auth-token-ttl", "Seconds after which an unused token expires",
-        (long)new AuthOptions().TokenTtl.TotalSeconds);
+        (long)new AuthOptions().TokenTtl.TotalSeconds,
+        helpName: "seconds");
     private readonly Option<int> _cost = ServeFlag.Number(
-        "--bcrypt-cost", "The cost of hashing a password, 4 to 31; each step doubles the time",
+        "--bcrypt-cost", "The cost of hashing a password, from 4 to 31; each increment doubles the time",
         new AuthOptions().BcryptCost);
 
     public void AddTo(Command command)

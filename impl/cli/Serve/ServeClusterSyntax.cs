@@ -8,60 +8,78 @@ internal sealed class ServeClusterSyntax
 {
     private readonly Option<string> _dataDir = new("--data-dir")
     {
-        Description = "The directory for the member's log and snapshots; without it all data is kept in memory",
+        Description = "The directory for the member's WAL, snapshots and values; without it, all data is kept only in"
+            + " memory",
     };
     private readonly Option<string> _peerUrls = ServeFlag.Text(
-        "--listen-peer-urls", "Where to listen for other members, separated by commas", "http://127.0.0.1:2380");
+        "--listen-peer-urls", "The URLs to listen on for other members, separated by commas", "http://127.0.0.1:2380");
     private readonly Option<string?> _advertise = new("--initial-advertise-peer-urls")
     {
-        Description = "Where other members reach this one; --listen-peer-urls by default",
+        Description = "The URLs at which other members reach this member; the default is --listen-peer-urls",
     };
     private readonly Option<string?> _initial = new("--initial-cluster")
     {
         Description =
-            "The first members, the same on all of them: a=http://10.0.0.1:2380,b=…; this one alone by default",
+            "The initial members, such as a=http://10.0.0.1:2380,b=…; use the same value on all members; the default"
+            + " is this member alone",
+        HelpName = "members",
     };
     private readonly Option<string> _state = ServeFlag.Text(
-        "--initial-cluster-state", "new starts a cluster; existing joins one that this member was added to", "new");
+        "--initial-cluster-state",
+        "Whether to start a cluster (new) or to join a cluster that this member was added to (existing)",
+        "new");
     private readonly Option<string> _token = ServeFlag.Text(
-        "--initial-cluster-token", "Distinguishes clusters with the same names and addresses", "etcd-cluster");
+        "--initial-cluster-token",
+        "A token that distinguishes clusters with the same member names and addresses",
+        "etcd-cluster");
     private readonly Option<string?> _secret = new("--peer-secret-file")
     {
         Description =
-            "A file with a secret of 16 bytes or more, the same on all members; callers that do not have it are refused"
-            + " at --listen-peer-urls",
+            "A file with a secret of at least 16 bytes that all members share; --listen-peer-urls rejects callers"
+            + " without the secret",
     };
     private readonly Option<int> _heartbeat = ServeFlag.Number(
-        "--heartbeat-interval", "Milliseconds between heartbeats of the leader; the same on all members", 100);
+        "--heartbeat-interval", "Milliseconds between the leader's heartbeats; use the same value on all members", 100,
+        helpName: "ms");
     private readonly Option<int> _election = ServeFlag.Number(
         "--election-timeout",
-        "Milliseconds without a heartbeat after which a new leader is elected; the same on all members", 1000);
+        "Milliseconds without a heartbeat after which an election starts; use the same value on all members", 1000,
+        helpName: "ms");
     private readonly Option<long> _entries = ServeFlag.Number(
         "--snapshot-count",
-        "Number of log entries after which a snapshot is taken, even below --snapshot-bytes; 0 for no such limit",
+        "Number of WAL entries after which a snapshot is taken, even below --snapshot-bytes; 0 for no such limit",
         0L);
     private readonly Option<long> _bytes = ServeFlag.Number(
-        "--snapshot-bytes", "Bytes of log after which a snapshot is taken", new ClusterOptions().SnapshotAfterBytes);
+        "--snapshot-bytes",
+        "Number of WAL bytes after which a snapshot is taken",
+        new ClusterOptions().SnapshotAfterBytes);
     private readonly Option<int> _keep = ServeFlag.Number(
         "--snapshot-catchup-entries",
-        "Log entries to keep after a snapshot, for members that are slightly behind",
+        "Number of Raft entries to keep after a snapshot, for members that are slightly behind",
         new ClusterOptions().KeepEntries);
     private readonly Option<string> _check = ServeFlag.Text(
         "--corrupt-check-time",
-        "How often the member compares its data with the others', besides once after its start; 0 for never",
-        "1h");
+        "How often the member compares its data with the other members; it also does so once at startup; 0 turns the"
+        + " check off",
+        "1h",
+        helpName: "interval");
 
     private readonly Option<bool> _strict = new("--strict-reconfig-check")
     {
-        Description = "Refuse membership changes after which no majority could write; the same on all members",
+        Description = "Reject membership changes that would leave the cluster without a quorum; use the same value on"
+            + " all members",
         DefaultValueFactory = static _ => true,
     };
 
     private readonly Option<int> _learners = ServeFlag.Number(
-        "--max-learners", "Maximum number of learners; the same on all members", new ClusterOptions().LearnersMax);
+        "--max-learners",
+        "Maximum number of learners; use the same value on all members",
+        new ClusterOptions().LearnersMax,
+        helpName: "count");
     private readonly Option<bool> _force = new("--force-new-cluster")
     {
-        Description = "When the majority is lost for good: remove all other members, and go on with this one's data",
+        Description = "Remove all other members and continue with this member's data; use this only if the quorum is"
+            + " permanently lost",
     };
 
     private IEnumerable<Option> All =>

@@ -16,7 +16,8 @@ internal static class ServeCommand
     {
         var syntax = new ServeSyntax();
         var command = new Command(Name, Examples.Append(
-            "Serves the etcd API until ^C or SIGTERM; its data is in a directory or in memory",
+            "Serves the etcd API until Ctrl+C or SIGTERM. The data is stored in --data-dir, or only in memory without"
+            + " that flag",
             "vigil serve",
             "vigil serve --data-dir /var/lib/vigil",
             "vigil serve --data-dir b --name b --listen-client-urls http://10.0.0.2:2379 \\\n"
@@ -26,8 +27,8 @@ internal static class ServeCommand
             "vigil serve --auto-compaction-retention 1h --quota-backend-bytes 2147483648",
             "ETCD_DATA_DIR=/var/lib/vigil vigil serve",
             "vigil serve --config-file /etc/vigil.yaml\n\n"
-            + "Each flag can also be set by an environment variable, such as --data-dir by ETCD_DATA_DIR. etcd's other"
-            + " flags are accepted, with a warning if they have no effect"));
+            + "You can also set each flag with an environment variable, such as ETCD_DATA_DIR for --data-dir. Other"
+            + " etcd flags are accepted, with a warning if they have no effect"));
         syntax.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {

@@ -8,14 +8,15 @@ namespace Vigil.Cli.Serve;
 /// <summary>Creates flags of <c>serve</c> with default values, and reads them.</summary>
 internal static class ServeFlag
 {
-    public static Option<string> Text(string name, string description, string otherwise) =>
-        new(name) { Description = description, DefaultValueFactory = _ => otherwise };
+    public static Option<string> Text(string name, string description, string otherwise, string? helpName = null) =>
+        new(name) { Description = description, DefaultValueFactory = _ => otherwise, HelpName = helpName };
 
-    public static Option<T> Number<T>(string name, string description, T otherwise)
+    public static Option<T> Number<T>(string name, string description, T otherwise, string? helpName = null)
         where T : struct, INumber<T> => new(name)
         {
             Description = description,
             DefaultValueFactory = _ => otherwise,
+            HelpName = helpName,
             CustomParser = result =>
             {
                 var text = result.Tokens[0].Value;

@@ -12,11 +12,13 @@ internal sealed class ServeHttpSyntax
     };
     private readonly Option<string?> _metrics = new("--listen-metrics-urls")
     {
-        Description = "Further URLs that serve only metrics and health, separated by commas",
+        Description = "Additional URLs that serve only metrics and health checks, separated by commas",
     };
     private readonly Option<string?> _hosts = new("--host-whitelist")
     {
-        Description = "The host names accepted in requests over plain HTTP/1.1, separated by commas; all by default",
+        Description = "The host names to accept in plain HTTP/1.1 requests, separated by commas; the default is all"
+            + " names",
+        HelpName = "hosts",
     };
     private readonly Option<uint> _streams = ServeFlag.Number(
         "--max-concurrent-streams", "Maximum number of concurrent calls and streams on one connection",
@@ -25,19 +27,21 @@ internal sealed class ServeHttpSyntax
         "--grpc-keepalive-interval", "Ping a client after this long without traffic; 0 for never", "1m");
     private readonly Option<string> _pause = ServeFlag.Text(
         "--grpc-keepalive-min-time",
-        "Minimum time between pings of an idle client; one that pings more often is disconnected; 0 for no"
-        + " minimum", "0");
+        "Minimum time between pings from an idle client; a client that pings more often is disconnected; 0 for no"
+        + " minimum",
+        "0");
     private readonly Option<string> _timeout = ServeFlag.Text(
-        "--grpc-keepalive-timeout", "Close a client's connection if a ping is not answered within this time",
+        "--grpc-keepalive-timeout",
+        "Close a client's connection if the client does not respond to a ping within this time",
         "20s");
     private readonly Option<bool> _gateway = new("--enable-grpc-gateway")
     {
-        Description = "Serve the JSON gateway at /v3/; with =false only the operator pages remain",
+        Description = "Serve the JSON gateway at /v3/; with =false, only the operational HTTP endpoints remain",
         DefaultValueFactory = _ => true,
     };
     private readonly Option<bool> _ui = new("--enable-ui")
     {
-        Description = "Serve a page at /ui that shows keys, watches, members and leases; it uses the JSON gateway",
+        Description = "Serve a web page at /ui that shows keys, watches, members and leases; it uses the JSON gateway",
         DefaultValueFactory = _ => true,
     };
 

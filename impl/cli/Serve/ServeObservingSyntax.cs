@@ -7,7 +7,8 @@ namespace Vigil.Cli.Serve;
 internal sealed class ServeObservingSyntax
 {
     private readonly Option<string> _metrics = ServeFlag.Text(
-        "--metrics", "What /metrics has: basic, or extensive, which adds the durations of calls by method", "basic");
+        "--metrics", "The detail of /metrics: basic, or extensive, which adds call durations by method", "basic",
+        helpName: "level");
     private readonly Option<string> _apply = ServeFlag.Text(
         "--warning-apply-duration", "Log a warning for log entries that take longer than this to apply", "100ms");
     private readonly Option<string> _call = ServeFlag.Text(
@@ -15,10 +16,11 @@ internal sealed class ServeObservingSyntax
 
     private readonly Option<string?> _audit = new("--audit-log")
     {
-        Description = "A file that gets a line of JSON for each change, with the user who made it; or stdout",
+        Description = "A file to log each change to, as a line of JSON that names the user; or stdout",
+        HelpName = "file",
     };
     private readonly Option<long> _auditBytes = ServeFlag.Number(
-        "--audit-log-max-bytes", "Size at which the audit log is rotated",
+        "--audit-log-max-bytes", "Size in bytes at which the audit log is rotated",
         new ObservingOptions().AuditLogBytesMax);
     private readonly Option<int> _auditFiles = ServeFlag.Number(
         "--audit-log-max-files", "Number of rotated audit logs to keep", new ObservingOptions().AuditLogFilesMax);
@@ -33,11 +35,11 @@ internal sealed class ServeObservingSyntax
         "--distributed-tracing-service-name", "The service's name in traces, the same on all members", "etcd");
     private readonly Option<string?> _instance = new("--distributed-tracing-instance-id")
     {
-        Description = "This member's name in traces; random at each start by default",
+        Description = "This member's name in traces; the default is a new random name at each start",
     };
     private readonly Option<int> _rate = ServeFlag.Number(
         "--distributed-tracing-sampling-rate",
-        "Calls traced per million, besides those their clients already trace", 0);
+        "Number of calls per million to trace, in addition to the calls that clients already trace", 0);
 
     public void AddTo(Command command)
     {

@@ -22,47 +22,56 @@ internal sealed class ServeSyntax
     private const long MaxHours = 100_000_000;
 
     private readonly Option<string> _urls = ServeFlag.Text(
-        "--listen-client-urls", "Where to listen for clients, separated by commas", "http://127.0.0.1:2379");
+        "--listen-client-urls", "The URLs to listen on for clients, separated by commas", "http://127.0.0.1:2379");
     private readonly Option<string?> _advertise = new("--advertise-client-urls")
     {
-        Description = "The URLs that are advertised to clients; --listen-client-urls by default",
+        Description = "The URLs to advertise to clients; the default is --listen-client-urls",
     };
     private readonly Option<string> _name = ServeFlag.Text("--name", "The member's name", "default");
     private readonly Option<string> _version = ServeFlag.Text(
         "--etcd-version",
-        "The version of etcd to report to clients; it does not change what is served",
+        "The etcd version to report to clients; it does not change the server's behavior",
         new VigilServerOptions().EtcdVersion);
     private readonly Option<bool> _snapshots = new("--snapshot-etcd-format")
     {
-        Description = "Send all clients snapshots in etcd's own format, for backup tools that check or restore them",
+        Description = "Send snapshots to all clients in etcd's format, for backup tools that check or restore them",
     };
     private readonly Option<string> _cors = ServeFlag.Text(
-        "--cors", "The origins whose pages may call the JSON gateway, separated by commas; * for all", "*");
+        "--cors", "The origins of web pages that may call the JSON gateway, separated by commas; * for all", "*",
+        helpName: "origins");
     private readonly Option<string> _logLevel = ServeFlag.Text(
-        "--log-level", "What is logged to stderr: none, error, warn, info or debug", "error");
+        "--log-level", "The level of logging to stderr: none, error, warn, info or debug", "error");
     private readonly Option<string> _logFormat = ServeFlag.Text(
         "--log-format", "The format of log lines: console (text) or json", "console");
     private readonly Option<string?> _config = new("--config-file")
     {
-        Description = "A YAML file with these settings, in etcd's format; other flags and variables are then ignored",
+        Description = "A YAML file with these settings in etcd's format; other flags and environment variables are"
+            + " then ignored",
     };
     private readonly Option<string> _mode = ServeFlag.Text(
-        Mode, "What --auto-compaction-retention counts: periodic (time) or revision", "periodic");
+        Mode, "The unit of --auto-compaction-retention: periodic (time) or revision (number of revisions)", "periodic");
     private readonly Option<string> _retention = ServeFlag.Text(
-        Retention, "How much history to keep: 1h, or a number of hours or of revisions; 0 for all of it", "0");
+        Retention,
+        "How much history to keep: a duration such as 1h, or a number of hours or revisions; 0 keeps all history",
+        "0");
     private readonly Option<string> _progress = ServeFlag.Text(
         "--watch-progress-notify-interval",
-        "How often an idle watch is sent its progress, if it requested that", "10m");
+        "How often an idle watch gets a progress notification, if it requested them", "10m");
     private readonly Option<int> _requestBytes = ServeFlag.Number(
         "--max-request-bytes", "Maximum size of a request, in bytes", new ServerLimits().RequestBytesMax);
     private readonly Option<int> _txnOps = ServeFlag.Number(
-        "--max-txn-ops", "Maximum number of operations in a transaction", new StoreOptions().TxnOpsMax);
+        "--max-txn-ops", "Maximum number of operations in a transaction", new StoreOptions().TxnOpsMax,
+        helpName: "count");
     private readonly Option<long> _quota = ServeFlag.Number(
         "--quota-backend-bytes",
-        "Maximum size of keys and history, in bytes; 0 means 8 GiB with --data-dir and else 2 GiB, below 0 no limit",
+        "Maximum size of keys, values and history, in bytes; 0 means 8 GiB with --data-dir and 2 GiB without it; a"
+        + " negative value means no limit",
         0L);
     private readonly Option<long> _budget = ServeFlag.Number(
-        MemoryBudget.Flag, "Maximum memory of this process, in bytes; 0 means what its container or machine has", 0L);
+        MemoryBudget.Flag,
+        "Maximum memory of this process, in bytes; 0 means the memory of its container or machine",
+        0L,
+        helpName: "bytes");
     private readonly Option<long> _watchBytes = ServeFlag.Number(
         "--watch-buffers-bytes",
         "Maximum size of the events that watchers have not read yet, in bytes",

@@ -10,7 +10,7 @@ internal sealed class ServeTlsSyntax
     private readonly CertificateFlags _clients = new("--", "--client-", "clients", [
         new Option<string?>("--client-cert-allowed-hostname")
         {
-            Description = "The host that a client's certificate must be for",
+            Description = "The host name that a client's certificate must be valid for",
         },
         new Option<string?>("--client-cert-allowed-cn")
         {
@@ -21,7 +21,7 @@ internal sealed class ServeTlsSyntax
     private readonly CertificateFlags _peers = new("--peer-", "--peer-", "members", [
         new Option<string?>("--peer-cert-allowed-hostname")
         {
-            Description = "The host that a member's certificate must be for",
+            Description = "The host name that a member's certificate must be valid for",
         },
         new Option<string?>("--peer-cert-allowed-cn")
         {
@@ -31,18 +31,19 @@ internal sealed class ServeTlsSyntax
 
     private readonly Option<bool> _skipsAddress = Flag.Create(
         "--peer-skip-client-san-verification",
-        "Accept members' certificates from any address, not only from those that they are for");
+        "Accept a member's certificate even if it is not valid for the address that the member connects from");
     private readonly Option<int> _years = ServeFlag.Number(
         "--self-signed-cert-validity",
-        "For how many years certificates of --auto-tls and --peer-auto-tls are valid",
-        new TlsOptions().SelfSignedYears);
+        "The validity of the certificates from --auto-tls and --peer-auto-tls, in years",
+        new TlsOptions().SelfSignedYears,
+        helpName: "years");
     private readonly Option<string> _min = ServeFlag.Text(
         "--tls-min-version", "The oldest TLS version to accept: TLS1.2 or TLS1.3", "TLS1.2");
     private readonly Option<string> _max = ServeFlag.Text(
         "--tls-max-version", "The newest TLS version to accept: TLS1.2 or TLS1.3", "TLS1.3");
     private readonly Option<string?> _ciphers = new("--cipher-suites")
     {
-        Description = "The TLS 1.2 cipher suites to accept, separated by commas; the system's by default",
+        Description = "The TLS 1.2 cipher suites to accept, separated by commas; the default is the system's list",
     };
 
     public void AddTo(Command command)

@@ -19,7 +19,7 @@ internal static class AuthCommand
             Examples.Append("Enables or disables authentication", "vigil auth enable", "vigil --user root auth status"),
             commands.Create(
                 "enable",
-                "Enables authentication: each request then needs an authorized user. Add a user root first",
+                "Enables authentication. Each request then needs an authorized user. Add the user root first",
                 names: "",
                 "auth enable command does not accept any arguments",
                 async (client, _, _, cancellationToken) =>
@@ -29,7 +29,7 @@ internal static class AuthCommand
                 }),
             commands.Create(
                 "disable",
-                "Disables authentication: anybody may do anything",
+                "Disables authentication. Every client then has full access",
                 names: "",
                 "auth disable command does not accept any arguments",
                 async (client, _, _, cancellationToken) =>
@@ -39,7 +39,7 @@ internal static class AuthCommand
                 }),
             commands.Create(
                 "status",
-                "Returns authentication status",
+                "Shows whether authentication is enabled",
                 names: "",
                 "auth status command does not accept any arguments",
                 async (client, _, printer, cancellationToken) =>

@@ -24,14 +24,14 @@ internal static class RoleCommand
                     $"Role {names[0]} created", (await client.AddRoleAsync(names[0], cancellationToken)).Header)),
             commands.Create(
                 "delete",
-                "Deletes a role, and takes it from all users",
+                "Deletes a role, and revokes it from all users",
                 "role",
                 "role delete command requires role name as its argument",
                 async (client, names, printer, cancellationToken) => printer.Changed(
                     $"Role {names[0]} deleted", (await client.DeleteRoleAsync(names[0], cancellationToken)).Header)),
             commands.Create(
                 "get",
-                "Gets detailed information of a role",
+                "Shows the permissions of a role",
                 "role",
                 "role get command requires role name as its argument",
                 async (client, names, printer, cancellationToken) =>

@@ -21,7 +21,7 @@ internal static class RolePermissionCommands
 
     public static Command Grant(Terminal terminal, ClientFlags flags) => Create(
         new Command("grant-permission", Examples.Append(
-            "Grants a key to a role: read, write or readwrite",
+            "Grants a role permission for a key or range: read, write or readwrite",
             "vigil role grant-permission reader read app/ --prefix",
             "vigil role grant-permission writer readwrite a b")),
         new Positionals(
@@ -47,7 +47,7 @@ internal static class RolePermissionCommands
 
     public static Command Revoke(Terminal terminal, ClientFlags flags) => Create(
         new Command("revoke-permission", Examples.Append(
-            "Revokes a key from a role: exactly the key or range that was granted",
+            "Revokes a permission from a role. Give exactly the key or range that was granted",
             "vigil role revoke-permission reader app/ --prefix")),
         new Positionals(
             "<role> <key> [<range_end>]",

@@ -10,7 +10,7 @@ internal static class UserGetCommand
         var arguments = new Positionals("user", "The user's name");
         var detail = Flag.Create("--detail", "Show permissions of roles granted to the user");
         var command = new Command("get", Examples.Append(
-            "Gets detailed information of a user", "vigil user get alice", "vigil user get alice --detail"));
+            "Shows the roles of a user", "vigil user get alice", "vigil user get alice --detail"));
         arguments.AddTo(command);
         command.Options.Add(detail);
         command.SetAction(async (parsed, cancellationToken) =>

@@ -11,10 +11,12 @@ internal static class UserPasswordCommands
         var interactive = Interactive();
         var given = new Option<string>("--new-user-password")
         {
-            Description = "The password; other users of this machine may see it",
+            Description = "The password; other users of this machine may be able to see it",
         };
         var none = Flag.Create(
-            "--no-password", "Add the user without a password: it uses a client certificate with this common name");
+            "--no-password",
+            "Add the user without a password; the user authenticates with a client certificate whose common name is"
+            + " the user name");
         var command = new Command("add", Examples.Append(
             "Adds a new user", "vigil user add root", "vigil user add service --no-password"));
         arguments.AddTo(command);
@@ -59,7 +61,8 @@ internal static class UserPasswordCommands
         var arguments = new Positionals("user", "The user's name");
         var interactive = Interactive();
         var command = new Command(
-            "passwd", Examples.Append("Changes a password, and ends the user's tokens", "vigil user passwd alice"));
+            "passwd",
+            Examples.Append("Changes a user's password, and invalidates the user's tokens", "vigil user passwd alice"));
         arguments.AddTo(command);
         command.Options.Add(interactive);
         command.SetAction(async (parsed, cancellationToken) =>

@@ -9,9 +9,9 @@ internal static class WatchCommand
     {
         var syntax = new WatchSyntax();
         var command = new Command("watch", Examples.Append(
-            "Watches keys or prefixes for changes, until ^C. With --, runs a command for each event, with the"
-            + " event\n"
-            + "in ETCD_WATCH_REVISION, ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY and ETCD_WATCH_VALUE",
+            "Watches keys or prefixes for changes until Ctrl+C. A command after -- runs for each event.\nIt gets the"
+            + " event in the environment variables ETCD_WATCH_REVISION, ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY and"
+            + " ETCD_WATCH_VALUE",
             "vigil watch greeting",
             "vigil watch app/ --prefix --rev=2 --prev-kv",
             "vigil watch greeting -- sh -c 'echo $ETCD_WATCH_KEY is $ETCD_WATCH_VALUE'",

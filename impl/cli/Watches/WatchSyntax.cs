@@ -18,7 +18,9 @@ internal sealed class WatchSyntax
     private readonly Option<bool> _prefix = Flag.Create("--prefix", "All keys with this prefix");
     private readonly Option<bool> _fromKey = Flag.Create(
         "--from-key", "All keys greater than or equal to this one, by byte value");
-    private readonly Option<bool> _prevKv = Flag.Create("--prev-kv", "Also show each key as it was before");
+    private readonly Option<bool> _prevKv = Flag.Create(
+        "--prev-kv",
+        "Also show the previous key-value pair of each event");
     private readonly Option<bool> _progress = Flag.Create(
         "--progress-notify", "Show progress notifications when there are no events");
     private readonly Option<bool> _interactive = Flag.Create(
