@@ -1,15 +1,15 @@
 name: Feature request
-description: A call of etcd's that is not served, a fault, a law, a strategy, documentation.
+description: Request an unsupported etcd call, a fault, a property, a search strategy, or documentation.
 labels: [idea]
 body:
   - type: textarea
     id: why
     attributes:
-      label: What you want to do
-      description: The problem first, then what would solve it.
+      label: What do you want to do?
+      description: Describe the problem first, and then the solution that you propose.
     validations:
       required: true
   - type: textarea
     id: instead
     attributes:
-      label: What you do without it
+      label: What is your current workaround?
