@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Vigil.Tests.Support;
 
 namespace Vigil.Scenarios;
 
@@ -17,7 +18,7 @@ internal static class Transcript
         settings.UseDirectory(Path.Combine(Stories.Folder, "transcripts"));
         settings.UseFileName(name);
         settings.DisableDiff();
-        if (Environment.GetEnvironmentVariable("VIGIL_ACCEPT_TRANSCRIPTS") == "1")
+        if (TestVariables.AcceptsTranscripts)
         {
             settings.AutoVerify(includeBuildServer: false);
         }

@@ -3,6 +3,7 @@ using Microsoft.Coyote;
 using Microsoft.Coyote.Runtime;
 using Microsoft.Coyote.SystematicTesting;
 using Vigil.Seams;
+using Vigil.Tests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -16,7 +17,7 @@ internal static class Search
     /// <summary>The iterations for each program and strategy.</summary>
     public static uint Iterations =>
         uint.TryParse(
-            Environment.GetEnvironmentVariable("VIGIL_SIM_EXECUTIONS"), NumberStyles.None,
+            Environment.GetEnvironmentVariable(TestVariables.Executions), NumberStyles.None,
             CultureInfo.InvariantCulture, out var n)
             ? Math.Max(10, n / 50)
             : 500;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Scenarios.Cluster;
@@ -34,7 +35,8 @@ internal sealed class VigilProcess : IDisposable
 
         // The gate names the packed program, which is compiled ahead of time.
         start.ArgumentList.Add(
-            Environment.GetEnvironmentVariable("VIGIL_SIM_SERVER") ?? typeof(Vigil.Cli.VigilCommand).Assembly.Location);
+            Environment.GetEnvironmentVariable(TestVariables.Server)
+            ?? typeof(Vigil.Cli.VigilCommand).Assembly.Location);
         start.ArgumentList.Add("serve");
         foreach (var argument in arguments)
         {

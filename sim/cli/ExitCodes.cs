@@ -3,21 +3,24 @@ namespace Vigil.Sim.Cli;
 /// <summary>The exit codes of the command.</summary>
 internal static class ExitCodes
 {
-    /// <summary>All laws held.</summary>
+    /// <summary>All properties and tests passed.</summary>
     public const int Held = 0;
 
-    /// <summary>A law was broken.</summary>
+    /// <summary>A property was violated, or a test failed.</summary>
     public const int Broken = 1;
 
-    /// <summary>The arguments, a file or the user's test can't be used.</summary>
+    /// <summary>The command line, a file or a test can't be used, or the simulator itself failed.</summary>
     public const int Unusable = 2;
 
-    /// <summary>A replay diverged from the recorded execution.</summary>
+    /// <summary>
+    /// The result is unknown. The same choices led to a different execution, or <c>replay</c> doesn't contain the check
+    /// that failed.
+    /// </summary>
     public const int Diverged = 3;
 
-    /// <summary>The command was stopped by SIGINT or SIGTERM.</summary>
+    /// <summary>SIGINT or SIGTERM stopped the command. The failures that it had found are saved.</summary>
     public const int Stopped = 4;
 
-    /// <summary>A step did not finish in real time, and its thread was abandoned.</summary>
+    /// <summary>A step didn't finish within <c>--step-seconds</c> of real time.</summary>
     public const int Hung = 5;
 }

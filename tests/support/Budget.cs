@@ -7,27 +7,22 @@ using Vigil.Sim.Testing;
 
 namespace Vigil.Tests.Support;
 
-/// <summary>The size of sweeps, as set by environment variables.</summary>
-/// <remarks>
-/// VIGIL_SIM_EXECUTIONS: the executions of a sweep; VIGIL_SIM_SECONDS: its maximum duration; VIGIL_SIM_SEED: its
-/// first seed, which also determines the cases of properties, or <c>fresh</c> for a new one; VIGIL_SIM_STRATEGY: its
-/// strategy; VIGIL_SIM_SHARD=i/n: the i-th of n parts of its seeds, starting at 1.
-/// </remarks>
+/// <summary>The size of sweeps, as set by the <see cref="TestVariables"/>.</summary>
 internal static class Budget
 {
     /// <summary>The seed that VIGIL_SIM_SEED selects; null if the variable is not set.</summary>
-    public static ulong? MovedSeed { get; } = Environment.GetEnvironmentVariable("VIGIL_SIM_SEED") == "fresh"
+    public static ulong? MovedSeed { get; } = Environment.GetEnvironmentVariable(TestVariables.Seed) == "fresh"
         ? (ulong)new OsEntropy().Next("seed", int.MaxValue)
-        : ReadNumber("VIGIL_SIM_SEED");
+        : ReadNumber(TestVariables.Seed);
 
     /// <summary>The deliberate bug that properties run with; empty for none.</summary>
-    public static string Mutant { get; } = Environment.GetEnvironmentVariable("VIGIL_SIM_MUTANT") ?? "";
+    public static string Mutant { get; } = Environment.GetEnvironmentVariable(TestVariables.Mutant) ?? "";
 
     public static SweepOptions Scale(SweepOptions options)
     {
-        var executions = ReadNumber("VIGIL_SIM_EXECUTIONS") ?? (ulong)options.Executions;
+        var executions = ReadNumber(TestVariables.Executions) ?? (ulong)options.Executions;
         var seed = MovedSeed ?? options.Seed;
-        var seconds = ReadNumber("VIGIL_SIM_SECONDS");
+        var seconds = ReadNumber(TestVariables.Seconds);
         var (shard, shards) = ReadShard();
         var each = Math.Max(1, executions / shards);
         return options with
@@ -35,7 +30,7 @@ internal static class Budget
             Executions = (int)each,
             Seed = unchecked(seed + ((shard - 1) * each)),
             Time = seconds is { } limit ? TimeSpan.FromSeconds(limit) : null,
-            Strategy = Environment.GetEnvironmentVariable("VIGIL_SIM_STRATEGY") is { Length: > 0 } name
+            Strategy = Environment.GetEnvironmentVariable(TestVariables.Strategy) is { Length: > 0 } name
                 ? Enum.Parse<Strategy>(name, ignoreCase: true)
                 : options.Strategy,
         };
@@ -50,7 +45,7 @@ internal static class Budget
 
     /// <summary>The number of schedules for each generated workload.</summary>
     public static int SchedulesFor(int usual) =>
-        ReadNumber("VIGIL_SIM_EXECUTIONS") is { } executions
+        ReadNumber(TestVariables.Executions) is { } executions
             ? (int)Math.Clamp((double)usual * executions / 10_000, 1, 1_000_000)
             : usual;
 
@@ -60,8 +55,8 @@ internal static class Budget
     {
         string[] variables =
         [
-            $"VIGIL_SIM_EXECUTIONS={ReadNumber("VIGIL_SIM_EXECUTIONS")}",
-            $"VIGIL_SIM_MUTANT={mutant}",
+            $"{TestVariables.Executions}={ReadNumber(TestVariables.Executions)}",
+            $"{TestVariables.Mutant}={mutant}",
         ];
         return [.. variables.Where(static one => !one.EndsWith('='))];
     }
@@ -81,7 +76,7 @@ internal static class Budget
 
     private static (ulong Shard, ulong Shards) ReadShard()
     {
-        var parts = (Environment.GetEnvironmentVariable("VIGIL_SIM_SHARD") ?? "").Split('/');
+        var parts = (Environment.GetEnvironmentVariable(TestVariables.Shard) ?? "").Split('/');
         return parts.Length == 2
             && ulong.TryParse(parts[0], CultureInfo.InvariantCulture, out var shard)
             && ulong.TryParse(parts[1], CultureInfo.InvariantCulture, out var shards)

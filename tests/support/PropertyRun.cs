@@ -79,7 +79,7 @@ internal sealed class PropertyRun(SeededRun seeded)
         var seed = Budget.MovedSeed is { } moved ? $"{moved}" : settings.Seed;
         var seeded = new SeededRun(property, settings with { Seed = seed })
         {
-            SeedVariable = "VIGIL_SIM_SEED",
+            SeedVariable = TestVariables.Seed,
             Variables = Budget.VariablesFor(bug),
         };
         var run = new PropertyRun(seeded) { Bug = bug, ExpectedCheck = expectedCheck };

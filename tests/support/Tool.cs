@@ -37,7 +37,10 @@ internal sealed class Tool
 
     private static readonly Dictionary<string, Tool> All = new(StringComparer.Ordinal)
     {
-        [Chromium] = new("Chromium", "chromium", "chromium-browser", "google-chrome") { Variable = "VIGIL_CHROMIUM" },
+        [Chromium] = new("Chromium", "chromium", "chromium-browser", "google-chrome")
+        {
+            Variable = TestVariables.Chromium,
+        },
         [Bash] = new("bash", "bash"),
         [Cc] = new("C compiler", "cc"),
         [Etcd] = new("etcd", "etcd"),

@@ -1,0 +1,111 @@
+using System.CommandLine;
+using System.Text.RegularExpressions;
+using Vigil.Sim.Cli;
+using Vigil.Sim.Cli.Entry;
+using Vigil.Sim.Framework;
+using Vigil.Sim.Testing.Hosting;
+using Vigil.Tests.Support;
+
+namespace Vigil.Tests.Docs;
+
+/// <summary>Generates the reference page of <c>vigil-sim</c> from its help and from documented constants.</summary>
+internal static partial class CommandReference
+{
+    /// <summary>The path of the page, relative to the repository.</summary>
+    public const string PagePath = "docs/reference/vigil-sim.md";
+
+    /// <summary>The command that updates the page.</summary>
+    public const string UpdateCommand =
+        $"dotnet test tests/docs -e {TestVariables.AcceptTranscripts}=1 --filter CommandReferenceTests";
+
+    private const string Tool = "vigil-sim";
+    private const string UsageLabel = "Usage: ";
+
+    /// <summary>Generates the page.</summary>
+    public static string Generate()
+    {
+        var root = SimCommand.Create();
+        string[] commands = [.. ListCommands(root).Select(command => SimCommand.PathOf(command).Trim())];
+        string[] blocks =
+        [
+            $"<!-- Generated from the code. To update this page, run: {UpdateCommand} -->",
+            $"# {Tool} reference",
+            $"This page lists the commands, exit codes and environment variables of `{Tool}`. In a clone of the "
+                + $"repository,\n`dotnet run --project sim --` is equivalent to `{Tool}`.",
+            "Commands: " + string.Join(", ", commands.Select(name => $"[{name}](#{name.Replace(' ', '-')})")),
+            .. commands.SelectMany(name => DescribeCommand(root, name)),
+            "## Exit codes",
+            ListConstants("Code", typeof(ExitCodes)),
+            "## Environment variables",
+            "These variables apply to your own tests:",
+            ListConstants("Variable", typeof(TestSettings), typeof(ControlledFramework)),
+            "These variables apply to `dotnet test` in Vigil's repository:",
+            ListConstants("Variable", typeof(TestVariables)),
+        ];
+        return string.Join("\n\n", blocks) + "\n";
+    }
+
+    private static IEnumerable<Command> ListCommands(Command parent) => parent.Subcommands
+        .Where(command => !command.Hidden)
+        .SelectMany(command => ListCommands(command).Prepend(command));
+
+    /// <summary>Converts each paragraph of a command's help to Markdown.</summary>
+    private static IEnumerable<string> DescribeCommand(RootCommand root, string name)
+    {
+        yield return $"## {name}";
+        foreach (var paragraph in ReadHelp(root, name).Split("\n\n"))
+        {
+            yield return paragraph.Split('\n') switch
+            {
+                [var usage] when usage.StartsWith(UsageLabel, StringComparison.Ordinal) =>
+                    $"```text\n{usage[UsageLabel.Length..]}\n```",
+                ["Examples:", .. var examples] =>
+                    $"Examples:\n\n```console\n{string.Join('\n', examples.Select(line => line.Trim()))}\n```",
+                [var title, .. var rows] when title.EndsWith(':') =>
+                    FormatTable(title.TrimEnd(':'), rows.Select(SplitRow)),
+                _ => Escape(paragraph),
+            };
+        }
+    }
+
+    /// <summary>Reads the help of a command, without the details that depend on the machine or the terminal.</summary>
+    private static string ReadHelp(RootCommand root, string name)
+    {
+        using var output = new StringWriter();
+        root.Parse($"{name} --help").Invoke(new InvocationConfiguration { Output = output });
+        var help = output.ToString().ReplaceLineEndings("\n").TrimEnd()
+            .Replace(ThisProgram.Name, Tool, StringComparison.Ordinal);
+        var unwrapped = WrappedLine().Replace(help, " ");
+        return DefaultWorkerCount().Replace(unwrapped, "");
+    }
+
+    private static (string Name, string Description) SplitRow(string row)
+    {
+        var cells = row.Trim().Split("  ", 2, StringSplitOptions.TrimEntries);
+        return (cells[0], cells[1]);
+    }
+
+    private static string ListConstants(string title, params Type[] types) => FormatTable(
+        title, types.SelectMany(DocumentedConstant.ReadAll).Select(constant => (constant.Value, constant.Summary)));
+
+    private static string FormatTable(string title, IEnumerable<(string Name, string Description)> rows)
+    {
+        var lines = rows.Select(row => $"| `{EscapePipes(row.Name)}` | {EscapePipes(Escape(row.Description))} |");
+        return $"| {title} | Description |\n| --- | --- |\n{string.Join('\n', lines)}";
+    }
+
+    /// <summary>Escapes the characters that Markdown would interpret, except in code spans.</summary>
+    private static string Escape(string text) =>
+        CodeSpanOrMarkup().Replace(text, match => match.Value.StartsWith('`') ? match.Value : $"\\{match.Value}");
+
+    private static string EscapePipes(string cell) => cell.Replace("|", "\\|", StringComparison.Ordinal);
+
+    [GeneratedRegex(@"\n {3,}")]
+    private static partial Regex WrappedLine();
+
+    [GeneratedRegex(@"(?m)(?<=^  --workers .*) \[default: \d+\]")]
+    private static partial Regex DefaultWorkerCount();
+
+    [GeneratedRegex(@"`[^`]*`|[<*\\]")]
+    private static partial Regex CodeSpanOrMarkup();
+}

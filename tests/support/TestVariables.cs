@@ -1,0 +1,38 @@
+namespace Vigil.Tests.Support;
+
+/// <summary>The environment variables of this repository's tests. The command reference shows these comments.</summary>
+internal static class TestVariables
+{
+    /// <summary>The first seed of each sweep and property test, or <c>fresh</c> for a random seed.</summary>
+    public const string Seed = "VIGIL_SIM_SEED";
+
+    /// <summary>
+    /// The number of executions in each sweep. It also scales the schedules of each FsCheck case: 10000 keeps their
+    /// number, and 20000 doubles it.
+    /// </summary>
+    public const string Executions = "VIGIL_SIM_EXECUTIONS";
+
+    /// <summary>The time limit of each sweep, in seconds.</summary>
+    public const string Seconds = "VIGIL_SIM_SECONDS";
+
+    /// <summary>The search strategy of each sweep, such as <c>Pct3</c>.</summary>
+    public const string Strategy = "VIGIL_SIM_STRATEGY";
+
+    /// <summary>The part of each sweep to run. For example, <c>2/4</c> is the second of four parts.</summary>
+    public const string Shard = "VIGIL_SIM_SHARD";
+
+    /// <summary>The seeded bug to enable in the property tests.</summary>
+    public const string Mutant = "VIGIL_SIM_MUTANT";
+
+    /// <summary>The <c>vigil.dll</c> that the tests with real processes start, instead of the current build.</summary>
+    public const string Server = "VIGIL_SIM_SERVER";
+
+    /// <summary>The Chromium executable for the browser tests, if it isn't on the <c>PATH</c>.</summary>
+    public const string Chromium = "VIGIL_CHROMIUM";
+
+    /// <summary>If <c>1</c>, the tests overwrite the scenario transcripts and the command reference.</summary>
+    public const string AcceptTranscripts = "VIGIL_ACCEPT_TRANSCRIPTS";
+
+    /// <summary>Gets a value that indicates whether tests overwrite the files that they compare.</summary>
+    public static bool AcceptsTranscripts => Environment.GetEnvironmentVariable(AcceptTranscripts) == "1";
+}
