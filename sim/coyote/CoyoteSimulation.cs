@@ -20,7 +20,8 @@ public static class CoyoteSimulation
     public static SimulationResult Search(SimulationOptions options, Func<SimWorld, Task> test) =>
         Simulation.Search(WithEngine(options), test);
 
-    /// <inheritdoc cref="Simulation.Check(Func{SimWorld, Task}, SimulationOptions?, string)"/>
+    /// <inheritdoc cref="Simulation.Check(Func{SimWorld, Task}, SimulationOptions?, string)"
+    ///     path="/*[not(self::param)]"/>
     /// <param name="test">The test. It must create all its state each time it is called.</param>
     /// <param name="options">
     /// The limits of the search, and one of Coyote's strategies; or <see langword="null"/> for the default limits with

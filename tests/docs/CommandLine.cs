@@ -89,6 +89,16 @@ internal static partial class CommandLine
             return null;
         }
 
+        if (words is ["tool", "restore"])
+        {
+            return null;
+        }
+
+        if (words is ["docfx", var configuration, "--serve"])
+        {
+            return File.Exists(Path.Combine(Repository.Root, configuration)) ? null : $"{configuration} doesn't exist";
+        }
+
         if (words is ["tool", "install", "-g", var tool, "--source", _])
         {
             return tool is "vigil" or "vigil-sim" ? null : $"{tool} is no tool of ours";

@@ -36,7 +36,7 @@ public class LockHandle : IAsyncDisposable
     /// </summary>
     public Compare IsOwner => Keys.IsAsMade(Key, Fence);
 
-    /// <summary>See <see cref="Session.Lost"/>.</summary>
+    /// <summary>Gets a token that is canceled when the lock's session ends for any reason.</summary>
     public CancellationToken Lost => Session.Lost;
 
     /// <summary>Gets a value that indicates whether the session has ended. See <see cref="Session.IsLost"/>.</summary>
