@@ -38,6 +38,20 @@ public sealed partial class LinkTests
     }
 
     [Fact]
+    public void The_index_links_to_every_page_of_the_manual()
+    {
+        var linked = MarkdownFile.Read("docs/README.md").Links.Select(link => link.Split('#')[0]);
+
+        var pages = Directory.GetDirectories(Path.Combine(Repository.Root, "docs"))
+            .SelectMany(section => Directory.GetFiles(section, "*.md")
+                .Select(page => $"{Path.GetFileName(section)}/{Path.GetFileName(page)}"))
+            .ToList();
+
+        Assert.Contains("guides/watch.md", pages);
+        Assert.Empty(pages.Except(linked));
+    }
+
+    [Fact]
     public void The_readme_is_at_most_8_KB() =>
         Assert.InRange(new FileInfo(Path.Combine(Repository.Root, "README.md")).Length, 1, MaxReadmeBytes);
 
