@@ -25,7 +25,7 @@ internal sealed class NodeMetrics
         var meter = Instruments.Of(meters);
         _syncs = Instruments.AddDurations(
             meter, "etcd_disk_wal_fsync_duration_seconds",
-            "Time to sync appended entries to the disk.", 0.001, 14);
+            "Time to fsync appended WAL entries.", 0.001, 14);
         _commits = Instruments.AddDurations(
             meter, "etcd_disk_backend_commit_duration_seconds",
             "Time to apply a batch of committed entries to the store.", 0.001, 14);

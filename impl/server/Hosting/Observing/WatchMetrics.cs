@@ -9,13 +9,13 @@ internal sealed class WatchMetrics(Meter meter, TimeProvider time) : IWatchObser
         Add(meter, "watch_stream_duration", "Time to send the events that a stream had ready.");
 
     private readonly Histogram<double> _perEvent =
-        Add(meter, "watch_stream_duration_per_event", "That time, divided by the number of events.");
+        Add(meter, "watch_stream_duration_per_event", "Time to send a stream's ready events, per event.");
 
     private readonly Histogram<double> _control =
         Add(meter, "control_stream_duration", "Time to send responses without events.");
 
     private readonly Histogram<double> _progress =
-        Add(meter, "progress_duration", "Time to give idle watchers their progress notifications.");
+        Add(meter, "progress_duration", "Time to send progress notifications to idle watchers.");
 
     public long Begin() => time.GetTimestamp();
 
