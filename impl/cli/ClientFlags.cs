@@ -126,7 +126,8 @@ internal sealed class ClientFlags
         var endpoints = _endpoints.Read(parsed).Value.Split(',', StringSplitOptions.RemoveEmptyEntries);
         return endpoints.Length > 0
             ? endpoints
-            : throw CliException.BadArguments("no endpoint is given; write --endpoints=127.0.0.1:2379");
+            : throw CliException.BadArguments(
+                "no endpoint is specified; use a flag such as --endpoints=127.0.0.1:2379");
     }
 
     public VigilClient Connect(ParseResult parsed) => Connect(parsed, Endpoints(parsed));
@@ -256,7 +257,7 @@ internal sealed class ClientFlags
     {
         var (source, text) = flag.Read(parsed);
         return !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes)
-            ? throw CliException.BadArguments($"""invalid value "{text}" of {source}: write a number of bytes""")
+            ? throw CliException.BadArguments($"""invalid value "{text}" for {source}: specify a number of bytes""")
             : bytes == 0 ? null : bytes;
     }
 

@@ -11,8 +11,8 @@ internal static class Failures
     private const string EndedAtOnce = "did not complete the HTTP/2 handshake";
 
     private const string TlsAdvice =
-        "If it uses TLS, give --cacert; if it requires a client certificate, give --cert and --key, issued by an"
-        + " authority that it trusts; the server's log has the reason";
+        "If the server uses TLS, specify --cacert. If it requires a client certificate, specify --cert and --key,"
+        + " issued by a CA that it trusts. The server's log has the reason";
 
     public static string Describe(RpcException failure) => failure switch
     {
@@ -39,7 +39,7 @@ internal static class Failures
         }
 
         // A server that refuses a certificate may also close the connection just when the request is written.
-        var text = $"no server could be reached ({cause.Message}): is one running, and are the --endpoints right?";
+        var text = $"no server could be reached ({cause.Message}): check --endpoints, and that a server is running";
         return cause is HttpRequestException { InnerException: IOException } ? $"{text} {TlsAdvice}" : text;
     }
 }

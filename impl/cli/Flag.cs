@@ -26,7 +26,7 @@ internal static class Flag
         {
             "1" or "T" or "TRUE" => true,
             "0" or "F" or "FALSE" => false,
-            _ => throw new CliException($"""invalid value "{value}" of {source}: write true or false""", exitCode),
+            _ => throw new CliException($"""invalid value "{value}" for {source}: specify true or false""", exitCode),
         };
 
     /// <summary>Requires UTF-8 in all given flags except <see cref="KeyOption"/>.</summary>

@@ -32,8 +32,8 @@ internal static class LastResort
         var isServer = words is [ServeCommand.Name, ..];
         var isTraced = isServer || words.TakeWhile(word => word != "--").Any(word => word is Debug or $"{Debug}=true");
         errors.WriteLine(
-            $"Error: {failure.GetType().Name}: {message} (this is a bug of vigil: please report it with "
-            + (isTraced ? "what follows)" : $"what {Debug} adds)"));
+            $"Error: {failure.GetType().Name}: {message} (this is a bug in vigil: please report it with "
+            + (isTraced ? "the following stack trace)" : $"the output of {Debug})"));
         if (isTraced)
         {
             errors.WriteLine(failure);

@@ -19,7 +19,7 @@ internal static class Spelling
             .FirstOrDefault();
         return nearest is null || text.Length == 0 || Distance(text, nearest.TrimStart('-')) > text.Length / 2
             ? ""
-            : $"; the nearest one is {nearest}";
+            : $"; the closest match is {nearest}";
     }
 
     /// <summary>The Levenshtein distance.</summary>

@@ -91,7 +91,7 @@ internal sealed class CallHeaders(VigilClientOptions options, TimeProvider time)
         catch (Exception e) when (timeout.IsCancellationRequested)
         {
             throw new RpcException(new Status(
-                StatusCode.Unavailable, $"The server does not answer the login of {user}: {e.Message}", e));
+                StatusCode.Unavailable, $"The server did not respond to the login of {user}: {e.Message}", e));
         }
     }
 }

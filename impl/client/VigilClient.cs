@@ -500,9 +500,9 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         {
             return _sync?.SyncAsync(cancellationToken) ?? Task.FromException<IReadOnlyList<string>>(
                 new InvalidOperationException(
-                    "This client was created with given connections and can't open others. Create it with"
-                    + " VigilChannel.Connect. A client that WithNamespace returned has the connections of the one that"
-                    + " it came from."));
+                    "This client was created from existing connections and can't open new connections. Create the"
+                    + " client with VigilChannel.Connect. A client returned by WithNamespace shares the connections of"
+                    + " its parent client."));
         }
     }
 

@@ -40,6 +40,6 @@ public sealed class WatchHandle : IAsyncEnumerable<WatchResponse>
         Interlocked.Increment(ref _readers) == 1
             ? _responses.GetAsyncEnumerator(cancellationToken)
             : throw new InvalidOperationException(
-                "A watch can be read only once, since it does not keep what it has delivered. To watch again, call"
+                "A watch can be read only once, because it does not keep delivered events. To watch again, call"
                 + " Watch or WatchAsync again, from the revision to continue from.");
 }

@@ -645,7 +645,7 @@ internal sealed class RaftNode
 
     private void HandleSnapshot(Message message)
     {
-        var snapshot = message.Snapshot ?? throw new InvalidDataException("A snapshot message has none.");
+        var snapshot = message.Snapshot ?? throw new InvalidDataException("A snapshot message has no snapshot.");
         if (snapshot.Index <= _log.Committed)
         {
             AckAppend(message.From, _log.Committed);

@@ -34,7 +34,7 @@ internal static class IdentityFile
         var length = await file.ReadAsync(0, bytes);
         if (length < Bytes || !bytes.AsSpan().StartsWith(Magic))
         {
-            throw Refusals.Damaged(disk, FileNames.Identity, 0, "it does not begin as it should");
+            throw Refusals.Damaged(disk, FileNames.Identity, 0, "its header is invalid");
         }
 
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8));
@@ -44,7 +44,7 @@ internal static class IdentityFile
                 disk,
                 FileNames.Identity,
                 8,
-                $"the directory has format {version}, and this build reads up to {Version}: use a newer one");
+                $"the directory has format {version}, and this build reads up to {Version}: use a newer build");
         }
 
         if (file.Length != Bytes

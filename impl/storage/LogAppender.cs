@@ -65,7 +65,7 @@ internal sealed class LogAppender : IDisposable
         _guard.Begin();
         try
         {
-            Invariant.Holds(entries.Count == 0 || entries[0].Index <= _last + 1, "The entry leaves a gap in the log.");
+            Invariant.Holds(entries.Count == 0 || entries[0].Index <= _last + 1, "The entry leaves a gap in the WAL.");
             if (_writer.Offset >= _options.SegmentBytes)
             {
                 await RollAsync();
@@ -132,7 +132,7 @@ internal sealed class LogAppender : IDisposable
         }
         catch (IOException e)
         {
-            throw _guard.Fail($"ending {_writer.Name}", e);
+            throw _guard.Fail($"finishing {_writer.Name}", e);
         }
         finally
         {

@@ -29,7 +29,7 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
     public IReadOnlyList<long> Values { get; private set; } = [];
 
     /// <summary>The log; available after <see cref="ReadAsync"/>.</summary>
-    public LogTail Tail => _tail ?? throw Invariant.Unreachable("The log was not read yet.");
+    public LogTail Tail => _tail ?? throw Invariant.Unreachable("The WAL was not read yet.");
 
     /// <summary>Reads and validates everything, without changing anything.</summary>
     /// <exception cref="StorageException">The data can't be used.</exception>
@@ -185,7 +185,7 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
             if (headers.Count > 0 && headers[0].Sequence != sequence + 1)
             {
                 throw Refusals.Missing(
-                    disk, $"{FileNames.Segment(sequence + 1)} is missing from the middle of the log");
+                    disk, $"{FileNames.Segment(sequence + 1)} is missing from the middle of the WAL");
             }
 
             headers.Insert(0, reader.Header);
@@ -195,7 +195,7 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
             }
         }
 
-        return headers.Count > 0 ? headers : throw Refusals.Missing(disk, "there is no segment of a log (*.wal)");
+        return headers.Count > 0 ? headers : throw Refusals.Missing(disk, "there is no WAL segment (*.wal)");
     }
 
     private async ValueTask ReadBatchesAsync(SegmentReader reader, bool isLast)
@@ -231,7 +231,8 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
                 disk,
                 reader.Name,
                 reader.Offset,
-                $"{trouble}, although batch {proof.Number} at byte {proof.Offset} was written after that was durable");
+                $"{trouble}, although batch {proof.Number} at byte {proof.Offset} was written after this data was"
+                + " durable");
         }
     }
 
@@ -292,7 +293,7 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
             var damaged = _damaged.Count > 0 ? $" that can be read ({string.Join("; ", _damaged)})" : "";
             throw Refusals.Missing(
                 disk,
-                $"the log begins at entry {Tail.First}, and there is no snapshot of the entries before it{damaged}");
+                $"the WAL begins at entry {Tail.First}, and there is no snapshot of the entries before it{damaged}");
         }
 
         return latest;

@@ -80,7 +80,7 @@ internal sealed class LogSnapshots(
     public async ValueTask CompactAsync(long keepFrom)
     {
         guard.ThrowIfFailed();
-        Invariant.Holds(!guard.IsBusy, "A compaction began during a change of the log.");
+        Invariant.Holds(!guard.IsBusy, "A compaction began during a change of the WAL.");
         if (files.Latest is not { } latest)
         {
             return;
@@ -102,7 +102,7 @@ internal sealed class LogSnapshots(
         }
         catch (IOException e)
         {
-            throw guard.Fail("deleting what is not needed any more", e);
+            throw guard.Fail("deleting obsolete files", e);
         }
     }
 

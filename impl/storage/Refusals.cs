@@ -15,31 +15,31 @@ internal static class Refusals
         new($"{disk.Name}: {file} can't be used, at byte {offset}: {trouble}. {Restore}");
 
     public static StorageException DamagedValue(IDisk disk, string file, long offset, string trouble, string key) =>
-        new($"{Damaged(disk, file, offset, trouble).Message} Without either, only the key \"{key}\" is lost:"
+        new($"{Damaged(disk, file, offset, trouble).Message} If neither is possible, only the key \"{key}\" is lost:"
             + " start with --corrupt-check-time 0, delete the key, compact after one more write, and restore a new"
             + " snapshot.");
 
     public static StorageException Missing(IDisk disk, string what) => new($"{disk.Name}: {what}. {Restore}");
 
     public static StorageException Foreign(IDisk disk, string file) => new(
-        $"{disk.Name} has no member's data, yet it is not empty: {file} is not Vigil's. Nothing was changed. Name an"
+        $"{disk.Name} has no member data, yet it is not empty: {file} is not Vigil's. Nothing was changed. Specify an"
         + " empty directory, or move its contents elsewhere.");
 
     public static StorageException WithoutIdentity(IDisk disk, string file) => new(
-        $"{disk.Name}: {FileNames.Identity} is missing although {file} is there, so it is unknown which member's data"
+        $"{disk.Name}: {FileNames.Identity} is missing although {file} exists, so it is unknown which member's data"
         + $" this is. {Restore}");
 
     public static StorageException OtherIdentity(
         IDisk disk, string file, StorageIdentity found, StorageIdentity wanted) => new(
-        $"{disk.Name}: {file} is of member {found.MemberId:x} in cluster {found.ClusterId:x}, and this is member"
-        + $" {wanted.MemberId:x} in cluster {wanted.ClusterId:x}. Nothing was changed. Name this member's own"
-        + " directory, or an empty one for a new member.");
+        $"{disk.Name}: {file} belongs to member {found.MemberId:x} in cluster {found.ClusterId:x}, but this is member"
+        + $" {wanted.MemberId:x} in cluster {wanted.ClusterId:x}. Nothing was changed. Specify this member's own"
+        + " directory, or an empty directory for a new member.");
 
     public static StorageException Used(IDisk disk) => new(
-        $"{disk.Name} holds a member's data already. Nothing was changed. Start that member, or name an"
+        $"{disk.Name} holds a member's data already. Nothing was changed. Start that member, or specify an"
         + " empty directory.");
 
     public static StorageException InUse(IDisk disk) => new(
-        $"{disk.Name} is in use by another process, or is already open in this process. Nothing was changed. End that"
-        + " process, dispose the open store, or name another directory.");
+        $"{disk.Name} is in use by another process, or is already open in this process. Nothing was changed. Stop that"
+        + " process, dispose the open store, or specify another directory.");
 }

@@ -94,14 +94,14 @@ internal sealed record SegmentHeader
         trouble = "";
         if (bytes.Length < SectorBytes || !bytes.StartsWith(Magic))
         {
-            trouble = "it does not begin like a segment of a log";
+            trouble = "it has no WAL segment header";
             return null;
         }
 
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
         if (version > Version)
         {
-            trouble = $"it has format {version}, and this build reads up to {Version}: use a newer one";
+            trouble = $"it has format {version}, and this build reads up to {Version}: use a newer build";
             return null;
         }
 

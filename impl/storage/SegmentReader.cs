@@ -83,7 +83,7 @@ internal sealed class SegmentReader : IDisposable
 
         if (header.Number != NextBatch || header.PreviousSum != LastSum)
         {
-            return Fail($"batch {header.Number} there does not follow the one before it, which is {NextBatch - 1}");
+            return Fail($"batch {header.Number} does not follow the previous batch, {NextBatch - 1}");
         }
 
         if (header.Length > Length - Offset - BatchHeader.Bytes)

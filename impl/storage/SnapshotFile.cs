@@ -60,7 +60,7 @@ internal static class SnapshotFile
             yield return part;
         }
 
-        Invariant.Holds(length == 0, "The snapshot's length is not the announced one.");
+        Invariant.Holds(length == 0, "The snapshot's length differs from its declared length.");
     }
 
     /// <summary>Why a header can't be read; null if it can.</summary>
@@ -68,7 +68,7 @@ internal static class SnapshotFile
     {
         if (!head.StartsWith(Magic))
         {
-            return "it does not begin like a snapshot";
+            return "it has no snapshot header";
         }
 
         var version = BinaryPrimitives.ReadUInt32LittleEndian(head[8..]);

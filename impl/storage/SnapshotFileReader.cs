@@ -72,7 +72,7 @@ internal sealed class SnapshotFileReader : IDisposable
         var part = await _file.ReadAsync(_at, (int)Math.Min(left, _scale.WindowBytes));
         if (part.IsEmpty)
         {
-            Trouble = "it ended while it was read";
+            Trouble = "unexpected end of file";
             return null;
         }
 
@@ -113,12 +113,12 @@ internal sealed class SnapshotFileReader : IDisposable
         if (voters is < 0 or > SnapshotFile.MaxMembers || learners is < 0 or > SnapshotFile.MaxMembers || length < 0
             || SnapshotFile.HeaderBytes + ids + length + SnapshotFile.SumBytes != _file.Length)
         {
-            return "its lengths do not add up";
+            return "its length fields are inconsistent";
         }
 
         if (!SnapshotFile.IsOf(head.Span, cluster, Snapshot.Index, Snapshot.Term))
         {
-            return "it is another snapshot under this name";
+            return "its content does not match its file name";
         }
 
         head = await _file.ReadAsync(0, (int)(SnapshotFile.HeaderBytes + ids));

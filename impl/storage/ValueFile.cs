@@ -34,7 +34,7 @@ internal sealed class ValueFile(IDisk disk, IDiskFile file, long number, Action<
             ObjectDisposedException.ThrowIf(_isClosed, this);
             if (file.Read(offset, buffer) is var read && read < buffer.Length)
             {
-                throw Damaged(offset + read, "the file ends there");
+                throw Damaged(offset + read, "unexpected end of file");
             }
         }
         catch (IOException e)

@@ -15,7 +15,7 @@ internal sealed class WriteGuard(IDisk disk)
     public void Begin()
     {
         ThrowIfFailed();
-        Invariant.Holds(!IsBusy, "Another change of the log is in progress.");
+        Invariant.Holds(!IsBusy, "Another change of the WAL is in progress.");
         IsBusy = true;
     }
 
@@ -26,8 +26,8 @@ internal sealed class WriteGuard(IDisk disk)
         if (_failure is { } failure)
         {
             throw new IOException(
-                $"{disk.Name} accepts no more writes since one failed. Nothing that was acknowledged is lost; start"
-                + $" again to recover it. {failure.Message}",
+                $"{disk.Name} accepts no more writes because a write failed. Nothing that was acknowledged is lost;"
+                + $" start again to recover it. {failure.Message}",
                 failure);
         }
     }

@@ -125,7 +125,7 @@ public sealed class BackupTests : IDisposable
         await File.WriteAllBytesAsync(file, new byte[1024 + 32]);
         await RefusedAsync(
             1, $"{file}: expected sha256 0000", "snapshot", "restore", file, "--data-dir", _directory.In("r"));
-        await RefusedAsync(1, "neither of etcd nor of Vigil", "snapshot", "restore", file, "--skip-hash-check");
+        await RefusedAsync(1, "not an etcd or Vigil snapshot", "snapshot", "restore", file, "--skip-hash-check");
         await RefusedAsync(128, "snapshot restore requires exactly one argument", "snapshot", "restore");
         await RefusedAsync(128, "--mark-compacted required if", "snapshot", "restore", file, "--bump-revision", "5");
         await RefusedAsync(1, "no such file or directory", "snapshot", "status", _directory.In("none"));

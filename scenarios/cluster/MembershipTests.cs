@@ -128,7 +128,7 @@ public sealed class MembershipTests
         await a.StartAsync();
         await Deadline.UntilAsync("one of them says what is wrong", () => Task.FromResult(
             (a.Process.Errors + b.Process.Errors).Contains("etcdserver: cluster ID mismatch", StringComparison.Ordinal)
-            || (a.Process.Errors + b.Process.Errors).Contains("is its peer URL right?", StringComparison.Ordinal)));
+            || (a.Process.Errors + b.Process.Errors).Contains("check the peer URL", StringComparison.Ordinal)));
     }
 
     private static Task<string> ListAsync(string endpoints) => Cli.RunAsync("--endpoints", endpoints, "member", "list");

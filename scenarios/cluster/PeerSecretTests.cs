@@ -37,8 +37,8 @@ public sealed class PeerSecretTests : IDisposable
     /// The two members with the same secret continue; both refuse the third, and all report the reason.
     /// </summary>
     [Theory]
-    [InlineData("another", "does not hold this member's peer secret", "its caller has another peer secret")]
-    [InlineData("none", "this member has a peer secret, and its caller has none", "its caller has no peer secret")]
+    [InlineData("another", "does not hold this member's peer secret", "the caller's peer secret differs")]
+    [InlineData("none", "this member requires a peer secret, but the caller has none", "the caller has no peer secret")]
     [Trait("Category", "Long")]
     public async Task A_member_without_the_peer_secret_is_refused(
         string thirds, string error, string warning)

@@ -17,8 +17,8 @@ public sealed class RecoveryTests
         var lost = cluster.Members.Where(member => member != last).ToList();
         await last.Client.PutAsync("k", "acknowledged", Deadline.Token);
         await last.Process.KillAsync();
-        await RefusedAsync(last, "3 of the 3 voters are there, which is a majority");
-        await RefusedAsync(last, "a member that answers is not lost", "--peer-secret-file", await SecretAsync(last));
+        await RefusedAsync(last, "3 of the 3 voters respond, which is a majority");
+        await RefusedAsync(last, "another member is still running", "--peer-secret-file", await SecretAsync(last));
         await Task.WhenAll(lost.Select(member => member.Process.KillAsync()));
 
         await last.StartAsync(Force);
@@ -48,7 +48,7 @@ public sealed class RecoveryTests
         await cluster.CatchUpAsync(learner);
         await Task.WhenAll(cluster.Members.Except([behind, learner]).Select(member => member.Process.KillAsync()));
 
-        await RefusedAsync(behind, $"the member at {learner.PeerUrl} has a newer log");
+        await RefusedAsync(behind, $"the member at {learner.PeerUrl} has a newer WAL");
         await learner.Process.KillAsync();
         await learner.StartAsync(Force);
         var read = await Deadline.UntilAsync<Api.RangeResponse>(

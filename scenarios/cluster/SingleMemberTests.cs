@@ -127,7 +127,7 @@ public sealed class SingleMemberTests : IDisposable
         Assert.Contains(" unfinished ", dump, StringComparison.Ordinal);
         await member.StartAsync();
         Assert.Contains(
-            "bytes of a write that had not finished were cut off", member.Process.Output, StringComparison.Ordinal);
+            "bytes of an incomplete write were truncated", member.Process.Output, StringComparison.Ordinal);
         Assert.Equal(
             "v", (await member.Client.GetAsync(KeySelector.Exactly("k"), Deadline.Token)).Kvs[0].Value.ToStringUtf8());
         Assert.DoesNotContain(

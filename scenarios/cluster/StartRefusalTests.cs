@@ -47,7 +47,7 @@ public sealed class StartRefusalTests : IDisposable
 
     [Fact]
     public Task Cluster_flags_require_a_data_directory() => RefusedAsync(
-        "--initial-cluster needs --data-dir: give that as well, or omit --initial-cluster",
+        "--initial-cluster needs --data-dir: specify --data-dir, or omit --initial-cluster",
         "--initial-cluster", "default=http://h:1");
 
     [Fact]

@@ -28,7 +28,7 @@ internal static class ResidentMemory
             throw Unreadable(when, $"fetch error: {e.Message}");
         }
 
-        throw Unreadable(when, $"{url} does not have it");
+        throw Unreadable(when, $"{url} does not report this metric");
     }
 
     private static CliException Unreadable(string when, string cause) =>

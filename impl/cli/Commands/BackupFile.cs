@@ -56,7 +56,8 @@ internal static class BackupFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new CliException($"could not write {directory}: {e.Message}; empty it and restore again");
+            throw new CliException(
+                $"could not write {directory}: {e.Message}; fix the cause, and restore to an empty directory");
         }
     }
 
@@ -66,7 +67,8 @@ internal static class BackupFile
         foreach (var alarm in backup.Alarms.Distinct())
         {
             terminal.Error.WriteLine(alarm == "CORRUPT"
-                ? "Warning: etcd had the alarm CORRUPT, as its members' data differed: compare it with another member's"
+                ? "Warning: etcd had the alarm CORRUPT, because its members' data differed: compare this data with"
+                    + " another member's"
                 : $"Warning: etcd had the alarm {alarm}, which is not restored");
         }
     }
@@ -81,7 +83,7 @@ internal static class BackupFile
         {
             terminal.Error.WriteLine(
                 $"Warning: the new cluster has the members {string.Join(", ", backup.Members.Select(one => one.Name))},"
-                + " as etcd's database has them. If etcdctl member list has fewer, migrate again with"
+                + " as listed in etcd's database. If etcdctl member list shows fewer members, migrate again with"
                 + " --initial-cluster");
         }
     }

@@ -25,7 +25,8 @@ internal static class DefragCommand
             if (parsed.GetValue(directory) is { Length: > 0 } path)
             {
                 throw CliException.BadArguments(
-                    $"{directory.Name}: only a running member can defragment {path}; start it, and give --endpoints");
+                    $"{directory.Name}: only a running member can defragment {path}; start the member, and specify"
+                    + " --endpoints");
             }
 
             var exitCode = ExitCodes.Success;

@@ -51,7 +51,7 @@ internal static class DowngradeCommand
                 var bytes = await DirectoryDowngrade.RunAsync(MemberDirectory.Open(directory));
                 terminal.WriteLine(
                     $"Converted {directory}, with a snapshot of {bytes} bytes. Start the previous release on it;"
-                    + " a start of this one converts it back");
+                    + " starting this release converts the directory back");
                 return ExitCodes.Success;
             }
             catch (Exception e) when (e is IOException or StorageException or InvalidDataException or StartException)

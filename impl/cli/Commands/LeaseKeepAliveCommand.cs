@@ -108,7 +108,7 @@ internal static class LeaseKeepAliveCommand
         catch (OperationCanceledException) when (term.IsCancellationRequested)
         {
             await terminal.Error.WriteLineAsync(
-                $"Warning: no server has answered for {GoDuration.Format(left)}, so the lease may have ended");
+                $"Warning: no server has responded for {GoDuration.Format(left)}, so the lease may have expired");
             return null;
         }
     }

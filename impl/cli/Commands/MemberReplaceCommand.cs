@@ -42,7 +42,7 @@ internal sealed class MemberReplaceCommand(VigilClient client, Terminal terminal
         {
             if (arguments.Read(parsed) is not [var id, var name])
             {
-                throw CliException.BadArguments("member replace needs the old member's ID and its successor's name");
+                throw CliException.BadArguments("member replace needs the old member's ID and the new member's name");
             }
 
             var old = MemberId.Read([id]);
@@ -94,7 +94,8 @@ internal sealed class MemberReplaceCommand(VigilClient client, Terminal terminal
         var others = members.Where(member => !IsSuccessor(member) && !(member.ID == old && HasUrl(member)));
         if (others.FirstOrDefault(member => member.Name == name) is { } namesake)
         {
-            throw new CliException($"member {namesake.ID:x} has the name {name}: give the successor another one");
+            throw new CliException(
+                $"member {namesake.ID:x} has the name {name}: specify a different name for the new member");
         }
 
         if (members.FirstOrDefault(IsSuccessor) is { IsLearner: false } voter && members.Any(one => one.ID == old)
@@ -105,7 +106,7 @@ internal sealed class MemberReplaceCommand(VigilClient client, Terminal terminal
 
         if (members.FirstOrDefault(IsSuccessor) is { Name.Length: > 0 } there && there.Name != name)
         {
-            throw new CliException($"member {there.ID:x} ({there.Name}) has these peer URLs: give other ones");
+            throw new CliException($"member {there.ID:x} ({there.Name}) has these peer URLs: specify different URLs");
         }
     }
 
@@ -148,7 +149,9 @@ internal sealed class MemberReplaceCommand(VigilClient client, Terminal terminal
         if (!_isStartPrinted)
         {
             _isStartPrinted = true;
-            terminal.WriteLine("Start it now, with an empty data directory and these variables; this command waits.");
+            terminal.WriteLine(
+                "Start the new member now, with an empty data directory and these environment variables; this command"
+                + " waits.");
             MemberAddCommand.PrintStart(name, urls, successor.ID, members, terminal);
             terminal.WriteLine("");
         }

@@ -37,8 +37,8 @@ internal static class MigrateCommand
             if (log is null && path != source)
             {
                 await terminal.Error.WriteLineAsync(
-                    "Warning: etcd's log was not found beside its database: if etcd was killed, its last changes may be"
-                    + " missing");
+                    "Warning: etcd's WAL was not found next to its database: if etcd was killed, its last changes may"
+                    + " be missing");
             }
 
             var backup = await BackupFile.ReadAsync(path, check, cancellationToken, log);
@@ -53,11 +53,10 @@ internal static class MigrateCommand
             var (store, auth) = (backup.Snapshot, backup.Auth);
             var members = string.Join(", ", cluster.Members.Select(one => one.Name));
             terminal.WriteLine(
-                $"Migrated {path} to {directory}: revision {store.Revision + bump}, {store.Events.Count} versions of"
-                + $" keys, {store.Leases.Count} leases, {auth?.Users.Count ?? 0} users,"
-                + $" {auth?.Roles.Count ?? 0} roles");
+                $"Migrated {path} to {directory}: revision {store.Revision + bump}, {store.Events.Count} key versions,"
+                + $" {store.Leases.Count} leases, {auth?.Users.Count ?? 0} users, {auth?.Roles.Count ?? 0} roles");
             terminal.WriteLine(
-                $"It is member {member.Name} of {members};"
+                $"The directory is for member {member.Name} of {members};"
                 + $" start it with: vigil serve --name {member.Name} --data-dir {directory}");
             return ExitCodes.Success;
         });
@@ -76,7 +75,7 @@ internal static class MigrateCommand
         return ((string[])["member/snap/db", "snap/db", "db"])
             .Select(path => Path.Combine(source, path))
             .FirstOrDefault(File.Exists)
-            ?? throw new CliException($"{source} has no member/snap/db: it is not a data directory of etcd 3");
+            ?? throw new CliException($"{source} has no member/snap/db: it is not an etcd 3 data directory");
     }
 
     /// <summary>Finds the log that belongs to a database.</summary>

@@ -87,8 +87,8 @@ internal sealed class RestoreSyntax
         if (parsed.GetValue(_walDir) is { Length: > 0 })
         {
             throw CliException.BadArguments(
-                $"{_walDir.Name}: the log is always in --data-dir; omit this flag, and put --data-dir on the disk meant"
-                + " for the log");
+                $"{_walDir.Name}: the WAL is always in --data-dir; omit this flag, and put --data-dir on the disk meant"
+                + " for the WAL");
         }
 
         var name = parsed.GetRequiredValue(_name);
@@ -108,9 +108,9 @@ internal sealed class RestoreSyntax
         ParseResult parsed, IReadOnlyList<Founder> known, string name)
     {
         var self = known.FirstOrDefault(member => member.Name == name) ?? throw CliException.BadArguments(
-            $"no member of etcd's cluster is called {name}: it has"
-            + $" {string.Join(", ", known.Select(member => member.Name))}. Give one of these as --name, or list the"
-            + " members of a new cluster in --initial-cluster");
+            $"no member of etcd's cluster is called {name}: the members are"
+            + $" {string.Join(", ", known.Select(member => member.Name))}. Specify one of these names as --name, or"
+            + " list the members of a new cluster in --initial-cluster");
         var text = string.Join(
             ',', known.SelectMany(member => member.PeerUrls.Select(url => $"{member.Name}={url}")));
         var cluster = InitialCluster.Parse(text, parsed.GetRequiredValue(_token));

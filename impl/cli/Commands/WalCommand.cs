@@ -69,7 +69,7 @@ internal static class WalCommand
 
         return (all, damaged) switch
         {
-            (0, _) => throw new CliException($"{directory} has no member's data"),
+            (0, _) => throw new CliException($"{directory} has no member data"),
             (_, > 0) => throw new CliException(
                 $"{directory}: {damaged} places are damaged, as listed above; keep the directory, and "
                 + "remove the member and add it again, or restore a backup if it is the only member"),

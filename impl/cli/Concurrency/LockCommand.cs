@@ -41,7 +41,7 @@ internal static class LockCommand
             var child = words.Length == 0 ? null : new ChildCommand(words);
             if (child is not null)
             {
-                ByteText.Demand("the name of a lock that a command finds in ETCD_LOCK_KEY", name);
+                ByteText.Demand("the lock name, which the command receives in ETCD_LOCK_KEY", name);
             }
 
             using var client = flags.Connect(parsed);

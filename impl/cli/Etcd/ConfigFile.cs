@@ -119,7 +119,7 @@ internal static class ConfigFile
     private static string? StrayTextOf(string line) =>
         line.TrimStart(' ').StartsWith('\t') && line.Trim().Length > 0
             ? "it is indented with a tab, which YAML does not allow; use spaces"
-            : line.StartsWith("```", StringComparison.Ordinal) ? "it is a code fence of Markdown; remove it"
+            : line.StartsWith("```", StringComparison.Ordinal) ? "it is a Markdown code fence; remove it"
             : line.Contains(":\u00a0", StringComparison.Ordinal) ? "a no-break space follows its key; use a plain space"
             : null;
 
@@ -140,11 +140,11 @@ internal static class ConfigFile
                 path, one,
                 section.TryGetValue(TextOf(one.Key), out var name)
                     ? name
-                    : throw Unknown(path, one.Key, $"; there are {string.Join(", ", section.Keys)}"),
+                    : throw Unknown(path, one.Key, $"; the valid keys are {string.Join(", ", section.Keys)}"),
                 names))
             : TextOf(child.Value).Length == 0 ? []
             : throw CliException.BadFlag(
-                $"{path}, line {child.Key.Start.Line}: {key} must have keys of its own, not a value");
+                $"{path}, line {child.Key.Start.Line}: {key} must have nested keys, not a value");
     }
 
     private static IEnumerable<Given> ReadValue(
@@ -154,8 +154,8 @@ internal static class ConfigFile
         if (value.Length == 0 && flag == "--data-dir")
         {
             throw CliException.BadFlag(
-                $"{path}, line {child.Key.Start.Line}: data-dir has no value; name a directory, or remove the line to"
-                + " keep all data in memory only");
+                $"{path}, line {child.Key.Start.Line}: data-dir has no value; specify a directory, or remove the line"
+                + " to keep all data in memory only");
         }
 
         if (value.Length == 0 || names.Find(flag) is not { } known)

@@ -9,7 +9,7 @@ internal static class EtcdFlags
     /// <summary>The explanation for flags that have no effect in etcd either, which are never suggested.</summary>
     public const string Nothing = "it does nothing in etcd either";
 
-    private const string NoBackend = "there is no bbolt file: a write is acknowledged once it is in the log";
+    private const string NoBackend = "there is no bbolt file: a write is acknowledged once it is in the WAL";
     private const string Compared = "members compare all their data at the interval of --corrupt-check-time";
     private const string NoDiscovery = "discovery is not supported, so this has no effect";
     private const string NoProxy = "there is no proxy mode, so this has no effect";
@@ -22,25 +22,25 @@ internal static class EtcdFlags
         // Storage.
         Refused(
             "--wal-dir",
-            "the log is always in --data-dir: omit this flag, and put --data-dir on the disk meant for the log"),
+            "the WAL is always in --data-dir: omit this flag, and put --data-dir on the disk meant for the WAL"),
         Setting(
             "--max-snapshots --max-wals", "files are kept as long as a restart or a member that is behind needs them"),
         Setting("--backend-batch-interval --backend-batch-limit", NoBackend),
         Setting("--backend-bbolt-freelist-type --experimental-backend-bbolt-freelist-type", NoBackend),
         Setting(
             "--bootstrap-defrag-threshold-megabytes --experimental-bootstrap-defrag-threshold-megabytes",
-            "space returns without defragmenting", "0"),
+            "space is reclaimed without defragmentation", "0"),
         Switch(
             "--experimental-stop-grpc-service-on-defrag StopGRPCServiceOnDefrag",
             "requests are served during a defragmentation"),
         Switch(
             "--experimental-txn-mode-write-with-shared-buffer TxnModeWriteWithSharedBuffer", NoBackend, "true false"),
         Switch("--memory-mlock --experimental-memory-mlock", "memory is not locked: turn off swapping"),
-        Switch("--unsafe-no-fsync", "each write is synced regardless"),
+        Switch("--unsafe-no-fsync", "writes always use fsync"),
         Setting(
             "--compaction-batch-limit --experimental-compaction-batch-limit --compaction-sleep-interval"
             + " --experimental-compaction-sleep-interval",
-            "compaction chooses its own steps and pauses"),
+            "compaction chooses its own batch sizes and pauses"),
 
         // The cluster.
         Refused("--discovery --discovery-srv --discovery-srv-name --discovery-endpoints --discovery-token", Discovery),
@@ -53,13 +53,13 @@ internal static class EtcdFlags
         Switch("--pre-vote", "pre-vote is always on", "true"),
         Switch(
             "--initial-election-tick-advance",
-            "a single member leads at once; any other waits --election-timeout for a leader"),
+            "a single member becomes the leader immediately; other members wait --election-timeout for a leader"),
         Setting(GateList.Flag, "each gate has the effect of the flag that it replaces"),
         Setting("--raft-read-timeout --raft-write-timeout", "a silent member is detected by its missing heartbeats"),
         Setting(
             "--downgrade-check-time --experimental-downgrade-check-time",
             "a downgrade is done member by member, with vigil downgrade data-dir"),
-        Switch("--next-cluster-version-compatible", "a cluster has no members of etcd to be compatible with"),
+        Switch("--next-cluster-version-compatible", "a Vigil cluster can't contain etcd members"),
 
         // Corruption checks and leases.
         Switch(
@@ -71,10 +71,10 @@ internal static class EtcdFlags
         Switch(
             "--experimental-enable-lease-checkpoint --experimental-enable-lease-checkpoint-persist LeaseCheckpoint"
             + " LeaseCheckpointPersist",
-            "leases of more than 10 s keep their time under a new leader and after a clean stop",
+            "leases of more than 10 s keep their remaining TTL after a leader change and after a clean stop",
             "true false"),
         Switch("FastLeaseKeepAlive", "the leader renews a lease once a majority has confirmed it", "true false"),
-        Switch("PriorityRequest", "the end of a lease is proposed like any write, and again until it is applied"),
+        Switch("PriorityRequest", "a lease expiration is proposed like any write, and is retried until it is applied"),
 
         // Connections.
         Switch("SetMemberLocalAddr", "the operating system chooses the local address of connections to other members"),
@@ -85,12 +85,12 @@ internal static class EtcdFlags
             "a member does not connect to itself, and needs no certificate for that"),
         Refused(
             "--peer-client-cert-file --peer-client-key-file",
-            "a member also shows --peer-cert-file when it connects to others: issue that certificate for both servers"
-            + " and clients, and omit this flag"),
+            "a member also presents --peer-cert-file when it connects to other members: issue that certificate for both"
+            + " servers and clients, and omit this flag"),
 
         // etcd 2.
-        Switch("--enable-v2", "etcd's API of version 2 is not served"),
-        Setting("--experimental-enable-v2v3", "etcd's API of version 2 is not served"),
+        Switch("--enable-v2", "the etcd v2 API is not supported"),
+        Setting("--experimental-enable-v2v3", "the etcd v2 API is not supported"),
         Setting("--v2-deprecation", "there is no v2 data", "not-yet write-only write-only-drop-data gone"),
         Refused("--proxy", "there is no proxy mode: give clients the addresses of the members", "off"),
         Setting(

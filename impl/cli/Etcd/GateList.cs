@@ -20,7 +20,7 @@ internal static class GateList
             if (name.StartsWith('-') || names.Find(name) is null)
             {
                 throw CliException.BadFlag(
-                    $"{given.Place}: unknown feature gate {name}; the known ones are"
+                    $"{given.Place}: unknown feature gate {name}; the known gates are"
                     + $" {string.Join(", ", names.All.Where(known => known[0] != '-'))}");
             }
 

@@ -16,7 +16,7 @@ internal static class GoFlags
                 var isValue = i > 0 && words[i] is "true" or "false";
                 throw CliException.BadFlag(
                     $"'{words[i]}' is not a valid flag"
-                    + (isValue ? $"; write it behind an equals sign: {words[i - 1]}={words[i]}" : ""));
+                    + (isValue ? $"; write it after an equals sign: {words[i - 1]}={words[i]}" : ""));
             }
 
             var parts = words[i].TrimStart('-').Split('=', 2);

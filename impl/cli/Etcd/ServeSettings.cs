@@ -52,7 +52,7 @@ internal sealed class ServeSettings
         if (set.Concat(written).Where(given => !IsConfig(given)).ToList() is { Count: > 0 } ignored)
         {
             settings._warnings.Add(
-                $"{ConfigFlag} is given, so these are ignored, as in etcd:"
+                $"{ConfigFlag} is specified, so these settings are ignored, as in etcd:"
                 + $" {string.Join(", ", ignored.Select(given => given.Source ?? given.Flag))}");
         }
 
@@ -144,8 +144,8 @@ internal sealed class ServeSettings
             && long.TryParse(count.Value, CultureInfo.InvariantCulture, out var entries) && entries >= MaxEntries)
         {
             _warnings.Add(
-                $"{count.Place}: this is a number of log entries, and {BytesFlag} is usually reached before so many; if"
-                + $" bytes are meant, use {BytesFlag}");
+                $"{count.Place}: this is a number of WAL entries, and {BytesFlag} is usually reached first; to specify"
+                + $" bytes, use {BytesFlag}");
         }
     }
 }

@@ -64,8 +64,8 @@ internal static class MakeMirrorCommand
             if (await source.IsEndlessAsync(target, cancellationToken))
             {
                 throw CliException.BadArguments(
-                    "the destination is the source itself, and each copy would be mirrored again without end:"
-                    + " name another cluster, or give --prefix and a --dest-prefix that does not begin with it");
+                    "the destination is the source itself, and each copy would be mirrored again endlessly: specify"
+                    + " another cluster, or specify --prefix and a --dest-prefix that does not begin with that prefix");
             }
 
             if (from == 0)
@@ -83,15 +83,15 @@ internal static class MakeMirrorCommand
         catch (StoreResetException)
         {
             throw new CliException(
-                "the source restarted without its data or was restored from a backup, so the mirror may have other"
-                + " keys; empty it, and mirror again without --rev");
+                "the source restarted without its data or was restored from a backup, so the mirror may have different"
+                + " keys; delete the mirrored keys at the destination, and mirror again without --rev");
         }
         catch (WatchCompactedException e)
         {
             throw new CliException(
                 $"{EtcdErrors.Compacted.Message}: the source no longer has the changes before revision"
-                + $" {e.CompactRevision}, so the mirror may have keys that were deleted since; empty it, and mirror"
-                + " again without --rev");
+                + $" {e.CompactRevision}, so the mirror may have keys that were deleted since; delete the mirrored keys"
+                + " at the destination, and mirror again without --rev");
         }
         catch (RpcException e) when (EtcdErrors.Compacted.Is(e))
         {

@@ -100,7 +100,7 @@ internal sealed class MirrorTarget(VigilClient client, RetryUntilReachable retry
             {
                 throw new CliException(
                     $"{Failures.Describe(e)}: the user at the destination must be allowed to read and write the"
-                    + $" mirrored keys, and those under {SessionOptions.JournalPrefix}, which record what has arrived");
+                    + $" mirrored keys, and the keys under {SessionOptions.JournalPrefix}, which record the progress");
             }
         }
     }

@@ -26,7 +26,7 @@ internal sealed class RetryUntilReachable(Terminal terminal, string cluster)
                 var answer = await call();
                 if (isReported)
                 {
-                    await terminal.Error.WriteLineAsync($"The {cluster} answers again");
+                    await terminal.Error.WriteLineAsync($"The {cluster} is responding again");
                 }
 
                 return answer;
@@ -36,7 +36,7 @@ internal sealed class RetryUntilReachable(Terminal terminal, string cluster)
                 if (!isReported)
                 {
                     await terminal.Error.WriteLineAsync(
-                        $"The {cluster} does not answer; retrying until it does: {Failures.Describe(e)}");
+                        $"The {cluster} does not respond; retrying until it does: {Failures.Describe(e)}");
                 }
             }
 

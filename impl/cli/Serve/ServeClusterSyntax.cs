@@ -109,14 +109,14 @@ internal sealed class ServeClusterSyntax
         {
             return All.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } needless
                 ? throw new CliException(
-                    $"{needless.Name} needs --data-dir: give that as well, or omit {needless.Name}")
+                    $"{needless.Name} needs --data-dir: specify --data-dir, or omit {needless.Name}")
                 : null;
         }
 
         if (directory.Length == 0)
         {
             throw CliException.BadFlag(
-                "--data-dir is empty; give it a directory, or omit it to keep all data in memory");
+                "--data-dir is empty; specify a directory, or omit it to keep all data in memory");
         }
 
         return (Path.GetFullPath(directory), new ClusterOptions
@@ -149,7 +149,7 @@ internal sealed class ServeClusterSyntax
             : throw new CliException($"{flag} is empty; write it as http://127.0.0.1:2380", exitCode);
 
     private string? ReadPath(string? path) => path is { Length: 0 }
-        ? throw CliException.BadFlag($"{_secret.Name} is empty; give it a file, or omit it")
+        ? throw CliException.BadFlag($"{_secret.Name} is empty; specify a file, or omit it")
         : path is null ? null : Path.GetFullPath(path);
 
     private InitialClusterState ReadState(string state) => state switch

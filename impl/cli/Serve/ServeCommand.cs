@@ -115,10 +115,10 @@ internal static class ServeCommand
         var identity = member.Identity;
         terminal.WriteLine(
             $"member {identity.MemberId:x} ({identity.Name}) of cluster {identity.ClusterId:x}"
-            + $" is reached by others at {string.Join(", ", identity.PeerUrls)}");
+            + $" has the peer URLs {string.Join(", ", identity.PeerUrls)}");
         var cut = member.CutBytes == 0
             ? ""
-            : $"; {member.CutBytes} bytes of a write that had not finished were cut off";
+            : $"; {member.CutBytes} bytes of an incomplete write were truncated";
         terminal.WriteLine(member.IsNew
             ? $"The data are in {options.DataDir}, which was empty."
             : string.Create(
@@ -140,7 +140,7 @@ internal static class ServeCommand
         foreach (var damaged in member.DamagedSnapshots)
         {
             terminal.WriteLine(
-                $"A damaged snapshot was skipped; the log reaches back to an older one: {damaged}. Check the disk.");
+                $"A damaged snapshot was skipped; the WAL was replayed from an older one: {damaged}. Check the disk.");
         }
     }
 }

@@ -66,7 +66,7 @@ internal sealed class ServeObservingSyntax
         SlowApply = Duration(parsed, _apply),
         SlowCall = Duration(parsed, _call),
         AuditLog = parsed.GetValue(_audit) is { Length: 0 }
-            ? throw CliException.BadFlag($"{_audit.Name} is empty; give it a file or stdout, or omit it")
+            ? throw CliException.BadFlag($"{_audit.Name} is empty; specify a file or stdout, or omit it")
             : parsed.GetValue(_audit),
         AuditLogBytesMax = ServeFlag.AtLeastOne(_auditBytes.Name, parsed.GetValue(_auditBytes)),
         AuditLogFilesMax = Files(parsed.GetValue(_auditFiles)),

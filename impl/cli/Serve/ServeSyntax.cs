@@ -150,7 +150,7 @@ internal sealed class ServeSyntax
         0 => null,
         >= MemoryBudget.MinBytes and var bytes => bytes,
         var bytes => throw CliException.BadFlag(
-            $"{MemoryBudget.Flag} is {bytes}: give at least {MemoryBudget.MinBytes} bytes, or 0 for no budget"),
+            $"{MemoryBudget.Flag} is {bytes}: specify at least {MemoryBudget.MinBytes} bytes, or 0 for no budget"),
     };
 
     /// <inheritdoc cref="ServeObservingSyntax.ReadTraces"/>

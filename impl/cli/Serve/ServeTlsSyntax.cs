@@ -62,7 +62,7 @@ internal sealed class ServeTlsSyntax
         var (min, max) = (VersionOf(parsed, _min), VersionOf(parsed, _max));
         if (min > max)
         {
-            throw new CliException($"{_min.Name} is above {_max.Name}: no version is left");
+            throw new CliException($"{_min.Name} is above {_max.Name}: no TLS version is allowed");
         }
 
         var common = new TlsOptions
@@ -74,7 +74,7 @@ internal sealed class ServeTlsSyntax
         if (common.CipherSuites.Count > 0 && min == SslProtocols.Tls13)
         {
             throw new CliException(
-                $"{_ciphers.Name} is for TLS 1.2, which {_min.Name} excludes: give only one of them");
+                $"{_ciphers.Name} is for TLS 1.2, which {_min.Name} excludes: specify only one of them");
         }
 
         return (

@@ -26,7 +26,7 @@ internal static class TokenFlag
         {
             return parts is ["simple" or ""]
                 ? null
-                : throw Refuse(text, "it is simple, or jwt and its options: jwt,sign-method=RS256,priv-key=<file>");
+                : throw Refuse(text, "specify simple, or jwt with options: jwt,sign-method=RS256,priv-key=<file>");
         }
 
         var options = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -35,19 +35,19 @@ internal static class TokenFlag
             var pair = part.Split('=', 2);
             if (pair.Length != 2 || !Known.Contains(pair[0]))
             {
-                throw Refuse(part, $"an option of jwt is one of {string.Join(", ", Known)}, with = and a value");
+                throw Refuse(part, $"each jwt option must be name=value; the names are {string.Join(", ", Known)}");
             }
 
             if (!options.TryAdd(pair[0], pair[1]))
             {
-                throw Refuse(part, $"{pair[0]} is given twice");
+                throw Refuse(part, $"{pair[0]} is specified twice");
             }
         }
 
         var lifetime = options.GetValueOrDefault(Ttl, "");
         var read = new JwtOptions
         {
-            SignMethod = Named(options, Method) ?? throw Refuse(text, $"add {Method}=RS256, or another one"),
+            SignMethod = Named(options, Method) ?? throw Refuse(text, $"add {Method}=RS256, or another signing method"),
             PublicKeyFile = Named(options, PublicKey),
             PrivateKeyFile = Named(options, PrivateKey),
         };

@@ -319,7 +319,7 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
         await _client.PauseAsync(times, cancellationToken);
 
     private static InvalidOperationException Ended(Exception failure) => new(
-        $"The cache is no longer updated: {failure.Message} Open another one when that is fixed.", failure);
+        $"The cache is no longer updated: {failure.Message} Fix the cause, and open a new cache.", failure);
 
     /// <summary>A caller that waits for a revision.</summary>
     private sealed class Waiter(long revision)

@@ -216,8 +216,8 @@ public sealed class Session : IAsyncDisposable
     }
 
     internal SessionLostException LostBy(Exception? cause) => new(
-        $"The session with lease {LeaseId:x} has ended, and others may hold what it held. Open another session, and"
-        + " acquire again what is still needed.",
+        $"The session with lease {LeaseId:x} has ended, and other clients may now hold its locks. Open a new session,"
+        + " and acquire the locks again.",
         _reset ?? cause);
 
     private async Task<T> WorkAsync<T>(

@@ -25,7 +25,7 @@ internal sealed class ClientTls
     {
         if (options.CertFile is null != options.KeyFile is null)
         {
-            throw new ArgumentException("A client's certificate needs its key, and a key its certificate: give both.");
+            throw new ArgumentException("A client certificate and its private key must be specified together.");
         }
 
         _options = options;

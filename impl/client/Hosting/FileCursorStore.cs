@@ -60,8 +60,8 @@ public sealed class FileCursorStore : IWatchCursorStore
             && long.TryParse(revision, NumberStyles.None, CultureInfo.InvariantCulture, out var position)
             ? position
             : throw new InvalidDataException(
-                $"{path} is not a watch position: it should have the line '{Header}' and a revision. Restore it, or"
-                + " delete it to begin where the watch's options say.");
+                $"{path} is not a watch cursor file: it should have the line '{Header}' and a revision. Restore the"
+                + " file, or delete it to start from the position in the watch options.");
     }
 
     private async ValueTask WriteAsync(string name, long nextRevision, CancellationToken cancellationToken)

@@ -190,7 +190,7 @@ internal sealed class LeaseKeeper(
         if (stream.Answers == answers)
         {
             endpoints.Leave(stream.Endpoint);
-            stream.Break(LeaseStream.Unavailable("The server does not answer renewals."));
+            stream.Break(LeaseStream.Unavailable("The server does not respond to lease renewals."));
         }
     }
 

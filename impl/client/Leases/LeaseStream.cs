@@ -161,7 +161,7 @@ internal sealed class LeaseStream(Endpoint endpoint, CallHeaders headers)
                 Answer(call.ResponseStream.Current);
             }
 
-            Break(Unavailable("The server ended the stream of renewals."));
+            Break(Unavailable("The server closed the keep-alive stream."));
         }
         catch (Exception failure)
         {

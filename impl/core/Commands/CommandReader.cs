@@ -24,9 +24,9 @@ internal ref struct CommandReader(ReadOnlySpan<byte> bytes, byte[]? array, int o
             CommandFormat.Revoke => new RevokeLeaseCommand(Number(), Number()),
             var kind and (CommandFormat.Put or CommandFormat.Delete or CommandFormat.Txn) =>
                 new WriteCommand(Op(kind, 0)),
-            var other => throw Damaged($"{other} is not a kind of command"),
+            var other => throw Damaged($"{other} is not a known command type"),
         };
-        return _rest.IsEmpty ? command : throw Damaged("something comes after it");
+        return _rest.IsEmpty ? command : throw Damaged("unexpected data follows the command");
     }
 
     private Op Op(byte kind, int depth) => kind switch
@@ -35,7 +35,7 @@ internal ref struct CommandReader(ReadOnlySpan<byte> bytes, byte[]? array, int o
         CommandFormat.Delete => Delete(),
         CommandFormat.Txn when depth < MaxDepth => new TxnOp(Compares(), Ops(depth + 1), Ops(depth + 1)),
         CommandFormat.Range => Range(),
-        _ => throw Damaged($"{kind} is not a kind of operation here"),
+        _ => throw Damaged($"{kind} is not a valid operation type here"),
     };
 
     private PutOp Put()
@@ -117,7 +117,7 @@ internal ref struct CommandReader(ReadOnlySpan<byte> bytes, byte[]? array, int o
     /// <summary>Reads an enum value. The store rejects unknown ones.</summary>
     private int Choice() => Number() is >= int.MinValue and <= int.MaxValue and var choice
         ? (int)choice
-        : throw Damaged("a choice is out of range");
+        : throw Damaged("an enum value is out of range");
 
     private byte Flags(byte known) => Byte() is var flags && (flags & ~known) == 0
         ? flags
@@ -136,14 +136,14 @@ internal ref struct CommandReader(ReadOnlySpan<byte> bytes, byte[]? array, int o
             }
         }
 
-        throw Damaged("a number does not end");
+        throw Damaged("a number is not terminated");
     }
 
     private byte Byte()
     {
         if (_rest.IsEmpty)
         {
-            throw Damaged("it ends too early");
+            throw Damaged("the data is truncated");
         }
 
         var value = _rest[0];

@@ -63,5 +63,5 @@ public readonly record struct CommandResult(StoreError Error, object? Value)
     /// <exception cref="InvalidCastException">The result belongs to a different kind of command.</exception>
     public Result<T> As<T>()
         where T : class => Error != StoreError.None
-            ? Error : (T)(Value ?? throw new InvalidCastException("It has no value."));
+            ? Error : (T)(Value ?? throw new InvalidCastException("The result has no value."));
 }

@@ -275,7 +275,7 @@ public sealed class Lessor
             var result = _store.Execute(new RevokeLeaseCommand(lease.Id, lease.Grant)).As<LeaseRevokeResult>();
             Invariant.Holds(
                 result.IsOk || result.Error == StoreError.LeaseNotFound,
-                "A revocation is refused only when the lease is gone.");
+                "A revocation failed although the lease exists.");
         }
 
         return due.Count;

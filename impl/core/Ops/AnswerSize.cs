@@ -21,7 +21,7 @@ internal sealed class AnswerSize(StoreOptions options, IResponseMemory? memory)
         if (bytes > RoomBytes)
         {
             throw new InsufficientMemoryException(
-                $"the answer needs more than {options.AnswerBytesMax} bytes; ask for fewer keys at a time");
+                $"the response needs more than {options.AnswerBytesMax} bytes; request fewer keys at a time");
         }
     }
 

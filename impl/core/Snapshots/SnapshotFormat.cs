@@ -26,7 +26,7 @@ public static class SnapshotFormat
     internal const int PairBytes = 36;
     internal const int SumBytes = 4;
 
-    internal const string Foreign = "This is not a snapshot of Vigil: it does not begin with VIGILSN2.";
+    internal const string Foreign = "This is not a Vigil snapshot: it does not begin with VIGILSN2.";
 
     private const int ChunkBytes = 64 * 1024;
     private const int Alignment = 512;

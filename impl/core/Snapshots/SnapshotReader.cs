@@ -168,7 +168,7 @@ internal sealed class SnapshotReader(long length, Action<Event> onEvent)
         }
         else
         {
-            _trouble = $"The snapshot has an event, number {_events + 1}, that can't be read.";
+            _trouble = $"Event {_events + 1} of the snapshot can't be read.";
         }
     }
 }

@@ -68,7 +68,7 @@ internal static class StoreLoader
 
             if (changes.Count == 0)
             {
-                throw new InvalidDataException($"The snapshot has nothing of revision {keyspace.Log.Next}.");
+                throw new InvalidDataException($"The snapshot has no events for revision {keyspace.Log.Next}.");
             }
 
             keyspace.Log.Append(CollectionsMarshal.AsSpan(changes));
@@ -77,7 +77,7 @@ internal static class StoreLoader
         if (keyspace.Log.Next != keyspace.CurrentRevision + 1)
         {
             throw new InvalidDataException(
-                $"The snapshot should reach revision {keyspace.CurrentRevision}, and does not.");
+                $"The snapshot does not end at the expected revision {keyspace.CurrentRevision}.");
         }
     }
 }

@@ -183,7 +183,7 @@ internal sealed class ValueSegment
     /// <summary>Reports that the content is damaged, and returns the exception to throw.</summary>
     public Exception Damaged(long offset, string trouble, Bytes? key = null) =>
         File?.Damaged(offset, trouble, key)
-        ?? Invariant.Unreachable($"Memory has changed at byte {offset}: {trouble}.");
+        ?? Invariant.Unreachable($"Memory is corrupted at byte {offset}: {trouble}.");
 
     private IValueFile Attached() => File ?? throw Invariant.Unreachable("The segment has no file yet.");
 

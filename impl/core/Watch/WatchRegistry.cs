@@ -181,7 +181,7 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
     {
         if (stream.Watchers.Count >= stream.MaxWatchers)
         {
-            return $"vigil: a stream has {stream.MaxWatchers} watches at most; open another";
+            return $"vigil: a stream can have {stream.MaxWatchers} watches at most; open another stream";
         }
 
         if (options.StartRevision < 0)

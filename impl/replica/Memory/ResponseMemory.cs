@@ -84,7 +84,8 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
         Release();
         account.LargeResponses.Report(Shortage.Rejected);
         throw new InsufficientMemoryException(
-            $"the response needs {needed} bytes until it is sent, and less is free; ask for fewer keys at a time");
+            $"the response needs {needed} bytes until it is sent, and not enough memory is free; request fewer keys at"
+            + " a time");
     }
 
     /// <summary>Reads the pairs of a command's result, and waits for memory if necessary.</summary>

@@ -21,7 +21,7 @@ internal static class DirectoryDowngrade
     public static async Task<long> RunAsync(IDisk disk, long maxBytes = MaxSnapshotBytes)
     {
         var identity = await LogOpener.IdentityAsync(disk)
-            ?? throw new StorageException($"{disk.Name} has no member's data: give a member's --data-dir");
+            ?? throw new StorageException($"{disk.Name} has no member data: specify a member's --data-dir");
         var (storage, recovered) = await LogOpener.OpenAsync(
             disk, identity, new StorageOptions { StateReader = MemberSnapshotReader.Create });
         using (storage)

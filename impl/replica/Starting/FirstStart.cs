@@ -47,9 +47,9 @@ internal sealed class FirstStart(
         return state.Identity == identity
             ? state.KnownPeers
             : throw new StartException(
-                $"the data are of member {identity.MemberId:x} of cluster {identity.ClusterId:x}, which waits for its"
-                + $" first snapshot, but with these flags this would be member {state.Identity.MemberId:x} of cluster"
-                + $" {state.Identity.ClusterId:x}: use the flags of its first start");
+                $"the data belongs to member {identity.MemberId:x} of cluster {identity.ClusterId:x}, which waits for"
+                + $" its first snapshot, but with these flags this would be member {state.Identity.MemberId:x} of"
+                + $" cluster {state.Identity.ClusterId:x}: use the flags of its first start");
     }
 
     private async Task<(InitialCluster Initial, Api.Member Self, List<MembersAnswer> Known)> QueryAllAsync(
@@ -83,9 +83,9 @@ internal sealed class FirstStart(
             {
                 throw new StartException(
                     $"cluster ID mismatch: with these flags this would be cluster {initial.ClusterId:x}, but a member"
-                    + $" of --initial-cluster is in {answer.Cluster:x} already; give all members the same"
-                    + " --initial-cluster and --initial-cluster-token, or join that cluster with"
-                    + " --initial-cluster-state existing");
+                    + $" of --initial-cluster is in {answer.Cluster:x} already; specify the same --initial-cluster and"
+                    + " --initial-cluster-token on all members, or join that cluster with --initial-cluster-state"
+                    + " existing");
             }
 
             // If the member has published client URLs, it has run before, and its votes and entries were lost with
@@ -94,7 +94,7 @@ internal sealed class FirstStart(
                 || answer.Members.Any(member => member.ID == self.ID && member.ClientURLs.Count > 0))
             {
                 throw new StartException(
-                    $"member {self.ID:x} has already been bootstrapped: its data are not in --data-dir; remove it from "
+                    $"member {self.ID:x} has already been bootstrapped: its data is not in --data-dir; remove it from "
                     + "the cluster, add it again, and start it with --initial-cluster-state existing");
             }
         }
@@ -138,7 +138,7 @@ internal sealed class FirstStart(
         return member.ClientURLs.Count == 0
             ? new FirstState(new StorageIdentity(answer.Cluster, member.ID), default, null, answer.Members)
             : throw new StartException(
-                $"member {member.ID:x} has already been bootstrapped: its data are not in --data-dir; remove it from "
+                $"member {member.ID:x} has already been bootstrapped: its data is not in --data-dir; remove it from "
                 + "the cluster, and add it again");
 
         bool IsSelf(Api.Member member) => member.PeerURLs.Order(StringComparer.Ordinal).SequenceEqual(self.PeerURLs);

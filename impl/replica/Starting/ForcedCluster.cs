@@ -31,14 +31,14 @@ internal sealed class ForcedCluster
     /// <exception cref="StartException">The member has no data, or was removed.</exception>
     public ForcedCluster(StorageIdentity identity, Recovered recovered)
     {
-        var snapshot = recovered.Snapshot ?? throw Refusal("this member has received no data; use another one");
+        var snapshot = recovered.Snapshot ?? throw Refusal("this member has received no data; use another member");
         (_cluster, _self, _recovered) = (identity.ClusterId, identity.MemberId, recovered);
         _end = recovered.Entries is [.., var last] ? (last.Term, last.Index) : (snapshot.Term, snapshot.Index);
         var logged = new LoggedMembers(recovered);
         (_members, _ever) = (logged.Current, logged.Ever);
         if (!_members.ContainsKey(_self))
         {
-            throw Refusal("this member was removed, or has not learned yet that it was added; use another one");
+            throw Refusal("this member was removed, or has not learned yet that it was added; use another member");
         }
     }
 
@@ -83,8 +83,8 @@ internal sealed class ForcedCluster
         if (peers.Refusals is { Length: > 0 } refusals)
         {
             throw Refusal(
-                $"a member that answers is not lost{refusals}; give this one the right peer secret and certificates, or"
-                + " stop the others");
+                $"another member is still running{refusals}; specify the correct peer secret and certificates on this"
+                + " member, or stop the other members");
         }
 
         Check(
@@ -106,15 +106,16 @@ internal sealed class ForcedCluster
         var living = reached.Count(static one => !one.Member.IsLearner);
         if (living >= Majority.Of(voters))
         {
-            throw Refusal($"{living} of the {voters} voters are there, which is a majority; start without this flag");
+            throw Refusal($"{living} of the {voters} voters respond, which is a majority; start without this flag");
         }
 
         var (newest, end) = reached.MaxBy(static one => one.End);
         if (newest.ID != _self)
         {
             throw Refusal(
-                $"the member at {string.Join(", ", newest.PeerURLs)} has a newer log, up to entry {end.Index} of term"
-                + $" {end.Term}, and this one up to {_end.Index} of term {_end.Term}; use the flag there");
+                $"the member at {string.Join(", ", newest.PeerURLs)} has a newer WAL, up to entry {end.Index} of term"
+                + $" {end.Term}, and this member's WAL ends at entry {_end.Index} of term {_end.Term}; use the flag on"
+                + " that member");
         }
     }
 }

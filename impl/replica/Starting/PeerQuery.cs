@@ -38,7 +38,7 @@ internal sealed class PeerQuery(IPeerConnector peers, TimeProvider time, TimeSpa
             cancellationToken.ThrowIfCancellationRequested();
             if (!timeout.IsCancellationRequested && !IsUnreachable(e.Status.DebugException))
             {
-                _refusals.Enqueue($"; {string.Join(", ", other.PeerURLs)} refuses: {e.Status.Detail}");
+                _refusals.Enqueue($"; {string.Join(", ", other.PeerURLs)} rejected the request: {e.Status.Detail}");
             }
 
             return null;

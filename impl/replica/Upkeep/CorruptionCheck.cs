@@ -98,8 +98,8 @@ internal sealed class CorruptionCheck(
         if (comparison.IsOutvoted)
         {
             onCorrupt(new StorageException(
-                $"the data of this member differ at revision {comparison.Revision} from those that a majority of the"
-                + " voters agree on: its disk corrupted them, or this is a bug. Keep this directory. Remove the member"
+                $"the data of this member differs at revision {comparison.Revision} from the data that a majority of"
+                + " the voters agree on. The cause is disk corruption or a bug. Keep this directory. Remove the member"
                 + " from the cluster, and add it again with a new directory"));
             return true;
         }

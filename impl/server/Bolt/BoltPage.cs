@@ -36,7 +36,7 @@ internal sealed record BoltPage(bool IsBranch, IReadOnlyList<BoltItem> Items)
         var span = bytes.Span;
         if (span.Length < HeadBytes || BinaryPrimitives.ReadUInt64LittleEndian(span) != id)
         {
-            throw new InvalidDataException("it is another page");
+            throw new InvalidDataException("the page header is incomplete or has the wrong ID");
         }
 
         var kind = (BoltPageKind)BinaryPrimitives.ReadUInt16LittleEndian(span[8..]);
@@ -69,7 +69,7 @@ internal sealed record BoltPage(bool IsBranch, IReadOnlyList<BoltItem> Items)
         var flags = isBranch ? 0 : BinaryPrimitives.ReadUInt32LittleEndian(head);
         if (flags > 1 || keyLength == 0 || place != end || place + keyLength + valueLength > bytes.Length)
         {
-            throw new InvalidDataException("its items do not follow each other");
+            throw new InvalidDataException("its items are not contiguous");
         }
 
         end = place + keyLength + valueLength;

@@ -25,7 +25,7 @@ internal sealed class Backup
     /// <summary>The size of the chunks in which the checksum is computed.</summary>
     private const int PartBytes = 1024 * 1024;
 
-    private const string EndedEarly = "the file ended while it was read: does another process write to it?";
+    private const string EndedEarly = "unexpected end of file: check whether another process is writing to the file";
 
     private Backup(StoreSnapshot snapshot) => Snapshot = snapshot;
 
@@ -114,7 +114,7 @@ internal sealed class Backup
         return SnapshotFormat.Begins(first)
             ? Read(path, length, RandomAccess.GetLength(file), cancellationToken)
             : throw new InvalidDataException(
-                "it is not a snapshot, neither of etcd nor of Vigil: give the file that snapshot save wrote; to import"
+                "it is not an etcd or Vigil snapshot: specify the file that snapshot save wrote; to import"
                 + " etcd's data directory use vigil migrate");
     }
 

@@ -155,7 +155,7 @@ public sealed record ClusterOptions
     {
         if (HeartbeatInterval <= TimeSpan.Zero)
         {
-            throw new StartException("--heartbeat-interval must be above 0; 100 is usual");
+            throw new StartException("--heartbeat-interval must be above 0; the default is 100");
         }
 
         if (ElectionTimeout < 5 * HeartbeatInterval)

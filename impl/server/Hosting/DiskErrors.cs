@@ -30,15 +30,15 @@ internal static class DiskErrors
     {
         var cause = CausesOf(failure).Last().Message.TrimEnd('.');
         var (problem, remedy) =
-            Has(failure, FullErrors) ? ($"the disk of --data-dir {directory} is full", "make room there")
+            Has(failure, FullErrors) ? ($"the disk of --data-dir {directory} is full", "free some disk space")
             : Has(failure, TooManyFiles) ? (
                 $"--data-dir {directory} can't be written: this process has reached its limit on open files, which"
                 + " connections count towards",
                 "raise the limit (ulimit -n, or LimitNOFILE= of the systemd unit)")
             : Has(failure, TooManyFilesOfAll) ? (
                 $"--data-dir {directory} can't be written: this machine has reached its limit on open files",
-                "raise the limit (sysctl fs.file-max), or end what opens so many")
-            : IsDenied(failure) ? ($"--data-dir {directory} can't be written: {cause}", "let this user write to it")
+                "raise the limit (sysctl fs.file-max), or stop the processes that have many files open")
+            : IsDenied(failure) ? ($"--data-dir {directory} can't be written: {cause}", "grant this user write access")
             : ($"the disk of --data-dir {directory} failed: {cause}", "check the disk");
         return $"{problem}. {Kept}: {remedy}, and start again";
     }

@@ -77,7 +77,7 @@ internal sealed class DurableMember : IDisposable
         options.Cluster.Check();
         var secret = options.Cluster.PeerSecretFile is { } file ? PeerSecretFile.Read(file) : null;
         var tls = TlsOf(options.Cluster, complain);
-        var disk = MemberDirectory.Open(options.DataDir ?? throw new StartException("no --data-dir is given"));
+        var disk = MemberDirectory.Open(options.DataDir ?? throw new StartException("--data-dir is not specified"));
         var peers = new PeerChannels(tls);
         LogStore? storage = null;
         try
@@ -113,7 +113,8 @@ internal sealed class DurableMember : IDisposable
             else if (options.Cluster.ForceNewCluster)
             {
                 throw new StartException(
-                    $"--force-new-cluster: {disk.Name} has no data; give the --data-dir of a member, or omit the flag");
+                    $"--force-new-cluster: {disk.Name} has no data; specify the --data-dir of a member, or omit the"
+                    + " flag");
             }
             else
             {
@@ -156,7 +157,7 @@ internal sealed class DurableMember : IDisposable
     {
         var log = _log;
         _log = null;
-        return log ?? throw Invariant.Unreachable("The log was not opened.");
+        return log ?? throw Invariant.Unreachable("The WAL was not opened.");
     }
 
     /// <summary>Closes the log and the connections to other members.</summary>
@@ -202,8 +203,9 @@ internal sealed class DurableMember : IDisposable
             ? []
             :
             [
-                $"The peer port at {string.Join(", ", open)} serves anyone who can reach it: give all members a"
-                + " --peer-secret-file or certificates with --peer-trusted-ca-file, or restrict access to the port.",
+                $"The peer port at {string.Join(", ", open)} serves anyone who can reach it: configure all members with"
+                + " --peer-secret-file or with certificates and --peer-trusted-ca-file, or restrict access to the"
+                + " port.",
             ];
     }
 

@@ -25,8 +25,8 @@ internal static class JwtKeyFiles
         if (!Methods.Contains(method) && method != Ed25519Key.Algorithm)
         {
             throw new StartException(
-                $"--auth-token has sign-method={method}, which is unknown: give one of {string.Join(", ", Methods)} or"
-                + $" {Ed25519Key.Algorithm}");
+                $"--auth-token has sign-method={method}, which is unknown: specify one of {string.Join(", ", Methods)}"
+                + $" or {Ed25519Key.Algorithm}");
         }
 
         if (options.PrivateKeyFile is null && (options.PublicKeyFile is null || method.StartsWith("HS", default)))
@@ -72,8 +72,8 @@ internal static class JwtKeyFiles
             or CryptographicException)
         {
             var remedy = method.StartsWith("HS", StringComparison.Ordinal)
-                ? $"Give a file of {BitsOf(method) / 8} random bytes"
-                : "Give a PEM file that is not encrypted";
+                ? $"Specify a file of {BitsOf(method) / 8} random bytes"
+                : "Specify a PEM file that is not encrypted";
             throw new StartException(
                 $"--auth-token has {name}={file}, which is not a key for {method}: {e.Message} {remedy}", e);
         }

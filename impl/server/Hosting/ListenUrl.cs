@@ -54,7 +54,7 @@ internal sealed record ListenUrl(
 
         return IPAddress.TryParse(uri.Host.Trim('[', ']'), out var address)
             ? new ListenUrl(flag, url, address, uri.Port, SocketPath: null, isSecure)
-            : throw new ListenException(url, $"{uri.Host} is not an address", "give an IP address or localhost");
+            : throw new ListenException(url, $"{uri.Host} is not an IP address", "specify an IP address or localhost");
     }
 
     /// <summary>
@@ -102,7 +102,7 @@ internal sealed record ListenUrl(
         }
         catch (ArgumentException e)
         {
-            throw new ListenException(url, $"{path} is too long for a socket", "give a shorter path", e);
+            throw new ListenException(url, $"{path} is too long for a socket", "specify a shorter path", e);
         }
     }
 

@@ -29,7 +29,7 @@ internal sealed class Listeners
         {
             throw new StartException(
                 $"--listen-peer-urls mixes http and https, {string.Join(", ", options.Cluster.ListenPeerUrls)}: a peer"
-                + " refused over https could still connect over http; use https for all");
+                + " rejected over https could still connect over http; use https for all");
         }
 
         _clientTls = TlsOf(options.Tls, "--", [.. Clients, .. Http, .. Metrics]);
@@ -130,14 +130,14 @@ internal sealed class Listeners
             var open = urls.Where(url => !url.IsSecure).Select(url => url.Url).ToList();
             if (open.Count > 0 && tls is { CertFile: not null } or { ClientCertAuth: true })
             {
-                yield return $"{string.Join(", ", open)} is plain text and asks for no client certificate: the given"
-                    + " certificates are only for https URLs.";
+                yield return $"{string.Join(", ", open)} is unencrypted and requires no client certificate: the"
+                    + " specified certificates apply only to https URLs.";
             }
 
             if (open.Count < urls.Count && tls is { ClientCertAuth: true, TrustedCaFile: null })
             {
-                yield return $"{string.Join(", ", urls.Select(url => url.Url))} accepts a certificate of any authority"
-                    + " that this machine trusts: give a trusted CA file to accept only yours.";
+                yield return $"{string.Join(", ", urls.Select(url => url.Url))} accepts a certificate from any CA"
+                    + " that this machine trusts: specify a trusted CA file to accept only your own CA.";
             }
         }
     }

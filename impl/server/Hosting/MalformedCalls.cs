@@ -43,7 +43,7 @@ internal sealed class MalformedCalls(TimeProvider time, ILogger<MalformedCalls> 
                 method,
                 peer,
                 end,
-                leftOut == 0 ? "" : $" ({leftOut} more before it)");
+                leftOut == 0 ? "" : $" ({leftOut} earlier messages suppressed)");
         }
     }
 

@@ -32,17 +32,17 @@ internal static class MemberDirectory
         {
             if (File.Exists(above))
             {
-                return $"{above} is a file; give --data-dir a directory";
+                return $"{above} is a file; specify a directory for --data-dir";
             }
         }
 
         return cause switch
         {
             FileNotFoundException or DirectoryNotFoundException =>
-                "no directory can be created there; give another --data-dir",
+                "no directory can be created there; specify another --data-dir",
             { InnerException: UnauthorizedAccessException } =>
-                "permission denied; give a --data-dir that this user may write to",
-            _ => $"{cause.Message.TrimEnd('.')}; give a --data-dir that this user may write to",
+                "permission denied; specify a --data-dir that this user may write to",
+            _ => $"{cause.Message.TrimEnd('.')}; specify a --data-dir that this user may write to",
         };
     }
 
@@ -73,8 +73,8 @@ internal static class MemberDirectory
         return strange is null
             ? null
             : throw new StartException(
-                $"{disk.Name} contains the directory {strange}, which is not Vigil's: give --data-dir an empty"
-                + " directory or an existing member's; to import etcd data use vigil migrate");
+                $"{disk.Name} contains the directory {strange}, which is not Vigil's: set --data-dir to an empty"
+                + " directory or to a member's data directory; to import etcd data use vigil migrate");
     }
 
     /// <summary>Checks that the files fit together, as a start does. Read-only, and without a lock.</summary>
@@ -135,7 +135,7 @@ internal static class MemberDirectory
         {
             throw new StartException(
                 $"{disk.Name} holds the data of member {self.Name} ({identity.MemberId:x}), but --name is {name}, which"
-                + " is another member: give each its own --data-dir");
+                + " is another member: use a separate --data-dir for each member");
         }
     }
 }

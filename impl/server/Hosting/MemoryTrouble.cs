@@ -26,5 +26,6 @@ internal static class MemoryTrouble
     public static string? FindWarning(long quotaBytes) => quotaBytes <= Available / BytesPerByte ? null : string.Create(
         CultureInfo.InvariantCulture,
         $"The quota of {quotaBytes >> 20} MiB may need {BytesPerByte} times as much memory, and this process may use"
-        + $" {Available >> 20} MiB: give it more, or a --quota-backend-bytes of at most {Available / BytesPerByte}.");
+        + $" {Available >> 20} MiB: raise the memory limit, or specify a --quota-backend-bytes of at most"
+        + $" {Available / BytesPerByte}.");
 }

@@ -99,12 +99,14 @@ internal sealed partial class OutOfMemoryCalls(TimeProvider time, ILogger<OutOfM
         Interlocked.Exchange(ref _last, time.GetTimestamp());
         if (_lines.Take() is { } leftOut)
         {
-            Log(context.Method, MemoryTrouble.Explain(), leftOut == 0 ? "" : $" ({leftOut} more before it)");
+            Log(
+                context.Method, MemoryTrouble.Explain(),
+                leftOut == 0 ? "" : $" ({leftOut} earlier messages suppressed)");
         }
 
         return new RpcException(StatusOf(context.Method));
     }
 
-    [LoggerMessage(1, LogLevel.Error, "A call to {Method} was refused: {Cause}{More}")]
+    [LoggerMessage(1, LogLevel.Error, "A call to {Method} was rejected: {Cause}{More}")]
     private partial void Log(string method, string cause, string more);
 }

@@ -9,8 +9,8 @@ internal static class PeerSecretFile
     /// <summary>The maximum file size; a larger file was probably given by mistake.</summary>
     private const int MaxBytes = 64 << 10;
 
-    private const string Remedy = "use at least 16 random bytes, such as those of openssl rand -hex 32, the same on all"
-        + " members";
+    private const string Remedy =
+        "use at least 16 random bytes, such as the output of openssl rand -hex 32, and the same secret on all members";
 
     /// <summary>Reads the secret: the file's content without a byte order mark and surrounding white space.</summary>
     /// <param name="path">The path of the file.</param>

@@ -216,7 +216,7 @@ public sealed class VigilHost : IAsyncDisposable
                     throw new ListenException(
                         string.Join(", ", listens.Select(listen => listen.Url)),
                         e.GetBaseException().Message,
-                        "give an address of this machine and a port that this user may use",
+                        "specify an address of this machine and a port that this user may use",
                         e);
                 default:
                     throw;
@@ -240,8 +240,8 @@ public sealed class VigilHost : IAsyncDisposable
                 ? "another server listens there, or the file is not a socket"
                 : "the port is in use, by another server or by an outgoing connection",
             one is { SocketPath: null }
-                ? $"end that process (ss -tanp 'sport = :{one.Port}' shows it), or give another {flags}"
-                : $"stop that server, or give another {flags}",
+                ? $"stop that process (ss -tanp 'sport = :{one.Port}' shows it), or specify another {flags}"
+                : $"stop that server, or specify another {flags}",
             inUse);
     }
 }

@@ -58,7 +58,7 @@ internal sealed partial class VigilMember(
     /// <summary>The member.</summary>
     /// <exception cref="InvalidOperationException">The host has not started.</exception>
     public MemberAssembly Assembly =>
-        _assembly ?? throw new InvalidOperationException("The member is put together when its host starts.");
+        _assembly ?? throw new InvalidOperationException("The member is not available until its host starts.");
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
@@ -228,12 +228,12 @@ internal sealed partial class VigilMember(
         }
     }
 
-    [LoggerMessage(1, LogLevel.Critical, "The member has ended: {Why}")]
+    [LoggerMessage(1, LogLevel.Critical, "The member has stopped: {Why}")]
     private static partial void LogEnd(ILogger logger, string why);
 
     private void LogRefusal(Api.Member other, string cause)
     {
-        var text = $"the member at {string.Join(", ", other.PeerURLs)} refuses this one: {cause}";
+        var text = $"the member at {string.Join(", ", other.PeerURLs)} rejects this member: {cause}";
         lock (_gate)
         {
             if (!_logged.Add(text))
@@ -247,8 +247,8 @@ internal sealed partial class VigilMember(
 
     private void LogForged(string what, bool isForged) =>
         _logger.LogWarning("{What}; {Remedy}", what, isForged
-            ? "no correct member sends that: can others than members reach the peer port?"
-            : "if it is a new member, it is accepted once a member known here confirms it");
+            ? "a correctly configured member does not cause this: check that only members can reach the peer port"
+            : "if the sender is a new member, it is accepted once a known member confirms it");
 
     /// <remarks>
     /// A parser's exception is an <see cref="IOException"/> too, but does not mean that the disk failed.
@@ -257,8 +257,8 @@ internal sealed partial class VigilMember(
     {
         InvalidProtocolBufferException or InvalidDataException => new MemberStoppedException(
             MemberStop.Broken,
-            $"what the log or a snapshot holds can't be read: {failure.Message} Use the build that wrote it, or remove"
-            + " this member from its cluster and add it again with a new directory. Keep this directory",
+            $"the content of the WAL or a snapshot can't be read: {failure.Message} Use the build that wrote it, or"
+            + " remove this member from its cluster and add it again with a new directory. Keep this directory",
             failure),
         IOException => new MemberStoppedException(
             MemberStop.DiskFailed, DiskErrors.Explain(directory, failure), failure),

@@ -54,7 +54,7 @@ internal sealed class VigilServerOptionsValidator : IValidateOptions<VigilServer
                 || read is not { Major: 3, Minor: >= 4, Build: >= 0, Revision: < 0 })
             {
                 _failures.Add(
-                    $"{nameof(VigilServerOptions)}.EtcdVersion is {version}: give a version of etcd from 3.4.0 on, such"
+                    $"{nameof(VigilServerOptions)}.EtcdVersion is {version}: specify etcd version 3.4.0 or later, such"
                     + " as 3.6.0.");
             }
         }
@@ -64,7 +64,7 @@ internal sealed class VigilServerOptionsValidator : IValidateOptions<VigilServer
             if (value < least)
             {
                 var name = option.Replace("options.", $"{nameof(VigilServerOptions)}.", StringComparison.Ordinal);
-                _failures.Add($"{name} must be at least {least}, and is {value}.");
+                _failures.Add($"{name} must be at least {least}, but is {value}.");
             }
         }
     }

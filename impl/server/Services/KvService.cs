@@ -238,8 +238,8 @@ internal sealed class KvService : KV.KVBase
         {
             throw new RpcException(new Status(
                 StatusCode.ResourceExhausted,
-                $"vigil: the transaction compares more than {max} bytes of values, which is the limit for one that"
-                + " writes; compare revisions, or fewer keys"));
+                $"vigil: the transaction compares more than {max} bytes of values, which is the limit for a transaction"
+                + " that writes; compare revisions, or fewer keys"));
         }
     }
 

@@ -6,5 +6,5 @@ namespace Vigil.Server;
 internal static class NotServed
 {
     public static RpcException For(ServerCallContext context) =>
-        new(new Status(StatusCode.Unimplemented, $"vigil: {context.Method} is not served by this version"));
+        new(new Status(StatusCode.Unimplemented, $"vigil: {context.Method} is not supported by this version"));
 }

@@ -86,7 +86,7 @@ public sealed class CommandTests
     }
 
     [Theory]
-    [InlineData("snapshot restore", "the log is always in", "snapshot", "restore", "a.db", "--wal-dir", "/w")]
+    [InlineData("snapshot restore", "the WAL is always in", "snapshot", "restore", "a.db", "--wal-dir", "/w")]
     [InlineData("defrag", "only a running member can defragment /d", "defrag", "--data-dir", "/d")]
     [InlineData("discovery", "discovery by DNS (example.com) is not supported", "get", "a", "-d", "example.com")]
     [InlineData("a number", "invalid value \"x\" of --max-recv-bytes", "get", "a", "--max-recv-bytes", "x")]
@@ -101,12 +101,12 @@ public sealed class CommandTests
     }
 
     [Theory]
-    [InlineData("compact 5", "\"compact\" for \"vigil\"; the nearest one is compaction")]
-    [InlineData("delete a", "\"delete\" for \"vigil\"; the nearest one is del")]
-    [InlineData("lease keepalive 1", "\"keepalive\" for \"vigil lease\"; the nearest one is keep-alive")]
-    [InlineData("help lease lst", "\"lst\" for \"vigil lease\"; the nearest one is list")]
+    [InlineData("compact 5", "\"compact\" for \"vigil\"; the closest match is compaction")]
+    [InlineData("delete a", "\"delete\" for \"vigil\"; the closest match is del")]
+    [InlineData("lease keepalive 1", "\"keepalive\" for \"vigil lease\"; the closest match is keep-alive")]
+    [InlineData("help lease lst", "\"lst\" for \"vigil lease\"; the closest match is list")]
     [InlineData("xyzzy", "\"xyzzy\" for \"vigil\"")]
-    [InlineData("server", "\"server\" for \"vigil\"; the nearest one is serve")]
+    [InlineData("server", "\"server\" for \"vigil\"; the closest match is serve")]
     public async Task An_unknown_command_is_answered_with_the_nearest_one(string command, string complaint)
     {
         var (code, _, errors) = await FlagTests.RunAsync(command.Split(' '));
@@ -114,9 +114,9 @@ public sealed class CommandTests
     }
 
     [Theory]
-    [InlineData("get a --limt 3", "unknown flag: --limt; the nearest one is --limit")]
+    [InlineData("get a --limt 3", "unknown flag: --limt; the closest match is --limit")]
     [InlineData("get a --xyzzy", "unknown flag: --xyzzy")]
-    [InlineData("get a --endpoint=x", "unknown flag: --endpoint=x; the nearest one is --endpoints")]
+    [InlineData("get a --endpoint=x", "unknown flag: --endpoint=x; the closest match is --endpoints")]
     [InlineData("--debug serve", "unknown flag: --debug")]
     public async Task An_unknown_flag_is_answered_with_a_similar_one(string command, string complaint)
     {

@@ -80,7 +80,7 @@ public sealed class DeploymentTests : IDisposable
         const string kept = "files are kept as long as a restart or a member that is behind needs them";
         Assert.Equal(
             [
-                "--enable-v2 (ETCD_ENABLE_V2): etcd's API of version 2 is not served",
+                "--enable-v2 (ETCD_ENABLE_V2): the etcd v2 API is not supported",
                 $"--max-snapshots (ETCD_MAX_SNAPSHOTS): {kept}",
                 $"--max-wals (ETCD_MAX_WALS): {kept}",
             ],

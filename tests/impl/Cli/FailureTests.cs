@@ -46,7 +46,7 @@ public sealed class FailureTests : IDisposable
             "--endpoints", "http://127.0.0.1:1", "--dial-timeout", "100ms", "lease", "keep-alive", "123")
             .WaitAsync(_timeout.Token);
         Assert.Equal((0, "lease 0000000000000123 expired or revoked.\n"), (code, output));
-        Assert.StartsWith("Warning: no server has answered for 1.1s", errors, StringComparison.Ordinal);
+        Assert.StartsWith("Warning: no server has responded for 1.1s", errors, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class FailureTests : IDisposable
 
         await host.DisposeAsync();
         Assert.Equal(0, await keeping.WaitAsync(_timeout.Token));
-        Assert.StartsWith("Warning: no server has answered for 2s", errors.ToString(), StringComparison.Ordinal);
+        Assert.StartsWith("Warning: no server has responded for 2s", errors.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class FailureTests : IDisposable
     public async Task An_unexpected_exception_is_reported_as_a_bug(int code, bool isTraced, params string[] words)
     {
         var errors = await TryAsync(new InvalidOperationException("one\ntwo"), code, words);
-        Assert.StartsWith("Error: InvalidOperationException: one two (this is a bug of vigil", errors);
+        Assert.StartsWith("Error: InvalidOperationException: one two (this is a bug in vigil", errors);
         Assert.Equal(isTraced, errors.Contains("   at ", StringComparison.Ordinal));
         Assert.Equal(isTraced, errors.TrimEnd().Contains('\n', StringComparison.Ordinal));
     }

@@ -40,7 +40,7 @@ public sealed class FlagTests
     public async Task An_invalid_boolean_value_is_refused()
     {
         var (code, _, errors) = await RunAsync("get", "a", "--prefix=maybe");
-        Assert.Equal((1, "Error: invalid value \"maybe\" of --prefix: write true or false\n"), (code, errors));
+        Assert.Equal((1, "Error: invalid value \"maybe\" for --prefix: specify true or false\n"), (code, errors));
     }
 
     internal static async Task<(int Code, string Output, string Errors)> RunAsync(params string[] words)

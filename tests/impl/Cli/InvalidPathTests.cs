@@ -11,9 +11,9 @@ public sealed class InvalidPathTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData("file", "{0}/file is a file; give --data-dir a directory")]
-    [InlineData("file/a/b", "{0}/file is a file; give --data-dir a directory")]
-    [InlineData("/proc/foo", "no directory can be created there; give another --data-dir")]
+    [InlineData("file", "{0}/file is a file; specify a directory for --data-dir")]
+    [InlineData("file/a/b", "{0}/file is a file; specify a directory for --data-dir")]
+    [InlineData("/proc/foo", "no directory can be created there; specify another --data-dir")]
     public async Task An_impossible_data_directory_is_refused_with_the_reason(string path, string reason)
     {
         await File.WriteAllTextAsync(Path.Combine(_folder, "file"), "");
@@ -36,7 +36,7 @@ public sealed class InvalidPathTests : IDisposable
         var (code, _, errors) = await FlagTests.RunAsync([.. command.Split(' '), file]);
         Assert.Equal(1, code);
         Assert.StartsWith(
-            $"Error: {file}: it is not a snapshot, neither of etcd nor of Vigil: give the file that",
+            $"Error: {file}: it is not an etcd or Vigil snapshot: specify the file that",
             errors,
             StringComparison.Ordinal);
     }

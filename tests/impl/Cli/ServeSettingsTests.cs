@@ -39,14 +39,14 @@ public sealed class ServeSettingsTests : IDisposable
         Assert.Equal((TimeSpan.FromMinutes(1), 12), (options.Auth.TokenTtl, options.Auth.BcryptCost));
         Assert.False(options.Http.HasJsonGateway);
         Assert.Equal(
-            ["--config-file is given, so these are ignored, as in etcd: ETCD_AUTO_TLS, --name"], warnings);
+            ["--config-file is specified, so these settings are ignored, as in etcd: ETCD_AUTO_TLS, --name"], warnings);
         Assert.Equal("c", ServeReading.Of("--name a", $"ETCD_CONFIG_FILE={file}").Options.Name);
     }
 
     [Theory]
-    [InlineData("name: a\nnme: b", "line 2: unknown key nme; the nearest one is name")]
+    [InlineData("name: a\nnme: b", "line 2: unknown key nme; the closest match is name")]
     [InlineData("peer-transport-security:\n  cert: a", "line 2: unknown key cert; there are cert-file")]
-    [InlineData("peer-transport-security: a", "line 1: peer-transport-security must have keys of its own, not a value")]
+    [InlineData("peer-transport-security: a", "line 1: peer-transport-security must have nested keys, not a value")]
     [InlineData("name: [a", ", line ")]
     [InlineData("- name", "is not a valid --config-file")]
     [InlineData("auto-tls: x", "invalid value \"x\" of --auto-tls (line 1 of ")]
@@ -60,7 +60,7 @@ public sealed class ServeSettingsTests : IDisposable
     [InlineData("data-dir: ''", "line 1: data-dir has no value")]
     [InlineData("name:\u00a0a", "line 1: a no-break space follows its key")]
     [InlineData("name: a\ndata-dir:\u00a0/x\nauto-tls: off", "line 2: a no-break space follows its key")]
-    [InlineData("```yaml\nname: a\n```", "line 1: it is a code fence")]
+    [InlineData("```yaml\nname: a\n```", "line 1: it is a Markdown code fence")]
     [InlineData("xyzzy: b", "line 1: unknown key xyzzy")]
     public void Errors_in_a_configuration_file_are_reported_with_their_line(string yaml, string complaint)
     {
@@ -111,7 +111,7 @@ public sealed class ServeSettingsTests : IDisposable
 
     [Fact]
     public void A_memory_budget_that_no_member_can_keep_is_refused() => Assert.Contains(
-        "give at least 402653184 bytes",
+        "specify at least 402653184 bytes",
         Assert.Throws<CliException>(() => ServeReading.Of("--memory-budget 1000")).Message,
         StringComparison.Ordinal);
 
@@ -131,19 +131,19 @@ public sealed class ServeSettingsTests : IDisposable
 
     [Theory]
     [InlineData("--endpoints x", 2, "unknown flag: --endpoints")]
-    [InlineData("--nmae a", 2, "unknown flag: --nmae; the nearest one is --name")]
-    [InlineData("--snapshot-counts 1", 2, "unknown flag: --snapshot-counts; the nearest one is --snapshot-count")]
-    [InlineData("--data /x", 2, "unknown flag: --data; the nearest one is --data-dir")]
+    [InlineData("--nmae a", 2, "unknown flag: --nmae; the closest match is --name")]
+    [InlineData("--snapshot-counts 1", 2, "unknown flag: --snapshot-counts; the closest match is --snapshot-count")]
+    [InlineData("--data /x", 2, "unknown flag: --data; the closest match is --data-dir")]
     [InlineData("--name", 2, "flag needs an argument: --name")]
-    [InlineData("--auto-tls true", 2, "'true' is not a valid flag; write it behind an equals sign: --auto-tls=true")]
+    [InlineData("--auto-tls true", 2, "'true' is not a valid flag; write it after an equals sign: --auto-tls=true")]
     [InlineData("a", 2, "'a' is not a valid flag")]
-    [InlineData("--auto-tls=x", 2, "invalid value \"x\" of --auto-tls: write true or false")]
-    [InlineData("--feature-gates Nonsense=true", 2, "--feature-gates: unknown feature gate Nonsense; the known ones")]
+    [InlineData("--auto-tls=x", 2, "invalid value \"x\" for --auto-tls: specify true or false")]
+    [InlineData("--feature-gates Nonsense=true", 2, "--feature-gates: unknown feature gate Nonsense; the known gates")]
     [InlineData("--auto-compaction-retention=-1", 2, "invalid argument \"-1\" for \"--auto-compaction-retention\"")]
     [InlineData("--discovery-srv example.org", 1, "--discovery-srv: discovery is not supported, and each member")]
-    [InlineData("--auth-token jws", 2, "invalid argument \"jws\" for \"--auth-token\" flag: it is simple, or jwt")]
+    [InlineData("--auth-token jws", 2, "invalid argument \"jws\" for \"--auth-token\" flag: specify simple, or jwt")]
     [InlineData("--auth-token jwt,pub-key=/x", 2, "invalid argument \"jwt,pub-key=/x\" for \"--auth-token\" flag: add")]
-    [InlineData("--auth-token jwt,key=/x", 2, "invalid argument \"key=/x\" for \"--auth-token\" flag: an option of")]
+    [InlineData("--auth-token jwt,key=/x", 2, "invalid argument \"key=/x\" for \"--auth-token\" flag: each jwt option")]
     [InlineData("--auth-token jwt,ttl=5m,ttl=6m", 2, "invalid argument \"ttl=6m\" for \"--auth-token\" flag: ttl is")]
     [InlineData("--auth-token jwt,sign-method=HS256,ttl=5", 2, "invalid argument \"5\" for \"--auth-token\" flag: ")]
     [InlineData("--bcrypt-cost 3", 2, "invalid argument \"3\" for \"--bcrypt-cost\" flag: it must be from 4 to 31")]
@@ -204,7 +204,7 @@ public sealed class ServeSettingsTests : IDisposable
         var (code, output, errors) = await FlagTests.RunAsync("serve", "--snapshot-counts", "x");
         Assert.Equal((2, ""), (code, output));
         Assert.Equal(
-            "Error: unknown flag: --snapshot-counts; the nearest one is --snapshot-count\n"
+            "Error: unknown flag: --snapshot-counts; the closest match is --snapshot-count\n"
             + "Run 'vigil serve --help' for usage.\n",
             errors);
         (code, _, errors) = await FlagTests.RunAsync("serve", "--snapshot-count", "x");

@@ -226,7 +226,7 @@ public sealed class RecipeExamples
         await client.RevokeLeaseAsync(session.LeaseId, token);
         var lost = await Assert.ThrowsAsync<SessionLostException>(
             () => new DistributedMutex(session, "m").LockAsync(token));
-        Assert.Contains("Open another session", lost.Message, StringComparison.Ordinal);
+        Assert.Contains("Open a new session", lost.Message, StringComparison.Ordinal);
     });
 
     private static RequestOp Put(string key, string value) => new()

@@ -195,7 +195,7 @@ public sealed class EtcdMigrationTests
         await etcd.KillAsync();
         var (code, _, errors) = await EtcdMember.TryAsync("migrate", etcd.DataDir, "--data-dir", etcd.In("vigil"));
         Assert.Equal(1, code);
-        Assert.Matches("entry [0-9]+ of its log, a put, may be missing, and 1 more; start etcd", errors);
+        Assert.Matches("entry [0-9]+ of its WAL, a put, may be missing, and 1 more; start etcd", errors);
         Assert.False(Directory.Exists(etcd.In("vigil")));
     }
 

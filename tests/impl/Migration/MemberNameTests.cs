@@ -19,14 +19,16 @@ public sealed class MemberNameTests : IDisposable
         await WriteAsync("a", "b");
         var (code, _, errors) = await EtcdMember.TryAsync("migrate", File, "--data-dir", In("none"));
         Assert.Equal(128, code);
-        Assert.Contains("no member of etcd's cluster is called default: it has a, b.", errors, default);
+        Assert.Contains("no member of etcd's cluster is called default: the members are a, b.", errors, default);
         Assert.False(Directory.Exists(In("none")));
 
         var identities = new List<StorageIdentity>();
         foreach (var name in (string[])["a", "b"])
         {
             var printed = await EtcdMember.RunAsync("migrate", File, "--data-dir", In(name), "--name", name);
-            Assert.Contains($"It is member {name} of a, b; start it with: vigil serve --name {name}", printed, default);
+            Assert.Contains(
+                $"The directory is for member {name} of a, b; start it with: vigil serve --name {name}",
+                printed, default);
             identities.Add(await MemberDirectory.IdentityAsync(MemberDirectory.Open(In(name)))
                 ?? throw new InvalidOperationException("There is no member."));
         }
@@ -42,7 +44,7 @@ public sealed class MemberNameTests : IDisposable
         var printed = await EtcdMember.RunAsync(
             "migrate", File, "--data-dir", In("c"), "--name", "c", "--initial-cluster", "c=http://10.0.0.9:2380",
             "--initial-advertise-peer-urls", "http://10.0.0.9:2380");
-        Assert.Contains("It is member c of c;", printed, default);
+        Assert.Contains("The directory is for member c of c;", printed, default);
     }
 
     [Fact]
@@ -64,13 +66,13 @@ public sealed class MemberNameTests : IDisposable
         System.IO.File.Move(File, In("etcd/member/snap/db"));
         var (code, _, errors) = await EtcdMember.TryAsync("migrate", In("etcd"), "--data-dir", In("vigil"));
         Assert.Equal(0, code);
-        Assert.StartsWith("Warning: etcd's log was not found beside its database", errors, default);
+        Assert.StartsWith("Warning: etcd's WAL was not found next to its database", errors, default);
         (code, _, errors) = await EtcdMember.TryAsync("migrate", In("etcd/member/snap"), "--data-dir", In("vigil"));
         Assert.Equal(1, code);
         Assert.Contains("not empty", errors, default);
         (code, _, errors) = await EtcdMember.TryAsync("migrate", In("vigil"), "--data-dir", In("again"));
         Assert.Equal(1, code);
-        Assert.Contains("it is not a data directory of etcd 3", errors, default);
+        Assert.Contains("it is not an etcd 3 data directory", errors, default);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

@@ -80,7 +80,7 @@ public sealed class MirrorTests
             destination, new RetryUntilReachable(Silent with { Error = errors }, "destination"), maxOps: 1);
         var mirror = new MirrorSource(source, new RetryUntilReachable(Silent, "source"), "", "");
         var copying = mirror.CopyAsync(target, timeout.Token);
-        while (!errors.ToString().Contains("The destination does not answer", StringComparison.Ordinal))
+        while (!errors.ToString().Contains("The destination does not respond", StringComparison.Ordinal))
         {
             await Task.Delay(20, timeout.Token);
         }
@@ -88,7 +88,7 @@ public sealed class MirrorTests
         await using var again = await StartAsync(timeout.Token, url);
         await copying;
         Assert.Equal("2", (await destination.GetAsync("a", timeout.Token)).Kvs[0].Value.ToStringUtf8());
-        Assert.Contains("The destination answers again", errors.ToString(), StringComparison.Ordinal);
+        Assert.Contains("The destination is responding again", errors.ToString(), StringComparison.Ordinal);
 
         await source.CompactAsync(3, timeout.Token);
         var (code, _, message) = await EtcdMember.TryAsync(

@@ -49,9 +49,9 @@ public sealed class NewerDatabaseTests : IDisposable
     }
 
     [Theory]
-    [InlineData(6, 1, "does not follow")]
-    [InlineData(6, 3, "does not follow")]
-    [InlineData(4, 2, "does not follow")]
+    [InlineData(6, 1, "is inconsistent with the key's history")]
+    [InlineData(6, 3, "is inconsistent with the key's history")]
+    [InlineData(4, 2, "is inconsistent with the key's history")]
     public async Task Impossible_revisions_and_versions_are_refused(long revision, long version, string why)
     {
         var file = File36()

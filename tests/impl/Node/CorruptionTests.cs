@@ -74,7 +74,7 @@ public sealed class CorruptionTests
                 Rot = Change,
                 Node = plan.Node with { CorruptCheckInterval = Interval },
                 OnFailure = (what, failure) => _broken ??=
-                    failure is StorageException && failure.Message.Contains("differ at revision")
+                    failure is StorageException && failure.Message.Contains("differs at revision")
                         ? null
                         : $"{what}: {failure}",
             };

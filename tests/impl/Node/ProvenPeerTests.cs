@@ -36,10 +36,10 @@ public sealed class ProvenPeerTests
     }
 
     [Theory]
-    [InlineData(true, "another", "it does not hold this member's peer secret", "its caller has another peer secret")]
+    [InlineData(true, "another", "it does not hold this member's peer secret", "the caller's peer secret differs")]
     [InlineData(
-        true, "none", "this member has a peer secret, and its caller has none", "its caller has no peer secret")]
-    [InlineData(false, "another", "it has no peer secret, or an earlier version", null)]
+        true, "none", "this member requires a peer secret, but the caller has none", "the caller has no peer secret")]
+    [InlineData(false, "another", "it has no peer secret, or runs an earlier version", null)]
     public void A_caller_without_the_secret_is_refused_with_the_reason(
         bool hasSecret, string callers, string text, string? report)
     {
@@ -180,7 +180,7 @@ public sealed class ProvenPeerTests
             var invoker = InvokerOf(stage, Secret, member: stage.Peers[0].Id);
             var refusal = await Assert.ThrowsAsync<RpcException>(
                 async () => await new Peer.PeerClient(invoker).MembersAsync(new MembersCall()));
-            Assert.Contains("is its peer URL right?", refusal.Status.Detail, StringComparison.Ordinal);
+            Assert.Contains("check the peer URL", refusal.Status.Detail, StringComparison.Ordinal);
         });
     }
 

@@ -104,7 +104,7 @@ public sealed class HostingTests
     {
         var refusal = Assert.Throws<OptionsValidationException>(
             () => Build(options => options.Limits = new ServerLimits { WatchStreamsMax = 0 }));
-        Assert.Equal("VigilServerOptions.Limits.WatchStreamsMax must be at least 1, and is 0.", refusal.Message);
+        Assert.Equal("VigilServerOptions.Limits.WatchStreamsMax must be at least 1, but is 0.", refusal.Message);
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class HostingTests
         var options = new VigilServerOptions { Limits = new ServerLimits { WatchStreamsMax = 0 } };
         var refusal = await Assert.ThrowsAsync<StartException>(
             () => VigilHost.StartAsync(options, CancellationToken.None));
-        Assert.Equal("VigilServerOptions.Limits.WatchStreamsMax must be at least 1, and is 0.", refusal.Message);
+        Assert.Equal("VigilServerOptions.Limits.WatchStreamsMax must be at least 1, but is 0.", refusal.Message);
     }
 
     internal static WebApplication Build(Action<VigilServerOptions> configure)

@@ -137,9 +137,9 @@ public sealed class MalformedTests : IDisposable
         time.Advance(TimeSpan.FromSeconds(1));
         calls.Add("/x", "127.0.0.1:1", "Internal");
         Assert.Equal(11, _log.Lines.Count);
-        Assert.Contains("15 more", _log.Lines.Last(), StringComparison.Ordinal);
+        Assert.Contains("15 earlier messages suppressed", _log.Lines.Last(), StringComparison.Ordinal);
         calls.Add("/x", "127.0.0.1:1", "Internal");
-        Assert.DoesNotContain("more", _log.Lines.Last(), StringComparison.Ordinal);
+        Assert.DoesNotContain("suppressed", _log.Lines.Last(), StringComparison.Ordinal);
     }
 
     /// <summary>

@@ -47,7 +47,7 @@ public sealed class NodeLogTests : IDisposable
         log.Received(0xa1);
         Assert.Equal(
             [
-                "The disk took 2000 ms to make 4 entries durable: is it busy?",
+                "The disk took 2000 ms to persist 4 entries: check the disk load",
                 "Member a1 can't be reached",
                 "Member a1 can be reached again",
             ],
@@ -89,9 +89,9 @@ public sealed class NodeLogTests : IDisposable
         Assert.Matches("Information .* History before revision 2 was compacted", lines);
         Assert.Matches("Warning .* Alarm Nospace of member a1 was raised", lines);
         Assert.Matches("Information .* Alarm Nospace of member a1 was disarmed", lines);
-        Assert.Matches(@"Warning .* Entry \d+ of the log took \d+ ms to apply: PutOp", lines);
+        Assert.Matches(@"Warning .* Entry \d+ of the WAL took \d+ ms to apply: PutOp", lines);
         Assert.Matches(
-            @"Warning .* A call to /etcdserverpb.KV/Put took \d+ ms. 127.0.0.1:\d+ made it, and got OK", lines);
+            @"Warning .* A call to /etcdserverpb.KV/Put took \d+ ms \(client: 127.0.0.1:\d+, status: OK\)", lines);
         Assert.DoesNotContain("a-key", lines, StringComparison.Ordinal);
         Assert.DoesNotContain("a-value", lines, StringComparison.Ordinal);
     }

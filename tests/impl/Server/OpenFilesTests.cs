@@ -51,7 +51,7 @@ public sealed class OpenFilesTests
         _time.Advance(TimeSpan.FromSeconds(60));
         files.TryTake(300, 100);
         Assert.Equal(3, _log.Lines.Count);
-        Assert.Contains("refused, and 2 before it", _log.Lines.Last(), StringComparison.Ordinal);
+        Assert.Contains("rejected (2 earlier messages suppressed)", _log.Lines.Last(), StringComparison.Ordinal);
     }
 
     [Fact]

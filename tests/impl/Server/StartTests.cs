@@ -48,16 +48,16 @@ public sealed class StartTests : IDisposable
         var refusal = await Assert.ThrowsAsync<ListenException>(() => VigilHost.StartAsync(
             new VigilServerOptions { ListenClientUrls = [$"http://{taken}"] }, CancellationToken.None));
         Assert.Equal(
-            $"can't listen on http://{taken}: the port is in use, by another server or by an outgoing connection; end"
-            + $" that process (ss -tanp 'sport = :{taken.Split(':')[1]}' shows it), or give another"
+            $"can't listen on http://{taken}: the port is in use, by another server or by an outgoing connection; stop"
+            + $" that process (ss -tanp 'sport = :{taken.Split(':')[1]}' shows it), or specify another"
             + " --listen-client-urls",
             refusal.Message);
     }
 
     /// <summary>The numbers are Linux' errno values: ENOSPC, EDQUOT and EIO.</summary>
     [Theory]
-    [InlineData(28, "the disk of --data-dir /d is full. Nothing that was acknowledged is lost: make room there,")]
-    [InlineData(122, "the disk of --data-dir /d is full. Nothing that was acknowledged is lost: make room there,")]
+    [InlineData(28, "the disk of --data-dir /d is full. Nothing that was acknowledged is lost: free some disk space,")]
+    [InlineData(122, "the disk of --data-dir /d is full. Nothing that was acknowledged is lost: free some disk space,")]
     [InlineData(5, "the disk of --data-dir /d failed: 1.wal. Nothing that was acknowledged is lost: check the disk,")]
     public void A_disk_error_is_explained_in_one_line(int number, string line)
     {

@@ -152,7 +152,7 @@ public sealed class DamageTests
         bytes[8] = (byte)(newest + 1);
         image.Put(name, bytes);
         Assert.Contains(
-            $"has format {newest + 1}, and this build reads up to {newest}: use a newer one",
+            $"has format {newest + 1}, and this build reads up to {newest}: use a newer build",
             OnDisk.Refused(image).Message,
             StringComparison.Ordinal);
     }

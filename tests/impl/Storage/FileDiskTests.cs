@@ -80,7 +80,7 @@ public sealed class FileDiskTests : IDisposable
         using var first = await CreateAsync(new FileDisk(_path));
         var refused = await Assert.ThrowsAsync<StorageException>(() => OpenAsync(_path));
         Assert.Contains("is in use by another process", refused.Message, StringComparison.Ordinal);
-        Assert.Contains("End that process", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Stop that process", refused.Message, StringComparison.Ordinal);
         first.Dispose();
         await OpenAsync(_path);
     }

@@ -30,7 +30,7 @@ internal readonly record struct EntryContent(StoreProposal? Command, Proposal? P
                 if (change.Node == 0 || (context.Member is { } member && member.ID != change.Node))
                 {
                     throw new InvalidDataException(
-                        $"A change of member {change.Node:x} names no member, or another one.");
+                        $"The membership change for member {change.Node:x} has a missing or mismatched member ID.");
                 }
 
                 return new EntryContent(null, context, change);
@@ -41,16 +41,16 @@ internal readonly record struct EntryContent(StoreProposal? Command, Proposal? P
                 // command is proposed.
                 return command.Command is not GrantLeaseCommand { Id: 0 }
                     ? new EntryContent(command, null, null)
-                    : throw new InvalidDataException("No lease has the id 0.");
+                    : throw new InvalidDataException("A lease ID must not be 0.");
             case EntryKind.Normal:
                 var proposal = Parse(entry.Data);
                 var isKnown = proposal.CommandCase != Proposal.CommandOneofCase.None
                     && proposal.Auth is not { ChangeCase: AuthChange.ChangeOneofCase.None };
                 return isKnown
                     ? new EntryContent(null, proposal, null)
-                    : throw new InvalidDataException("This build does not know what it requests.");
+                    : throw new InvalidDataException("This build does not support the entry's command.");
             default:
-                throw new InvalidDataException($"{(int)entry.Kind} is not a kind of entry.");
+                throw new InvalidDataException($"{(int)entry.Kind} is not a known entry type.");
         }
     }
 

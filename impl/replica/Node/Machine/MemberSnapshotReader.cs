@@ -58,7 +58,7 @@ internal sealed class MemberSnapshotReader(long length, SnapshotImport import, b
         if (_store is null)
         {
             throw new InvalidDataException(
-                $"The member's snapshot of {length} bytes is damaged: its head has no length.");
+                $"The member's snapshot of {length} bytes is damaged: its header is incomplete.");
         }
 
         try
@@ -71,7 +71,7 @@ internal sealed class MemberSnapshotReader(long length, SnapshotImport import, b
         }
         catch (InvalidProtocolBufferException e)
         {
-            throw new InvalidDataException("The member's snapshot is damaged: its head can't be read.", e);
+            throw new InvalidDataException("The member's snapshot is damaged: its header can't be read.", e);
         }
     }
 }

@@ -218,7 +218,7 @@ internal sealed class ReplicatedState(
             || snapshot.Store.Metadata.Leases.Any(
                 lease => lease.Id == 0 || lease.Seconds is < 1 or > MvccStore.MaxLeaseSeconds))
         {
-            throw new InvalidDataException("The member's snapshot has a member or a lease that can't exist.");
+            throw new InvalidDataException("The member's snapshot has an invalid member or lease.");
         }
 
         try
@@ -228,7 +228,7 @@ internal sealed class ReplicatedState(
         catch (Exception e) when (e is not (InvalidDataException or OutOfMemoryException or StorageException))
         {
             // The checksum is right, but the events contradict each other. The half-built store is discarded.
-            throw new InvalidDataException($"The member's snapshot contradicts itself: {e.Message}", e);
+            throw new InvalidDataException($"The member's snapshot is inconsistent: {e.Message}", e);
         }
 
         return snapshot.Store.Metadata.Revision;

@@ -28,15 +28,15 @@ internal sealed class PeerAdmission(RaftNode raft, ReplicatedState machine)
         if (mail.HasRun && raft.Log.Last <= RaftNode.FoundingIndex)
         {
             throw new StorageException(
-                $"member {raft.Id:x} has already been bootstrapped, as member {message.From:x} knows, but its data are"
-                + " not in --data-dir: start it with the directory that it had; or remove it from the cluster, add it"
+                $"member {raft.Id:x} has already been bootstrapped, according to member {message.From:x}, but its data"
+                + " is not in --data-dir: start it with its original directory; or remove it from the cluster, add it"
                 + " again, and start it with an empty directory and --initial-cluster-state existing");
         }
 
         if (IsFarAhead(message))
         {
             Follow(message);
-            return $"term {message.Term} is out of reach of term {raft.Term}";
+            return $"term {message.Term} is too far ahead of term {raft.Term}";
         }
 
         if (FindViolation(message) is { } impossible)
@@ -49,7 +49,8 @@ internal sealed class PeerAdmission(RaftNode raft, ReplicatedState machine)
             // If the index is not above our committed one, Raft answers without installing the snapshot. Otherwise
             // its revision can't be lower than ours, since revisions never decrease.
             return message.Snapshot.Index > raft.Log.Committed
-                ? $"a later snapshot is not of revision {mail.Revision}, before {machine.Store.CurrentRevision}"
+                ? $"a newer snapshot has revision {mail.Revision}, which is below the current revision"
+                    + $" {machine.Store.CurrentRevision}"
                 : Pass(message);
         }
 
@@ -142,18 +143,18 @@ internal sealed class PeerAdmission(RaftNode raft, ReplicatedState machine)
             // A term has one leader, and no other member sends these messages.
             MessageKind.Append or MessageKind.Heartbeat or MessageKind.InstallSnapshot or MessageKind.TimeoutNow
                 or MessageKind.ReadIndexReply when raft.Leader != 0 && raft.Leader != message.From =>
-                $"{raft.Leader:x} leads term {raft.Term}, not {message.From:x}",
+                $"{raft.Leader:x} is the leader of term {raft.Term}, not {message.From:x}",
 
             // A follower acknowledges only entries that the leader has sent in this term, and a leader's log only
             // grows.
             MessageKind.AppendReply when raft.Role == RaftRole.Leader && !message.Reject
                 && message.Index > raft.Log.Last =>
-                $"a follower has no entry {message.Index} of a leader that has {raft.Log.Last}",
+                $"a follower acknowledged entry {message.Index}, but the leader's last entry is {raft.Log.Last}",
 
             // A follower returns the number that the leader has sent.
             MessageKind.HeartbeatReply when raft.Role == RaftRole.Leader
                 && (message.Context < 0 || message.Context > raft.LastReadSequence) =>
-                $"nobody was sent a heartbeat for read {message.Context}",
+                $"a heartbeat response refers to the unknown read {message.Context}",
             _ => null,
         };
     }

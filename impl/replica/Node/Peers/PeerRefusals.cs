@@ -26,14 +26,14 @@ internal sealed class PeerRefusals(TimeProvider time, Action<string, bool>? onFo
     public void Add(string reason, bool isForged)
     {
         Interlocked.Increment(ref _count);
-        Report($"a message to the peer port was refused: {reason}", isForged);
+        Report($"a message to the peer port was rejected: {reason}", isForged);
     }
 
     /// <summary>Counts and reports a skipped log entry, which every member skips.</summary>
     public void Skip(long index, string reason)
     {
         Interlocked.Increment(ref _skipped);
-        Report($"entry {index} of the log can't be applied, and every member skips it: {reason}", isForged: true);
+        Report($"entry {index} of the WAL can't be applied, and every member skips it: {reason}", isForged: true);
     }
 
     /// <summary>Reports a member whose peer URLs in the log are all unusable.</summary>
@@ -44,7 +44,7 @@ internal sealed class PeerRefusals(TimeProvider time, Action<string, bool>? onFo
     {
         if (_lines.Take() is { } leftOut)
         {
-            onForged?.Invoke(leftOut == 0 ? text : $"{text} (and {leftOut} more before it)", isForged);
+            onForged?.Invoke(leftOut == 0 ? text : $"{text} ({leftOut} earlier messages suppressed)", isForged);
         }
     }
 }

@@ -33,7 +33,7 @@ internal static class PeerRules
         // A member never sends messages to itself.
         Refuse(
             message.From == 0 || message.From == self,
-            $"member {message.From:x} sends nothing here");
+            $"{message.From:x} is not a valid sender ID");
         CheckNumbers(message);
 
         CheckEntries(message);
@@ -45,10 +45,10 @@ internal static class PeerRules
     public static long Prepare(Message message, Snapshot snapshot, WatchableStore store, NodeOptions options)
     {
         // The snapshot's last entry was committed, so its term is not above the leader's.
-        Refuse(snapshot.Index is < 1 or > MaxNumber, $"no entry has the index {snapshot.Index}");
+        Refuse(snapshot.Index is < 1 or > MaxNumber, $"the snapshot index {snapshot.Index} is out of range");
         Refuse(
             snapshot.Term < 1 || snapshot.Term > message.Term,
-            $"a leader of term {message.Term} has no snapshot of term {snapshot.Term}");
+            $"a leader of term {message.Term} can't have a snapshot of term {snapshot.Term}");
 
         // Ids are in ascending order, each once, either as a voter or as a learner.
         Refuse(
@@ -56,7 +56,7 @@ internal static class PeerRules
                 || !IsAscending(snapshot.Conf.Voters)
                 || !IsAscending(snapshot.Conf.Learners)
                 || snapshot.Conf.Voters.Any(snapshot.Conf.Learners.Contains),
-            $"{snapshot.Conf} are no members of a cluster");
+            $"{snapshot.Conf} is not a valid cluster membership");
         return ReplicatedState.Prepare(MemberSnapshot.Of(snapshot), store, options.Version);
     }
 
@@ -68,28 +68,28 @@ internal static class PeerRules
         var mayBeNew = message is { Kind: MessageKind.PreVoteReply, Reject: true };
         Refuse(
             isPassedOn ? message.Term != 0 : message.Term < (mayBeNew ? 0 : 1) || message.Term > MaxNumber,
-            $"a message of kind {message.Kind} has no term {message.Term}");
+            $"a message of kind {message.Kind} can't have term {message.Term}");
 
         // Index 0 stands for an empty log.
         Refuse(
             !IsIndex(message.Index) || !IsIndex(message.Commit) || !IsIndex(message.RejectHint),
-            "a log has no such index");
+            "a log index is out of range");
 
         // No log has an entry of a term that its owner has not reached.
         Refuse(
             message.LogTerm < 0 || message.LogTerm > message.Term,
-            $"a member in term {message.Term} has no entry of term {message.LogTerm}");
+            $"a member in term {message.Term} can't have an entry of term {message.LogTerm}");
     }
 
     private static void CheckEntries(Message message)
     {
         if (message.Entries.Count == 0)
         {
-            Refuse(message.Kind == MessageKind.Propose, "a proposal proposes something");
+            Refuse(message.Kind == MessageKind.Propose, "a proposal has no entries");
             return;
         }
 
-        Refuse(message.Kind is not (MessageKind.Append or MessageKind.Propose), $"a {message.Kind} has no entries");
+        Refuse(message.Kind is not (MessageKind.Append or MessageKind.Propose), $"{message.Kind} allows no entries");
         var term = message.LogTerm;
         foreach (var entry in message.Entries)
         {
@@ -98,7 +98,7 @@ internal static class PeerRules
                 // Terms never decrease within a log, and its owner has reached all of them.
                 Refuse(
                     entry.Term < Math.Max(1, term) || entry.Term > message.Term,
-                    $"an entry of term {entry.Term} does not follow one of term {term} in term {message.Term}");
+                    $"an entry of term {entry.Term} can't follow an entry of term {term} in term {message.Term}");
                 term = entry.Term;
             }
 
@@ -134,7 +134,7 @@ internal static class PeerRules
     {
         if (isImpossible)
         {
-            throw new InvalidDataException($"No member sends this: {why}.");
+            throw new InvalidDataException($"Invalid peer message: {why}.");
         }
     }
 

@@ -83,7 +83,7 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, node.Stopped);
         if (!await requestStream.ReadAsync(ending.Token))
         {
-            throw Refuse(new InvalidDataException("A snapshot was announced and none sent."));
+            throw Refuse(new InvalidDataException("The snapshot stream is empty."));
         }
 
         var head = requestStream.Current;
@@ -92,12 +92,12 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
         var isPassedOn = false;
         try
         {
-            var from = head.Message?.From ?? throw new InvalidDataException("A snapshot belongs to a message.");
+            var from = head.Message?.From ?? throw new InvalidDataException("The snapshot has no Raft message.");
             await AdmitAsync(new Api.Member { ID = from }, ending.Token);
             var message = Read(head.Message, from, isNot: 0);
             if (message.Kind != MessageKind.InstallSnapshot)
             {
-                throw new InvalidDataException($"A message of kind {message.Kind} has no snapshot.");
+                throw new InvalidDataException($"A message of kind {message.Kind} can't have a snapshot.");
             }
 
             var state = await _snapshots.TakeAsync(requestStream, head, ending.Token);
@@ -197,11 +197,11 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
     {
         if (!isOpen)
         {
-            node.Refusals.Add("its caller has no peer secret, and this member has one", isForged: true);
+            node.Refusals.Add("the caller has no peer secret, but this member requires it", isForged: true);
             throw new RpcException(new Status(
                 StatusCode.Unauthenticated,
-                "vigil: this member has a peer secret, and its caller has none: give that one the same"
-                + " --peer-secret-file"));
+                "vigil: this member requires a peer secret, but the caller has none: specify the same"
+                + " --peer-secret-file on the caller"));
         }
     }
 
@@ -220,7 +220,7 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
     {
         if (sender is null || sender.ID == 0)
         {
-            throw new InvalidDataException("A batch names its sender.");
+            throw new InvalidDataException("The batch has no sender.");
         }
 
         // A member that was added again reaches itself, until it has applied the removal of its former ID.
@@ -238,7 +238,7 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
 
         if (!await node.Senders.AdmitsAsync(sender.ID, ending))
         {
-            var reason = $"{sender.ID:x} is not a member as far as member {node.Id:x} knows or can find out";
+            var reason = $"member {node.Id:x} can't confirm that {sender.ID:x} is a member";
             node.Refusals.Add(reason, isForged: false);
             throw new RpcException(new Status(StatusCode.FailedPrecondition, $"vigil: {reason}"));
         }
@@ -254,18 +254,18 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
         {
             throw new RpcException(new Status(
                 StatusCode.FailedPrecondition,
-                $"vigil: this is member {node.Id:x}, not {message.To:x}: is its peer URL right?"));
+                $"vigil: this is member {node.Id:x}, not {message.To:x}: check the peer URL"));
         }
 
         var read = message.ToRaft();
         if (message.From != sender)
         {
-            throw new InvalidDataException($"Member {sender:x} sends nothing in the name of {message.From:x}.");
+            throw new InvalidDataException($"Member {sender:x} can't send messages on behalf of {message.From:x}.");
         }
 
         if (read.Kind == isNot)
         {
-            throw new InvalidDataException($"A message of kind {isNot} does not come here.");
+            throw new InvalidDataException($"A message of kind {isNot} is not allowed in this call.");
         }
 
         PeerRules.Check(read, node.Id);

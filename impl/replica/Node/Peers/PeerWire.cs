@@ -46,7 +46,7 @@ internal static class PeerWire
         var kind = (MessageKind)Math.Min(wire.Kind, byte.MaxValue);
         if (!Enum.IsDefined(kind))
         {
-            throw new InvalidDataException($"{wire.Kind} is not a kind of message.");
+            throw new InvalidDataException($"{wire.Kind} is not a known message type.");
         }
 
         var entries = new List<Entry>(wire.Entries.Count);
@@ -54,12 +54,12 @@ internal static class PeerWire
         {
             if (kind == MessageKind.Append && entry.Index != wire.Index + entries.Count + 1)
             {
-                throw new InvalidDataException($"An append after {wire.Index} has a hole before {entry.Index}.");
+                throw new InvalidDataException($"An append after {wire.Index} has a gap before {entry.Index}.");
             }
 
             if (entry.Kind > byte.MaxValue)
             {
-                throw new InvalidDataException($"{entry.Kind} is not a kind of entry.");
+                throw new InvalidDataException($"{entry.Kind} is not a known entry type.");
             }
 
             entries.Add(new Entry(entry.Term, entry.Index, (EntryKind)entry.Kind, entry.Data.Memory));

@@ -42,7 +42,7 @@ internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale, Func<lo
         var size = head.Size;
         if (size < 0 || size > MaxBytes)
         {
-            throw new InvalidDataException($"No snapshot has {size} bytes; the most is {MaxBytes}.");
+            throw new InvalidDataException($"The snapshot size of {size} bytes is invalid; the maximum is {MaxBytes}.");
         }
 
         using var stream = new PeerStream(ending);
@@ -93,7 +93,7 @@ internal sealed class SnapshotIntake(ValueFiles files, StoreScale scale, Func<lo
 
     private static MemberSnapshot Complete(MemberSnapshotReader reader, long missingBytes) => missingBytes == 0
         ? (MemberSnapshot)reader.End()
-        : throw new RpcException(new Status(StatusCode.Aborted, "vigil: the snapshot was cut short"));
+        : throw new RpcException(new Status(StatusCode.Aborted, "vigil: the snapshot was truncated"));
 
     /// <summary>Writes segments of a snapshot to the disk. Returns false as soon as the snapshot is obsolete.</summary>
     private async Task<bool> TryFlushAsync(long index, Queue<ValueSegment> segments)

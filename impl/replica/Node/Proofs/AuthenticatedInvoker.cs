@@ -98,7 +98,7 @@ internal sealed class AuthenticatedInvoker(
         if (!proof.IsAnswer(answer))
         {
             throw new RpcException(new Status(
-                StatusCode.Unauthenticated, $"the answer of the member at {urls} is not proven"));
+                StatusCode.Unauthenticated, $"the response from the member at {urls} failed authentication"));
         }
 
         return answer.Code == 0
@@ -159,7 +159,7 @@ internal sealed class AuthenticatedInvoker(
         {
             throw new RpcException(new Status(
                 StatusCode.FailedPrecondition,
-                $"at {urls} is member {answer.Member:x}, not {member:x}: is its peer URL right?"));
+                $"the member at {urls} is {answer.Member:x}, not {member:x}: check the peer URL"));
         }
 
         var session = new ProvenSession(answer.Number, number);
@@ -175,11 +175,11 @@ internal sealed class AuthenticatedInvoker(
         StatusCode.Cancelled or StatusCode.DeadlineExceeded or StatusCode.Unavailable => status,
         StatusCode.Unauthenticated => new Status(
             StatusCode.Unauthenticated,
-            "it does not hold this member's peer secret: give all members the same --peer-secret-file"),
+            "it does not hold this member's peer secret: specify the same --peer-secret-file on all members"),
         StatusCode.FailedPrecondition or StatusCode.Unimplemented => new Status(
             StatusCode.Unauthenticated,
-            "it has no peer secret, or an earlier version of Vigil: give it the same --peer-secret-file as this"
-            + " member"),
-        _ => new Status(StatusCode.Unavailable, $"the call to {urls} ended without a proof ({status.StatusCode})"),
+            "it has no peer secret, or runs an earlier version of Vigil: specify the same --peer-secret-file on all"
+            + " members"),
+        _ => new Status(StatusCode.Unavailable, $"the call to {urls} ended unauthenticated ({status.StatusCode})"),
     };
 }

@@ -23,7 +23,8 @@ internal sealed class AuthenticatedPeerService(
     /// <summary>The error for a caller that does not know the secret.</summary>
     internal static RpcException Refusal => new(new Status(
         StatusCode.Unauthenticated,
-        "vigil: the call is not proven with this member's peer secret: give all members the same --peer-secret-file"));
+        "vigil: the call is not authenticated with this member's peer secret: specify the same --peer-secret-file on"
+        + " all members"));
 
     /// <inheritdoc/>
     public override Task<ChallengeAnswer> Challenge(ChallengeCall request, ServerCallContext context)
@@ -31,7 +32,7 @@ internal sealed class AuthenticatedPeerService(
         var calls = Demand();
         if (secret is null || !calls.IsProven(request))
         {
-            throw Refuse("its caller has another peer secret than this member");
+            throw Refuse("the caller's peer secret differs from this member's");
         }
 
         return Task.FromResult(ChallengeProof.Answer(secret, request, calls.Number, node.Parts.Identity));
@@ -110,7 +111,7 @@ internal sealed class AuthenticatedPeerService(
         }
         catch (RpcException) when (reader.IsForged)
         {
-            throw Refuse("a message of a proven call was changed or moved");
+            throw Refuse("a message of an authenticated call was modified or reordered");
         }
         catch (RpcException refusal)
         {
@@ -125,15 +126,16 @@ internal sealed class AuthenticatedPeerService(
         {
             // This is normal after a restart of the member, so it is not reported.
             CallStanding.Stale => throw new RpcException(new Status(
-                StatusCode.Unavailable, "vigil: the call is for this member before its last start")),
-            CallStanding.Replayed => throw Refuse("a proven call was sent again"),
-            _ => proof ?? throw Refuse("its caller has another peer secret than this member"),
+                StatusCode.Unavailable, "vigil: the call was authenticated before this member restarted")),
+            CallStanding.Replayed => throw Refuse("an authenticated call was replayed"),
+            _ => proof ?? throw Refuse("the caller's peer secret differs from this member's"),
         };
     }
 
     private AuthenticatedCalls Demand() => _calls ?? throw new RpcException(new Status(
         StatusCode.FailedPrecondition,
-        "vigil: this member has no peer secret, and its caller has one: give this one the same --peer-secret-file"));
+        "vigil: this member has no peer secret, but the caller has one: specify the same --peer-secret-file on this"
+        + " member"));
 
     private RpcException Refuse(string reason)
     {

@@ -22,7 +22,7 @@ internal sealed class PeerSecret
     {
         if (key.Length < MinBytes)
         {
-            throw new ArgumentException($"A secret has at least {MinBytes} bytes.", nameof(key));
+            throw new ArgumentException($"A secret must have at least {MinBytes} bytes.", nameof(key));
         }
 
         _key = key.ToArray();

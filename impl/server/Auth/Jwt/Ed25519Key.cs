@@ -35,7 +35,7 @@ internal sealed class Ed25519Key : AsymmetricSecurityKey
         _own is null ? PrivateKeyStatus.DoesNotExist : PrivateKeyStatus.Exists;
 
     /// <summary>Reads a private or public key.</summary>
-    /// <exception cref="ArgumentException">The file contains no Ed25519 key.</exception>
+    /// <exception cref="ArgumentException">It contains no Ed25519 key.</exception>
     /// <exception cref="IOException">The file is not valid PEM.</exception>
     public static Ed25519Key Read(string pem)
     {
@@ -44,7 +44,7 @@ internal sealed class Ed25519Key : AsymmetricSecurityKey
         {
             Ed25519PrivateKeyParameters own => new Ed25519Key(own, own.GeneratePublicKey()),
             Ed25519PublicKeyParameters known => new Ed25519Key(own: null, known),
-            _ => throw new ArgumentException("It holds no key for Ed25519."),
+            _ => throw new ArgumentException("It contains no Ed25519 key."),
         };
     }
 
@@ -67,7 +67,7 @@ internal sealed class Ed25519Key : AsymmetricSecurityKey
             var signature = new byte[Ed25519.SignatureSize];
             return Sign(input, signature, out _)
                 ? signature
-                : throw new CryptographicException("A public key signs nothing.");
+                : throw new CryptographicException("A public key can't be used for signing.");
         }
 
         public override bool Sign(ReadOnlySpan<byte> data, Span<byte> destination, out int bytesWritten)

@@ -91,7 +91,7 @@ internal static class JsonFormat
                 writer.WriteEndArray();
                 break;
             default:
-                throw new NotSupportedException($"{field.FullName} is of a kind that no answer of etcd's has.");
+                throw new NotSupportedException($"{field.FullName} has a type that etcd responses don't use.");
         }
     }
 

@@ -55,8 +55,8 @@ internal sealed class OpenFiles(long? max, TimeProvider time, ILogger<OpenFiles>
             if (descriptor >= (limit - _reserve) * 4 / 5 && _warnings.Take() is not null)
             {
                 logger.LogWarning(
-                    "{Used} of the {Max} files that this process may open are in use, and connections are refused from"
-                    + " {Full} on. {Remedy}",
+                    "{Used} of the {Max} files that this process may open are in use, and connections are rejected once"
+                    + " {Full} are in use. {Remedy}",
                     descriptor + 1, limit, limit - _reserve, Remedy);
             }
 
@@ -66,8 +66,8 @@ internal sealed class OpenFiles(long? max, TimeProvider time, ILogger<OpenFiles>
         if (_refusals.Take() is { } leftOut)
         {
             logger.LogError(
-                "A connection was refused, and {LeftOut} before it: {Used} of the {Max} files that this process may"
-                + " open are in use, and the others are kept for the log and for other members. {Remedy}",
+                "A connection was rejected ({LeftOut} earlier messages suppressed): {Used} of the {Max} files that this"
+                + " process may open are in use, and the rest are reserved for the WAL and for other members. {Remedy}",
                 leftOut, descriptor, limit, Remedy);
         }
 

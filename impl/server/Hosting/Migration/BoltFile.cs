@@ -163,7 +163,7 @@ internal sealed class BoltFile
         var bytes = new byte[length];
         return ReadWhole(_file, bytes, (long)id * _meta.PageSize) == length
             ? Parse(bytes, id, id)
-            : throw Damaged(id, "the file ended while it was read: does another process write to it?");
+            : throw Damaged(id, "unexpected end of file: check whether another process is writing to the file");
     }
 
     /// <summary>Marks a page as read. A page that belongs to two others could be read endlessly.</summary>
@@ -177,7 +177,7 @@ internal sealed class BoltFile
 
         if (_seen[(int)id])
         {
-            throw Damaged(first, $"page {id} belongs to two others");
+            throw Damaged(first, $"page {id} is referenced twice");
         }
 
         _seen[(int)id] = true;

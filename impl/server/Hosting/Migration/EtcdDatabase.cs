@@ -175,7 +175,7 @@ internal sealed class EtcdDatabase
 
     private static long Number(BoltItem item) => item.Value.Length >= 8
         ? BinaryPrimitives.ReadInt64BigEndian(item.Value.Span)
-        : throw new FormatException("A number has 8 bytes.");
+        : throw new FormatException("A number must have 8 bytes.");
 
     /// <summary>Reads a <c>leasepb.Lease</c>: its id and the seconds that it was granted.</summary>
     private static LeaseInfo Lease(BoltItem item)
@@ -201,7 +201,7 @@ internal sealed class EtcdDatabase
         var isKnown = id != 0 && id == Number(item with { Value = item.Key });
         return isKnown && seconds is >= 1 and <= MvccStore.MaxLeaseSeconds
             ? new LeaseInfo(id, seconds)
-            : throw new FormatException("There can't be such a lease.");
+            : throw new FormatException("The lease has an invalid ID or TTL.");
     }
 
     /// <returns>Null for a learner, and for a member that never published its name.</returns>

@@ -37,7 +37,7 @@ internal sealed class EtcdHistory
         var isTombstone = name.Length == RevisionBytes + 1 && name[RevisionBytes] == 't';
         if (!(name.Length == RevisionBytes || isTombstone) || name[8] != '_')
         {
-            throw new InvalidDataException($"its keys have one with the revision {Convert.ToHexStringLower(name)}");
+            throw new InvalidDataException($"a key has the invalid revision {Convert.ToHexStringLower(name)}");
         }
 
         var (main, sub) = (BinaryPrimitives.ReadInt64BigEndian(name), BinaryPrimitives.ReadInt64BigEndian(name[9..]));
@@ -108,7 +108,8 @@ internal sealed class EtcdHistory
             index.Key, stored.Value.ToStore(), stored.CreateRevision, stored.ModRevision, stored.Version, stored.Lease);
         if (kv.ModRevision != revision.Main || (!isTombstone && !Follows(kv, before)))
         {
-            throw new InvalidDataException($"revision {revision} has {kv}, which does not follow what was before");
+            throw new InvalidDataException(
+                $"revision {revision} has {kv}, which is inconsistent with the key's history");
         }
 
         index.Append(_values.Append(kv, revision.Sub));
@@ -128,7 +129,7 @@ internal sealed class EtcdHistory
         }
         catch (InvalidProtocolBufferException e)
         {
-            throw new InvalidDataException($"revision {revision} has something that is not a key-value pair", e);
+            throw new InvalidDataException($"revision {revision} has a record that is not a key-value pair", e);
         }
     }
 }

@@ -94,7 +94,7 @@ internal static class EtcdLog
             var (index, change) = missing[0];
             var others = missing.Count > 1 ? $", and {missing.Count - 1} more" : "";
             throw new InvalidDataException(
-                $"etcd was killed before it had written everything to its database: entry {index} of its log, a"
+                $"etcd was killed before it had written everything to its database: entry {index} of its WAL, a"
                 + $" {change}, may be missing{others}{Remedy}");
         }
     }
@@ -107,7 +107,7 @@ internal static class EtcdLog
         var files = Files(directory);
         var first = files.FindLastIndex(path => FirstOf(path) <= index);
         return first >= 0 ? files[first..] : throw new InvalidDataException(
-            $"the log in {directory} lacks entry {index}, which follows the database{Remedy}");
+            $"the WAL in {directory} lacks entry {index}, which follows the database{Remedy}");
     }
 
     private static List<string> Files(string directory) =>
@@ -117,7 +117,7 @@ internal static class EtcdLog
         Path.GetFileNameWithoutExtension(path).Split('-') is [_, var index]
         && ulong.TryParse(index, System.Globalization.NumberStyles.HexNumber, null, out var first)
             ? first
-            : throw new InvalidDataException($"{path} is not a file of etcd's log{Remedy}");
+            : throw new InvalidDataException($"{path} is not an etcd WAL file{Remedy}");
 
     private static IEnumerable<(ulong Index, byte[] Request)> Entries(string path)
     {

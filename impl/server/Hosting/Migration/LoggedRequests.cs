@@ -38,10 +38,10 @@ internal sealed class LoggedRequests(EtcdDatabase database)
                     return Changes(store => store.Writes.Execute(txn)) ? "transaction" : null;
                 case 8:
                     var granted = Api.LeaseGrantRequest.Parser.ParseFrom(input.ReadBytes()).ID;
-                    return database.HasLease(granted) ? null : "lease that was granted";
+                    return database.HasLease(granted) ? null : "lease grant";
                 case 9:
                     var revoked = Api.LeaseRevokeRequest.Parser.ParseFrom(input.ReadBytes()).ID;
-                    return database.HasLease(revoked) ? "lease that was revoked" : null;
+                    return database.HasLease(revoked) ? "lease revocation" : null;
                 case 1000 when !database.IsAuthEnabled:
                 case 1011 when database.IsAuthEnabled:
                 case 1100 or 1101 or 1103 or 1104 or 1105 or 1200 or 1201 or 1203 or 1204:

@@ -183,16 +183,16 @@ internal sealed partial class AuditLog : IHostedLifecycleService, IDisposable
         }
     }
 
-    [LoggerMessage(1, LogLevel.Error, "The audit log can't be written, and lacks {Lost} changes by now: {Cause}")]
+    [LoggerMessage(1, LogLevel.Error, "The audit log can't be written, and is missing {Lost} changes so far: {Cause}")]
     private partial void IsIncomplete(long lost, string cause);
 
     [LoggerMessage(2, LogLevel.Warning, "The audit log can't be rotated, and its file grows: {Cause}")]
     private partial void IsUnrotated(string cause);
 
-    [LoggerMessage(3, LogLevel.Error, "The audit log lacks the last {Lines} changes: they were not written in time")]
+    [LoggerMessage(3, LogLevel.Error, "The audit log lost the last {Lines} changes: they were not written in time")]
     private partial void IsUnfinished(int lines);
 
-    [LoggerMessage(4, LogLevel.Warning, "The audit log is slow: calls are answered before their lines are written")]
+    [LoggerMessage(4, LogLevel.Warning, "The audit log is slow: calls complete before their records are written")]
     private partial void IsLate();
 
     /// <summary>A line that waits to be written.</summary>

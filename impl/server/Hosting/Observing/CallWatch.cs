@@ -41,10 +41,10 @@ internal sealed partial class CallWatch
         var meter = Instruments.Of(meters);
         meter.CreateObservableCounter(
             "grpc_server_started_total", () => _methods.Values.Select(method => method.Started), null,
-            "Calls that have begun.");
+            "Calls started.");
         meter.CreateObservableCounter(
             "grpc_server_handled_total", () => _methods.Values.SelectMany(method => method.Handled), null,
-            "Calls that have ended, by status code.");
+            "Calls completed, by status code.");
         _requests = Instruments.AddDurations(
             meter, "etcd_server_request_duration_seconds", "How long reads and writes took, by type.", 0.001, 14);
         if (options.Value.Observing.HasCallDurations)
@@ -92,7 +92,7 @@ internal sealed partial class CallWatch
 
         if (calls.IsPrompt && duration > _slow && _lines.Take() is { } leftOut)
         {
-            var more = leftOut == 0 ? "" : $" ({leftOut} more before it)";
+            var more = leftOut == 0 ? "" : $" ({leftOut} earlier messages suppressed)";
             WasSlow(calls.Name, duration.TotalMilliseconds, call.Client, status, more);
         }
 
@@ -127,6 +127,6 @@ internal sealed partial class CallWatch
     }
 
     [LoggerMessage(
-        1, LogLevel.Warning, "A call to {Method} took {Milliseconds:F0} ms. {Client} made it, and got {Status}{More}")]
+        1, LogLevel.Warning, "A call to {Method} took {Milliseconds:F0} ms (client: {Client}, status: {Status}){More}")]
     private partial void WasSlow(string method, double milliseconds, string client, StatusCode status, string more);
 }

@@ -16,13 +16,13 @@ internal sealed partial class MemoryReporter
         _tallies = new()
         {
             [Shortage.Rejected] = new("rejected", "a call was rejected", time),
-            [Shortage.Aborted] = new("aborted", "the call of a stalled client was ended", time),
+            [Shortage.Aborted] = new("aborted", "the call of a stalled client was aborted", time),
             [Shortage.Dropped] = new("dropped", "a message from another member was dropped", time),
         };
         Instruments.Of(meters).CreateObservableCounter(
             "vigil_memory_shortages_total",
             () => _tallies.Values.Select(static tally => tally.Measure()),
-            description: "Calls and messages that were given up for lack of memory.");
+            description: "Calls and messages that were rejected, aborted or dropped for lack of memory.");
     }
 
     /// <summary>Reports a shortage in a share of the memory.</summary>
@@ -38,7 +38,7 @@ internal sealed partial class MemoryReporter
 
     [LoggerMessage(
         1, LogLevel.Warning,
-        "The memory for {Share} is in use, so {Effect} ({Omitted} more since the last such line). Reduce the load, or"
+        "The memory for {Share} is in use, so {Effect} ({Omitted} earlier messages suppressed). Reduce the load, or"
         + " give the member more memory")]
     private partial void Log(string share, string effect, long omitted);
 

@@ -82,7 +82,7 @@ internal sealed partial class NodeLog(
         }
     }
 
-    [LoggerMessage(1, LogLevel.Information, "A snapshot up to entry {Index} was saved, of {Bytes} bytes")]
+    [LoggerMessage(1, LogLevel.Information, "A snapshot up to entry {Index} was saved ({Bytes} bytes)")]
     public partial void SnapshotSaved(long index, long bytes);
 
     [LoggerMessage(
@@ -197,16 +197,16 @@ internal sealed partial class NodeLog(
     private partial void Compacted(long revision);
 
     [LoggerMessage(
-        14, LogLevel.Warning, "The disk took {Milliseconds:F0} ms to make {Entries} entries durable: is it busy?")]
+        14, LogLevel.Warning, "The disk took {Milliseconds:F0} ms to persist {Entries} entries: check the disk load")]
     private partial void SyncedSlowly(int entries, double milliseconds);
 
-    [LoggerMessage(15, LogLevel.Warning, "Entry {Index} of the log took {Milliseconds:F0} ms to apply: {Kind}")]
+    [LoggerMessage(15, LogLevel.Warning, "Entry {Index} of the WAL took {Milliseconds:F0} ms to apply: {Kind}")]
     private partial void AppliedSlowly(long index, string kind, double milliseconds);
 
     [LoggerMessage(
         16, LogLevel.Warning,
         "Member {Member} acknowledged WAL entry {Index}, but no longer has it. The leader sends the missing data again."
-        + " Unless the member's directory was restored from a copy, check its disk: it loses synced writes")]
+        + " Unless the member's directory was restored from a copy, check its disk: it loses writes after fsync")]
     private partial void LogRolledBack(string member, long index);
 
     [LoggerMessage(

@@ -15,5 +15,5 @@ internal readonly record struct WatchedCall(
     /// <summary>The client's address, or a description for a Unix socket.</summary>
     public string Client => Context.Connection is { RemoteIpAddress: { } address, RemotePort: var port }
         ? new IPEndPoint(address, port).ToString()
-        : "a client of a socket";
+        : "Unix socket";
 }

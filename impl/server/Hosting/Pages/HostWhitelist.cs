@@ -18,8 +18,8 @@ internal sealed class HostWhitelist(IReadOnlyList<string> hosts)
             ? null
             : Page.Text(
                 421,
-                $"This server does not accept the host name {name}: use one of --host-whitelist, add this one to it, or"
-                + " use https.\n");
+                $"This server does not accept the host name {name}: use a name from --host-whitelist, add this name to"
+                + " the list, or use https.\n");
     }
 
     /// <summary>An IPv6 address has brackets in a header, and may have none in the list.</summary>

@@ -28,12 +28,12 @@ internal sealed class OperatorPages(
         var path = target.Split('?')[0];
         if (!Has(path))
         {
-            return Page.Text(404, "The pages are /metrics, /health, /livez, /readyz and /version.\n");
+            return Page.Text(404, "The HTTP endpoints are /metrics, /health, /livez, /readyz and /version.\n");
         }
 
         if (method is not ("GET" or "HEAD"))
         {
-            return Page.Text(405, "Method Not Allowed: this page is for GET and HEAD.\n");
+            return Page.Text(405, "Method Not Allowed: this endpoint supports only GET and HEAD.\n");
         }
 
         var member = host.Assembly.Member;

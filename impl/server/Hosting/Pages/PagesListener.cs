@@ -12,7 +12,7 @@ namespace Vigil.Server.Hosting.Pages;
 internal sealed class PagesListener
 {
     private static readonly Page Elsewhere = Page.Text(
-        404, "This port serves only gRPC: JSON and pages are at --listen-client-http-urls.\n");
+        404, "This port serves only gRPC: the JSON gateway and the HTTP endpoints are at --listen-client-http-urls.\n");
 
     /// <summary>Marks the connections of a listener.</summary>
     public static void Mark(ListenOptions listen) => listen.Use(next => connection =>

@@ -10,7 +10,7 @@ internal sealed class CertificateTerm(string? file, TimeProvider time)
     /// <summary>The time before the expiry at which the warning starts.</summary>
     private static readonly TimeSpan Notice = TimeSpan.FromDays(30);
 
-    private const string Remedy = "Replace the file: it is read without a restart.";
+    private const string Remedy = "Replace the file: it is reloaded without a restart.";
 
     private string? _said;
 
@@ -26,9 +26,9 @@ internal sealed class CertificateTerm(string? file, TimeProvider time)
     {
         var now = time.GetUtcNow().UtcDateTime;
         var (from, until) = (certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
-        return now < from ? $"The certificate in {file} is not valid before {from:u}, and is refused until then: is"
-                + " this machine's clock right?"
-            : now > until ? $"The certificate in {file} expired at {until:u}, and is refused. {Remedy}"
+        return now < from ? $"The certificate in {file} is not valid before {from:u}, and is rejected until then: check"
+                + " this machine's clock."
+            : now > until ? $"The certificate in {file} expired at {until:u}, and is rejected. {Remedy}"
             : until - now < Notice ? $"The certificate in {file} expires at {until:u}. {Remedy}"
             : null;
     }

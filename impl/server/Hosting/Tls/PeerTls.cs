@@ -30,7 +30,7 @@ internal sealed class PeerTls(TlsOptions options, RenewedFiles<TlsState> files, 
             var why = FindProblem(state, certificate, chain, errors, host);
             if (why is not null)
             {
-                complain($"No connection is made to the member at {host}: it {why}.");
+                complain($"Can't connect to the member at {host}: it {why}.");
             }
 
             return why is null;

@@ -78,7 +78,7 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
                 var why = AsksForCertificate ? FindProblem(state, certificate, chain, errors) : null;
                 if (why is not null)
                 {
-                    refusals.Add($"A connection from {AddressOf(client)} is refused: it {why}.");
+                    refusals.Add($"A connection from {AddressOf(client)} was rejected: it {why}.");
                 }
 
                 return why is null;
@@ -101,9 +101,9 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
     internal static string? CheckAllowedName(TlsOptions options, X509Certificate2 shown) => options switch
     {
         { AllowedCommonName: { } name } when ClientCertificate.CommonNameOf(shown) != name =>
-            $"has a certificate of {shown.Subject}, but its common name must be {name}",
+            $"has a certificate with subject {shown.Subject}, but its common name must be {name}",
         { AllowedHostName: { } host } when !shown.MatchesHostname(host, allowCommonName: false) =>
-            $"has a certificate of {shown.Subject}, which is not for {host}",
+            $"has a certificate with subject {shown.Subject}, which is not valid for {host}",
         _ => null,
     };
 
@@ -115,7 +115,7 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
             if (options.ChecksAddress && connection.RemoteEndPoint is IPEndPoint { Address: var address }
                 && await PeerAddress.CheckAsync(shown, address, _resolver, connection.ConnectionClosed) is { } why)
             {
-                refusals.Add($"A connection from {address} is refused: it {why}.");
+                refusals.Add($"A connection from {address} was rejected: it {why}.");
                 return;
             }
 

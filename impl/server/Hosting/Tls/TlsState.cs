@@ -57,14 +57,14 @@ internal sealed record TlsState(
     private static string? FindConflict(TlsOptions options, string flags) => options switch
     {
         { CertFile: null, KeyFile: not null } or { CertFile: not null, KeyFile: null } =>
-            $"{flags}cert-file and {flags}key-file must both be given, or neither",
+            $"{flags}cert-file and {flags}key-file must both be specified, or neither",
         { CertFile: null, IsSelfSigned: false } =>
-            $"{flags}cert-file and {flags}key-file must be given where a URL begins with https",
+            $"{flags}cert-file and {flags}key-file must be specified when a URL begins with https",
         { CertFile: null } and ({ TrustedCaFile: not null } or { ClientCertAuth: true } or { CrlFile: not null }) =>
-            $"{flags}auto-tls can't check the certificates of others: to do so, give {flags}cert-file and"
+            $"{flags}auto-tls can't verify remote certificates: to do so, specify {flags}cert-file and"
             + $" {flags}key-file",
         { AllowedCommonName: not null, AllowedHostName: not null } =>
-            "an allowed common name and an allowed host name are given: give only one of them",
+            "an allowed common name and an allowed host name are both set: specify only one of them",
         _ => null,
     };
 
@@ -79,7 +79,7 @@ internal sealed record TlsState(
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
             throw new InvalidDataException(
-                $"{file} is not a list of revoked certificates: {e.Message}", e);
+                $"{file} is not a certificate revocation list: {e.Message}", e);
         }
     }
 

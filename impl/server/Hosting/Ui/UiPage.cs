@@ -60,7 +60,7 @@ internal static class UiPage
     private static string Read(string name)
     {
         using var stream = typeof(UiPage).Assembly.GetManifestResourceStream($"ui/{name}")
-            ?? throw new InvalidOperationException($"The build left out {name}.");
+            ?? throw new InvalidOperationException($"The embedded resource {name} is missing.");
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();
     }

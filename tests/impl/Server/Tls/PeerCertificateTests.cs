@@ -105,7 +105,8 @@ public sealed class PeerCertificateTests : IAsyncLifetime
 
     [Theory]
     [InlineData("--listen-peer-urls mixes http and https", "https://127.0.0.1:1", "http://127.0.0.1:2")]
-    [InlineData("--peer-cert-file and --peer-key-file must be given where a URL begins with https", "https://[::1]:1")]
+    [InlineData(
+        "--peer-cert-file and --peer-key-file must be specified when a URL begins with https", "https://[::1]:1")]
     public async Task Inconsistent_schemes_of_peer_URLs_are_refused(string reason, params string[] urls)
     {
         var folder = Path.Combine(_files.Folder, "data");

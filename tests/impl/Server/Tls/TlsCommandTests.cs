@@ -30,10 +30,10 @@ public sealed class TlsCommandTests : IAsyncLifetime
     [Theory]
     [InlineData("--cacert=stranger.crt", "of CN=server, issued by CN=authority, which is not a trusted authority")]
     [InlineData("", "of CN=server, issued by CN=authority, which is not a trusted authority: --cacert names the")]
-    [InlineData("--cacert=authority.crt", "it requires a client certificate, give --cert and --key, issued by")]
-    [InlineData("--cert=authority.crt", "A client's certificate needs its key, and a key its certificate: give both")]
+    [InlineData("--cacert=authority.crt", "it requires a client certificate, specify --cert and --key, issued by")]
+    [InlineData("--cert=authority.crt", "A client certificate and its private key must be specified together")]
     [InlineData("--cacert=nowhere.crt", "The certificate in nowhere.crt can't be read: ")]
-    [InlineData("--insecure-transport=so", "invalid value \"so\" of --insecure-transport: write true or false")]
+    [InlineData("--insecure-transport=so", "invalid value \"so\" for --insecure-transport: specify true or false")]
     public async Task A_failed_TLS_connection_is_explained_with_a_remedy(string flag, string reason)
     {
         await _server.StartAsync(more: tls => tls with { TrustedCaFile = _server.Authority.CaFile });
@@ -57,12 +57,12 @@ public sealed class TlsCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("--cert-file and --key-file must be given where a URL begins with https")]
-    [InlineData("--cert-file and --key-file must both be given, or neither", "--cert-file", "server.crt")]
+    [InlineData("--cert-file and --key-file must be specified when a URL begins with https")]
+    [InlineData("--cert-file and --key-file must both be specified, or neither", "--cert-file", "server.crt")]
     [InlineData("The certificate in ", "--cert-file", "nowhere", "--key-file", "server.key")]
     [InlineData("does not hold the key of the certificate in ", "--cert-file", "server.crt", "--key-file", "other.key")]
     [InlineData("holds no certificate", "--cert-file", "server.key", "--key-file", "server.key")]
-    [InlineData("--auto-tls can't check the certificates of others", "--auto-tls", "--client-cert-auth")]
+    [InlineData("--auto-tls can't verify remote certificates", "--auto-tls", "--client-cert-auth")]
     [InlineData("unexpected TLS cipher suite \"X\"", "--auto-tls", "--cipher-suites", "X")]
     [InlineData("--tls-min-version is above --tls-max-version", "--tls-min-version", "TLS1.3",
         "--tls-max-version", "TLS1.2")]

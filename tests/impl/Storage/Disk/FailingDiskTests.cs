@@ -20,7 +20,7 @@ public sealed class FailingDiskTests : IDisposable
     [Theory]
     [Trait("Category", "Tools")]
     [InlineData(5, " failed: *.wal can't be synced: Input/output error", "check the disk")]
-    [InlineData(28, " is full", "make room there")]
+    [InlineData(28, " is full", "free some disk space")]
     [InlineData(30, " failed: *.wal can't be synced: Read-only file system", "check the disk")]
     public async Task A_member_whose_disk_fails_acknowledges_nothing_more(int error, string cause, string remedy)
     {

@@ -16,7 +16,7 @@ async function guarded(work) {
   } catch (error) {
     byId("trouble").hidden = false;
     byId("trouble").textContent =
-      error instanceof TypeError ? `The server does not answer: ${error.message}` : error.message;
+      error instanceof TypeError ? `The server does not respond: ${error.message}` : error.message;
   }
 }
 
@@ -63,7 +63,7 @@ async function showState() {
       : status.message;
   } catch {
     state.className = "bad";
-    state.textContent = "does not answer";
+    state.textContent = "does not respond";
   }
 
   setTimeout(showState, stateMs);
