@@ -90,7 +90,7 @@ internal static class AuditDiff
             var (a, b) = (calls[0][i], calls[1][i]);
             if (a.Request.ToString() != b.Request.ToString())
             {
-                differences.Add($"call {i}: {a.Request} against {b.Request}: earlier answers differed");
+                differences.Add($"call {i}: {a.Request} against {b.Request}: earlier responses differed");
                 return (i, differences);
             }
 
@@ -131,7 +131,7 @@ internal static class AuditDiff
     private static string Text(Operation operation) =>
         operation.Outcome.Response is { } response
             ? $"{ResponseText.Of(response)} at {response.Revision}"
-            : "no answer";
+            : "no response";
 
     /// <summary>
     /// Describes everything that a watch delivered, regardless of how it was split into responses, and how it ended.

@@ -64,7 +64,8 @@ internal sealed class AuditRun(
 
             print($"{Elapsed.TotalSeconds,6:n1} s  round {Rounds}: {story.Title}, {story.Members} members, "
                 + $"{result.History.Operations.Count:n0} calls, {result.Verdict.Events:n0} events, "
-                + $"{result.Time.TotalSeconds:n1} s: {(result.Holds ? "all laws held" : "BROKEN " + result.Law)}");
+                + $"{result.Time.TotalSeconds:n1} s: "
+                + $"{(result.Holds ? "all properties passed" : "BROKEN " + result.Law)}");
             if (!result.Holds)
             {
                 await KeepAsync(result, stop);

@@ -131,8 +131,8 @@ internal sealed class AuditTarget
             .ToArray();
         if (versions.Length > 1)
         {
-            throw new AuditException($"Members have different versions, {string.Join(" and ", versions)}: an audit "
-                + "needs members of one version. Give one program.");
+            throw new AuditException($"Members have different versions, {string.Join(" and ", versions)}: "
+                + "an audit needs members of one version. Specify one program.");
         }
 
         Name = $"{_own?.Program.Name ?? "a server"} {versions.FirstOrDefault()}".TrimEnd();

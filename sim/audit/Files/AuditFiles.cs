@@ -19,14 +19,16 @@ internal sealed class AuditFiles
             if (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any())
             {
                 throw new AuditException(
-                    $"{directory} is not empty, and files are not overwritten: empty it, or give another --out.");
+                    $"{directory} is not empty, and files are not overwritten. Empty the directory, "
+                    + $"or specify another directory with --out.");
             }
 
             Directory.CreateDirectory(directory);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new AuditException($"{directory} can't be created: {failure.Message}. Give another --out.", failure);
+            throw new AuditException(
+                $"{directory} can't be created: {failure.Message}. Specify another directory with --out.", failure);
         }
     }
 

@@ -56,14 +56,14 @@ internal static class StoryFile
         }
         catch (JsonException broken)
         {
-            throw new AuditException($"{path} is not an audit story: {broken.Message}", broken);
+            throw new AuditException($"{path} is not an audit script: {broken.Message}", broken);
         }
 
         var complaint = document switch
         {
-            not { Kind: Kind } => $"it does not say \"kind\": \"{Kind}\"",
+            not { Kind: Kind } => $"it does not contain \"kind\": \"{Kind}\"",
             { Format: not Format } => $"its format is {document.Format}, and this build reads {Format}",
-            { Story: null } => "it has no story",
+            { Story: null } => "it has no \"story\" property",
             { Story.Members: < 1 or > 9 } => "members must be from 1 to 9",
             { Story.Clients: null or [] } => "it has no clients",
             { Story.Faults: null } => "it has no list of faults, which may be empty",
@@ -86,7 +86,7 @@ internal static class StoryFile
         return complaint is null && document is { Story: { } story }
             ? story
             : throw new AuditException(
-                $"{path} is not an audit story: {complaint}. Use a file that sim audit wrote.");
+                $"{path} is not an audit script: {complaint}. Use a file that vigil-sim audit wrote.");
     }
 
     private static bool IsPossible(AuditPlan story, AuditFault fault) =>

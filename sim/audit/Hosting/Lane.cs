@@ -25,7 +25,8 @@ internal sealed class Lane : SynchronizationContext, IControlledContext, ISpawne
     /// <summary>Creates a history in real time, which throws when another thread records in it.</summary>
     public HistoryRecorder NewHistory() => new(TimeProvider.System)
     {
-        OnRecorded = _ => Invariant.Holds(Thread.CurrentThread == _thread, "Only the lane records the history."),
+        OnRecorded = _ =>
+            Invariant.Holds(Thread.CurrentThread == _thread, "Only the logical thread records the history."),
     };
 
     /// <inheritdoc/>

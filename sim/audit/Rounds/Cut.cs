@@ -32,7 +32,7 @@ internal sealed class Cut(AuditServers servers, int clients)
             AuditFaultKind.SlowClients => Slow(From(users), 0, SlowClientBytes),
             AuditFaultKind.ResetPeers => (() => servers.ResetPeers(member), static () => { }),
             AuditFaultKind.ResetClients => (() => servers.ResetClients(member), static () => { }),
-            _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "It is no fault of the wires."),
+            _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "The fault is not a network fault."),
         };
 
         Link[] To(string[] others) => [.. others.Select(other => servers.Links.Of(other, name))];

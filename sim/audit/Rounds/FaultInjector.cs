@@ -98,7 +98,7 @@ internal sealed class FaultInjector(
     private async Task PauseAsync(int member, AuditFault fault)
     {
         var process = servers.ProcessOf(member)
-            ?? throw new AuditException("Members given by --endpoints can't be paused: leave --endpoints out.");
+            ?? throw new AuditException("Members given by --endpoints can't be paused. Omit --endpoints.");
         _isAway[member] = true;
         process.Pause();
         var record = Note($"SIGSTOP to {process.Name}", FaultEffect.Lasts, [member]);

@@ -70,7 +70,7 @@ internal sealed class Round
         }
         else if (_complaints.Count == 0)
         {
-            _complaints.Add($"No member answered for {_options.Timeout.TotalSeconds} s after all faults were healed.");
+            _complaints.Add($"No member responded for {_options.Timeout.TotalSeconds} s after all faults were healed.");
         }
 
         _history.End();
@@ -158,7 +158,8 @@ internal sealed class Round
 
             if (TimeProvider.System.GetElapsedTime(begin) > _options.Timeout)
             {
-                var differ = string.Join(", ", hashes.Select(hash => hash is { } known ? $"{known:x8}" : "no answer"));
+                var differ =
+                    string.Join(", ", hashes.Select(hash => hash is { } known ? $"{known:x8}" : "no response"));
                 _violations.Add(new Violation(Law.MembersAgree, $"Members differ at revision {revision}: {differ}."));
                 return;
             }

@@ -155,7 +155,7 @@ internal sealed class Fleet : AuditServers
     /// <inheritdoc/>
     public override string? Complaint() =>
         _processes.FirstOrDefault(process => process.EndedBy is not null) is { } ended
-        ? $"Member {ended.Name} ended, exit code {ended.EndedBy}. Its log ends with:\n{ended.Log.LastLines}"
+        ? $"Member {ended.Name} exited with code {ended.EndedBy}. Its log ends with:\n{ended.Log.LastLines}"
         : null;
 
     /// <inheritdoc/>
@@ -171,8 +171,8 @@ internal sealed class Fleet : AuditServers
         {
             if (process.EndedBy is { } code)
             {
-                throw new AuditException($"Member {process.Name} of {_program.Name} ended when it was started, exit "
-                    + $"code {code}. Its log, {process.Log.Path}, ends with:\n{process.Log.LastLines}");
+                throw new AuditException($"Member {process.Name} of {_program.Name} exited at startup with code "
+                    + $"{code}. Its log, {process.Log.Path}, ends with:\n{process.Log.LastLines}");
             }
 
             if (await ServesAsync(member))

@@ -84,13 +84,13 @@ internal sealed class LoopDisk : IAsyncDisposable
             if (process.ExitCode != 0)
             {
                 throw new AuditException($"A disk that can be frozen can't be created. {program} reported: "
-                    + $"{errors.Trim()}. Run as root where loop devices can be mounted, or leave out FreezeDisk.");
+                    + $"{errors.Trim()}. Run as root where loop devices can be mounted, or omit FreezeDisk.");
             }
         }
         catch (System.ComponentModel.Win32Exception missing)
         {
-            throw new AuditException($"A disk that can be frozen can't be created without {program}: install it, or "
-                + "leave out FreezeDisk.", missing);
+            throw new AuditException($"A disk that can be frozen can't be created without {program}: install it, "
+                + "or omit FreezeDisk.", missing);
         }
     }
 }

@@ -47,8 +47,8 @@ internal sealed class MemberProcess(string name, string logPath) : IDisposable
         {
             _process.Dispose();
             _process = null;
-            throw new AuditException($"{command.FileName} can't be started: {failure.Message}. Give the path of a "
-                + "program that serves etcd's protocol.", failure);
+            throw new AuditException($"{command.FileName} can't be started: {failure.Message}. "
+                + "Specify the path of a program that serves etcd's protocol.", failure);
         }
 
         _process.BeginOutputReadLine();

@@ -19,7 +19,8 @@ internal sealed class RunningServers(IReadOnlyList<string> urls) : AuditServers(
         var clusters = answers.Select(answer => answer.Header.ClusterId).Distinct().ToArray();
         if (clusters.Length > 1)
         {
-            throw new AuditException($"The endpoints belong to {clusters.Length} clusters: give those of one.");
+            throw new AuditException(
+                $"The endpoints belong to {clusters.Length} clusters. Specify the endpoints of one cluster.");
         }
 
         if (answers.Select(answer => answer.Version).Distinct().Count() > 1)
@@ -52,8 +53,8 @@ internal sealed class RunningServers(IReadOnlyList<string> urls) : AuditServers(
         var leases = await one.ListLeasesAsync(CancellationToken.None);
         if ((held.Count > 0 || leases.Leases.Count > 0) && !mayWipe)
         {
-            throw new AuditException($"The store at {_urls[0]} has {held.Count} keys and {leases.Leases.Count} "
-                + "leases, but an audit needs an empty one: give another, or delete everything in it with --wipe.");
+            throw new AuditException($"The store at {_urls[0]} has {held.Count} keys and {leases.Leases.Count} leases, "
+                + "but an audit needs an empty store. Specify another store, or delete all its data with --wipe.");
         }
 
         foreach (var lease in leases.Leases)
@@ -93,7 +94,7 @@ internal sealed class RunningServers(IReadOnlyList<string> urls) : AuditServers(
                 || failure.StatusCode is StatusCode.Unauthenticated or StatusCode.PermissionDenied =>
                 $"{url} requires a user ({detail}): an audit needs a store without authentication.",
             var detail => $"{url} does not serve etcd's protocol, or not now: {failure.StatusCode}: {detail}. "
-                + "Give the client address of a running member, such as http://127.0.0.1:2379.",
+                + "Specify the client address of a running member, such as http://127.0.0.1:2379.",
         },
         failure);
 }

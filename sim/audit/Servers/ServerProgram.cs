@@ -78,7 +78,8 @@ internal sealed record ServerProgram(
         string[] needed = ["{data}", "{client}"];
         if (needed.FirstOrDefault(place => !commandLine.Contains(place, StringComparison.Ordinal)) is { } missing)
         {
-            throw new AuditException($"--server lacks {missing}: a command line with {string.Join(", ", Placeholders)} "
+            throw new AuditException(
+                $"--server lacks {missing}. Specify a command line with {string.Join(", ", Placeholders)} "
                 + "where members differ, such as 'server --data {data} --listen {client}'.");
         }
 

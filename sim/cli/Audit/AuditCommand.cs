@@ -82,7 +82,7 @@ internal static class AuditCommand
             AuditReplayCommand.Create(), AuditShrinkCommand.Create(), AuditDiffCommand.Create(),
         };
         TargetOptions.AddTo(command);
-        command.Excludes(TargetOptions.Endpoints, "is only for members that the audit starts.", Members);
+        command.Excludes(TargetOptions.Endpoints, "applies only to members that the audit starts.", Members);
         command.SetAction((parsed, stop) => AuditErrors.CatchAsync(() => RunAsync(parsed, stop)));
         return command;
     }
@@ -93,8 +93,8 @@ internal static class AuditCommand
         if (parsed.GetValue(Members) is < 0 or > 9 || parsed.GetValue(Rounds) < 0 || parsed.GetValue(Seconds) < 0
             || parsed.GetValue(RoundSeconds) is < 0 or > 60 || parsed.GetValue(ShrinkSeconds) < 0)
         {
-            throw new AuditException("--members must be from 1 to 9, --round-seconds from 0 to 60, "
-                + "--rounds, --seconds and --shrink-seconds at least 0.");
+            throw new AuditException("--members must be from 1 to 9. --round-seconds must be from 0 to 60. --rounds, "
+                + "--seconds and --shrink-seconds must be at least 0.");
         }
 
         var seconds = parsed.GetValue(Seconds) is > 0 and var given ? given : parsed.GetValue(Rounds) > 0 ? 0 : 60;

@@ -104,7 +104,7 @@ internal static class AuditDiffCommand
         var servers = $"{etcd.Name} and {vigil.Name}";
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{stories.Length} stories, {compared:n0} answers and watches of {servers}: {differ} differ"));
+            $"{stories.Length} scripts, {compared:n0} responses and watches of {servers}: {differ} differ"));
         return differ > 0 ? ExitCodes.Broken : ExitCodes.Held;
     }
 }

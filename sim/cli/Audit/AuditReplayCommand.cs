@@ -95,7 +95,7 @@ internal static class AuditReplayCommand
             var rest = string.Concat(others.Select(other => $"; {other.Key} in {other.Value}"));
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{path}: {story.Law} broke in {failed} of {run} runs on {target.Name}{rest}"));
+                $"{path}: {story.Law} was violated in {failed} of {run} runs on {target.Name}{rest}"));
         }
 
         return isBroken ? ExitCodes.Broken : stop.IsCancellationRequested ? ExitCodes.Stopped : ExitCodes.Held;

@@ -54,7 +54,7 @@ internal static class AuditShrinkCommand
             ?? path.Replace(".story.json", ".small.story.json", StringComparison.Ordinal);
         if (File.Exists(output))
         {
-            throw new AuditException($"{output} exists already: give another --out.");
+            throw new AuditException($"{output} already exists. Specify a different path with --out.");
         }
 
         var target = TargetOptions.Read(parsed);
@@ -66,7 +66,7 @@ internal static class AuditShrinkCommand
 
         if (!Fails(first, story))
         {
-            Console.WriteLine($"All laws held in {FirstRuns} runs: there is nothing to shrink.");
+            Console.WriteLine($"All properties passed in {FirstRuns} runs: there is nothing to shrink.");
             return ExitCodes.Held;
         }
 

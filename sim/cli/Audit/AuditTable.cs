@@ -13,10 +13,10 @@ internal static class AuditTable
         var text = new StringBuilder();
         text.AppendLine().AppendLine(
             CultureInfo.InvariantCulture,
-            $"{server}: {run.Rounds:n0} rounds, {run.Operations:n0} calls, {run.Events:n0} events of watches");
+            $"{server}: {run.Rounds:n0} rounds, {run.Operations:n0} calls, {run.Events:n0} watch events");
         if (run.Undecided > 0)
         {
-            text.AppendLine(CultureInfo.InvariantCulture, $"{run.Undecided:n0} rounds were not decided");
+            text.AppendLine(CultureInfo.InvariantCulture, $"{run.Undecided:n0} rounds were inconclusive");
         }
 
         foreach (var (note, times) in run.Notes)
@@ -33,7 +33,7 @@ internal static class AuditTable
         }
 
         return text.AppendLine(run.Rounds == 0 ? "no round was finished"
-            : run.Found.Count == 0 ? "all laws held"
+            : run.Found.Count == 0 ? "all properties passed"
             : $"replay    {ThisProgram.Name} audit replay FILE --runs 10").ToString();
     }
 }

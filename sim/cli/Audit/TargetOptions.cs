@@ -79,8 +79,8 @@ internal static class TargetOptions
             command.Options.Add(option);
         }
 
-        command.Needs(Endpoints, "is only for --endpoints.", Wipe);
-        command.Excludes(Endpoints, "is only for members that the audit starts.", DataDir);
+        command.Needs(Endpoints, "applies only to --endpoints.", Wipe);
+        command.Excludes(Endpoints, "applies only to members that the audit starts.", DataDir);
     }
 
     /// <summary>Returns the target that the options select.</summary>
@@ -97,7 +97,7 @@ internal static class TargetOptions
         var program = programs.OfType<ServerProgram>().ToArray();
         if (program.Length + (endpoints.Length > 0 ? 1 : 0) != 1)
         {
-            throw new AuditException("Give one of --etcd, --vigil, --server and --endpoints.");
+            throw new AuditException("Specify one of --etcd, --vigil, --server and --endpoints.");
         }
 
         if (parsed.GetValue(Timeout) < 1)
@@ -135,7 +135,8 @@ internal static class TargetOptions
 
     private static string[] Laws(string[] names) =>
         names.FirstOrDefault(name => Law.All.All(law => law.Name != name)) is { } unknown
-            ? throw new AuditException($"--except: there is no law {unknown}; docs/reference/guarantees.md lists them.")
+            ? throw new AuditException(
+                $"--except: there is no property {unknown}. For the list, see docs/reference/guarantees.md.")
             : names;
 
     private static string Data(ParseResult parsed)
@@ -144,7 +145,7 @@ internal static class TargetOptions
         if (given is not null && Directory.Exists(given) && Directory.EnumerateFileSystemEntries(given).Any())
         {
             throw new AuditException(
-                $"--data-dir {given} is not empty: give an empty one.");
+                $"--data-dir {given} is not empty. Specify an empty directory.");
         }
 
         return Path.GetFullPath(

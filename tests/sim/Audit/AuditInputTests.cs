@@ -17,13 +17,13 @@ public sealed class AuditInputTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Theory]
-    [InlineData("Give one of", "audit")]
+    [InlineData("Specify one of", "audit")]
     [InlineData("does not exist", "audit", "--etcd", "/nowhere/etcd")]
-    [InlineData("Give one of", "audit", "--etcd", "dotnet", "--endpoints", "http://127.0.0.1:1")]
+    [InlineData("Specify one of", "audit", "--etcd", "dotnet", "--endpoints", "http://127.0.0.1:1")]
     [InlineData("is not a valid address", "audit", "--endpoints", "https://127.0.0.1:2379")]
     [InlineData("lacks {data}", "audit", "--server", "server --listen {client}")]
     [InlineData("--members must be", "audit", "--server", "x {data} {client}", "--members", "12")]
-    [InlineData("there is no law", "audit", "--server", "x {data} {client}", "--except", "Fair")]
+    [InlineData("there is no property", "audit", "--server", "x {data} {client}", "--except", "Fair")]
     [InlineData("--runs must be", "audit", "replay", "x", "--server", "x {data} {client}", "--runs", "0")]
     [InlineData("can't be read", "audit", "replay", "nowhere.json", "--server", "x {data} {client}")]
     [Trait("Category", "Slow")]
@@ -60,7 +60,7 @@ public sealed class AuditInputTests : IDisposable
         var program = ServerProgram.Other("ls --data={data} --listen={client}");
         var refused = await Assert.ThrowsAsync<AuditException>(() => Fleet.StartAsync(
             program, 1, new SortedDictionary<Setting, int>(), _directory.FullName, new StoryRandom(1)));
-        Assert.Contains("ended when it was started", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("exited at startup", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

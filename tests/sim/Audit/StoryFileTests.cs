@@ -32,10 +32,10 @@ public sealed class StoryFileTests
             fault.Kind, new[] { AuditFaultKind.Kill, AuditFaultKind.Pause, AuditFaultKind.Replace }));
 
     [Theory]
-    [InlineData("[]", "is not an audit story")]
-    [InlineData("""{"kind":"vigil-schedule","format":1,"story":null}""", "does not say \"kind\"")]
+    [InlineData("[]", "is not an audit script")]
+    [InlineData("""{"kind":"vigil-schedule","format":1,"story":null}""", "does not contain \"kind\"")]
     [InlineData("""{"kind":"vigil-audit-story","format":9,"story":null}""", "reads 1")]
-    [InlineData("""{"kind":"vigil-audit-story","format":1,"story":null}""", "has no story")]
+    [InlineData("""{"kind":"vigil-audit-story","format":1,"story":null}""", "has no \"story\"")]
     [InlineData("""{"kind":"vigil-audit-story","format":1,"story":{"members":0}}""", "from 1 to 9")]
     [InlineData("""{"kind":"vigil-audit-story","format":1,"story":{"members":1,"clients":[]}}""", "no clients")]
     [InlineData("""{"kind":"vigil-audit-story","format":1,"story":{"members":1,"wishes":[]}}""", "wishes")]
