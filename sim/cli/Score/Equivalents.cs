@@ -41,7 +41,7 @@ internal sealed class Equivalents
             var parts = lines[i].Split('|', 3, StringSplitOptions.TrimEntries);
             if (parts is not [{ Length: > 0 } key, _, { Length: > 0 } why])
             {
-                throw new InvalidDataException($"{file}:{i + 1} is not `key | what | reason`.");
+                throw new InvalidDataException($"{file}:{i + 1} does not have the format `key | what | reason`.");
             }
 
             list._reasons[key] = why;

@@ -25,10 +25,10 @@ internal static class ScoreBuild
     /// <exception cref="InvalidOperationException">A step failed; the message has its output.</exception>
     public static void Make(string root, ScoreFolder folder, Action<string> onStep)
     {
-        onStep("the generator and the simulator are built");
+        onStep("building the mutant generator and the simulator");
         Build(root, Generator);
         Build(root, "sim/Vigil.Sim.csproj");
-        onStep("mutants are made and compiled");
+        onStep("generating and compiling mutants");
         Directory.CreateDirectory(folder.Sources);
         Run(
             root,
@@ -70,7 +70,7 @@ internal static class ScoreBuild
         if (!process.WaitForExit(timeout))
         {
             process.Kill(entireProcessTree: true);
-            return (null, $"It did not end within {timeout}.");
+            return (null, $"The process did not exit within {timeout}.");
         }
 
         return (process.ExitCode, process.ExitCode == 0 ? "" : printed.Result + errors.Result);

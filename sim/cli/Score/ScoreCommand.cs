@@ -142,8 +142,8 @@ internal static class ScoreCommand
             || limits.ShrinkSeconds < 0 || limits.Timeout < TimeSpan.FromSeconds(1) || parsed.GetValue(Sample) < 0)
         {
             return SearchOptions.ReportError(
-                "--executions, --cpu-seconds, --workers and --hang-seconds must be at least 1, --sample and "
-                + "--shrink-seconds at least 0.");
+                "--executions, --cpu-seconds, --workers and --hang-seconds must be at least 1. "
+                + "--sample and --shrink-seconds must be at least 0.");
         }
 
         if (ScoreBuild.FindRoot(Environment.CurrentDirectory) is not { } root)
@@ -189,7 +189,7 @@ internal static class ScoreCommand
             }
         }
 
-        Termination.Kept = $"The results so far are in {folder.Results}; the same command continues.";
+        Termination.Kept = $"The results so far are in {folder.Results}. Run the same command to continue.";
         var run = new ScoreRun(folder, path, limits);
         var isForced = (parsed.GetValue(Only) ?? []).Length > 0;
         var ofShard = chosen.Where((_, place) => place % shard.Count == shard.Index - 1).ToList();
@@ -203,10 +203,10 @@ internal static class ScoreCommand
         var threadTests = simulated.Count < waiting.Count
             ? await ThreadSafetyTests.OpenAsync(root, folder, limits, Step)
             : null;
-        Step($"{waiting.Count:n0} of {chosen.Count:n0} mutants are to be tried");
+        Step($"{waiting.Count:n0} of {chosen.Count:n0} mutants remain to be tested");
         var (done, survived) = (0, 0);
         var watch = TimeProvider.System.GetTimestamp();
-        var words = new ProgressLabels("mutants", "noticed", "none noticed so far");
+        var words = new ProgressLabels("mutants", "detected", "none detected so far");
         // The progress bar is only drawn while its work runs on the drawing thread.
         Progress.Show(waiting.Count, words, onProgress =>
         {
@@ -245,12 +245,12 @@ internal static class ScoreCommand
 
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{done:n0} tried now in {TimeProvider.System.GetElapsedTime(watch).TotalMinutes:n1} minutes by "
+            $"{done:n0} mutants tested in {TimeProvider.System.GetElapsedTime(watch).TotalMinutes:n1} minutes by "
             + $"{limits.Workers} processes; at most {limits.Executions:n0} executions each."));
         Termination.WriteFile(Path.Combine(path, "score.md"), table.Write());
         Termination.WriteFile(
             Path.Combine(path, "score.html"), ScorePage.Write(chosen, results, equivalents, root));
-        Console.WriteLine($"{Path.Combine(path, "score.md")} and score.html say which.");
+        Console.WriteLine($"For details, see {Path.Combine(path, "score.md")} and score.html.");
         return parsed.GetValue(Held) ? Hold(table.Of(null), PublishedScore.Read(root)) : ExitCodes.Held;
 
         void NoteUnitTest(SourceMutant mutant, string test) => Save(results[mutant.Id] with { UnitTest = test });
@@ -269,7 +269,7 @@ internal static class ScoreCommand
         if (Array.Find(projects, project => !known.Contains(project)) is { } unknown)
         {
             SearchOptions.ReportError(
-                $"--project: there is no '{unknown}'. They are: "
+                $"--project: there is no '{unknown}'. Choose one of: "
                 + $"{string.Join(", ", known.Order(StringComparer.Ordinal))}.");
             return null;
         }

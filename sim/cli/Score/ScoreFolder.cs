@@ -115,7 +115,7 @@ internal sealed class ScoreFolder(string path)
         }
         catch (JsonException e)
         {
-            throw new InvalidDataException($"{file} can't be read: {e.Message} Delete it, and it is made again.");
+            throw new InvalidDataException($"{file} can't be read: {e.Message} Delete the file to regenerate it.");
         }
     }
 }

@@ -32,7 +32,7 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
             return known;
         }
 
-        onStep($"which seeds reach which mutant ({string.Join(", ", explored)} executions)");
+        onStep($"finding which seeds reach which mutant ({string.Join(", ", explored)} executions)");
         using var worker = Start(
             limits.Timeout, ["--explore", .. explored.Select(count => $"{count}")]);
         var (_, isHung) = await worker.ReadAsync();
@@ -109,7 +109,7 @@ internal sealed class ScoreRun(ScoreFolder folder, string path, ScoreLimits limi
             : worker.ExitCode == ExitCodes.Hung || worker.Errors.Contains("OutOfMemory", StringComparison.Ordinal)
                 ? TrialResult.Memory
             : worker.ExitCode == ExitCodes.Unusable
-                ? throw new InvalidOperationException($"A process could not try mutants: {worker.Errors}")
+                ? throw new InvalidOperationException($"A worker process could not test mutants: {worker.Errors}")
             : TrialResult.Crash;
         var seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
         return (TrialResult.Ended(mutant.Id, mutant.Key, how, 0, seconds), false);

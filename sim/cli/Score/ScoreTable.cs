@@ -9,7 +9,7 @@ internal sealed class ScoreTable(
     IReadOnlyList<SourceMutant> mutants, IReadOnlyDictionary<int, TrialResult> results, Equivalents equivalents)
 {
     /// <summary>Listed in place of a law for mutants with which no execution finished.</summary>
-    private const string NoEnd = "no execution's end";
+    private const string NoEnd = "no completed execution";
 
     /// <summary>The results of a project's mutants.</summary>
     /// <param name="All">The number of mutants with a result.</param>
@@ -77,7 +77,7 @@ internal sealed class ScoreTable(
             AppendRow(text, prefix + "all", Of(null, group.Key));
         }
 
-        AppendKills(text, "noticed by", static result => result.Laws);
+        AppendKills(text, "detected by", static result => result.Laws);
         AppendKills(text, "in", static result => [result.Setup ?? NoEnd]);
         AppendKills(text, "chosen by", static result => [result.Strategy ?? NoEnd]);
         AppendList(text, "Killed only by unit tests", static result => result.IsKilledByUnitTest);
@@ -116,7 +116,8 @@ internal sealed class ScoreTable(
         var killed = mutants.Where(mutant => results.TryGetValue(mutant.Id, out var result)
             && result.Verdict == Verdict.Killed).Select(mutant => of(results[mutant.Id])).ToList();
         text.AppendLine();
-        text.AppendLine(CultureInfo.InvariantCulture, $"| {what} | mutants | by nothing else in that execution |");
+        text.AppendLine(
+            CultureInfo.InvariantCulture, $"| {what} | mutants | detected by nothing else in that execution |");
         text.AppendLine("| --- | ---: | ---: |");
         foreach (var (name, count) in killed.SelectMany(laws => laws).CountBy(law => law)
             .OrderByDescending(pair => pair.Value).ThenBy(pair => pair.Key, StringComparer.Ordinal))

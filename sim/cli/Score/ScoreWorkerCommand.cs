@@ -27,7 +27,7 @@ internal static class ScoreWorkerCommand
 
     public static Command Create()
     {
-        var command = new Command(Name, "A process of `score`.") { Folder, Executions, Cpu, Shrink, Explore };
+        var command = new Command(Name, "A worker process of `score`.") { Folder, Executions, Cpu, Shrink, Explore };
         command.Hidden = true;
         command.SetAction(Run);
         return command;
@@ -37,7 +37,8 @@ internal static class ScoreWorkerCommand
     {
         if (MutantSwitch.Find() is not { } mutants)
         {
-            return SearchOptions.ReportError("This build has no mutants of the sources: `score` makes one that has.");
+            return SearchOptions.ReportError(
+                "This build contains no mutants. Run `score` to create a build with mutants.");
         }
 
         var folder = new ScoreFolder(parsed.GetRequiredValue(Folder));
@@ -48,7 +49,7 @@ internal static class ScoreWorkerCommand
 
         if (folder.ReadReach() is not { } reach)
         {
-            return SearchOptions.ReportError($"{folder.Reach} is not of this build.");
+            return SearchOptions.ReportError($"{folder.Reach} is from a different build.");
         }
 
         var budget = new TrialBudget(

@@ -31,7 +31,7 @@ internal sealed class ThreadSafetyTests
     public static async Task<ThreadSafetyTests> OpenAsync(
         string root, ScoreFolder folder, ScoreLimits limits, Action<string> onStep)
     {
-        onStep("properties/threads is built");
+        onStep("building properties/threads");
         ScoreBuild.Build(root, Path.Combine("properties", "threads"));
         ScoreBuild.CopyWithMutants(root, Assembly, folder, folder.ConcurrencySources);
         var original = await ControlledTests.OpenAsync(folder.AssemblyOf(Assembly), onStep);

@@ -40,7 +40,7 @@ internal sealed class UnitTests(string root, ScoreFolder folder, ScoreLimits lim
         }
 
         var tests = suites.ToDictionary(static suite => suite, Explore);
-        onStep($"{mutants.Count:n0} mutants are left to the unit tests");
+        onStep($"running the unit tests on {mutants.Count:n0} remaining mutants");
         var options = new ParallelOptions { MaxDegreeOfParallelism = limits.Workers };
         Parallel.ForEach(mutants, options, mutant =>
         {
@@ -59,7 +59,7 @@ internal sealed class UnitTests(string root, ScoreFolder folder, ScoreLimits lim
     /// <summary>The tests that pass without a mutant; first those that reach the fewest, which are quick.</summary>
     private List<Test> Explore(Suite suite)
     {
-        onStep($"which tests of {suite.Folder} reach which mutant of {suite.Mutated}");
+        onStep($"finding which tests of {suite.Folder} reach which mutant of {suite.Mutated}");
         var log = Path.Combine(folder.Build, "reached.txt");
         File.WriteAllText(log, "");
         var namespaces = suite.Namespaces.Select(name => $"FullyQualifiedName~{suite.Assembly}.{name}.");

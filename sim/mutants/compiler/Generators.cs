@@ -35,7 +35,7 @@ internal static class Generators
             {
                 IIncrementalGenerator generator => generator.AsSourceGenerator(),
                 ISourceGenerator generator => generator,
-                _ => throw new InvalidOperationException($"{type} is no generator."),
+                _ => throw new InvalidOperationException($"{type} is not a generator."),
             });
     }
 }

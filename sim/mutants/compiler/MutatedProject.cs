@@ -76,7 +76,8 @@ internal sealed class MutatedProject
             if (dropped.Count == 0)
             {
                 throw new InvalidOperationException(
-                    $"{_project.Name} does not compile with its mutants, and none is to blame: {errors[0]}");
+                    $"{_project.Name} does not compile with its mutants, "
+                    + $"and the error can't be attributed to a mutant: {errors[0]}");
             }
 
             foreach (var path in _changes.Keys.ToList())
@@ -140,7 +141,7 @@ internal sealed class MutatedProject
     {
         if (diagnostics.FirstOrDefault(one => one.Severity == DiagnosticSeverity.Error) is { } error)
         {
-            throw new InvalidOperationException($"{_project.Name} does not compile as it is: {error}");
+            throw new InvalidOperationException($"{_project.Name} does not compile without mutants: {error}");
         }
     }
 }

@@ -46,10 +46,10 @@ if (args is not [var root, var compiled, var to])
 {
     Console.Error.WriteLine(
         """
-        Makes mutants of Vigil's sources: all of them in one copy, each behind a number.
+        Generates mutants of Vigil's sources. One copy contains all mutants, and a number enables each mutant.
 
           mutation <repository> <compiled> <to>
-          mutation bugs <repository> <compiled> <to>    compiles the deliberate bugs of sim/mutants/patches
+          mutation bugs <repository> <compiled> <to>    compiles the seeded bugs of sim/mutants/patches
           mutation refresh                              rewrites the patches whose lines have moved
 
         <repository>  the root of the sources

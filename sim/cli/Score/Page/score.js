@@ -63,7 +63,7 @@ function show() {
   const reached = killed + count("Survived");
   document.getElementById("sum").textContent = `${rows.length} mutants: ${killed} killed, ${count("Survived")} survived, `
     + `${count("NotReached")} not reached, ${count("Equivalent")} equivalent`
-    + (reached === 0 ? "" : `; ${(100 * killed / reached).toFixed(1)} % of those reached`);
+    + (reached === 0 ? "" : `; ${(100 * killed / reached).toFixed(1)} % of the reached mutants`);
   body.replaceChildren(...rows.slice(0, shown).map(rowOf));
   document.getElementById("more").hidden = rows.length <= shown;
 }

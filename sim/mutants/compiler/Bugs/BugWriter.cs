@@ -71,7 +71,8 @@ internal sealed class BugWriter
 
         if (here.TryGetValue(key, out var other) && !SyntaxFactory.AreEquivalent(other, member))
         {
-            throw new FormatException($"{name}.patch adds {key} to {_path}, and so does another one: rename it.");
+            throw new FormatException(
+                $"{name}.patch adds {key} to {_path}, and so does another patch. Rename the member.");
         }
 
         here[key] = member;
