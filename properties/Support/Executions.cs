@@ -95,7 +95,7 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
         return string.Concat(violations.Select(static text => Section("BROKEN", text)))
             + Section("shrunk", $"from {property.FirstFailure?.Size} steps to {test.Workload.Size}")
             + FailureText.Details(saved.Schedule)
-            + Section("page", LawAsserts.Save($"{property.Name}.html", page))
+            + Section("report", LawAsserts.Save($"{property.Name}.html", page))
             + Section("replay", needsTest ? "" : replay);
 
         // Each property has one file, which a later failure replaces.

@@ -14,7 +14,8 @@ internal static class FailureFiles
         return new FailurePipeline(ThisProgram.Anywhere, Save, Announce) { Shield = Termination.Shield };
 
         void Announce(string found) => Console.Write(string.Create(
-            CultureInfo.InvariantCulture, $"A law broke in execution {execution}.\n{found}Shrinking it …\n\n"));
+            CultureInfo.InvariantCulture,
+            $"A property was violated in execution {execution}.\n{found}Shrinking the failure …\n\n"));
     }
 
     /// <summary>Writes a schedule to a new file.</summary>

@@ -24,7 +24,7 @@ internal static class PageFile
             }
 
             Console.Error.WriteLine(
-                $"{page} exists, and was not written by `explain`. Give another file with -o, or --force.");
+                $"{page} exists, and was not written by `explain`. Specify another file with -o, or use --force.");
             return false;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

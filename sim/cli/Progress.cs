@@ -6,7 +6,8 @@ namespace Vigil.Sim.Cli;
 /// <summary>Shows the progress of a sweep: a progress bar on a terminal, occasional lines elsewhere.</summary>
 internal static class Progress
 {
-    private static readonly ProgressLabels Executions = new("executions", "broke a law", "all laws held so far");
+    private static readonly ProgressLabels Executions =
+        new("executions", "violated a property", "all properties passed so far");
     private static readonly TimeSpan Between = TimeSpan.FromSeconds(5);
 
     /// <summary>

@@ -78,6 +78,6 @@ public sealed class ConsumerTests(ITestOutputHelper output)
         output.WriteLine(report);
         Assert.Matches(FailedAssertion, report);
         Assert.InRange(Cases.TraceOf(report).Count, 3, 20);
-        Assert.DoesNotContain("which the page shows", report, StringComparison.Ordinal);
+        Assert.DoesNotContain("more in the HTML report", report, StringComparison.Ordinal);
     }
 }

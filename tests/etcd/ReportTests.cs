@@ -69,7 +69,7 @@ public sealed class ReportTests
         Assert.Matches(
             @"(?s)app → server: list c/\*.*etcd: revision \d+: .*delete c/.*compacts.*server → app: watch canceled",
             string.Join('\n', trace));
-        Assert.Contains("watch canceled", File.ReadAllText(Find(@"page +(.*\.html)")), StringComparison.Ordinal);
+        Assert.Contains("watch canceled", File.ReadAllText(Find(@"report +(.*\.html)")), StringComparison.Ordinal);
 
         var bySchedule = Cases.Settings with { Schedule = Find(@"VIGIL_TEST_SCHEDULE=(.*\.json)") };
         Assert.Equal(trace, Cases.TraceOf(await test.FailAsync(onMachines, bySchedule)));

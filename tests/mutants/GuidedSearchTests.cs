@@ -27,7 +27,7 @@ public sealed class GuidedSearchTests : IDisposable
                 "run", "--guided", "-n", "512", "--corpus", Write(""), "--keep", "kept", "--workers", workers);
             Assert.Equal(ExitCodes.Held, code);
             var kept = File.ReadAllText(Path.Combine(_folder.FullName, "kept"));
-            return (output[..output.IndexOf("All laws held", StringComparison.Ordinal)], kept);
+            return (output[..output.IndexOf("All properties passed", StringComparison.Ordinal)], kept);
         }
     }
 

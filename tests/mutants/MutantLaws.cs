@@ -75,8 +75,8 @@ public sealed class MutantLaws(ITestOutputHelper output)
         var schedule = Schedule.Read(File.ReadAllText(Path.Combine(Folder, "ExpireInLoop.schedule.json")));
         var replay = ReplayResult.Of(schedule);
         var report = Assert.IsType<ExecutionReport>(replay.Report.Report);
-        Assert.DoesNotContain("Answered breaks", HistoryTrace.Write(report)[^1], StringComparison.Ordinal);
-        Assert.Matches(@"\n  > +\d+  check +Answered breaks\n\n", FailureText.Details(replay.Schedule));
+        Assert.DoesNotContain("Answered is violated", HistoryTrace.Write(report)[^1], StringComparison.Ordinal);
+        Assert.Matches(@"\n  > +\d+  check +Answered is violated\n\n", FailureText.Details(replay.Schedule));
     }
 
     [Fact]

@@ -97,7 +97,7 @@ public sealed class PageTests
             var (exitCode, output, _) = SimProcessRun.Run("explain", file.Path);
             Assert.Equal(1, exitCode);
             Assert.Contains("BROKEN  Resumable", output, StringComparison.Ordinal);
-            Assert.Contains("It leads to step", output, StringComparison.Ordinal);
+            Assert.Contains("The choice leads to step", output, StringComparison.Ordinal);
             Assert.True(PageWriter.IsPage(File.ReadAllText(page)));
             Assert.Equal(1, SimProcessRun.Run("explain", file.Path, "--no-cause").ExitCode);
         }

@@ -104,7 +104,7 @@ public sealed class ReplayResultTests
         using var file = TemporaryFile.With(WithoutPlaces(schedule).Write());
         var (code, _, errors) = SimProcessRun.Run("replay", file.Path, "--exact");
         Assert.Equal(3, code);
-        Assert.Contains("no longer fits this build", errors, StringComparison.Ordinal);
+        Assert.Contains("no longer matches this build", errors, StringComparison.Ordinal);
     }
 
     private static string Print(Schedule schedule, int exitCode)

@@ -27,7 +27,7 @@ public sealed class StoredScheduleTests
 
     [Fact]
     public void A_schedule_that_no_longer_shows_its_bug_is_a_problem() => Assert.StartsWith(
-        "It no longer violates Unique",
+        "The schedule no longer violates Unique",
         StoredSchedule.FindProblem(Duplicate with { Mutant = "VoteTwice" }),
         StringComparison.Ordinal);
 
@@ -37,13 +37,15 @@ public sealed class StoredScheduleTests
 
     [Fact]
     public void A_schedule_that_also_fails_with_the_bug_off_is_a_problem() => Assert.StartsWith(
-        "It also fails with the bug off",
+        "The schedule also fails with the bug disabled",
         StoredSchedule.FindProblem(Duplicate with { Check = new("Never", _ => ["It always fails."]) }),
         StringComparison.Ordinal);
 
     [Fact]
     public void A_passing_schedule_that_no_longer_fits_is_a_problem() => Assert.StartsWith(
-        "It no longer fits", StoredSchedule.FindProblem(Duplicate with { Mutant = "" }), StringComparison.Ordinal);
+        "The schedule no longer matches",
+        StoredSchedule.FindProblem(Duplicate with { Mutant = "" }),
+        StringComparison.Ordinal);
 
     [Fact]
     public void Refreshing_repairs_a_schedule_that_no_longer_shows_its_bug()

@@ -24,7 +24,8 @@ internal static class OnMachines
         Func<SimWorld, Task> test, int executions = 200, [CallerMemberName] string name = "")
     {
         var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(() => CheckAsync(test, executions, name));
-        Assert.DoesNotContain("not the same in a new process", failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "the failure was not reproduced in a new process", failure.Message, StringComparison.Ordinal);
         return failure.Message;
     }
 }

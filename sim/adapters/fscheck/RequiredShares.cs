@@ -15,7 +15,7 @@ internal sealed class RequiredShares
     /// <summary>Describes the first class with too few inputs; null if there is none.</summary>
     public string? FindMissed() => _classes
         .Where(static pair => pair.Value.Percent < pair.Value.AtLeastPercent)
-        .Select(static pair => $"The property held, but only {pair.Value.Percent}% of the inputs are in the class "
+        .Select(static pair => $"The property passed, but only {pair.Value.Percent}% of the inputs are in the class "
             + $"'{pair.Key}'. At least {pair.Value.AtLeastPercent}% are required.")
         .FirstOrDefault();
 

@@ -62,7 +62,8 @@ public sealed class SimulatedAttribute(
                 : await base.ExecuteAsync(testMethod);
         }
 
-        var type = testMethod.MethodInfo.ReflectedType ?? throw new InvalidOperationException("A test is in a class.");
+        var type = testMethod.MethodInfo.ReflectedType ?? throw new InvalidOperationException(
+            "The test method has no class.");
         var begin = TimeProvider.System.GetTimestamp();
         var result = new TestResult();
         try

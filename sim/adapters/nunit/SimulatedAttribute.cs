@@ -91,7 +91,7 @@ public sealed class SimulatedAttribute
     {
         public override TestResult Execute(TestExecutionContext context)
         {
-            var type = Test.TypeInfo?.Type ?? throw new InvalidOperationException("A test is in a class.");
+            var type = Test.TypeInfo?.Type ?? throw new InvalidOperationException("The test method has no class.");
             var outcome = TestSearch.RunMarkedAsync(type, Test.MethodName ?? "", CancellationToken.None)
                 .GetAwaiter().GetResult();
             context.CurrentResult.SetResult(

@@ -10,7 +10,7 @@ internal sealed class SimulatedTestCase : XunitTestCase
 {
     /// <summary>For deserialization by xunit.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    [Obsolete("Called by xunit alone.")]
+    [Obsolete("For xunit's deserializer.")]
     public SimulatedTestCase()
     {
     }

@@ -19,7 +19,7 @@ internal sealed class SimulatedTestCase : XunitTestCase
 
     /// <summary>For deserialization by xunit.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    [Obsolete("Called by xunit alone.")]
+    [Obsolete("For xunit's deserializer.")]
     public SimulatedTestCase()
     {
     }
@@ -64,7 +64,7 @@ internal sealed class SimulatedTestCase : XunitTestCase
 
     private static async Task SearchAsync(IXunitTestMethod test)
     {
-        var type = test.Method.ReflectedType ?? throw new InvalidOperationException("A test is in a class.");
+        var type = test.Method.ReflectedType ?? throw new InvalidOperationException("The test method has no class.");
         var context = TestContext.Current;
         var outcome = await TestSearch.RunMarkedAsync(type, test.Method.Name, context.CancellationToken);
         if (!outcome.IsSearched)

@@ -100,7 +100,7 @@ internal static class BenchCommand
         var result = Sweep.Run(
             row.Options with { Seed = seed, CheckEvery = 0 }, TimeProvider.System, onProgress: null, row.Workers);
         return result.Failure is { } failure
-            ? throw new InvalidOperationException($"A law broke while measuring: {failure.Findings[0]}")
+            ? throw new InvalidOperationException($"A property was violated while measuring: {failure.Findings[0]}")
             : new Sample(
                 result.Executions / result.Elapsed.TotalSeconds,
                 (double)result.Choices / result.Executions,

@@ -79,8 +79,8 @@ internal static class CompareCommand
         AnsiConsole.Write(table);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"executions to the bug, median of {rounds} searches; (n): found in n of them; –: in none within "
-                + $"{budget:n0}"));
+            $"executions until the bug is found, median of {rounds} searches; (n): found in only n searches; –: "
+                + $"not found within {budget:n0} executions"));
         return ExitCodes.Held;
     }
 

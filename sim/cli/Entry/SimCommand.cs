@@ -52,7 +52,7 @@ internal static class SimCommand
         catch (Exception failure)
         {
             // The runtime's own exit code would mean that a law was broken.
-            await Console.Error.WriteLineAsync($"This is a bug of the simulator; please report it.\n{failure}");
+            await Console.Error.WriteLineAsync($"This is a bug in the simulator; please report it.\n{failure}");
             return ExitCodes.Unusable;
         }
     }

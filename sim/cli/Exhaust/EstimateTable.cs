@@ -47,14 +47,14 @@ internal static class EstimateTable
             $"{scope.Name}, {strategy}",
             "seen",
             "total, at least",
-            "truth",
+            "actual",
             "error",
             "next is new",
             "measured",
             "until that is 1 %",
             "measured",
             "until 99 % are seen",
-            "truth");
+            "actual");
         foreach (var (answer, newChance) in rows)
         {
             table.AddRow(

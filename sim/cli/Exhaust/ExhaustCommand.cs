@@ -95,14 +95,14 @@ internal static class ExhaustCommand
             if ((mutants is null || scopes.Count == 0) && (small.Count == 0 || (ofRaft is null && mutant.Length > 0)))
             {
                 Console.Error.WriteLine(
-                    $"--mutant: there is no '{mutant}' here. Raft's nodes have these: {RaftScopes.MutantNames}.");
+                    $"--mutant: there is no '{mutant}' here. The seeded bugs for Raft are: {RaftScopes.MutantNames}.");
                 return ExitCodes.Unusable;
             }
 
             var budget = parsed.GetValue(Budget);
             if (budget < 1 || parsed.GetValue(States) < 1 || parsed.GetValue(More) < 0)
             {
-                Console.Error.WriteLine("--executions and --states must be at least 1, --more at least 0.");
+                Console.Error.WriteLine("--executions and --states must be at least 1. --more must be at least 0.");
                 return ExitCodes.Unusable;
             }
 
@@ -125,8 +125,8 @@ internal static class ExhaustCommand
                 || (scopes.Count == 0 && IsGiven(parsed, Estimates)))
             {
                 return SearchOptions.ReportError(
-                    $"--states and --more are for scopes of Raft, --estimate for the others; {name} is "
-                    + (small.Count == 0 ? "not one of Raft." : "one of Raft."));
+                    $"--states and --more apply only to Raft scopes, and --estimate only to other scopes. {name} is "
+                    + (small.Count == 0 ? "not a Raft scope." : "a Raft scope."));
             }
 
             var faults = mutants ?? default;
@@ -144,8 +144,8 @@ internal static class ExhaustCommand
                 if (strategies.Length > 0 && !result.IsComplete)
                 {
                     Console.Error.WriteLine(
-                        $"--estimate: not all classes of {scope.Name} are known, so there is no truth to show. "
-                        + "Give it more --executions.");
+                        $"--estimate: not all equivalence classes of {scope.Name} are known, "
+                        + "so the estimates can't be checked. Increase --executions.");
                     return ExitCodes.Unusable;
                 }
 
@@ -179,7 +179,7 @@ internal static class ExhaustCommand
                 var execution = scope.Run(choices, mutants);
                 if (execution.Failure is { } failure && Termination.Kept.Length == 0)
                 {
-                    Termination.Kept = $"An execution of {scope.Name} broke a law: {failure}";
+                    Termination.Kept = $"An execution of {scope.Name} violated a property: {failure}";
                 }
 
                 return execution;
@@ -200,8 +200,10 @@ internal static class ExhaustCommand
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{scope.Name,-10} {(result.IsComplete ? "exhaustive" : "partial")}: {result.Classes.Count:n0} classes in "
-            + $"{result.Executions:n0} executions, {result.Redundant:n0} cut short, {seconds:n1} s; "
-            + $"{(result.Failure is null ? "all laws held" : $"{result.Failures:n0} broke a law: {result.Failure}")}"));
+            + $"{result.Executions:n0} executions, {result.Redundant:n0} pruned, {seconds:n1} s; "
+            + $"{(result.Failure is null
+                ? "all properties passed"
+                : $"{result.Failures:n0} violated a property: {result.Failure}")}"));
         return (result.Failure is not null ? ExitCodes.Broken : ExitCodes.Held, result);
     }
 

@@ -49,7 +49,7 @@ internal sealed class RaftScopes(SmallScope scope, int maxExecutions, int maxSta
             $"{reduced.Classes:n0} classes over {reduced.Visits:n0} states, {seconds:n1} s"));
         if (reduced.Classes > (UInt128)maxExecutions)
         {
-            Print("executions", $"not run: more classes than {maxExecutions:n0}; -n takes another number");
+            Print("executions", $"not run: more than {maxExecutions:n0} classes; increase -n");
             return Compare(plain, reduced, null);
         }
 
@@ -57,7 +57,7 @@ internal sealed class RaftScopes(SmallScope scope, int maxExecutions, int maxSta
             () => SmallSearch.Executions(scope, mutant, maxExecutions, Shows("executions")));
         Print("executions", run, string.Create(
             CultureInfo.InvariantCulture,
-            $"{run.Classes:n0} classes in {run.Visits:n0} executions, {run.Others:n0} cut short, {runSeconds:n1} s"));
+            $"{run.Classes:n0} classes in {run.Visits:n0} executions, {run.Others:n0} pruned, {runSeconds:n1} s"));
         return run.Violation is null ? Compare(plain, reduced, run) : ExitCodes.Broken;
     }
 
@@ -95,14 +95,14 @@ internal sealed class RaftScopes(SmallScope scope, int maxExecutions, int maxSta
         }
 
         Console.Error.WriteLine(
-            $"{scope.Name}: the searches disagree. One of them is wrong, or steps considered independent are not.");
+            $"{scope.Name}: the searches disagree. One search is wrong, or steps considered independent are not.");
         return ExitCodes.Diverged;
     }
 
     private void Print(string what, SmallResult result, string numbers)
     {
         var verdict = result.Violation is { } broken ? $"BROKEN {broken.Law}: {broken.Message}"
-            : result.IsComplete ? "all laws held" : "given up";
+            : result.IsComplete ? "all properties passed" : "given up";
         Print(what, string.Create(
             CultureInfo.InvariantCulture, $"{numbers}; {result.Ends:n0} ends ({result.EndsHash:x16}); {verdict}"));
         foreach (var line in result.Trace)

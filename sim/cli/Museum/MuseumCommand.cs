@@ -113,7 +113,7 @@ internal static class MuseumCommand
     {
         var folder = path is null ? null : new MuseumFolder(path);
         folder?.Create();
-        Termination.Kept = path is null ? "" : $"The results so far are in {path}; the same command continues.";
+        Termination.Kept = path is null ? "" : $"The results so far are in {path}. Run the same command to continue.";
         var runner = new MutantRunner(strategies, seeds)
         {
             Executions = budget,
@@ -129,7 +129,7 @@ internal static class MuseumCommand
             Termination.WriteFile(folder.Index, MuseumPage.Write(rows, seeds, budget, folder));
             if (!isJson)
             {
-                Console.WriteLine($"page      {folder.Index}");
+                Console.WriteLine($"report    {folder.Index}");
             }
         }
 
@@ -140,7 +140,7 @@ internal static class MuseumCommand
         format is not ("simple" or "json") ? $"--write-out: '{format}' is neither simple nor json."
         : seeds < 1 || budget < 1 ? "--seeds and --executions must be at least 1."
         : strategies.Any(Searches.OfCoyote.Contains)
-            ? "--strategy: Coyote's are not measured here; `mutants` takes them."
+            ? "--strategy: this command does not support Coyote's strategies. Use the `mutants` command."
         : Array.Find(keys, key => KnownEtcdBugs.Find(key) is null) is { } unknown
             ? $"--exhibit: there is no '{unknown}'. Choose one of: "
                 + $"{string.Join(", ", KnownEtcdBugs.All.Select(exhibit => exhibit.Key))}."

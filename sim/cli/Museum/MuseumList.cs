@@ -38,8 +38,8 @@ internal static class MuseumList
         var issues = exhibit.Issues.Count == 0 ? ""
             : " " + string.Join(", ", exhibit.Issues.Select(issue => $"#{issue}")) + ".";
         var record = exhibit.Record.Length == 0 ? "" : $" On record: {exhibit.Record}.";
-        return $"**{exhibit.Key}: {exhibit.Title}.** {string.Join(" ", exhibit.Story)} *{exhibit.Versions}.{issues}"
-            + $"{record} Here: {exhibit.Mutant.Name}, which breaks {exhibit.Law.Name}.*";
+        return $"**{exhibit.Key}: {exhibit.Title}.** {string.Join(" ", exhibit.Story)} "
+            + $"*{exhibit.Versions}.{issues}{record} Here: {exhibit.Mutant.Name}, which violates {exhibit.Law.Name}.*";
     }
 
     /// <summary>Appends a paragraph, wrapped between words.</summary>

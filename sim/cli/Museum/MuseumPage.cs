@@ -63,7 +63,7 @@ internal static class MuseumPage
     private static string Read(string name)
     {
         using var stream = typeof(MuseumPage).Assembly.GetManifestResourceStream($"museum/{name}")
-            ?? throw new InvalidOperationException($"The page's {name} is not in this build.");
+            ?? throw new InvalidOperationException($"The HTML report resource {name} is missing from this build.");
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();
     }

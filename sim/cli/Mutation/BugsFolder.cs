@@ -32,8 +32,8 @@ internal static class BugsFolder
         }
 
         Console.Error.WriteLine(
-            $"{installed} is missing, so no deliberate bug can be switched on. Run this program in its clone, or use "
-            + "what `dotnet publish sim` makes.");
+            $"{installed} is missing, so seeded bugs can't be enabled. Run this program in its repository, "
+            + "or use the output of `dotnet publish sim`.");
         return null;
     }
 
@@ -53,7 +53,7 @@ internal static class BugsFolder
 
     private static bool Build(string root, string configuration)
     {
-        Console.Error.WriteLine("the deliberate bugs are compiled, once: about half a minute …");
+        Console.Error.WriteLine("compiling the seeded bugs (first use only, about 30 seconds) …");
         var start = new ProcessStartInfo("dotnet", ["build", Compiler, "-c", configuration, "--nologo", "-v", "q"])
         {
             WorkingDirectory = root,

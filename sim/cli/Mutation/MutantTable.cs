@@ -28,9 +28,9 @@ internal static class MutantTable
                 Numbers("CPU s", row => isMuseum ? Seconds(row.Seconds.Median) : ""),
                 Words("95 %", row => isMuseum ? $"{Seconds(row.Seconds.Low)} to {Seconds(row.Seconds.High)}" : ""),
                 Numbers("worst", row => isMuseum ? Seconds(row.Seconds.Worst) : ""),
-                Words("noticed by", row => string.Join(", ", row.Laws)),
+                Words("detected by", row => string.Join(", ", row.Laws)),
                 Numbers("steps", row => Median(row.Finds, find => find.Steps)),
-                Numbers("story", row => Median(row.Finds, find => find.StoryLines)),
+                Numbers("trace", row => Median(row.Finds, find => find.StoryLines)),
                 Numbers("choices", row => isMuseum ? "" : Median(row.Finds, find => find.Choices)),
                 Numbers("runs", row => isMuseum ? "" : Median(row.Finds, find => find.ShrinkExecutions)),
                 Words("scope", row => isMuseum ? ScopeWords.Of(row.Mutant.SweepScope) : row.Mutant.Scope),
@@ -52,7 +52,7 @@ internal static class MutantTable
             text.AppendLine().AppendLine(
                 CultureInfo.InvariantCulture,
                 $"Median of {shrunk.Length} shrunk failures: {Median(shrunk, find => find.Steps)} steps, "
-                + $"{Median(shrunk, find => find.StoryLines)} lines of story, "
+                + $"{Median(shrunk, find => find.StoryLines)} trace lines, "
                 + $"{Median(shrunk, find => find.ShrinkExecutions)} executions.");
         }
 
@@ -76,7 +76,7 @@ internal static class MutantTable
             CultureInfo.InvariantCulture,
             $"{rows.Count} rows: {all} found from every seed; {typical} within {MutantRow.ExecutionsGoal:n0} "
             + $"executions and {MutantRow.SecondsGoal:0} s of CPU time in the median, {within} in the worst case.");
-        return missed.Length == 0 ? sum : $"{sum} Not in the worst case: {string.Join(", ", missed)}.";
+        return missed.Length == 0 ? sum : $"{sum} Over the limit in the worst case: {string.Join(", ", missed)}.";
     }
 
     /// <summary>Formats a number of executions.</summary>

@@ -70,7 +70,7 @@ internal static class ExplainCommand
         }
 
         var cause = failure.Cause is null ? "" : $"cause     {failure.Cause}\n";
-        Console.WriteLine($"BROKEN    {failure.Message}\n{cause}page      {page}");
+        Console.WriteLine($"BROKEN    {failure.Message}\n{cause}report    {page}");
         return ExitCodes.Broken;
     }
 
@@ -87,7 +87,7 @@ internal static class ExplainCommand
 
         Print(data);
         Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"page      {page} ({data.Moments.Count} steps, {html.Length / 1024} KiB)"));
+            CultureInfo.InvariantCulture, $"report    {page} ({data.Moments.Count} steps, {html.Length / 1024} KiB)"));
         return found.Report.Holds ? ExitCodes.Held : ExitCodes.Broken;
     }
 
@@ -95,7 +95,7 @@ internal static class ExplainCommand
     {
         if (data.Violations.Count == 0)
         {
-            Console.WriteLine("All laws held.");
+            Console.WriteLine("All properties passed.");
             return;
         }
 

@@ -72,8 +72,8 @@ internal static class GuidedRun
         Print(result, CoveredLine.Of(search.Coverage), isVerbose);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"All laws held in {executions:n0} executions ({Name}, from seed 0x{loop.Seed:x}), "
-            + $"{result.Elapsed.TotalSeconds:n1} s. {Math.Min(executions, corpus.Count):n0} were of the corpus."));
+            $"All properties passed in {executions:n0} executions ({Name}, from seed 0x{loop.Seed:x}), "
+            + $"{result.Elapsed.TotalSeconds:n1} s. {Math.Min(executions, corpus.Count):n0} were from the corpus."));
         return isKept ? ExitCodes.Held : ExitCodes.Unusable;
     }
 
@@ -107,7 +107,7 @@ internal static class GuidedRun
         var suites = SuiteCatalog.All.Where(result.Executions.ContainsKey)
             .Select(suite => $"{suite} {result.Executions[suite]}");
         Console.WriteLine($"Executions: {string.Join(", ", suites)}.");
-        Console.WriteLine("Lines reached, outside Hosting:");
+        Console.WriteLine("Line coverage, excluding Hosting:");
         foreach (var project in lines.GroupBy(static line => line.Project))
         {
             var (reached, all) = (project.Count(static line => line.IsReached), project.Count());

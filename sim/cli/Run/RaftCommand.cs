@@ -71,7 +71,7 @@ internal static class RaftCommand
         var seconds = parsed.GetValue(SearchOptions.Seconds);
         if (executions < 1 || seconds < 0)
         {
-            return SearchOptions.ReportError("--executions must be at least 1, --seconds at least 0.");
+            return SearchOptions.ReportError("--executions must be at least 1. --seconds must be at least 0.");
         }
 
         var strategy = parsed.GetValue(By);

@@ -11,7 +11,7 @@ internal static class RaftTables
     public static void Print(RaftTotals result, long executions, TimeSpan elapsed)
     {
         var seconds = Math.Max(elapsed.TotalSeconds, 1e-9);
-        var work = new Table().Border(TableBorder.Rounded).AddColumns("swept", "count", "per second");
+        var work = new Table().Border(TableBorder.Rounded).AddColumns("simulated", "count", "per second");
         work.AddRow("executions", $"{executions:n0}", $"{executions / seconds:n0}");
         work.AddRow("steps", $"{result.Steps:n0}", $"{result.Steps / seconds:n0}");
         work.AddRow("elections", $"{result.Elections:n0}", $"{result.Elections / seconds:n0}");
@@ -27,7 +27,7 @@ internal static class RaftTables
 
         AnsiConsole.Write(reached);
 
-        var laws = new Table().Border(TableBorder.Rounded).AddColumns("law", "held");
+        var laws = new Table().Border(TableBorder.Rounded).AddColumns("property", "passed");
         foreach (var law in RaftLaw.All)
         {
             laws.AddRow(Markup.Escape(SweepTables.Words(law.Name)), "[green]yes[/]");

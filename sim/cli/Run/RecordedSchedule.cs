@@ -16,7 +16,7 @@ internal static class RecordedSchedule
             + "for the failure if the build has changed.",
     };
 
-    private static readonly ProgressLabels Attempts = new("executions", "", "none has the recorded failure so far");
+    private static readonly ProgressLabels Attempts = new("executions", "", "failure not reproduced so far");
 
     /// <summary>Reads a schedule file, replays the execution, and calls a function with the result.</summary>
     /// <param name="path">The file.</param>
@@ -37,7 +37,7 @@ internal static class RecordedSchedule
 
         if (SetupOptions.FindMutantError(schedule.Mutant) is { } error)
         {
-            return SearchOptions.ReportError($"{path} can't be used, because of its mutant: {error}");
+            return SearchOptions.ReportError($"{path} can't be used, because of its seeded bug: {error}");
         }
 
         var maySearch = !parsed.GetValue(Exact) && schedule.Build != Schedule.ThisBuild && schedule.Law.Length > 0;
@@ -106,9 +106,9 @@ internal static class RecordedSchedule
 
     private static string Complaint(string path, Schedule schedule, ReplayResult replay) =>
         schedule.Build == Schedule.ThisBuild
-            ? $"{path} was recorded in this build, but the same choices now lead to another execution"
-                + $"{(replay.Divergence is { } place ? $": {place}" : "")}. "
+            ? $"{path} was recorded in this build, but the same choices now lead to a different "
+                + $"execution{(replay.Divergence is { } place ? $": {place}" : "")}. "
                 + "Something outside the scheduler makes a choice, or the file was changed."
-            : $"{path} no longer fits this build: {replay.Divergence ?? "its hash differs"}. "
+            : $"{path} no longer matches this build: {replay.Divergence ?? "its hash differs"}. "
                 + "Omit --exact to search for its failure.";
 }

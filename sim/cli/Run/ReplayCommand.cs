@@ -71,7 +71,7 @@ internal static class ReplayCommand
         command.Excludes(AsTest, "has no effect with --test.", RecordedSchedule.Exact, Debug);
         command.Excludes(Seed, "is for a schedule file, and has no effect with --seed.", ofFile);
         command.Needs(Seed, "only has an effect with --seed.", [.. ofSeed, .. ofVigil, .. ofTests]);
-        command.Needs(PathArgument, "is for tests of your own: name their assembly.", ofTests);
+        command.Needs(PathArgument, "applies only to your own tests. Specify a test assembly.", ofTests);
         command.Excludes(PathArgument, RunCommand.ForVigil, ofVigil);
         command.Validators.Add(static result =>
         {
@@ -101,7 +101,7 @@ internal static class ReplayCommand
             var mode = parsed.GetValue(Debug) ? ReplayMode.Debugs : ReplayMode.Plain;
             return RecordedTest.IsIn(path) ? await RecordedTest.RunAsync(path, mode, RecordedTest.Print, stop)
                 : mode == ReplayMode.Debugs ? SearchOptions.ReportError(
-                    $"--debug is for tests of your own, and {path} is not the schedule of one.")
+                    $"--debug applies only to your own tests, and {path} is not the schedule of such a test.")
                 : RecordedSchedule.Run(path, parsed, found => Print(path, found));
         });
         return command;
@@ -155,7 +155,8 @@ internal static class ReplayCommand
             return SearchRun.Report(search, failure, result.Seed, result.Executions);
         }
 
-        Console.WriteLine($"All laws held in the execution of seed 0x{result.Seed:x} ({search.Loop.Strategy}).");
+        Console.WriteLine(
+            $"All properties passed in the execution of seed 0x{result.Seed:x} ({search.Loop.Strategy}).");
         return ExitCodes.Held;
     }
 
@@ -180,7 +181,7 @@ internal static class ReplayCommand
         Console.Write(RecordedSchedule.Describe(path, found));
         if (found.Report.Holds)
         {
-            Console.Write(found.Kind == ReplayResultKind.Gone ? "" : "All laws held.\n");
+            Console.Write(found.Kind == ReplayResultKind.Gone ? "" : "All properties passed.\n");
             return ExitCodes.Held;
         }
 

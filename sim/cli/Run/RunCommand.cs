@@ -11,8 +11,8 @@ internal static class RunCommand
 {
     private const int DefaultExecutions = 5000;
 
-    private const string ForTests = "is for tests of your own: name their assembly, as in `run MyTests.dll`.";
-    public const string ForVigil = "is for Vigil's own simulation, and has no effect on an assembly of tests.";
+    private const string ForTests = "applies only to your own tests. Specify a test assembly, as in `run MyTests.dll`.";
+    public const string ForVigil = "is for Vigil's own simulation, and has no effect on a test assembly.";
 
     private static readonly Option<int?> Executions = SearchOptions.ExecutionsOrDefault;
 
@@ -125,7 +125,8 @@ internal static class RunCommand
         var checkEvery = parsed.GetValue(CheckEvery);
         if (executions < 1 || seconds < 0 || checkEvery < 0)
         {
-            SearchOptions.ReportError("--executions must be at least 1; --seconds and --check-every at least 0.");
+            SearchOptions.ReportError(
+                "--executions must be at least 1. --seconds and --check-every must be at least 0.");
             return null;
         }
 

@@ -108,7 +108,7 @@ internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> s
             .Sum(static part => 1 + ((part.Result.Executions - 1) / part.Search.CheckEvery));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"All laws held in {Executions:n0} executions{subject} ({strategies}, from seed 0x{loop.Seed:x}), "
+            $"All properties passed in {Executions:n0} executions{subject} ({strategies}, from seed 0x{loop.Seed:x}), "
             + $"{_sweep.Elapsed.TotalSeconds:n1} s. {repeated:n0} were run twice, with the same result."));
     }
 

@@ -114,7 +114,7 @@ internal static class SetupOptions
 
         if (setup.IsSlow && (setup.Members.Count == 0 || suite != SuiteCatalog.Clusters))
         {
-            return "--slowly is for clusters: also give --members, and no other suite.";
+            return "--slowly applies only to clusters. Specify --members, and do not select another suite.";
         }
 
         return suite.SupportsCoyote || Searches.All.Contains(strategy)

@@ -47,7 +47,7 @@ internal static class ShrinkCommand
             var target = parsed.GetValue(Output) ?? Beside(path);
             if (parsed.GetValue(Executions) < 1 || parsed.GetValue(Seconds) < 0)
             {
-                Console.Error.WriteLine("--executions must be at least 1, --seconds at least 0.");
+                Console.Error.WriteLine("--executions must be at least 1. --seconds must be at least 0.");
                 return ExitCodes.Unusable;
             }
 
@@ -72,7 +72,7 @@ internal static class ShrinkCommand
     {
         if (found.Report.Holds)
         {
-            Console.WriteLine("All laws held: there is nothing to shrink.");
+            Console.WriteLine("All properties passed: there is nothing to shrink.");
             return ExitCodes.Held;
         }
 
@@ -107,7 +107,8 @@ internal static class ShrinkCommand
         void Save(Schedule smaller) => Termination.Shield(() =>
         {
             canWrite = canWrite && FailureFiles.Replace(target, smaller);
-            Termination.Kept = canWrite ? $"The smallest schedule so far is {target}; the same command continues." : "";
+            Termination.Kept =
+                canWrite ? $"The smallest schedule so far is {target}. Run the same command to continue." : "";
         });
     }
 
@@ -116,6 +117,6 @@ internal static class ShrinkCommand
     /// </remarks>
     private static string DescribeNextStep(bool isMinimal, bool gotSmaller, int maxExecutions) =>
         isMinimal ? "it can't be shrunk further"
-        : gotSmaller ? "the same command continues from here"
+        : gotSmaller ? "run the same command to continue"
         : $"nothing smaller was found; try -n {2L * maxExecutions}";
 }

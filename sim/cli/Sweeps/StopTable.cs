@@ -19,20 +19,21 @@ internal static class StopTable
     {
         CoverageEstimate[] answers = [stop.Behaviours, stop.Situations];
         var each = elapsed.TotalMinutes / Math.Max(1, stop.Behaviours.Executions);
-        var table = new Table().Border(TableBorder.Rounded).AddColumns("can it stop?", "behaviours", "situations");
+        var table = new Table().Border(TableBorder.Rounded).AddColumns("coverage estimate", "classes", "situations");
         Row(table, "seen", answers, static answer => Number(answer.Seen));
         Row(table, "seen once, twice", answers,
             static answer => $"{Number(answer.Singletons)}, {Number(answer.Doubletons)}");
         Row(table, "chance that the next is new", answers, static answer => Percent(answer.NewChance));
         Row(table, "estimated total, at least", answers, static answer => Number(answer.Total));
-        Row(table, "more until 99 % are seen, at least", answers, answer => Cost(answer.ExecutionsTo(Share), each));
-        Row(table, "more until 1 % are new, at least", answers,
+        Row(table, "runs until 99 % are seen, at least", answers, answer => Cost(answer.ExecutionsTo(Share), each));
+        Row(table, "runs until 1 % are new, at least", answers,
             answer => Cost(answer.ExecutionsToNewChance(1 - Share), each));
         AnsiConsole.Write(table);
         if (stop.Learns)
         {
             Console.WriteLine(
-                $"The table assumes independent executions, but {strategy} learns from them: treat it as a hint.");
+                $"The table assumes independent executions, but {strategy} learns from earlier executions. "
+                + $"Treat the estimates as approximate.");
         }
 
         PrintChance(stop);
@@ -40,10 +41,10 @@ internal static class StopTable
         {
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"PCT: a bug of depth {pct.Depth} or less, which depends only on the order of steps in "
-                + $"each of these workloads and within {pct.Share.Reach:n0} choices, would have been found with a "
-                + $"probability of at least {Small(pct.Chance)} ({pct.Share.Executions:n0} executions, up to "
-                + $"{pct.Share.Lanes:n0} lanes)."));
+                $"PCT: a bug of depth {pct.Depth} or less, which depends only on the order of steps in each of these "
+                + $"workloads and within {pct.Share.Reach:n0} choices, would have been found with a probability of at "
+                + $"least {Small(pct.Chance)} ({pct.Share.Executions:n0} executions, "
+                + $"up to {pct.Share.Lanes:n0} logical threads)."));
         }
     }
 
@@ -53,8 +54,8 @@ internal static class StopTable
         if (stop.FailureChanceMax is { } most)
         {
             Console.WriteLine(stop.Learns
-                ? $"On average, the chance that one of these executions breaks a law was below {Small(most)} (95 %)."
-                : $"The chance that an execution breaks a law is below {Small(most)} (95 %).");
+                ? $"On average, the chance that an execution violates a property was below {Small(most)} (95 %)."
+                : $"The chance that an execution violates a property is below {Small(most)} (95 %).");
         }
     }
 

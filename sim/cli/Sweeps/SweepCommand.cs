@@ -88,7 +88,7 @@ internal static class SweepCommand
         if (executions < 1 || seconds < 0 || !(checkpoint is >= 0 and <= 86_400))
         {
             return SearchOptions.ReportError(
-                "--executions must be at least 1, --seconds at least 0, and --checkpoint from 0 to 86400.");
+                "--executions must be at least 1. --seconds must be at least 0. --checkpoint must be from 0 to 86400.");
         }
 
         var plan = new SweepPlan(seed, executions, parsed.GetValue(By), mutant, BuildFingerprint.OfThisBuild())
@@ -132,8 +132,8 @@ internal static class SweepCommand
         {
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"Shard {shard} is done already: {part.Executions:n0} executions, "
-                + $"{part.Answer.BrokenCount:n0} broke a law."));
+                $"Shard {shard} is already complete: {part.Executions:n0} executions, "
+                + $"{part.Answer.BrokenCount:n0} violated a property."));
             return ExitCodes.Held;
         }
 
@@ -151,16 +151,17 @@ internal static class SweepCommand
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"Shard {shard} is partial: {part.Answer.Counts.Executions:n0} of {part.Executions:n0} executions are "
-                + $"done. The same command continues it."));
+                + $"done. Run the same command to continue."));
         }
 
-        Console.Write(unshrunk is null ? "" : $"The next execution broke a law, and is saved unshrunk: {unshrunk}\n");
+        Console.Write(
+            unshrunk is null ? "" : $"The next execution violated a property, and is saved unshrunk: {unshrunk}\n");
         return isStopped ? ExitCodes.Stopped : part.Answer.BrokenCount > 0 ? ExitCodes.Broken : ExitCodes.Held;
     }
 
     private static string? FindDifference(SweepPlan plan, Shard shard, ShardResult there) =>
         there.Plan.DifferenceFrom(plan) is { } difference ? $"in {there.Shard.FileName} {difference}"
         : there.Shard.Count != shard.Count
-        ? $"{there.Shard.FileName} is a part of {there.Shard.Count}, not {shard.Count}"
+        ? $"{there.Shard.FileName} is one of {there.Shard.Count} shards, not {shard.Count}"
         : null;
 }

@@ -41,7 +41,7 @@ internal sealed class SweepFolder(string path)
 
         return part.Shard == shard
             ? part
-            : throw new SweepFormatException($"{file} can't be used. It says that it is shard {part.Shard}.");
+            : throw new SweepFormatException($"{file} can't be used. The file contains shard {part.Shard}.");
     }
 
     /// <summary>

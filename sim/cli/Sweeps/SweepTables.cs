@@ -24,7 +24,7 @@ internal static class SweepTables
         SortedDictionary<string, long> broken)
     {
         var seconds = Math.Max(elapsed.TotalSeconds, 1e-9);
-        var work = new Table().Border(TableBorder.Rounded).AddColumns("swept", "count", "per second");
+        var work = new Table().Border(TableBorder.Rounded).AddColumns("simulated", "count", "per second");
         Row(work, "executions", counts.Executions, seconds);
         Row(work, "choices", counts.Choices, seconds);
         Row(work, "steps", counts.Steps, seconds);
@@ -45,12 +45,13 @@ internal static class SweepTables
 
         AnsiConsole.Write(reached);
 
-        var laws = new Table().Border(TableBorder.Rounded).AddColumns("law", "held");
+        var laws = new Table().Border(TableBorder.Rounded).AddColumns("property", "passed");
         foreach (var law in Law.All)
         {
             var times = broken.GetValueOrDefault(law.Name);
             laws.AddRow(
-                Markup.Escape(Words(law.Name)), times == 0 ? "[green]yes[/]" : $"[red]no, broken {times:n0} times[/]");
+                Markup.Escape(Words(law.Name)),
+                times == 0 ? "[green]yes[/]" : $"[red]no, violated {times:n0} times[/]");
         }
 
         AnsiConsole.Write(laws);
@@ -67,15 +68,15 @@ internal static class SweepTables
         var swept = string.Create(
             CultureInfo.InvariantCulture,
             $"{answer.Counts.Executions:n0} executions ({plan.Strategy}, from seed 0x{plan.FirstSeed:x}), "
-            + $"{answer.Behaviours.Seen:n0} behaviours, {answer.Elapsed.TotalSeconds:n1} s");
+            + $"{answer.Behaviours.Seen:n0} equivalence classes, {answer.Elapsed.TotalSeconds:n1} s");
         if (answer.BrokenCount == 0)
         {
-            Console.WriteLine($"All laws held in {swept}.");
+            Console.WriteLine($"All properties passed in {swept}.");
             return;
         }
 
         Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"{answer.BrokenCount:n0} broke a law, of {swept}."));
+            CultureInfo.InvariantCulture, $"{answer.BrokenCount:n0} violated a property, of {swept}."));
         foreach (var (name, times) in answer.Broken)
         {
             var law = Law.All.First(law => law.Name == name);

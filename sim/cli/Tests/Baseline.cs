@@ -40,7 +40,7 @@ internal sealed partial class Baseline
         var test when verdict.IsRed && (_names.Contains(test) || _names.Contains(MethodOf(test))) =>
             verdict with { Outcome = Outcome.Known },
         var test when verdict.Outcome == Outcome.Passed && _names.Contains(test) =>
-            verdict with { Message = "it is in the baseline, and can be removed there if it was fixed" },
+            verdict with { Message = "the test is in the baseline; remove its entry if the bug was fixed" },
         _ => verdict,
     };
 

@@ -43,6 +43,6 @@ internal static class CheckCommand
     private static string Format(TestVerdict verdict) =>
         (verdict.Outcome == Outcome.Passed
             ? $"yes  {verdict.Result.Test}\n"
-            : $"no   {verdict.Result.Test}: {verdict.Message ?? "It was stopped."}\n")
+            : $"no   {verdict.Result.Test}: {verdict.Message ?? "The search was stopped."}\n")
         + string.Concat(verdict.Result.Remarks.Select(static remark => $"     {remark}\n"));
 }

@@ -42,7 +42,8 @@ internal static class DeterminismTable
         }
 
         Console.WriteLine();
-        Console.WriteLine("same: equal in a second process, after the same seeds; same alone: also after other seeds.");
+        Console.WriteLine(
+            "same: identical in a second process after the same seeds; same alone: also identical after other seeds.");
         return isSame ? ExitCodes.Held : ExitCodes.Diverged;
     }
 

@@ -35,7 +35,8 @@ internal static class JUnitFile
             new XAttribute("name", Clean(test[(dot + 1)..])),
             TimeOf(verdict.Took),
             KindOf(verdict) is { } kind
-                ? new XElement(kind, new XAttribute("message", Clean(verdict.Message ?? "It was stopped.")), text)
+                ? new XElement(
+                    kind, new XAttribute("message", Clean(verdict.Message ?? "The search was stopped.")), text)
                 : new XElement("system-out", text));
     }
 

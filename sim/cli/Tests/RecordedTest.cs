@@ -53,7 +53,7 @@ internal static class RecordedTest
             if (schedule.Place is not { } place)
             {
                 return SearchOptions.ReportError(
-                    $"{path} is of a test that simulates machines, which only its own program can run: "
+                    $"{path} is from a test that simulates machines. Only the test's own program can replay it: "
                     + (schedule.Test.Length == 0
                         ? "Simulation.Replay(SimulationSchedule.Read(…), test)"
                         : TestSettings.PasteSchedule(Path.GetFullPath(path), schedule.Test)));

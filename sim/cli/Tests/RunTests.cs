@@ -214,7 +214,7 @@ internal static class RunTests
             var filter = parsed.GetValue(Filter) ?? "";
             var chosen = Select(tests, filter);
             return chosen.Count > 0 ? await then(tests, chosen) : SearchOptions.ReportError(tests.Names.Count == 0
-                ? $"{assembly} has no tests of {TestFrameworks.Names} that are not skipped."
+                ? $"{assembly} has no {TestFrameworks.Names} tests that are not skipped."
                 : $"none of the {tests.Names.Count} tests in {assembly} has '{filter}' in its name"
                     + (tests.Settings is null ? "." : " and is selected by the run settings."));
         });
@@ -283,8 +283,8 @@ internal static class RunTests
         if (count < 1 || seconds < 0 || shrinkSeconds < 0 || !Searches.All.Contains(strategy))
         {
             SearchOptions.ReportError(
-                "--executions must be at least 1, --seconds and --shrink-seconds at least 0, and --strategy one of "
-                + $"{string.Join(", ", Searches.All)}.");
+                "--executions must be at least 1. --seconds and --shrink-seconds must be at least 0. "
+                + $"--strategy must be one of {string.Join(", ", Searches.All)}.");
             return null;
         }
 
@@ -318,7 +318,7 @@ internal static class RunTests
         }
 
         SearchOptions.ReportError(
-            $"--faults: '{text}' must be a list of pause, clock, http, socket, cancel and dispose, with commas.");
+            $"--faults: '{text}' must be a comma-separated list of pause, clock, http, socket, cancel and dispose.");
         return null;
     }
 }

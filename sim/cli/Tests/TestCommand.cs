@@ -116,7 +116,8 @@ internal static class TestCommand
 
         if (ReadShard(parsed.GetValue(Shard) ?? "1/1") is not var (shard, shards) || parsed.GetValue(TotalSeconds) < 0)
         {
-            return SearchOptions.ReportError("--shard must be like 1/4, from 1 up; --total-seconds at least 0.");
+            return SearchOptions.ReportError(
+                "--shard must have the form 1/4, where the first shard is 1. --total-seconds must be at least 0.");
         }
 
         Func<ListedTest, bool> selects;
@@ -145,7 +146,7 @@ internal static class TestCommand
         if (selected == 0)
         {
             return SearchOptions.ReportError(listed == 0
-                ? $"there are no tests of {TestFrameworks.Names} that are not skipped."
+                ? $"there are no {TestFrameworks.Names} tests that are not skipped."
                 : suites.Exists(static suite => RunSettings.Read(suite.Tests.Settings).Filter.Length > 0)
                 ? $"--filter and the TestCaseFilter of the run settings select none of the {listed} tests."
                 : $"--filter selects none of the {listed} tests.");

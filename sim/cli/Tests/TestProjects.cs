@@ -32,14 +32,16 @@ internal sealed partial class TestProjects(string? configuration, string? framew
             var files = In(path);
             path = (files.Exists(IsSolution) ? files.FindAll(IsSolution) : files) is [var only] ? only
                 : throw new ControlledTestException($"{Path.GetFullPath(path)} has "
-                    + $"{(files.Count == 0 ? "no project or solution" : "several projects or solutions")}: name one.");
+                    + $"{(files.Count == 0 ? "no project or solution" : "several projects or solutions")}. "
+                    + $"Specify a project or solution file.");
         }
 
         if (!File.Exists(path) || !(IsSolution(path) || IsProject(path)))
         {
             return File.Exists(path)
                 ? [new BuiltTests(path, Settings: null)]
-                : throw new ControlledTestException($"{path} does not exist. Name a project, a solution or a folder.");
+                : throw new ControlledTestException(
+                    $"{path} does not exist. Specify a project, a solution or a folder.");
         }
 
         path = Path.GetFullPath(path);

@@ -114,7 +114,7 @@ internal sealed class TestRun(ParseResult parsed, ScheduleOptions options)
 
         if (_shares.Take() is not { } share)
         {
-            return new ControlledResult(name, 0, 0) { Untried = "it had not begun" };
+            return new ControlledResult(name, 0, 0) { Untried = "the test had not started" };
         }
 
         var begin = TimeProvider.System.GetTimestamp();
@@ -133,6 +133,6 @@ internal sealed class TestRun(ParseResult parsed, ScheduleOptions options)
         var tests = assemblies.FirstOrDefault(tests => tests.Names.Any(name => name.Split('(')[0] == method));
         return schedule.Place is { } place && tests is not null
             ? await RecordedTest.RunAsync(tests, place, schedule, ReplayMode.Plain, RecordedTest.Print, stop)
-            : SearchOptions.ReportError($"{file} is of the test '{schedule.Test}', which is not in that assembly.");
+            : SearchOptions.ReportError($"{file} is from the test '{schedule.Test}', which is not in that assembly.");
     }
 }

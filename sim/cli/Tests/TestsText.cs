@@ -44,7 +44,7 @@ internal static class TestsText
             Outcome.Race => $"RACE    {result.Test}: {counts}",
             Outcome.NotSearched => $"not searched  {result.Test}: {verdict.Message}",
             Outcome.Unfinished => $"UNFINISHED  {result.Test}: {verdict.Message}",
-            _ => $"stopped  {result.Test}: {counts}. {verdict.Message ?? "None has failed."}",
+            _ => $"stopped  {result.Test}: {counts}. {verdict.Message ?? "No execution failed."}",
         };
         return $"{first}\n{string.Concat(result.Remarks.Select(static remark => $"{Margin}{remark}\n"))}"
             + (verdict.Outcome != Outcome.Known && Report(verdict) is { } report ? $"\n{report}\n\n" : "");
@@ -89,11 +89,11 @@ internal static class TestsText
             : $"None of {tests:n0} tests failed; {passed:n0} passed.");
         (int Count, string What)[] others =
         [
-            (Count(Outcome.Known), "failed as the baseline says"),
+            (Count(Outcome.Known), "failed as listed in the baseline"),
             (Count(Outcome.Incomplete), "had an incomplete search"),
             (Count(Outcome.NotSearched), "could not be searched, for the reasons above"),
             (Count(Outcome.Unfinished), "could not be run to the end, so their result is unknown"),
-            (Count(Outcome.Stopped) + tests - verdicts.Count, "were stopped, or had not begun"),
+            (Count(Outcome.Stopped) + tests - verdicts.Count, "were stopped, or had not started"),
         ];
         foreach (var (count, what) in others.Where(static other => other.Count > 0))
         {
@@ -109,8 +109,8 @@ internal static class TestsText
     public static string Explored(TestVerdict verdict) => verdict.Result.All switch
     {
         null => verdict.Result.Explored,
-        { IsComplete: true } => "all schedules were run, except equivalent ones; not weak memory, time, random "
-            + "numbers, the choice of a pool thread, or switches inside .NET and packages",
+        { IsComplete: true } => "all schedules were run, except equivalent schedules; not explored: weak memory, time, "
+            + "random numbers, the choice of a pool thread, and context switches inside .NET and packages",
         _ => "not all schedules were run: increase -n",
     };
 }

@@ -31,7 +31,7 @@ internal sealed class AnswerCheck(string name, LocalMember member, StrongBox<lon
             if (mustRefuse != (answer is RpcException refusal && StatusCheck.IsOfLearner(refusal)))
             {
                 var (role, said) = (before.IsLearner ? "learner" : "voter", (answer as RpcException)?.Status ?? answer);
-                fail(Law.Compatible, $"{name} is a {role}, and answered {method} with {MessageFormat.Of(said)}.");
+                fail(Law.Compatible, $"{name} is a {role}, but responded to {method} with {MessageFormat.Of(said)}.");
             }
 
             switch (request, answer)

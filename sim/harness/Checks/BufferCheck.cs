@@ -34,7 +34,7 @@ internal static class BufferCheck
         {
             if (counted != present)
             {
-                fail(Law.Reported, $"the store counts {counted} {what}, and has {present}");
+                fail(Law.Reported, $"the store counts {counted} {what}, but has {present}");
             }
         }
     }

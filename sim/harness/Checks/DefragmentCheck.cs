@@ -64,7 +64,9 @@ internal sealed class DefragmentCheck(
         var first = disk.Names.First(static name => FileNames.ReadSegment(name) is not null);
         if (SegmentHeader.Read(disk.Read(first), out _) is { FirstIndex: var index } && index <= applied)
         {
-            fail(Law.MemoryFreed, $"{disk.Name} was defragmented at entry {applied}, but has its log from {index} on.");
+            fail(
+                Law.MemoryFreed,
+                $"{disk.Name} was defragmented at entry {applied}, but still has WAL entries from {index} on.");
         }
     }
 }

@@ -54,7 +54,8 @@ internal sealed class DiskUsageCheck(LogStore store, DiskImage image)
         if (store.BytesSinceSnapshot < least || store.BytesSinceSnapshot > most)
         {
             throw new BrokenException(
-                $"{store.BytesSinceSnapshot} bytes are said to follow the snapshot, and {least} to {most} do");
+                $"the store reports {store.BytesSinceSnapshot} bytes after the snapshot, "
+                + $"but there are {least} to {most}");
         }
     }
 
@@ -69,13 +70,13 @@ internal sealed class DiskUsageCheck(LogStore store, DiskImage image)
             && SegmentHeader.Read(image.Read(second), out _) is { } header && header.FirstIndex <= keepFrom)
         {
             throw new BrokenException(
-                $"entries before {header.FirstIndex} are kept, and {keepFrom} is the first needed");
+                $"entries before {header.FirstIndex} are kept, but {keepFrom} is the first needed");
         }
 
         if (image.Names.FirstOrDefault(
             name => FileNames.ReadSnapshot(name) is { } kept && kept.Index < saved) is { } old)
         {
-            throw new BrokenException($"{old} is kept, and {saved} is the latest snapshot");
+            throw new BrokenException($"{old} is kept, but {saved} is the latest snapshot");
         }
     }
 }

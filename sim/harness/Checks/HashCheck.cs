@@ -49,7 +49,9 @@ internal static class HashCheck
             else if (order is not null && hash.Revision <= order.LastRevision && Of(order, hash) is var right
                 && right != hash.Hash)
             {
-                fail(Law.HashRight, $"By the order of writes the hash is {right:x8}, but the response was {hash}.");
+                fail(
+                    Law.HashRight,
+                    $"According to the order of writes the hash is {right:x8}, but the response was {hash}.");
             }
         }
     }

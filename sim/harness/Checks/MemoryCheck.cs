@@ -14,7 +14,8 @@ internal static class MemoryCheck
     {
         if (store.IsHistoryHeld)
         {
-            fail(Law.NoLeak, "After all calls ended, a store keeps compacted history for an answer that nobody reads.");
+            fail(
+                Law.NoLeak, "After all calls ended, a store keeps compacted history for a response that nobody reads.");
             return;
         }
 

@@ -363,7 +363,7 @@ internal sealed class Execution
         {
             var hadFaults = _history.Finish(null, converged: false).Faults.Count > 0;
             var despiteHealing = hadFaults ? ", though all faults were healed" : "";
-            Fail(Law.Convergence, $"A read was not answered{despiteHealing}. Still waiting: {DescribeWaiting()}.");
+            Fail(Law.Convergence, $"A read got no response{despiteHealing}. Still waiting: {DescribeWaiting()}.");
             return;
         }
 

@@ -21,5 +21,5 @@ internal readonly record struct ActiveMutant(string? Name, BugOption Option = Bu
     /// <param name="name">The name of its patch.</param>
     /// <exception cref="InvalidOperationException">This build has no such bug.</exception>
     public static IDisposable SwitchOn(string name) => (MutantSwitch.Find()
-        ?? throw new InvalidOperationException($"{name} needs the build with deliberate bugs.")).SwitchOn(name);
+        ?? throw new InvalidOperationException($"{name} needs the build with seeded bugs.")).SwitchOn(name);
 }

@@ -56,7 +56,7 @@ internal static class FailureText
     /// <summary>The commands that replay a schedule file, and that write its HTML page.</summary>
     public static string Commands(string path, string program) =>
         Section("replay", CommandFor(Path.GetFullPath(path), program))
-        + Section("page", PageCommandFor(Path.GetFullPath(path), program));
+        + Section("report", PageCommandFor(Path.GetFullPath(path), program));
 
     /// <summary>The command that writes the HTML page of a schedule file.</summary>
     public static string PageCommandFor(string path, string program) => $"{program} explain {Shell.Quote(path)}";

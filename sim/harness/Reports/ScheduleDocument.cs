@@ -49,7 +49,8 @@ internal static class ScheduleDocument
     {
         if (!ScheduleFile.IsOfSuite(text))
         {
-            throw new ScheduleFormatException("It has no workload and no suite: it is not of Vigil's own simulation.");
+            throw new ScheduleFormatException(
+                "The file has no workload and no suite, so it is not from Vigil's own simulation.");
         }
 
         var recorded = ScheduleFile.Read<StoredSetup>(text);
@@ -81,7 +82,7 @@ internal static class ScheduleDocument
         {
             return workload.Clients.Count > 0
                 ? SuiteCatalog.Find(setup.Suite) as WorkloadSuite ?? SuiteCatalog.For(workload)
-                : throw new ScheduleFormatException("Its workload has no clients.");
+                : throw new ScheduleFormatException("The file's workload has no clients.");
         }
 
         var name = setup.Search ?? setup.Suite;
@@ -92,7 +93,7 @@ internal static class ScheduleDocument
         }
 
         return suite.RejectMembers(setup.Members) is { } reason
-            ? throw new ScheduleFormatException($"Its members are invalid: {reason}")
+            ? throw new ScheduleFormatException($"The file's members are invalid: {reason}")
             : suite;
     }
 

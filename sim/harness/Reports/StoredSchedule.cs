@@ -28,16 +28,17 @@ internal static class StoredSchedule
         if (schedule.Mutant.Length == 0)
         {
             return !replay.Report.Holds ? $"It fails. {replay.Report.Findings[0]}"
-                : !replay.Fits ? "It no longer fits this build, so it might not reach the situation that it guards."
+                : !replay.Fits
+                    ? "The schedule no longer matches this build, so it might not reach the situation that it guards."
                 : null;
         }
 
         if (replay.Kind == ReplayResultKind.Gone)
         {
-            return $"It no longer violates {schedule.Law} with the bug {schedule.Mutant}.";
+            return $"The schedule no longer violates {schedule.Law} with the bug {schedule.Mutant}.";
         }
 
         var withoutBug = replay.Report.RepeatWithoutMutant();
-        return withoutBug.Holds ? null : $"It also fails with the bug off. {withoutBug.Findings[0]}";
+        return withoutBug.Holds ? null : $"The schedule also fails with the bug disabled. {withoutBug.Findings[0]}";
     }
 }

@@ -21,7 +21,7 @@ internal static class TestCode
             using Vigil.Sim.Harness.Workloads.Faults;
             using Xunit;
 
-            /// <summary>Broke {{schedule.Law}}; found by {{schedule.Strategy}}, seed {{seed}}, then shrunk.</summary>
+            /// <summary>Violated {{schedule.Law}}; found by {{schedule.Strategy}}, seed {{seed}}; shrunk.</summary>
             public sealed class {{name}}
             {
                 [Fact]

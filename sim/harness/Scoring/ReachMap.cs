@@ -44,7 +44,7 @@ internal sealed record ReachMap(
                 if (run.Failure is { } failure)
                 {
                     throw new InvalidOperationException(
-                        $"Without any mutant, seed {seed} of {suite} broke {failure}");
+                        $"Without any mutant, seed {seed} of {suite} violated {failure}");
                 }
 
                 Note(seeds, reached, seed);

@@ -64,14 +64,18 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     public IEnumerable<string> Remarks =>
     [
         .. Races.Select(static race => $"data race: {race}"),
-        .. Races.Count > 0 ? [$"list those that are harmless in {KnownRaces.FileName}"] : Array.Empty<string>(),
-        .. Warnings.Take(IsRed ? 0 : MaxWarnings).Select(static race => $"data race that did no harm here: {race}"),
+        .. Races.Count > 0 ? [$"list harmless data races in {KnownRaces.FileName}"] : Array.Empty<string>(),
+        .. Warnings.Take(IsRed ? 0 : MaxWarnings).Select(static race => $"data race that caused no failure: {race}"),
         .. Warnings.Count > MaxWarnings && !IsRed
-            ? [string.Create(CultureInfo.InvariantCulture, $"{Warnings.Count - MaxWarnings} more: --races lists them")]
+            ? [string.Create(
+                CultureInfo.InvariantCulture,
+                $"{Warnings.Count - MaxWarnings} more data races; use --races to list them")]
             : Array.Empty<string>(),
         .. Uncontrolled.Select(static what => $"not controlled by the search: {what}"),
-        .. Restart is null ? [] : new[] { $"searched with fresh static fields, since {Restart}" },
-        .. BuiltFor is null ? [] : new[] { $"built for .NET {BuiltFor} but run on a later one, maybe the cause" },
+        .. Restart is null ? [] : new[] { $"static fields were reset before each execution, because {Restart}" },
+        .. BuiltFor is null
+            ? []
+            : new[] { $"built for .NET {BuiltFor} but run on a later version, which might be the cause" },
     ];
 }
 
@@ -98,15 +102,17 @@ internal sealed record ControlledFailure(WorkerFailure Found, string? Doubt)
     /// <param name="bySeed">The command that brings it back from its seed; null for none.</param>
     public string Tell(string page, string replay, string? bySeed) =>
         Text
-        + Section("shrunk", Found.IsCutShort ? "until its time was up: --shrink-seconds gives more" : "")
+        + Section(
+            "shrunk", Found.IsCutShort ? "stopped at the time limit; increase --shrink-seconds to shrink further" : "")
         + Section(
             "fresh",
             Doubt is not null
-                ? $"not the same in a new process: {Doubt}. Some state outlives an execution, such as a static "
-                    + "field or a file. ResetsStatics, or --reset-statics, resets static fields each time."
+                ? $"the failure was not reproduced in a new process: {Doubt}. Some state outlives an execution, "
+                    + "such as a static field or a file. "
+                    + "Use ResetsStatics or --reset-statics to reset static fields before each execution."
                 : Found.FailsAlways ? "the test fails under every schedule that was tried"
-                : "the failure is the same in a new process")
+                : "the failure was reproduced in a new process")
         + Section("plain run", Diagnosis ?? "")
-        + Section("page", page)
+        + Section("report", page)
         + (Section("replay", replay) + BySeed(bySeed)).TrimEnd();
 }

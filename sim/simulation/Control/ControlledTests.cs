@@ -70,7 +70,7 @@ internal sealed class ControlledTests
         (path, settings) = (Path.GetFullPath(path), settings is null ? null : Path.GetFullPath(settings));
         if (!File.Exists(path))
         {
-            throw new ControlledTestException($"{path} does not exist. Build the tests first, and name their .dll.");
+            throw new ControlledTestException($"{path} does not exist. Build the tests first, and specify their .dll.");
         }
 
         try
@@ -80,7 +80,7 @@ internal sealed class ControlledTests
         catch (BadImageFormatException)
         {
             throw new ControlledTestException(
-                $"{path} is not an assembly. Build the tests and name their .dll, or use `vigil-sim test`.");
+                $"{path} is not an assembly. Build the tests and specify their .dll, or use `vigil-sim test`.");
         }
 
         var framework = await ControlledFramework.GetAsync(InstalledRuntime.For(path), onStep, stop);
@@ -171,8 +171,8 @@ internal sealed class ControlledTests
         return (await _worker.RunAsync(request, OnProgress, stop)).Failure;
 
         void OnProgress(WorkerProgress progress) => onDebuggee?.Invoke(
-            $"The test waits for a debugger: attach one to process {progress.Debuggee}. It stops at your breakpoints, "
-            + "and at the step that decides the failure.");
+            $"The test is waiting for a debugger. Attach a debugger to process {progress.Debuggee}. "
+            + "The test stops at your breakpoints, and at the step that causes the failure.");
     }
 
     private WorkerRequest RequestFor(string name, SimulationSchedule schedule) => new(AssemblyPath)
@@ -261,7 +261,8 @@ internal sealed class ControlledTests
         Action<WorkerProgress>? onProgress,
         CancellationToken stop)
     {
-        var unsearched = passed with { Explored = $"{passed.Explored}; not first use (--reset-statics)" };
+        var unsearched = passed with { Explored =
+            $"{passed.Explored}; static initialization was not tested (use --reset-statics)" };
         if (before.Assemblies > MaxAssembliesToReload)
         {
             return unsearched;
@@ -279,7 +280,7 @@ internal sealed class ControlledTests
         // Some code does not work in an assembly that can be unloaded.
         return doubt is not null || (result.NotSearched ?? answer.FirstFailure) is not null ? unsearched
             : result.Failure is null ? passed
-            : result with { Seeds = null, Restart = "its threads meet at the first use of something static" };
+            : result with { Seeds = null, Restart = "threads conflict during static initialization" };
     }
 
     /// <summary>Searches, and checks that a failure is not caused by the search itself.</summary>
@@ -334,7 +335,7 @@ internal sealed class ControlledTests
             },
             answer,
             answer.PassesOnlyOnce ? $"the test passes only once in a process: {FirstLine(failure.Message)}"
-            : again is null ? $"a failure did not repeat in a new process: {FirstLine(failure.Message)}"
+            : again is null ? $"a failure was not reproduced in a new process: {FirstLine(failure.Message)}"
             : null);
     }
 }

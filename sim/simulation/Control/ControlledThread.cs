@@ -120,7 +120,7 @@ internal sealed class ControlledThread(string name)
     {
         if (Interlocked.Increment(ref _ends) >= MaxEnds)
         {
-            ControlledThreads.Note($"the thread {name}, which never ends, and keeps the memory of each execution");
+            ControlledThreads.Note($"the thread {name}, which never ends and retains the memory of each execution");
             Park();
         }
     }

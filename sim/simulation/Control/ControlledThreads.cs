@@ -100,7 +100,7 @@ internal sealed class ControlledThreads : IThreads
     {
         if (!IsPossible)
         {
-            throw new InvalidOperationException("This process does not run on the controlled framework.");
+            throw new InvalidOperationException("This process does not run on the instrumented runtime.");
         }
 
         if (Scheduler.Threads is null)

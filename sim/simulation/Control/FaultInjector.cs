@@ -129,7 +129,7 @@ internal sealed class FaultInjector
         if (_stalledStep > 0 && _stalledStep == _scheduler.Steps)
         {
             var time = Stalls[_scheduler.Choices.Next(ChoiceKind.Fault, $"{StallSite}.time", Stalls.Count)];
-            _onFault?.Invoke("the machine", $"is busy for {time} ms, in which sleeps and time-outs run out");
+            _onFault?.Invoke("the machine", $"is busy for {time} ms, during which sleeps and timeouts expire");
             _scheduler.StandStill(TimeSpan.FromMilliseconds(time));
         }
     }

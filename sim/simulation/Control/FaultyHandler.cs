@@ -50,6 +50,6 @@ internal sealed class FaultyHandler(HttpMessageHandler answering) : DelegatingHa
 
         response.Dispose();
         throw new HttpRequestException(
-            HttpRequestError.ResponseEnded, "The connection ended before there was an answer.");
+            HttpRequestError.ResponseEnded, "The connection was closed before a response arrived.");
     }
 }

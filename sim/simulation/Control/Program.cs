@@ -53,7 +53,7 @@ internal static class Program
     {
         var caller = new StreamReader(Console.OpenStandardInput());
         var request = JsonSerializer.Deserialize(caller.ReadLine() ?? "", WorkerJson.Default.WorkerRequest)
-            ?? throw new InvalidOperationException("There is no request.");
+            ?? throw new InvalidOperationException("The worker process received no request.");
         EndWith(caller, request.Folder);
         TemporaryFiles.Install(request.Folder);
         Console.SetIn(TextReader.Null);

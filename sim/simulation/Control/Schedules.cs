@@ -92,8 +92,8 @@ public static class Schedules
         if (type is null || IsClosure(type))
         {
             throw new ArgumentException(
-                "The test uses variables of the surrounding method, but runs in another process, which does not have "
-                + "them. Declare them inside the test, or make it a method.",
+                "The test uses variables of the surrounding method. The test runs in another process, where these "
+                + "variables do not exist. Declare the variables inside the test, or make the test a method.",
                 nameof(test));
         }
 

@@ -13,7 +13,7 @@ internal static class SimulationLimits
 
     /// <summary>The test has a single schedule, so only the environment can differ.</summary>
     public const string Environment =
-        "Nothing in it runs concurrently, so it depends on real time or on something else that is simulated.";
+        "Nothing in the test runs concurrently, so it depends on real time or on something else that is simulated.";
 
     private const string FileTimes = "File times are real, and the simulated clock is up to a minute ahead of them.";
     private const string ElapsedTime = "Computation takes no virtual time.";

@@ -47,7 +47,8 @@ internal sealed record TestSearch(ScheduleOptions Options)
         if (IsRunning)
         {
             return Task.FromResult(
-                new TestOutcome(false, "Its [Simulated] is of an earlier release: update the package."));
+                new TestOutcome(
+                    false, "The test's [Simulated] attribute is from an earlier release. Update the package."));
         }
 
         var search = new TestSearch(OptionsOf(type, method));
@@ -153,7 +154,7 @@ internal sealed record TestSearch(ScheduleOptions Options)
                 $"The test itself passed in {counts}.{remarks}\n{FailureSections.BySeed(PasteSeed(result.Seeds))}")
             : result.NotSearched is { } why ? new TestOutcome(false, $"{label} is not searched. {why}{remarks}")
             : new TestOutcome(true, $"{label}: {counts}; {result.Explored}{remarks}"
-                + (result.Untried is { } untried ? $"\nincomplete: {untried}; raise Seconds" : "")
+                + (result.Untried is { } untried ? $"\nincomplete: {untried}; increase Seconds" : "")
                 + (result.FaultGap is { } gap ? $"\nincomplete: {gap}" : ""));
 
         void SaveUnshrunk(WorkerProgress progress)

@@ -366,7 +366,7 @@ internal sealed class ThreadScheduler(
         }
         else if (!end.IsCompleted && ControlledThreads.Test is { IsCompleted: false })
         {
-            _waiting.Add("the test waits for its set-up, its cleanup, or an async void method");
+            _waiting.Add("the test waits for its setup, its cleanup, or an async void method");
         }
 
         _awaitedLocks = [.. _threads.Where(static one => one.WaitsFor is not null).Select(static one => one.Entering)
@@ -528,8 +528,8 @@ internal sealed class ThreadScheduler(
             if (!isIdle && !controlled.WaitForEnd(UnwindTimeout))
             {
                 throw new UncontrolledException(
-                    $"The thread {controlled.Name} did not end with the test, because it catches the exception "
-                    + "that should end it. End it in the test.");
+                    $"The thread {controlled.Name} did not end with the test, "
+                    + "because it catches the exception that should end it. Stop the thread before the test ends.");
             }
         }
     }

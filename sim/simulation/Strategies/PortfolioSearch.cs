@@ -45,7 +45,7 @@ internal sealed class PortfolioSearch(IReadOnlyList<(string Name, ISearch Search
     {
         if (_chooser is not { } chose || chooser is not Coverage.Observed observed)
         {
-            throw Invariant.Unreachable("An execution ended that did not begin.");
+            throw Invariant.Unreachable("An execution ended without having started.");
         }
 
         members[_member].Search.End(chose, choices);

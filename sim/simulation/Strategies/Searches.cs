@@ -55,8 +55,8 @@ internal static class Searches
                 .Select(static member => (member.ToString(), Create(member))),
         ]),
         _ when OfCoyote.Contains(strategy) => throw new ArgumentException(
-            $"{strategy} is for tests of a SimWorld, and needs the class CoyoteSimulation of the package "
-            + "Vigil.Simulation.Coyote.",
+            $"{strategy} is only for tests that take a SimWorld. "
+            + "Use the class CoyoteSimulation from the package Vigil.Simulation.Coyote.",
             nameof(strategy)),
         _ => throw Invariant.Unreachable("Unknown strategy."),
     };

@@ -38,7 +38,7 @@ internal static class FailureSections
     public static string Trace(
         IReadOnlyList<(string Text, bool IsMarked)> lines, int maxLines = 120, Func<int, bool>? isDeciding = null)
     {
-        var text = new StringBuilder("story\n");
+        var text = new StringBuilder("trace\n");
         var leftOut = 0;
         foreach (var (i, (line, isMarked)) in lines.Index())
         {

@@ -29,7 +29,7 @@ internal sealed record HungStep(Scheduler Scheduler, ulong? Seed, TimeSpan Limit
             $"Step {Scheduler.Steps} does not end: {Scheduler.DescribeStep()}. It has run for "
                 + $"{Limit.TotalSeconds:0.###} s of real time. Look for");
         return Scheduler.Threads is not null
-            ? $"{what} a loop that never waits, or a blocking call to native code. Its process was ended."
+            ? $"{what} a loop that never waits, or a blocking call to native code. The test process was terminated."
             : $"{what} a blocking call (Wait, Result, a sleep, a lock that is held), or a loop that only awaits "
                 + "completed tasks, such as Task.Delay(0). Its thread can't be stopped and keeps running: "
                 + $"`dotnet-stack report -p {Environment.ProcessId}` shows where it is.";

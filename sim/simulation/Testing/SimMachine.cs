@@ -147,7 +147,7 @@ public sealed class SimMachine
         {
             if (_world.Host is not { } host || !await host.HandleSigtermAsync() || _hasReturned)
             {
-                Exit("is ended by the signal", Terminated);
+                Exit("is terminated by the signal", Terminated);
             }
         });
         return _stopped.Task;
@@ -170,7 +170,7 @@ public sealed class SimMachine
     /// <remarks>The search decides which unsynced data remains on the disk.</remarks>
     public void CutPower()
     {
-        LosePower("FAULT loses its power and restarts");
+        LosePower("FAULT loses power and restarts");
         Reboot();
         _world.Host?.HaltIfKilled();
     }
@@ -183,7 +183,7 @@ public sealed class SimMachine
     /// </remarks>
     public void PowerOff()
     {
-        LosePower("FAULT loses its power");
+        LosePower("FAULT loses power");
         _world.Network.SetPowered(Name, isPowered: false);
         _world.Host?.HaltIfKilled();
     }
@@ -195,7 +195,8 @@ public sealed class SimMachine
     public void LimitDisk(long? freeBytes)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(freeBytes ?? 0, nameof(freeBytes));
-        _world.Log(Name, freeBytes is null ? "FAULT disk has room again" : $"FAULT disk has {freeBytes} bytes left");
+        _world.Log(
+            Name, freeBytes is null ? "FAULT disk has free space again" : $"FAULT disk has {freeBytes} bytes left");
         Disk.Faults = Disk.Faults with { CapacityBytes = Disk.UsedBytes + freeBytes };
     }
 

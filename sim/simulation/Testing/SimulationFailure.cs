@@ -9,7 +9,7 @@ namespace Vigil.Sim.Testing;
 public sealed record SimulationFailure
 {
     private const string Unstable =
-        "The same choices led to another execution, so this failure can't be replayed. The\n"
+        "The same choices led to a different execution, so this failure can't be replayed. The\n"
         + "test depends on a real clock, thread or random number, or on static state.";
 
     private const string UnseededAdvice =
@@ -70,7 +70,7 @@ public sealed record SimulationFailure
             + Section("unstable", IsDeterministic ? "" : Unstable)
             + Section("shrunk", HasUnseededInput ? "" : shrunk)
             + Trace([.. lines], isDeciding: index => Lines[index].IsOfSearch)
-            + Section("page", PagePath)
+            + Section("report", PagePath)
             + Section("replay", Again)
             + BySeed(string.Join('\n', Commands.Skip(1)));
     }
@@ -120,7 +120,7 @@ public sealed record SimulationFailure
                     CultureInfo.InvariantCulture,
                     $"Simulation.Run(0x{Seed:x}, options, test) for the original failure; ")
                 : "";
-            return $"{bySeed}Simulation.Replay(failure.Schedule, test) for this one";
+            return $"{bySeed}Simulation.Replay(failure.Schedule, test) for the shrunk failure";
         }
     }
 }

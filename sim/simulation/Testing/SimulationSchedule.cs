@@ -68,7 +68,8 @@ public sealed record SimulationSchedule
         ArgumentNullException.ThrowIfNull(text);
         if (ScheduleFile.IsOfSuite(text))
         {
-            throw new ScheduleFormatException("It is of Vigil's own simulation, not of a test: use vigil-sim replay.");
+            throw new ScheduleFormatException(
+                "The schedule is from Vigil's own simulation, not from a test. Use vigil-sim replay.");
         }
 
         var (message, strategy, seed, hash, setup, choices, order) = ScheduleFile.Read<TestSetup>(text);

@@ -217,9 +217,9 @@ internal sealed class TestExecution
             return string.Create(
                 CultureInfo.InvariantCulture,
                 $"Virtual time did not advance for {_scheduler.StepsAtOneTimeMax} steps, at "
-                    + $"{_scheduler.Now.TotalSeconds:0.###} s. The last step was of {_scheduler.DescribeStep()}. Time "
-                    + $"advances only when all tasks wait: a loop that yields until something happens must await that, "
-                    + $"or a delay. {who}.");
+                    + $"{_scheduler.Now.TotalSeconds:0.###} s. The last step was in {_scheduler.DescribeStep()}. Time "
+                    + $"advances only when all tasks wait. "
+                    + $"A loop that yields until an event occurs must await the event or a delay instead. {who}.");
         }
 
         if (_scheduler.Steps >= maxSteps)
@@ -231,8 +231,8 @@ internal sealed class TestExecution
         }
 
         var why = _findings.Woken is { } woken
-            ? $"If they should not be waiting, code has left the simulation: {woken}"
-            : "They wait for one another, or for something that never happens; no code left the simulation.";
+            ? $"If these tasks should not be waiting, code has left the simulation: {woken}"
+            : "These tasks wait for one another, or for something that never happens; no code left the simulation.";
         return $"The test is deadlocked: {who}. {why}";
     }
 }

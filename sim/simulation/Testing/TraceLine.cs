@@ -16,7 +16,7 @@ internal sealed record TraceLine(TimeSpan? At, string Who, string What)
     public const string Paused = "PAUSED ";
 
     /// <summary>The text when the search lets another thread of the pool continue.</summary>
-    public const string Moved = "MOVED to another thread of the pool";
+    public const string Moved = "MOVED to another thread pool thread";
 
     /// <summary>Whether it tells what the search did to the test, and not what the test did.</summary>
     public bool IsOfSearch =>

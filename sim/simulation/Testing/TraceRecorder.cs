@@ -54,19 +54,19 @@ internal sealed class TraceRecorder
         var frame = message.Frame;
         return message.Words ?? frame.Kind switch
         {
-            FrameKind.Headers => $"{name} begins",
+            FrameKind.Headers => $"{name} starts",
             FrameKind.HalfClose => $"{name} gets no more requests",
             FrameKind.Reset => $"{name} is canceled",
             FrameKind.Trailers when frame.Status.StatusCode != StatusCode.OK =>
                 $"{name} fails: {frame.Status.StatusCode}, {frame.Status.Detail}",
             FrameKind.Trailers when FormatPayload is not null && frame.Payload.Length == 0 => $"{name} is done",
-            _ when FormatPayload is { } format => $"{name} {(message.IsRequest ? "" : "answers ")}{format(message)}",
+            _ when FormatPayload is { } format => $"{name} {(message.IsRequest ? "" : "returns ")}{format(message)}",
             FrameKind.Trailers when network.ServerOf(message.From)?.WordsOf(message.Method) is { } words =>
-                frame.Payload.Length == 0 ? $"{name} is done" : $"{name} answers {words.Response(frame.Payload)}",
+                frame.Payload.Length == 0 ? $"{name} is done" : $"{name} returns {words.Response(frame.Payload)}",
             FrameKind.Message when network.ServerOf(message.To)?.WordsOf(message.Method) is { } words =>
                 $"{name} {words.Request(frame.Payload)}",
             FrameKind.Message when network.ServerOf(message.From)?.WordsOf(message.Method) is { } words =>
-                $"{name} answers {words.Response(frame.Payload)}",
+                $"{name} returns {words.Response(frame.Payload)}",
             _ => $"{name}, {frame.Payload.Length} bytes",
         };
     }

@@ -33,11 +33,11 @@ public sealed class PrintedLineTests : IDisposable
             Assert.Equal((1, Story(output)), (codeAgain, Story(again)));
         }
 
-        var (pageCode, explained, _) = Run(_there, After("page", output));
+        var (pageCode, explained, _) = Run(_there, After("report", output));
         Assert.Equal(1, pageCode);
         Assert.Contains(Assert.Single(_here.GetFiles("*.html", SearchOption.AllDirectories)).FullName, explained);
 
-        static string Story(string text) => text.Split("story\n")[1].Split("\n\n")[0];
+        static string Story(string text) => text.Split("trace\n")[1].Split("\n\n")[0];
     }
 
     /// <summary>The name of a file has the hash of its execution. Nothing waits for the shrinking.</summary>

@@ -12,11 +12,11 @@ namespace Vigil.Tests.Sim.Cli;
 public sealed class SimCommandTests
 {
     [Theory]
-    [InlineData("run --races", "--races is for tests of your own")]
-    [InlineData("run --filter Foo -n 20", "--filter is for tests of your own")]
-    [InlineData("run --exhaust", "--exhaust is for tests of your own")]
-    [InlineData("run --faults http", "--faults is for tests of your own")]
-    [InlineData("run --schedule f.json", "--schedule is for tests of your own")]
+    [InlineData("run --races", "--races applies only to your own tests")]
+    [InlineData("run --filter Foo -n 20", "--filter applies only to your own tests")]
+    [InlineData("run --exhaust", "--exhaust applies only to your own tests")]
+    [InlineData("run --faults http", "--faults applies only to your own tests")]
+    [InlineData("run --schedule f.json", "--schedule applies only to your own tests")]
     [InlineData("run a.dll --members 3", "--members is for Vigil's own simulation")]
     [InlineData("run a.dll --mutant RepeatAfterSync", "--mutant is for Vigil's own simulation")]
     [InlineData("run a.dll --hash", "--hash is for Vigil's own simulation")]
@@ -35,10 +35,11 @@ public sealed class SimCommandTests
     [InlineData("replay f.json --test --exact", "--exact has no effect with --test")]
     [InlineData("replay f.json --members 3", "--members only has an effect with --seed")]
     [InlineData("replay --seed 1 --exact", "--exact is for a schedule file")]
-    [InlineData("replay --seed 1 --races", "--races is for tests of your own")]
+    [InlineData("replay --seed 1 --races", "--races applies only to your own tests")]
     [InlineData("replay a.dll --seed 1 --members 3", "--members is for Vigil's own simulation")]
-    [InlineData("audit --etcd etcd --wipe", "--wipe is only for --endpoints")]
-    [InlineData("audit --endpoints http://h:1 --data-dir d", "--data-dir is only for members that the audit starts")]
+    [InlineData("audit --etcd etcd --wipe", "--wipe applies only to --endpoints")]
+    [InlineData(
+        "audit --endpoints http://h:1 --data-dir d", "--data-dir applies only to members that the audit starts")]
     public void An_option_without_effect_is_refused(string line, string complaint) =>
         Assert.StartsWith(complaint, Find(line), StringComparison.Ordinal);
 

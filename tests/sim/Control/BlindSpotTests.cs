@@ -21,7 +21,7 @@ public sealed class BlindSpotTests
     [InlineData("Reference", "PAUSED before a reference is written")]
     [InlineData("Lock_that_is_held_over_an_await", "MOVED to another thread")]
     [InlineData("Forgets_to_wait", "is ready, but has not run when the test fails")]
-    [InlineData("Check_then_insert", @"PAUSED before the answer to SELECT COUNT\(\*\) FROM Customers")]
+    [InlineData("Check_then_insert", @"PAUSED before the response to SELECT COUNT\(\*\) FROM Customers")]
     public Task A_bug_is_found_without_options(string test, string line) => FindAsync(test, line, Options);
 
     [Theory]

@@ -70,7 +70,9 @@ public sealed class CommandTests : IDisposable
         var (exitCode, output, _) = process.End();
         Assert.Equal(4, exitCode);
         Assert.EndsWith(
-            "None of 2 tests failed; 1 passed.\n1 were stopped, or had not begun.\n", output, StringComparison.Ordinal);
+            "None of 2 tests failed; 1 passed.\n1 were stopped, or had not started.\n",
+            output,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -114,7 +116,7 @@ public sealed class CommandTests : IDisposable
             "test", Assembly, "--settings", "ci.runsettings", "--filter", ".TUnitTests", "--baseline", "known.txt",
             "--locks", "--strategy", "Pct3", "-n", "2");
         Assert.Equal(0, exitCode);
-        Assert.Matches("Set_up: .*explored waits, locks; not fields.*\nThe test passed", output);
+        Assert.Matches("Set_up: .*explored waits, locks; not explored: fields.*\nThe test passed", output);
         Assert.Contains("ci.runsettings: the search ignores MaxCpuCount.", errors, StringComparison.Ordinal);
         Assert.Matches("known.txt:1: .* matches no test.*Save the file as UTF-8", errors);
     }

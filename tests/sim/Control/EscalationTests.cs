@@ -41,7 +41,7 @@ public sealed class EscalationTests
         "The test is deadlocked",
         @"^ +a thread waits for a lock, in BugTests.Locked \(BugTests.cs:\d+\).*; it wants lock 1$",
         @"^ +a thread waits in CancellationTokenRegistration.Dispose, in BugTests.Locked .*; it holds lock 1$",
-        @"more steps like these$")]
+        @"more similar steps$")]
     [Trait("Category", "Long")]
     public async Task A_bug_is_found_and_told_in_the_names_of_the_test(string test, params string[] lines)
     {
@@ -85,7 +85,9 @@ public sealed class EscalationTests
         Assert.False(result.IsRed);
         Assert.StartsWith(
             "CorrectTests._isReady is read in ", Assert.Single(result.Warnings), StringComparison.Ordinal);
-        Assert.Equal("explored waits, locks, 2 shared places, stalls to 50 ms; not --faults", result.Explored);
+        Assert.Equal(
+            "explored waits, locks, 2 shared-memory accesses, stalls up to 50 ms; not explored: --faults",
+            result.Explored);
     }
 
     [Fact]
@@ -94,7 +96,7 @@ public sealed class EscalationTests
         var result = await SearchAsync("Static_counter");
         Assert.Null(result.Failure?.Text ?? result.NotSearched);
         Assert.StartsWith("the test passes only once", result.Restart, StringComparison.Ordinal);
-        Assert.Equal("nothing in it runs concurrently", result.Explored);
+        Assert.Equal("nothing in the test runs concurrently", result.Explored);
     }
 
     [Fact]

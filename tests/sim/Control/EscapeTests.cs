@@ -58,7 +58,7 @@ public sealed class EscapeTests
     public async Task A_failure_caused_by_leftover_static_state_restarts_the_search_with_fresh_static_fields()
     {
         var result = await SearchAsync(nameof(FailTheThirdTime));
-        Assert.StartsWith("a failure did not repeat in a new process", result.Restart, StringComparison.Ordinal);
+        Assert.StartsWith("a failure was not reproduced in a new process", result.Restart, StringComparison.Ordinal);
         Assert.Equal((5, false, null), (result.Executions, result.IsRed, result.NotSearched));
     }
 

@@ -111,7 +111,7 @@ public sealed class FaultTests
         var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(
             () => StrictSearch.CheckAsync(test, Some with { Faults = faults }));
         Assert.Contains($"{line}\n", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("the failure is the same in a new process", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("the failure was reproduced in a new process", failure.Message, StringComparison.Ordinal);
     }
 
     private sealed class Shop : HttpMessageHandler

@@ -18,7 +18,7 @@ public sealed class OtherFrameworksTests
     [InlineData("Second_try", "[Retry]")]
     [InlineData("Context", "TestContext.Current")]
     public async Task A_test_that_needs_the_engine_of_TUnit_is_not_searched(string test, string what) => Assert.Equal(
-        $"The test needs {what}, which only the runner of its framework provides.",
+        $"The test needs {what}, which only its test framework's runner provides.",
         (await (await Opened.Value).SearchAsync($"{Tests}.EngineTests.{test}", new ScheduleOptions())).NotSearched);
 
     [Fact]

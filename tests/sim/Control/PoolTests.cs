@@ -83,7 +83,7 @@ public sealed class PoolTests
         var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(
             () => StrictSearch.CheckAsync(test, Options));
         Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
-        Assert.Contains("the failure is the same in a new process", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("the failure was reproduced in a new process", failure.Message, StringComparison.Ordinal);
     }
 
     private sealed class Finalized(TaskCompletionSource ran)

@@ -16,7 +16,8 @@ internal static class StrictSearch
         var outcome = await new TestSearch(options with { Escalates = false })
             .RunAsync(type.Assembly.Location, $"{type.FullName}.{test.Method.Name}", test.Method.Name);
         Assert.True(
-            outcome.IsSearched && !outcome.Text.Contains("fresh static", StringComparison.Ordinal), outcome.Text);
+            outcome.IsSearched && !outcome.Text.Contains("static fields were reset", StringComparison.Ordinal),
+            outcome.Text);
     }
 
     /// <summary>Searches a test of an assembly.</summary>

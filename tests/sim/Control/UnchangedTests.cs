@@ -154,7 +154,7 @@ public sealed class UnchangedTests
     [Fact]
     public async Task A_missing_assembly_is_named() =>
         Assert.EndsWith(
-            "nowhere.dll does not exist. Build the tests first, and name their .dll.",
+            "nowhere.dll does not exist. Build the tests first, and specify their .dll.",
             (await Assert.ThrowsAsync<ControlledTestException>(() => ControlledTests.OpenAsync("nowhere.dll"))).Message,
             StringComparison.Ordinal);
 

@@ -16,7 +16,7 @@ public sealed class WorkerTests
     public async Task Its_exit_code_is_reported()
     {
         var failure = await Assert.ThrowsAsync<ControlledTestException>(() => EndsAtOnce.RunAsync(Large));
-        Assert.StartsWith("The process of the test ended with 1", failure.Message, StringComparison.Ordinal);
+        Assert.StartsWith("The test process exited with code 1", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

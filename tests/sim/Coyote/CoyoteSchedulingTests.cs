@@ -148,7 +148,8 @@ public sealed class CoyoteSchedulingTests
     [Fact]
     [Trait("Category", "Slow")]
     public void The_command_ends_with_the_report_of_Coyote() => Assert.Matches(
-        @"\nCoyote: Controlled \d+ operations: .*\nCoyote: Degree of concurrency: (.*\n){3}All laws held in 3 .*\n$",
+        @"\nCoyote: Controlled \d+ operations: .*\nCoyote: Degree of concurrency: (.*\n){3}"
+            + @"All properties passed in 3 .*\n$",
         SimProcessRun.Run("run", "-n", "3", "--strategy", "CoyotePct").Output);
 
     /// <summary>Three processes yield many times. Returns who ran, and on which thread.</summary>

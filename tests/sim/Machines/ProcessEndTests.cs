@@ -140,7 +140,7 @@ public sealed class ProcessEndTests
             () => OnMachines.ExploreAsync(SaveWithoutTransactionAsync, executions: 100));
 
         Assert.Contains("An order has no outbox row.", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("the failure is the same in a new process", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("the failure was reproduced in a new process", failure.Message, StringComparison.Ordinal);
     }
 
     private static async Task SaveWithoutTransactionAsync(SimWorld world)

@@ -97,7 +97,7 @@ public sealed class StaticStateTests
         var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(
             () => OnMachines.CheckAsync(LoseMountedFileAsync));
 
-        string[] lines = ["writes 3 bytes to /var/lib/vigil-sim-test/order", "FAULT loses its power"];
+        string[] lines = ["writes 3 bytes to /var/lib/vigil-sim-test/order", "FAULT loses power"];
         Assert.All(lines, line => Assert.Contains(line, failure.Message, StringComparison.Ordinal));
     }
 

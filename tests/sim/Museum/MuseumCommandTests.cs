@@ -55,7 +55,7 @@ public sealed class MuseumCommandTests : IDisposable
     [InlineData("--exhibit", "99999", "there is no '99999'")]
     [InlineData("--seeds", "0", "must be at least 1")]
     [InlineData("-w", "xml", "neither simple nor json")]
-    [InlineData("--strategy", "CoyoteRandom", "not measured here")]
+    [InlineData("--strategy", "CoyoteRandom", "does not support Coyote's")]
     [Trait("Category", "Slow")]
     public void Invalid_museum_arguments_are_refused_with_the_reason(string option, string value, string reason)
     {

@@ -17,11 +17,11 @@ public sealed class BadInputLaws
         { "not json", "not valid JSON" },
         { "{}", "not a schedule file" },
         { "[1, 2]", "not a schedule file" },
-        { """{"kind": "vigil-schedule", "format": 99}""", "Use the build that wrote it" },
-        { """{"kind": "vigil-schedule", "format": 1}""", "something is missing" },
-        { """{"kind": "vigil-schedule", "format": "2"}""", "Its format is \"2\", and this build reads 1 to 4" },
-        { """{"kind": "vigil-schedule", "format": null}""", "Its format is null, and this build reads 1 to 4" },
-        { """{"kind": "vigil-schedule"}""", "Its format is missing, and this build reads 1 to 4" },
+        { """{"kind": "vigil-schedule", "format": 99}""", "Use the build that wrote the file" },
+        { """{"kind": "vigil-schedule", "format": 1}""", "a required value is missing" },
+        { """{"kind": "vigil-schedule", "format": "2"}""", "The file's format is \"2\", but this build reads 1 to 4" },
+        { """{"kind": "vigil-schedule", "format": null}""", "The file's format is null, but this build reads 1 to 4" },
+        { """{"kind": "vigil-schedule"}""", "The file's format is missing, but this build reads 1 to 4" },
     };
 
     [Theory]

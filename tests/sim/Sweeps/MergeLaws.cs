@@ -57,8 +57,10 @@ public sealed partial class MergeLaws
         var said = Said(parts);
         Assert.Equal(Said(whole), said);
         Assert.Contains(said, line => line.Contains("seen once, twice", StringComparison.Ordinal));
-        Assert.Contains(said, line => line.Contains("but Pct3 learns from them", StringComparison.Ordinal));
-        Assert.Contains(said, line => line.EndsWith("breaks a law was below 2.50 % (95 %).", StringComparison.Ordinal));
+        Assert.Contains(
+            said, line => line.Contains("but Pct3 learns from earlier executions", StringComparison.Ordinal));
+        Assert.Contains(
+            said, line => line.EndsWith("violates a property was below 2.50 % (95 %).", StringComparison.Ordinal));
         Assert.Contains(said, line => line.StartsWith("PCT: a bug of depth 3 or less", StringComparison.Ordinal));
         Assert.Contains("\"failureChanceMax\": 0.025", whole.Merge(), StringComparison.Ordinal);
 
@@ -66,10 +68,10 @@ public sealed partial class MergeLaws
         {
             var (code, output, errors) = SimProcessRun.Run("merge", scratch.Folder);
             Assert.True(code == 0, errors);
-            var table = output[output.IndexOf("can it stop?", StringComparison.Ordinal)..];
+            var table = output[output.IndexOf("coverage estimate", StringComparison.Ordinal)..];
             return
             [
-                .. table.Split('\n').Where(line => !line.Contains("more until") && !line.StartsWith("All laws"))
+                .. table.Split('\n').Where(line => !line.Contains("runs until") && !line.StartsWith("All properties"))
                     .Select(line => Widths().Replace(line, " ")),
             ];
         }

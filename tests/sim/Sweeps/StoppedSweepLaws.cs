@@ -77,7 +77,9 @@ public sealed class StoppedSweepLaws
         Assert.Equal(0, code);
         var broken = SweepFile.Read(File.ReadAllBytes(scratch.PathOf("shard-1-of-1.json"))).Answer.BrokenCount;
         Assert.Contains(
-            $"Shard 1/1 is done already: 40 executions, {broken} broke a law", output, StringComparison.Ordinal);
+            $"Shard 1/1 is already complete: 40 executions, {broken} violated a property",
+            output,
+            StringComparison.Ordinal);
         Assert.Equal(before, scratch.Files);
     }
 

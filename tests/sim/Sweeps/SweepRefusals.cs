@@ -33,11 +33,11 @@ public sealed class SweepRefusals : IDisposable
     /// <summary>A text in the file of shard 2, its replacement, and the resulting error.</summary>
     public static TheoryData<string, string, string> Damages => new()
     {
-        { "\"format\": 1", "\"format\": 2", "Use the build that wrote it" },
+        { "\"format\": 1", "\"format\": 2", "Use the build that wrote the file" },
         { "\"vigil-sweep\"", "\"vigil-schedule\"", "not a shard" },
-        { "\"counts\"", "\"count\"", "not valid JSON, or something is missing" },
+        { "\"counts\"", "\"count\"", "not valid JSON, or a required value is missing" },
         { "\"complete\": true", "\"complete\": false", "complete" },
-        { "\"complete\": true", "\"complete\": null", "something is missing" },
+        { "\"complete\": true", "\"complete\": null", "a required value is missing" },
         { "\"index\": 2", "\"index\": 1", "first seed does not match" },
         { "\"index\": 2", "\"index\": 3", "shard number is invalid" },
         { "\"executions\": 3,", "\"executions\": 2,", "inconsistent" },
@@ -78,7 +78,7 @@ public sealed class SweepRefusals : IDisposable
     public void A_shard_file_under_another_name_is_refused()
     {
         File.Copy(_scratch.PathOf("shard-1-of-2.json"), _scratch.PathOf("shard-2-of-2.json"), overwrite: true);
-        AssertRefused(["shard-2-of-2.json", "says that it is shard 1/2"], "merge", _scratch.Folder);
+        AssertRefused(["shard-2-of-2.json", "contains shard 1/2"], "merge", _scratch.Folder);
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class SweepRefusals : IDisposable
 
     [Fact]
     public void The_same_sweep_with_another_number_of_shards_is_refused() =>
-        AssertRefused(["a part of 2, not 3"], _scratch.Sweep("3/3", What));
+        AssertRefused(["one of 2 shards, not 3"], _scratch.Sweep("3/3", What));
 
     [Fact]
     public void Shards_of_different_sweeps_are_not_merged()

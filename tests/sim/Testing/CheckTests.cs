@@ -42,7 +42,7 @@ public sealed partial class CheckTests : IDisposable
         Assert.EndsWith(
             " -e VIGIL_TEST_SEED=0x6 --filter 'FullyQualifiedName~.A_test'\n", message, StringComparison.Ordinal);
         var page = Assert.Single(_folder.GetFiles("*.html"));
-        Assert.Contains($"page      {page.FullName}\n", message, StringComparison.Ordinal);
+        Assert.Contains($"report    {page.FullName}\n", message, StringComparison.Ordinal);
         Assert.Equal(2, _folder.GetFiles().Length);
     }
 
@@ -56,7 +56,7 @@ public sealed partial class CheckTests : IDisposable
 
         // The rest starts with the story and includes the same file; the size before shrinking is known only to the
         // search.
-        static string Rest(string text) => text[text.IndexOf("story", StringComparison.Ordinal)..];
+        static string Rest(string text) => text[text.IndexOf("trace", StringComparison.Ordinal)..];
     }
 
     [Fact]

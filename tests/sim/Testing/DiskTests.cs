@@ -19,7 +19,7 @@ public sealed class DiskTests
     {
         var result = Simulation.Search(Options, world => CountAsync(world, syncs: false));
         Assert.Contains("acknowledged", result.Failure?.Message, StringComparison.Ordinal);
-        Assert.Contains("loses its power", result.Failure?.ToString(), StringComparison.Ordinal);
+        Assert.Contains("loses power", result.Failure?.ToString(), StringComparison.Ordinal);
     }
 
     /// <summary>A program that is killed loses nothing that it wrote, synced or not.</summary>

@@ -80,7 +80,8 @@ public sealed class FailureTests
 
     [Fact]
     public void A_wait_that_never_completes_is_reported() => Assert.StartsWith(
-        "The test is deadlocked: client runs main, which waits for a TaskCompletionSource. They wait for one another, "
+        "The test is deadlocked: client runs main, which waits for a TaskCompletionSource. "
+        + "These tasks wait for one another, "
             + "or for something that never happens; no code left the simulation.",
         MessageOf(world => world.Start("client", _ => new TaskCompletionSource().Task).Completion),
         StringComparison.Ordinal);

@@ -79,7 +79,7 @@ public sealed class HangTests
             world => world.Start("shop", SpinAsync).Completion).Failure;
         Assert.NotNull(failure);
         Assert.StartsWith(
-            "Virtual time did not advance for 500 steps, at 1 s. The last step was of shop, main, in "
+            "Virtual time did not advance for 500 steps, at 1 s. The last step was in shop, main, in "
                 + "HangTests.SpinAsync.",
             failure.Message,
             StringComparison.Ordinal);

@@ -167,6 +167,6 @@ public sealed class OrdinaryCodeTests
         }).Failure;
         Assert.NotNull(failure);
         Assert.False(failure.IsDeterministic);
-        Assert.Contains("The same choices led to another execution", failure.ToString(), StringComparison.Ordinal);
+        Assert.Contains("The same choices led to a different execution", failure.ToString(), StringComparison.Ordinal);
     }
 }

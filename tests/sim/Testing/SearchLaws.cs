@@ -134,9 +134,9 @@ public sealed class SearchLaws
     [InlineData("", "JSON")]
     [InlineData("[]", "vigil-simulation")]
     [InlineData("{\"kind\": \"vigil-sweep\"}", "vigil-simulation")]
-    [InlineData("{\"kind\": \"vigil-schedule\", \"format\": 2, \"workload\": {}}", "use vigil-sim replay")]
+    [InlineData("{\"kind\": \"vigil-schedule\", \"format\": 2, \"workload\": {}}", "Use vigil-sim replay")]
     [InlineData("{\"kind\": \"vigil-simulation\", \"format\": 3, \"format\": 3}", "Duplicate")]
-    [InlineData("{\"kind\": \"vigil-simulation\", \"format\": 1}", "something is missing")]
+    [InlineData("{\"kind\": \"vigil-simulation\", \"format\": 1}", "a required value is missing")]
     public void An_invalid_schedule_is_refused_with_the_reason(string text, string reason) => Assert.Contains(
         reason, Assert.Throws<ScheduleFormatException>(() => SimulationSchedule.Read(text)).Message,
         StringComparison.Ordinal);

@@ -49,7 +49,7 @@ public sealed class TestPageTests
         var failure = Fail(Test);
         var cause = TestPage.Of(failure, TestFailures.RankCauses(failure.Schedule, Test)).Cause;
         Assert.Contains(
-            "(needed: 29 of 30). It leads to step 2, test: decided", cause?.Text, StringComparison.Ordinal);
+            "(needed: 29 of 30). The choice leads to step 2, test: decided", cause?.Text, StringComparison.Ordinal);
 
         static Task Test(SimWorld world)
         {

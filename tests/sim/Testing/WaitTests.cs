@@ -21,7 +21,8 @@ public sealed class WaitTests
         Assert.Equal(
             "The test is deadlocked: left runs main, which waits in WaitTests.TakeBothAsync for "
                 + "SemaphoreSlim.WaitAsync; right runs main, which waits in WaitTests.TakeBothAsync for "
-                + "SemaphoreSlim.WaitAsync. They wait for one another, or for something that never happens; no code "
+                + "SemaphoreSlim.WaitAsync. These tasks wait for one another, "
+                + "or for something that never happens; no code "
                 + "left the simulation.",
             message);
     }

@@ -20,7 +20,7 @@ internal static class OrderPrograms
         async Task Check()
         {
             var (first, second) = (await a.Read(), await b.Read());
-            t.Assert((first, second) is (0, 0) or (1, -1), $"half of it: {first}, {second}");
+            t.Assert((first, second) is (0, 0) or (1, -1), $"a partial update was read: {first}, {second}");
         }
     }
 

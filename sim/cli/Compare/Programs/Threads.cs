@@ -59,7 +59,7 @@ internal sealed class Threads
         {
             threads.Fail(threads._scheduler.Steps < StepsMax
                 ? $"deadlock: {string.Join(", ", threads._process.Running)} wait forever"
-                : "no end in sight");
+                : "the program did not end");
         }
 
         return new ProgramResult(threads._failure, threads._scheduler.Steps, threads._scheduler.Causality.Class);

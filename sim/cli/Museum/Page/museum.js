@@ -85,7 +85,7 @@ function exhibit(row) {
   sentences.append(...row.story.map(sentence => element("li", sentence)));
   story.append(sentences);
   if (row.page) {
-    const link = element("a", `The failure, step by step: ${row.steps} steps, a story of ${row.storyLines} lines`);
+    const link = element("a", `The failure, step by step: ${row.steps} steps, a trace of ${row.storyLines} lines`);
     link.href = row.page;
     const paragraph = element("p");
     paragraph.append(link);
@@ -109,7 +109,7 @@ const axis = document.querySelector(".axis");
 const scale = shape("svg", {});
 ticks(scale, true);
 axis.append(element("span", `what happened, ${data.seeds} searches each`), scale, element("span", "found", "number"),
-  element("span", "median", "number"), element("span", "etcd's own record"));
+  element("span", "median", "number"), element("span", "etcd's own tests"));
 for (const group of data.groups) {
   if (group.rows.length > 0) {
     document.getElementById("groups").append(element("h2", group.name), ...group.rows.map(exhibit));

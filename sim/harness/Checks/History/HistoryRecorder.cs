@@ -155,7 +155,7 @@ public sealed class HistoryRecorder(TimeProvider time, int serverDrift = 0)
 
     /// <summary>Notes that a check has just seen a law break, unless the history has ended.</summary>
     internal void NoteViolation(string law) =>
-        Note(new HistoryNote(_seq, "check", () => $"{law} breaks", IsViolation: true));
+        Note(new HistoryNote(_seq, "check", () => $"{law} is violated", IsViolation: true));
 
     /// <summary>Whether a lease would end earlier than a response promised, if a member gave it so much time.</summary>
     internal bool IsTooShort(long id, long seconds, TimeSpan left) => _leases.IsTooShort(id, seconds, left, Now);

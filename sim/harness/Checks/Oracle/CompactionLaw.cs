@@ -57,8 +57,8 @@ internal sealed class CompactionLaw(CompactionBounds bounds, List<Violation> vio
         {
             if (compact.Revision > 0 && !WasCalled(operations, operation, compact.Revision))
             {
-                Add(operation, $"{operation} was refused, though no other compaction at {compact.Revision} or above"
-                    + " had been requested.");
+                Add(operation, $"{operation} was rejected, "
+                    + $"though no other compaction at {compact.Revision} or above had been requested.");
             }
 
             return;
@@ -69,8 +69,8 @@ internal sealed class CompactionLaw(CompactionBounds bounds, List<Violation> vio
         if (oldest >= compacted)
         {
             var read = oldest == long.MaxValue ? "it reads no old revision" : $"it needs only revision {oldest}";
-            Add(operation, $"{operation} was refused as compacted, but {read}, and no compaction above"
-                + $" {compacted} had been requested.");
+            Add(operation, $"{operation} was rejected as compacted, but {read}, "
+                + $"and no compaction above {compacted} had been requested.");
         }
     }
 
@@ -130,8 +130,8 @@ internal sealed class CompactionLaw(CompactionBounds bounds, List<Violation> vio
             if (operations[i].Request is CompactRequest compact && operations[i].Outcome.IsOk
                 && !done.TryAdd(compact.Revision, operations[i]))
             {
-                Add(operations[i], $"{operations[i]} and {done[compact.Revision]} both succeeded; one must be"
-                    + " refused.");
+                Add(operations[i], $"{operations[i]} and {done[compact.Revision]} both succeeded; "
+                    + "one must be rejected.");
             }
         }
     }

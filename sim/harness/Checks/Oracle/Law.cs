@@ -101,13 +101,14 @@ public sealed class Law
 
     /// <summary>A member applies its WAL before it admits clients.</summary>
     public static Law StartsWithData { get; } = new(
-        nameof(StartsWithData), "A member admits clients only after it has applied what it knows to be committed.");
+        nameof(StartsWithData),
+        "A member admits clients only after it has applied all entries that it knows to be committed.");
 
     /// <summary>Nobody waits for the disk reads of another caller.</summary>
     public static Law ReadsUnlocked { get; } = new(
         nameof(ReadsUnlocked),
-        "No value is read from a file under the store's lock, unless a write compares it or keeps it; and whoever "
-        + "reads a file holds a pin.");
+        "No value is read from a file under the store's lock, unless a write compares it or keeps it. "
+        + "Every reader of a file holds a pin.");
 
     /// <summary>Compaction frees memory.</summary>
     public static Law MemoryFreed { get; } = new(
@@ -122,9 +123,9 @@ public sealed class Law
     /// <summary>Alarms are raised and enforced correctly.</summary>
     public static Law QuotaKept { get; } = new(
         nameof(QuotaKept),
-        "A member refuses requests that it has no room for, requests that add data while it knows of a NOSPACE alarm, "
-        + "and all writes while it knows of a CORRUPT alarm, and nothing else; each alarm is raised for a reason, and "
-        + "stays until it is disarmed.");
+        "A member rejects only requests that it has no space for, requests that add data while it knows of a NOSPACE "
+        + "alarm, and all writes while it knows of a CORRUPT alarm. Each alarm has a cause, "
+        + "and stays active until it is disarmed.");
 
     /// <summary>Equal hashes mean equal histories.</summary>
     public static Law HashRight { get; } = new(
@@ -133,13 +134,13 @@ public sealed class Law
 
     /// <summary>Status reports are accurate.</summary>
     public static Law Reported { get; } = new(
-        nameof(Reported), "What a server reports about itself, its members, leases and content is true.");
+        nameof(Reported), "A server reports its status, members, leases and content correctly.");
 
     /// <summary>The server is compatible with etcd's clients.</summary>
     public static Law Compatible { get; } = new(
         nameof(Compatible),
-        "A server refuses the same requests as etcd, with the same codes and messages, and answers all others; without "
-        + "a leader, it refuses clients that require one.");
+        "A server rejects the same requests as etcd, with the same codes and messages, and serves all other requests. "
+        + "Without a leader, it rejects clients that require a leader.");
 
     /// <summary>Synced watches don't wait for unsynced ones.</summary>
     public static Law NotStarved { get; } = new(
@@ -149,26 +150,26 @@ public sealed class Law
     /// <summary>Responses on a stream match the order of their requests.</summary>
     public static Law AnsweredInOrder { get; } = new(
         nameof(AnsweredInOrder),
-        "A watch stream answers its requests in order, with one answer each; only a progress request may be answered "
-        + "later, while a watch is behind.");
+        "A watch stream sends one response for each request, in request order. "
+        + "Only the response to a progress request may come later, while a watch is behind.");
 
     /// <summary>Idle watches receive progress notifications.</summary>
     public static Law ProgressNotified { get; } = new(
         nameof(ProgressNotified),
-        "An idle watch that wants progress notifications gets one from each server that it is connected to for longer "
-        + "than the interval; one that requests progress gets an answer.");
+        "An idle watch with progress notifications enabled gets a notification from each server that it is connected "
+        + "to for longer than the interval. A watch that requests progress gets a response.");
 
     /// <summary>Every call gets a response.</summary>
     public static Law Answered { get; } = new(
         nameof(Answered),
-        "A member answers every request within the request time-out, if only with an error, whatever its disk and the "
-        + "other members do.");
+        "A member responds to every request within the request timeout, possibly with an error, "
+        + "whatever its disk and the other members do.");
 
     /// <summary>The client library respects its user's deadlines.</summary>
     public static Law InTime { get; } = new(
         nameof(InTime),
-        "A client's call ends within its time-out, or as soon as its user cancels it, and reports which; a watch ends "
-        + "only when its user or the server ends it.");
+        "A client's call ends within its timeout, or as soon as its user cancels it, and reports the cause. "
+        + "A watch ends only when its user or the server ends it.");
 
     /// <summary>Clients back off from failing servers.</summary>
     public static Law BacksOff { get; } = new(
@@ -179,15 +180,16 @@ public sealed class Law
     /// <summary>Watches that can share a server watch do.</summary>
     public static Law Shares { get; } = new(
         nameof(Shares),
-        "A client that merges watches uses one server watch where the range of one covers another's, and only there.");
+        "A client that merges watches uses one server watch where the range of one watch covers the range of another, "
+        + "and nowhere else.");
 
     /// <summary>The cluster stays available when it loses one member.</summary>
     public static Law Available { get; } = new(
         nameof(Available),
-        "While one member of three or more is lost and everything else works, clients that know another one are "
-        + "served: their writes and reads are answered, and their watches continue, whatever membership changes an "
-        + "operator requests meanwhile. A short fault that only delays makes no call fail, except a write at a "
-        + "member that catches up by a snapshot.");
+        "While one member of three or more is lost and everything else works, clients that know another member are "
+        + "served. Their writes and reads complete, and their watches continue, whatever membership changes an "
+        + "operator requests meanwhile. A short fault that only causes delays makes no call fail, "
+        + "except a write at a member that catches up by a snapshot.");
 
     /// <summary>Once faults are healed, everything is delivered.</summary>
     public static Law Convergence { get; } = new(
@@ -200,11 +202,11 @@ public sealed class Law
 
     /// <summary>The peer port accepts only members.</summary>
     public static Law Proven { get; } = new(
-        nameof(Proven), "Members that share a secret serve nobody without it at their peer ports.");
+        nameof(Proven), "Members that share a secret reject callers without that secret at their peer ports.");
 
     /// <summary>No message can crash a member.</summary>
     public static Law Refused { get; } = new(
-        nameof(Refused), "A member refuses every message at its peer port that no correct member sends.");
+        nameof(Refused), "A member rejects every message at its peer port that no correct member sends.");
 
     /// <summary>No resources are leaked.</summary>
     public static Law NoLeak { get; } = new(

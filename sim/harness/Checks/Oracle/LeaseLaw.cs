@@ -114,12 +114,12 @@ internal sealed class LeaseLaw(ExecutionHistory history, List<Violation> violati
         {
             case (LeaseGrantRequest grant, LeaseGrantResponse answer)
                 when answer.Id != grant.Id || answer.Seconds != Math.Max(grant.Seconds, LeaseGrantRequest.MinSeconds):
-                Fail(Law.LeaseKept, $"{operation} was answered with lease {answer.Id} for {answer.Seconds} s.");
+                Fail(Law.LeaseKept, $"{operation} returned lease {answer.Id} for {answer.Seconds} s.");
                 break;
             case (LeaseKeepAliveRequest keep, LeaseKeepAliveResponse { Seconds: > 0 } answer)
                 when !_leaseOperations.Any(other => other.Request is LeaseGrantRequest grant && grant.Id == keep.Id
                     && Math.Max(grant.Seconds, LeaseGrantRequest.MinSeconds) == answer.Seconds):
-                Fail(Law.LeaseKept, $"{operation} was answered with {answer.Seconds} s, which is not the lease's TTL.");
+                Fail(Law.LeaseKept, $"{operation} returned {answer.Seconds} s, which is not the lease's TTL.");
                 break;
             case (LeaseGrantRequest or LeaseRevokeRequest, LeaseGrantResponse or LeaseRevokeResponse)
                 when _returned.Before(operation.Invoked) is var known && operation.Outcome.Response.Revision < known:

@@ -147,8 +147,8 @@ internal sealed class LinearizabilityCheck
         var text = failure.Reason;
         if (text is null && failure.Expected is { } expected && operation.Outcome.Response is { } actual)
         {
-            text = $"{operation} answered \"{ResponseText.Of(actual)}\", but by the order of writes the right "
-                + $"answer at revision {failure.Revision} is \"{ResponseText.Of(expected)}\".";
+            text = $"{operation} returned \"{ResponseText.Of(actual)}\", but according to the order of writes, "
+                + $"the correct response at revision {failure.Revision} is \"{ResponseText.Of(expected)}\".";
         }
 
         return new Violation(Law.LinearizableRevisions, text ?? $"{operation} can't be explained.")

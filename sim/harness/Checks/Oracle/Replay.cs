@@ -324,7 +324,7 @@ internal sealed class Replay
             return null;
         }
 
-        var reason = $"{_operations[refused]} was refused, but at none of the possible revisions is that right.";
+        var reason = $"{_operations[refused]} was rejected, but a rejection is not correct at any possible revision.";
         return new ReplayFailure { Revision = _revision, Operation = refused, Reason = reason };
     }
 

@@ -14,7 +14,7 @@ internal static class ResponseText
         TxnResponse txn => $"{(txn.Succeeded ? "succeeded" : "failed")} [{Inner(txn.Responses)}]",
         LeaseGrantResponse grant => $"lease {grant.Id} for {grant.Seconds} s",
         LeaseKeepAliveResponse renewal => $"renewed for {renewal.Seconds} s",
-        RefusedResponse refused => $"refused: {refused.Error}",
+        RefusedResponse refused => $"rejected: {refused.Error}",
         _ => "done",
     };
 

@@ -249,8 +249,8 @@ internal sealed class RevisionSweep
     {
         var text = largestOperation < 0
             ? $"{_operations[operation]} has an impossible revision: a store starts at 1."
-            : $"{_operations[operation]} was answered at revision {revision}, though revision {largest} had been"
-                + $" returned before it was called, by {_operations[largestOperation]}.";
+            : $"{_operations[operation]} returned revision {revision}, though revision {largest} had been returned "
+                + $"before it was called, by {_operations[largestOperation]}.";
         return new Violation(Law.LinearizableRevisions, text)
         {
             Operations = largestOperation < 0

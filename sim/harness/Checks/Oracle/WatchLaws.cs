@@ -177,8 +177,8 @@ internal sealed class WatchLaws
         {
             if (!_watch.Request.PrevKv || !e.PrevKv.Equals(change.PrevKv))
             {
-                var right = !_watch.Request.PrevKv ? "it did not request one"
-                    : change.PrevKv is null ? "there was none" : $"the right one is {change.PrevKv}";
+                var right = !_watch.Request.PrevKv ? "it did not request the previous pair"
+                    : change.PrevKv is null ? "there was none" : $"the correct pair is {change.PrevKv}";
                 return Wrong(Law.PrevKvRight, events, $"{_watch} delivered {e} with the previous pair {e.PrevKv}, but"
                     + $" {right}.", e.Revision);
             }

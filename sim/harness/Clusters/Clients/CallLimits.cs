@@ -150,5 +150,5 @@ internal sealed class LimitedCall
     private void Fail(string how) => _fail(
         Law.InTime,
         $"{_what} of {_client.Name} ended {how}: after {_client.Clock.GetElapsedTime(_begin).TotalMilliseconds} ms, "
-        + $"with a time-out of {_timeout.TotalMilliseconds} ms.");
+        + $"with a timeout of {_timeout.TotalMilliseconds} ms.");
 }

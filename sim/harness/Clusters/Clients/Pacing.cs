@@ -156,7 +156,7 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
     {
         if (hasHeld && failures != 1)
         {
-            fail(Law.BacksOff, $"A watch of {client.Name} broke once, but counted {failures} failures.");
+            fail(Law.BacksOff, $"A watch of {client.Name} was interrupted once, but counted {failures} failures.");
         }
 
         if (!_streams.Any(end => IsPauseOf(end, failures) || IsExcuse(end)))

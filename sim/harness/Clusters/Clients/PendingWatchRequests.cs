@@ -64,7 +64,7 @@ internal sealed class PendingWatchRequests(Action<Law, string> fail)
     /// <summary>Handles the refusal of a watch.</summary>
     /// <returns>The watch's record; null when the request was invalid or no refusal was possible.</returns>
     public WatchRecord? OnRefused() =>
-        Take(owed => owed.Kind is Kind.Refuse or Kind.CreateOrRefuse, "a refusal")?.Record;
+        Take(owed => owed.Kind is Kind.Refuse or Kind.CreateOrRefuse, "a rejection")?.Record;
 
     /// <summary>Handles a requested cancellation.</summary>
     public void OnCanceled(long id) =>
@@ -100,7 +100,8 @@ internal sealed class PendingWatchRequests(Action<Law, string> fail)
             {
                 fail(
                     Law.AnsweredInOrder,
-                    $"Progress was requested after revision {first.Value.Seen}, but answered with {revision}.");
+                    $"Progress was requested after revision {first.Value.Seen}, "
+                    + $"but the response has revision {revision}.");
             }
 
             _owed.Remove(first);
@@ -115,7 +116,7 @@ internal sealed class PendingWatchRequests(Action<Law, string> fail)
     {
         if (_owed.Count > 0)
         {
-            fail(Law.AnsweredInOrder, $"A stream without faults has not answered: {this}.");
+            fail(Law.AnsweredInOrder, $"A stream without faults has not responded to: {this}.");
         }
     }
 

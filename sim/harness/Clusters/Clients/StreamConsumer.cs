@@ -286,7 +286,7 @@ internal sealed class StreamConsumer(
         history.Created(record, response.Header.Revision);
         if (!_live.TryAdd(response.WatchId, record))
         {
-            fail(Law.AnsweredInOrder, $"Watch {response.WatchId} was created while another one had that ID.");
+            fail(Law.AnsweredInOrder, $"Watch {response.WatchId} was created while another watch had that ID.");
         }
     }
 
@@ -317,4 +317,4 @@ internal sealed class StreamConsumer(
 /// The server sent a response for a watch that is not on the stream: it was never requested, or has ended.
 /// </summary>
 internal sealed class UnexpectedWatchException(long watchId)
-    : Exception($"The server answered for watch {watchId}, which is not on the stream.");
+    : Exception($"The server sent a response for watch {watchId}, which is not on the stream.");

@@ -128,7 +128,7 @@ internal sealed class FaultInjector(
             // It ends before the stalled steps run, so calls that wait for them are not judged by their duration.
             await Task.Delay(time - TimeSpan.FromMilliseconds(1), process.Clock);
             victim.Disturb();
-            history.EndFault(begin, $"{what} goes on");
+            history.EndFault(begin, $"{what} continues");
         });
     }
 

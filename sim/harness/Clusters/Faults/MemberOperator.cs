@@ -178,7 +178,7 @@ internal sealed class MemberOperator(ClusterHost cluster, SimNetwork network, Si
         if (!isSo)
         {
             cluster.ReportWrongMemberList(
-                $"A membership change was answered with {MessageFormat.Of(answer)}, which does not show it.");
+                $"A membership change returned {MessageFormat.Of(answer)}, which does not show the change.");
         }
     }
 }

@@ -108,7 +108,8 @@ internal sealed class StartFaults(ClusterHost cluster, HistoryRecorder history, 
                 await forced.CheckAsync(new PeerQuery(answers, process.Clock, ForcedCluster.TimeLimit), default);
                 if (answers.Refusals > 0 || answers.Count >= Math.Max(1, forced.Others.Count))
                 {
-                    cluster.ReportSplit($"{victim.Name} would force a cluster, though {answers.Count} members answer.");
+                    cluster.ReportSplit(
+                        $"{victim.Name} would force a cluster, though {answers.Count} members respond.");
                 }
             }
         }

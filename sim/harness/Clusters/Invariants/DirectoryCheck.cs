@@ -77,7 +77,7 @@ internal static class DirectoryCheck
         var needed = store.ReadSnapshot().Value.Events.Sum(change => (long)VersionBytes + change.Kv.SizeBytes);
         var (inMemory, inFiles) = store.Segments.CountBytes();
         var slack = (long)store.Scale.GarbageBytes;
-        return bytes - inFiles >= slack ? $"has {bytes} bytes in files of values, of which its store uses {inFiles}"
+        return bytes - inFiles >= slack ? $"has {bytes} bytes in value files, of which its store uses {inFiles}"
             : inMemory + inFiles > (1.5 * needed) + ((files.Count + 1) * slack)
                 ? $"its store uses {inMemory + inFiles} bytes of segments for {needed} bytes of versions"
             : null;

@@ -101,7 +101,7 @@ internal sealed class GatewayCheck(Action<Law, string> fail) : Interceptor
         }
         catch (RpcException refusal)
         {
-            fail(Law.Compatible, $"The gateway refuses {json}: {refusal.Status.Detail}");
+            fail(Law.Compatible, $"The gateway rejects {json}: {refusal.Status.Detail}");
         }
     }
 

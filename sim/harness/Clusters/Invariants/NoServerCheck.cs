@@ -26,7 +26,7 @@ internal sealed class NoServerCheck(
         if (pacing.CountOf(get) != options.AttemptsMax || pacing.CountOf(put) != options.AttemptsMax)
         {
             fail(
-                $"no server took a connection; a read was tried {pacing.CountOf(get)} times and a write "
+                $"no server accepted a connection; a read was tried {pacing.CountOf(get)} times and a write "
                 + $"{pacing.CountOf(put)} times of {options.AttemptsMax}");
         }
 
@@ -43,7 +43,7 @@ internal sealed class NoServerCheck(
         try
         {
             await call;
-            fail($"a {what} was answered, and there is no server");
+            fail($"a {what} got a response, but there is no server");
         }
         catch (RpcException failure)
         {
@@ -61,7 +61,7 @@ internal sealed class NoServerCheck(
         {
             await foreach (var renewal in client.KeepLeaseAliveAsync(1, enough.Token))
             {
-                fail($"a lease was renewed, and there is no server: {renewal.ToText()}");
+                fail($"a lease was renewed, but there is no server: {renewal.ToText()}");
             }
         }
         catch (OperationCanceledException) when (enough.IsCancellationRequested)

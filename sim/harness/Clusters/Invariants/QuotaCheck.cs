@@ -44,8 +44,8 @@ internal sealed class QuotaCheck(
             {
                 fail(
                     Law.QuotaKept,
-                    $"{name} answered {request.GetType().Name} of {bytes} bytes with {Word(refused)}, but "
-                    + $"expected was {Word(expected)}: it had {store.SizeBytes} of {quota} bytes, {DescribeAlarms()}.");
+                    $"{name} responded to {request.GetType().Name} of {bytes} bytes with {Word(refused)}, but "
+                    + $"{Word(expected)} was expected: it had {store.SizeBytes} of {quota} bytes, {DescribeAlarms()}.");
             }
         };
     }
@@ -104,7 +104,7 @@ internal sealed class QuotaCheck(
                 if (answer is Api.AlarmResponse response && !response.Alarms.SequenceEqual(expected)
                     && !response.Alarms.SequenceEqual(alarms.List(request.Alarm)))
                 {
-                    fail(Law.QuotaKept, $"{name} has {DescribeAlarms()}, but answered {response.ToText()}.");
+                    fail(Law.QuotaKept, $"{name} has {DescribeAlarms()}, but returned {response.ToText()}.");
                 }
             };
         }
@@ -161,7 +161,7 @@ internal sealed class QuotaCheck(
         : Api.EtcdErrors.Corrupt.Is(refusal) ? Api.EtcdErrors.Corrupt
         : null;
 
-    private static string Word(Api.EtcdError? refusal) => refusal?.Message ?? "no refusal because of an alarm";
+    private static string Word(Api.EtcdError? refusal) => refusal?.Message ?? "no rejection because of an alarm";
 
     private bool Has(Api.AlarmType type) => alarms.List(type).Count > 0;
 

@@ -195,7 +195,7 @@ internal sealed class HostilePeer(
         else if (answer.StatusCode == StatusCode.InvalidArgument && node.Refusals.Count == counted)
         {
             cluster.ReportAcceptedForgery(
-                $"{victim.Name} refused forgery {which} without reporting it: {answer.Detail}.");
+                $"{victim.Name} rejected forgery {which} without reporting it: {answer.Detail}.");
         }
     }
 

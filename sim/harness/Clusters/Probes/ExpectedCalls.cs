@@ -45,7 +45,7 @@ internal sealed class ExpectedCalls(
         where TResponse : class
     {
         using var timeout = new CancellationTokenSource(Timeout, clock);
-        object end = "no answer";
+        object end = "no response";
         try
         {
             using var stream = start(new CallOptions(headers, cancellationToken: timeout.Token));
@@ -62,7 +62,7 @@ internal sealed class ExpectedCalls(
 
         if (end is not TResponse answer || !isRight(answer))
         {
-            Fail($"answered {request} with {Word(end)}");
+            Fail($"responded to {request} with {Word(end)}");
         }
     }
 

@@ -96,7 +96,7 @@ internal sealed class LeaderlessProbe : IDisposable
         {
             if (await pending is var end and not RpcException)
             {
-                calls.Fail($"was partitioned from the others, but answered {MessageFormat.Of(end)}");
+                calls.Fail($"was partitioned from the others, but returned {MessageFormat.Of(end)}");
             }
         }
     }
@@ -125,7 +125,7 @@ internal sealed class LeaderlessProbe : IDisposable
 
         if (refused is 0 or > ClusterPlan.MaxProposals / 2)
         {
-            calls.Fail($"has refused {refused} of {ends.Count} writes for too many requests");
+            calls.Fail($"has rejected {refused} of {ends.Count} writes for too many requests");
         }
     }
 

@@ -59,7 +59,8 @@ internal sealed class QuotaProbe(long quotaBytes, TimeProvider clock, Action<Law
                 await Task.Delay(PollInterval, clock);
             }
 
-            fail(Law.QuotaKept, $"A write was refused for its size, but the alarm {expected.ToText()} was not raised.");
+            fail(
+                Law.QuotaKept, $"A write was rejected for its size, but the alarm {expected.ToText()} was not raised.");
         }
 
         async Task<ICollection<AlarmMember>?> ListAsync(CallInvoker to, AlarmType type) => (await calls.AnswerAsync(

@@ -69,9 +69,9 @@ internal sealed class SharingProbe(
         {
             fail(
                 Law.MemoryBounded,
-                $"A reader of {client.Process.Name} that shares a watch rested while {string.Join(", ", wanted)} "
-                + $"events came; {bounds.SharedEventsMax} events and {bounds.SharedBytesMax} bytes may wait, and it "
-                + $"was let go {client.Shared.Full} times.");
+                $"A reader of {client.Process.Name} that shares a watch paused while {string.Join(", ", wanted)} "
+                + $"events arrived; {bounds.SharedEventsMax} events and {bounds.SharedBytesMax} bytes may wait, "
+                + $"and it was dropped {client.Shared.Full} times.");
         }
 
         async Task WriteAsync(ScriptStep step, int events)

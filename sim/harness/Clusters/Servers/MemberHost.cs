@@ -474,7 +474,7 @@ internal sealed class MemberHost
         most += _plan.Memory is null ? TimeSpan.Zero : 3 * MemoryShare.MaxWait;
         if (took > most + (2 * _plan.Node.TickInterval))
         {
-            _plan.OnBroken(Law.Answered, $"{Name} has not answered {method} for {took.TotalSeconds:0.0} s.");
+            _plan.OnBroken(Law.Answered, $"{Name} has not responded to {method} for {took.TotalSeconds:0.0} s.");
         }
     }
 

@@ -10,15 +10,15 @@ internal sealed record Impossible(string Key, string Title, string Reason)
     public static IReadOnlyList<Impossible> All { get; } =
     [
         new("14571", "members diverged after authentication was enabled",
-            "Users and permissions have a simulation of their own. `AuthLaws` finds this bug there, as the mutant "
-            + "ForgetRights."),
+            "Users and permissions have a simulation of their own. `AuthLaws` finds this bug there, "
+            + "as the seeded bug ForgetRights."),
         new("21683", "permissions were bypassed in nested transactions and through prev_kv",
-            "Like the previous one: SkipNested, SkipPrevOfPut and SkipPrevOfDelete."),
-        new("7331", "a new leader answered reads before it knew which entries were committed",
-            "A member answers a leader's messages in order, so the response that confirms a read arrives after the "
+            "Like the previous bug: SkipNested, SkipPrevOfPut and SkipPrevOfDelete."),
+        new("7331", "a new leader served reads before it knew which entries were committed",
+            "A member responds to a leader's messages in order, so the response that confirms a read arrives after the "
             + "one that commits the leader's first entry, and 3,900 executions of the whole system found nothing. In "
-            + "Raft alone, where messages can overtake each other, `sim raft --mutant ReadBeforeTerm` finds it after "
-            + "about 20."),
+            + "Raft alone, where messages can overtake each other, "
+            + "`sim raft --mutant ReadBeforeTerm` finds it after about 20."),
         new("18055", "a member panicked when it received two snapshots in quick succession",
             "A snapshot reaches the loop complete with its data, and a later one replaces it if it is not installed "
             + "yet. There is no separate file that the later one could remove."),
@@ -30,7 +30,7 @@ internal sealed record Impossible(string Key, string Title, string Reason)
             + "when its own reader reads, and leaves its stream's only list when it is canceled."),
         new("11613", "a defragmentation continued with a file left by an interrupted one",
             "Files are never rewritten in place. A new file is written from scratch under a temporary name, and "
-            + "renamed when it is durable; unfinished files are deleted at startup. (RenameBeforeSync, a mutant of the "
-            + "log, breaks that.)"),
+            + "renamed when it is durable; unfinished files are deleted at startup. (RenameBeforeSync, "
+            + "a seeded bug in the WAL, violates this rule.)"),
     ];
 }

@@ -47,7 +47,7 @@ internal static class Explanation
 
     private static PageData OfEvents(SuiteRun run, CauseReport? cause)
     {
-        var events = run.Holds ? [.. run.Events, new TraceLine(At: null, "", "All laws held.")] : run.Events;
+        var events = run.Holds ? [.. run.Events, new TraceLine(At: null, "", "All properties passed.")] : run.Events;
         return TestPage.Of(events, run.Failure?.ToString(), run.Choices, cause) with
         {
             Test = $"The suite {run.Setup.Suite}",
@@ -79,7 +79,7 @@ internal static class Explanation
                 report.Order is not null,
                 RevisionsOf(report, kept),
                 [.. report.History.Watches.Select(watch => WatchComparison.Of(report, watch, momentOf))]),
-            Cause = cause?.ToPage($"{schedule.Law} breaks", schedule.Choices, kept),
+            Cause = cause?.ToPage($"{schedule.Law} is violated", schedule.Choices, kept),
         };
     }
 

@@ -29,7 +29,7 @@ internal static class ShardSweep
         if (plan.Strategy == Strategy.CoyoteQLearning)
         {
             throw new ArgumentException(
-                "With Coyote's Q-learning an execution depends on those before it.", nameof(part));
+                "With Coyote's Q-learning an execution depends on the earlier executions.", nameof(part));
         }
 
         pipeline = pipeline with { Shrinker = new() { Limits = new() { Stop = stop } } };

@@ -126,7 +126,8 @@ internal sealed record SweepDocument(
         foreach (var (law, times) in Broken)
         {
             Demand(
-                Law.All.Any(known => known.Name == law) && times > 0, $"law '{law}', broken {times} times, is invalid");
+                Law.All.Any(known => known.Name == law) && times > 0,
+                $"property '{law}', violated {times} times, is invalid");
             var kept = Failures.Count(failure => failure.Law == law);
             Demand(kept == Math.Min(times, SweepTotals.MaxFailures), $"it has {kept} failures of {law}, of {times}");
             answer.Broken.Add(law, times);
@@ -134,7 +135,9 @@ internal sealed record SweepDocument(
 
         foreach (var failure in Failures)
         {
-            Demand(Broken.ContainsKey(failure.Law), $"the law '{failure.Law}' of a failure is not broken");
+            Demand(
+                Broken.ContainsKey(failure.Law),
+                $"the property '{failure.Law}' of a failure is not listed as violated");
             Demand(Path.GetFileName(failure.Schedule) == failure.Schedule, $"'{failure.Schedule}' is not a file name");
             answer.Failures.Add(
                 new FoundFailure(ToNumber(failure.Seed), failure.Law, failure.Message, failure.Schedule));
@@ -142,7 +145,7 @@ internal sealed record SweepDocument(
 
         foreach (var (behaviour, times) in Behaviours)
         {
-            Demand(times > 0, $"behaviour {behaviour} has no execution");
+            Demand(times > 0, $"equivalence class {behaviour} has no execution");
             answer.Behaviours.Add(ToNumber("0x" + behaviour), times);
         }
 
@@ -152,9 +155,10 @@ internal sealed record SweepDocument(
             answer.Situations.Add(ToNumber("0x" + situation), times);
         }
 
-        Demand(answer.BrokenCount <= Counts.Executions, "more executions broke a law than were run");
+        Demand(answer.BrokenCount <= Counts.Executions, "more executions violated a property than were run");
         Demand(
-            answer.Behaviours.Executions == Counts.Executions, "its behaviours don't add up to its executions");
+            answer.Behaviours.Executions == Counts.Executions,
+            "its equivalence classes don't add up to its executions");
         Demand(
             answer.Situations.Executions == Counts.Executions, "its situations don't add up to its executions");
         return answer;
@@ -193,7 +197,7 @@ internal sealed record SweepDocument(
     {
         if (!isSo)
         {
-            throw new SweepFormatException($"Its content is inconsistent: {complaint}.");
+            throw new SweepFormatException($"The file's content is inconsistent: {complaint}.");
         }
     }
 

@@ -52,7 +52,8 @@ internal static class SweepFile
             var root = parsed.RootElement;
             if (KindOf(root) != ShardKind)
             {
-                throw new SweepFormatException($"It is not a shard: it does not say \"kind\": \"{ShardKind}\".");
+                throw new SweepFormatException(
+                    $"The file is not a shard: it does not contain \"kind\": \"{ShardKind}\".");
             }
 
             if (!root.TryGetProperty("format", out var format)
@@ -61,15 +62,18 @@ internal static class SweepFile
                 || number != Format)
             {
                 throw new SweepFormatException(
-                    $"Its format is not {Format}, the one that this build reads. Use the build that wrote it.");
+                    $"The file does not have format {Format}, which this build reads. "
+                    + $"Use the build that wrote the file.");
             }
 
-            var document = root.Deserialize<SweepDocument>(Json) ?? throw new SweepFormatException("It is empty.");
+            var document = root.Deserialize<SweepDocument>(Json) ?? throw new SweepFormatException(
+                "The file is empty.");
             return document.ToShardResult();
         }
         catch (Exception broken) when (broken is JsonException or OverflowException or ArgumentException)
         {
-            throw new SweepFormatException($"It is not valid JSON, or something is missing: {broken.Message}");
+            throw new SweepFormatException(
+                $"The file is not valid JSON, or a required value is missing: {broken.Message}");
         }
     }
 

@@ -27,7 +27,8 @@ internal sealed class SweepMerge(bool isPartialAllowed)
         var ordered = shards.OrderBy(shard => shard.Count).ThenBy(shard => shard.Index).ToArray();
         if (ordered.Length == 0)
         {
-            throw new SweepMergeException("It contains no shards, which have names such as shard-1-of-4.json.");
+            throw new SweepMergeException(
+                "The folder contains no shards. Shard files have names such as shard-1-of-4.json.");
         }
 
         var count = ordered[0].Count;

@@ -63,7 +63,7 @@ public sealed record SweepPlan(
 
         if (Mutant != other.Mutant)
         {
-            return $"its mutant is {NameOf(Mutant)}, not {NameOf(other.Mutant)}";
+            return $"its seeded bug is {NameOf(Mutant)}, not {NameOf(other.Mutant)}";
         }
 
         if (!Members.SequenceEqual(other.Members))

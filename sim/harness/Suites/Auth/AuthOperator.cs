@@ -260,7 +260,7 @@ internal sealed class AuthOperator(
             }
             else
             {
-                fail($"the operator has all permissions, but was refused: {refusal.Status}");
+                fail($"the operator has all permissions, but was rejected: {refusal.Status}");
                 return isDoubtful;
             }
         }

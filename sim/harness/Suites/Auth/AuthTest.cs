@@ -103,7 +103,7 @@ internal sealed class AuthTest
             {
                 if (!AuthCaller.Says(refusal, EtcdErrors.RequestTooManyRequests))
                 {
-                    Fail($"a put was refused before any fault: {refusal.Status}");
+                    Fail($"a put was rejected before any fault: {refusal.Status}");
                 }
 
                 await _world.Delay(TimeSpan.FromSeconds(1));

@@ -107,7 +107,7 @@ internal sealed class AuthTester(
 
         if (!possible.Contains(verdict))
         {
-            fail($"{caller.User} requested {request.Text} of {to} and it was {verdict}, refused with "
+            fail($"{caller.User} requested {request.Text} of {to} and it was {verdict}, rejected with "
                 + $"{refusal?.Status.ToString() ?? "nothing"}. It requires {request.Needs}, and should be "
                 + string.Join(" or ", possible));
         }
@@ -139,7 +139,7 @@ internal sealed class AuthTester(
         if (!AuthCaller.HasUnknownOutcome(refusal) && !AuthCaller.Says(refusal, EtcdErrors.LeaseNotFound)
             && !AuthCaller.Says(refusal, EtcdErrors.Compacted))
         {
-            fail($"{caller.User} was refused with {refusal.Status}");
+            fail($"{caller.User} was rejected with {refusal.Status}");
         }
 
         return null;
@@ -183,7 +183,7 @@ internal sealed class AuthTester(
             {
                 if (number >= 0 && possible.TrueForAll(rights => rights.Credentials[caller.User] == number))
                 {
-                    fail($"{caller.User} was refused with the right password");
+                    fail($"{caller.User} was rejected with the right password");
                 }
             }
             else if (!AuthCaller.HasUnknownOutcome(refusal))

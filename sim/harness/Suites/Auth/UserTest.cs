@@ -191,7 +191,7 @@ internal sealed class UserTest
             var modeled = (expected as IMessage)?.ToText() ?? expected;
             Fail(
                 Law.Compatible,
-                $"{method.Name} {request.ToText()} was answered with {said}, and by the model with {modeled}");
+                $"{method.Name} {request.ToText()} returned {said}, but the model returned {modeled}");
         }
     }
 
@@ -320,8 +320,8 @@ internal sealed class UserTest
         {
             _world.Fail(
                 Authorized,
-                $"{caller} requested {request}, which is {expected}, but was refused with "
-                + $"{refusal?.Status.ToString() ?? "nothing"}");
+                $"{caller} requested {request}, which is {expected}, "
+                + $"but was rejected with {refusal?.Status.ToString() ?? "nothing"}");
         }
     }
 

@@ -47,7 +47,7 @@ internal sealed class AnyMethodCheck(SimProcess process, VigilClientOptions opti
         await Task.WhenAny(call);
         if (call.Exception?.InnerException is not RpcException || _sent is not [var (name, request), ..])
         {
-            fail($"{method.Name} got no answer, and ended as {call.Status}");
+            fail($"{method.Name} got no response, and ended as {call.Status}");
         }
         else if (_sent.Count != (Repeatable.Contains(name) ? options.AttemptsMax : 1))
         {

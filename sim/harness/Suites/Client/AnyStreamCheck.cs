@@ -52,7 +52,7 @@ internal sealed class AnyStreamCheck(SimProcess process, VigilClientOptions opti
 
             if (received != parts || end is not StatusCode.Unavailable)
             {
-                fail($"{method.Name} lost its connection after {parts} parts, and gave {received} and {end}");
+                fail($"{method.Name} lost its connection after {parts} parts, and returned {received} and {end}");
             }
         }
 

@@ -148,7 +148,7 @@ internal sealed class CallUser(
         if (isRead && failure is { StatusCode: StatusCode.Unavailable }
             && pacing.CountOf(request) < options.AttemptsMax)
         {
-            fail($"a read was given up after {pacing.CountOf(request)} of {options.AttemptsMax} attempts");
+            fail($"a read was abandoned after {pacing.CountOf(request)} of {options.AttemptsMax} attempts");
         }
     }
 
@@ -166,7 +166,7 @@ internal sealed class CallUser(
         if (failure is not null and not { StatusCode: StatusCode.Unavailable or StatusCode.DeadlineExceeded }
             && !servers.ResponseFaults.HasSaid(failure.Status))
         {
-            fail($"a call ended with {failure.Status}, which no server said");
+            fail($"a call ended with {failure.Status}, which no server sent");
         }
     }
 
@@ -174,7 +174,7 @@ internal sealed class CallUser(
     {
         if (answer.ID != lease || answer.TTL <= before)
         {
-            fail($"a renewal of lease {lease}, which had {before} s, was answered with {answer.ToText()}");
+            fail($"a renewal of lease {lease}, which had {before} s, returned {answer.ToText()}");
         }
     }
 }

@@ -48,7 +48,7 @@ internal sealed class ExpectedWatchEvents(
         }
         else if (saved != _done && !(_done is null && !IsFromRange && saved == options.StartRevision))
         {
-            fail($"a watch's user was done with all below {_done}, and is to go on from {saved}");
+            fail($"a watch's user has processed all revisions below {_done}, but would resume from {saved}");
         }
 
         (_isFirst, _wasCreated, _begun) = (saved is null, false, saved is null ? servers.History.Revision : _begun);
@@ -71,7 +71,7 @@ internal sealed class ExpectedWatchEvents(
     {
         if (response.Fragment || servers.Watches.BytesOf(response) > maxSplitBytes)
         {
-            fail($"a watch whose fragments may come to {maxSplitBytes} bytes got {response.ToText()}");
+            fail($"a watch whose fragments are limited to a total of {maxSplitBytes} bytes got {response.ToText()}");
         }
 
         var isFirst = _isFirst && !response.Created;
@@ -90,7 +90,7 @@ internal sealed class ExpectedWatchEvents(
         }
         else if (isFirst && options.SnapshotFirst)
         {
-            fail($"a watch was to begin with the range as it is, and began with {response.ToText()}");
+            fail($"a watch should have started with a snapshot of the range, but started with {response.ToText()}");
         }
         else if (response.Events.Count == 0)
         {
@@ -114,12 +114,12 @@ internal sealed class ExpectedWatchEvents(
 
         if (_askedAt > 0)
         {
-            fail($"a watch has requested progress at {_askedAt}, and was told of none since");
+            fail($"a watch requested progress at {_askedAt}, but got no progress notification");
         }
 
         if (options.CreatedNotify && !_wasCreated)
         {
-            fail("a watch was not shown its creation");
+            fail("a watch got no creation response");
         }
     }
 
@@ -128,7 +128,7 @@ internal sealed class ExpectedWatchEvents(
     {
         if (options.Resync || at > servers.History.Compacted || _next >= at)
         {
-            fail($"a watch that has got all below {_next} ended as compacted at {at}");
+            fail($"a watch that received all revisions below {_next} ended as compacted at {at}");
         }
     }
 
@@ -140,7 +140,9 @@ internal sealed class ExpectedWatchEvents(
     {
         if (saved is { } from ? from <= _begun || (_first > 0 && from > _first) : _first > 0)
         {
-            fail($"a watch from now, then {_begun}, whose user got {_first} and was cut off, is to go on from {saved}");
+            fail(
+                $"a watch from the current revision, {_begun}, was interrupted after its user got {_first}, "
+                + $"and would resume from {saved}");
         }
     }
 
@@ -150,7 +152,9 @@ internal sealed class ExpectedWatchEvents(
     {
         if (!options.CreatedNotify || _wasCreated)
         {
-            fail(_wasCreated ? "a watch was shown its creation twice" : "a watch was shown its creation unasked");
+            fail(_wasCreated
+                ? "a watch got two creation responses"
+                : "a watch got a creation response that it did not request");
         }
 
         _wasCreated = true;
@@ -176,7 +180,9 @@ internal sealed class ExpectedWatchEvents(
         if (response.Events.Count != (newest is null || options.NoPut ? 0 : 1)
             || response.Events.Any(change => change.Kv.ModRevision != newest))
         {
-            fail($"a watch was to begin with the newest pair, of {newest}, and began with {response.ToText()}");
+            fail(
+                $"a watch should have started with the newest pair, at revision {newest}, "
+                + $"but started with {response.ToText()}");
         }
 
         _next = revision + 1;
@@ -188,12 +194,12 @@ internal sealed class ExpectedWatchEvents(
         _askedAt = revision >= _askedAt ? 0 : _askedAt;
         if (_answered > _asked)
         {
-            fail($"a watch has requested progress {_asked} times, and was answered {_answered} times");
+            fail($"a watch has requested progress {_asked} times, but got {_answered} responses");
         }
 
         if (revision + 1 < _next)
         {
-            fail($"a watch that has got all below {_next} was told that it has all up to {revision}");
+            fail($"a watch that received all revisions below {_next} got a progress notification at {revision}");
         }
 
         if (_next > 0 && servers.History.Read(_wanted, _next, revision).Any())

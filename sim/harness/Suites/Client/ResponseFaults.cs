@@ -63,7 +63,8 @@ internal sealed class ResponseFaults(SimProcess process, Func<string, int, int> 
     {
         if (WantsLeader != (context.RequestHeaders.GetValue("hasleader") == "true"))
         {
-            throw new RpcException(new Status(StatusCode.DataLoss, "the client's wish for a leader did not arrive"));
+            throw new RpcException(
+                new Status(StatusCode.DataLoss, "the client's require-leader metadata did not arrive"));
         }
 
         if (Odds == 0 || below("trouble", Odds) < Odds - 1)

@@ -41,12 +41,12 @@ internal sealed class SilentServer(SimProcess client, Action<string> fail)
 
         if (isRenewal && client.Clock.GetElapsedTime(_renewalFailed ??= now, now) > UnderWay)
         {
-            fail($"a renewal waited for a server that had let down another: {failure.Status}");
+            fail($"a renewal waited for a server that had already failed another renewal: {failure.Status}");
         }
 
         if (!isRenewal && begin > (_failed ??= now))
         {
-            fail($"a call began after a server had let down another, and went there: {failure.Status}");
+            fail($"a call was sent to a server that had already failed another call: {failure.Status}");
         }
     }
 }

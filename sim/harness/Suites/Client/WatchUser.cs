@@ -165,7 +165,7 @@ internal sealed class WatchUser(
             owed.Done();
         }
 
-        fail("a watch ended as if all had been delivered");
+        fail("a watch ended as if all events had been delivered");
         return false;
     }
 

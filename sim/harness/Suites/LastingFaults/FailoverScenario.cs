@@ -116,7 +116,8 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
         await using var session = await Session.OpenAsync(client, options, CancellationToken.None);
         await FailLeaderAsync();
         await world.Delay(options.TimeToLive);
-        cluster.Require(!session.Lost.IsCancellationRequested, Law.Timely, "a session was lost beside a majority");
+        cluster.Require(
+            !session.Lost.IsCancellationRequested, Law.Timely, "a session was lost though a majority was available");
     }
 
     private async Task FailLeaderAsync()

@@ -57,7 +57,7 @@ internal static class StableLeaderScenarios
         {
             if (cluster.Members.Find(member => CountLeaderChanges(member) != before[member.Name]) is { } member)
             {
-                cluster.Fail(Law.Available, $"{member.Name} had given up {leader.Name}, which was a healthy leader");
+                cluster.Fail(Law.Available, $"{member.Name} had abandoned {leader.Name}, which was a healthy leader");
             }
         };
     }

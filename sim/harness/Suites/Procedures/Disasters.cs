@@ -55,7 +55,7 @@ internal sealed class Disasters(ModeledCluster cluster)
                 cluster.Require(
                     isAllowed == allowed.Contains(member),
                     Law.Reported,
-                    $"--force-new-cluster is {(isAllowed ? "allowed" : "refused")} at {member.Name}; logs: {ends}");
+                    $"--force-new-cluster is {(isAllowed ? "allowed" : "rejected")} at {member.Name}; logs: {ends}");
             }
 
             if (allowed is [var survivor, ..] && cluster.Draw.Chance("forces", 60))
@@ -136,8 +136,8 @@ internal sealed class Disasters(ModeledCluster cluster)
         cluster.Require(
             hasExited == mustExit && _ended == expectedExits && hasAlarm == mustRaiseAlarm,
             Law.MembersAgree,
-            $"{(_isValueChanged ? damaged.Name : "no member")} has other data, {_ended} of {members} have ended,"
-            + $" and there is {(hasAlarm ? "an" : "no")} alarm");
+            $"{(_isValueChanged ? damaged.Name : "no member")} has different data, {_ended} of {members} have exited, "
+            + $"and there is {(hasAlarm ? "an" : "no")} alarm");
     }
 
     /// <summary>Cuts the leader off, and gives it writes that it can't commit. The others may elect another.</summary>

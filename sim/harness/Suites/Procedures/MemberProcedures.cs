@@ -211,7 +211,7 @@ internal sealed class MemberProcedures(ModeledCluster cluster)
 
         cluster.Log($"starts {added.Name} with --initial-cluster {initial}");
         var first = await start.DecideAsync(isNew: false, CancellationToken.None);
-        cluster.Require(first.Identity == identity, Law.Reported, $"{added} takes itself for {first.Identity}");
+        cluster.Require(first.Identity == identity, Law.Reported, $"{added} identifies itself as {first.Identity}");
         var peers = cluster.Draw.Chance("second start", 20)
             ? await start.FindPeersAsync(identity, CancellationToken.None)
             : first.KnownPeers;
@@ -246,11 +246,11 @@ internal sealed class MemberProcedures(ModeledCluster cluster)
         try
         {
             await start();
-            cluster.Fail(Law.Reported, $"a start of {name} with {what} was not refused");
+            cluster.Fail(Law.Reported, $"a start of {name} with {what} was not rejected");
         }
         catch (StartException refusal)
         {
-            cluster.Log($"starts {name} with {what}, which is refused: {refusal.Message}");
+            cluster.Log($"starts {name} with {what}, which is rejected: {refusal.Message}");
         }
 
         Task JoinAsync(string self, IReadOnlyList<string> advertised, string members) =>
@@ -285,6 +285,6 @@ internal sealed class MemberProcedures(ModeledCluster cluster)
         var got = string.Join("; ", listed.Select(static one =>
             $"{one.ID:x} {one.Name} at {string.Join(',', one.PeerURLs)}{(one.IsLearner ? ", a learner" : "")}"));
         var right = string.Join("; ", expected.OrderBy(static one => one.Id));
-        cluster.Require(got == right, Law.Reported, $"the members are listed as [{got}], and in the model [{right}]");
+        cluster.Require(got == right, Law.Reported, $"the members are listed as [{got}], but the model has [{right}]");
     }
 }

@@ -120,7 +120,7 @@ internal sealed class ModeledCluster
             if (Now > end)
             {
                 var states = Present.Select(static one => $"{one.Name}: {one.Host?.Node?.Describe()}");
-                Fail(Law.Convergence, $"a majority is there, but does not serve. {string.Join(". ", states)}");
+                Fail(Law.Convergence, $"a majority is running, but does not serve. {string.Join(". ", states)}");
                 return;
             }
         }

@@ -197,7 +197,7 @@ internal sealed class RaftConvergence(RaftCluster cluster, RaftMachines machines
         {
             cluster.Oracle.Broken(
                 RaftLaw.Available,
-                $"n{lost.Id} is lost, but the other members of {conf} commit nothing in {MaxTimeouts} time-outs");
+                $"n{lost.Id} is lost, but the other members of {conf} commit nothing in {MaxTimeouts} timeouts");
         }
     }
 }

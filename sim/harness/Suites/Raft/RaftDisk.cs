@@ -91,7 +91,7 @@ internal sealed class RaftDisk
                 _entries.RemoveAll(old => old.Index >= entry.Index);
                 Invariant.Holds(
                     entry.Index == (_entries.Count > 0 ? _entries[^1].Index : Snapshot?.Index ?? 0) + 1,
-                    "What a node writes has no holes.");
+                    "A node must write entries without gaps.");
                 _entries.Add(entry);
                 break;
             default:

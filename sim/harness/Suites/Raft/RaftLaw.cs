@@ -62,8 +62,8 @@ public sealed class RaftLaw
     /// <summary>The cluster stays available when it loses one voter.</summary>
     public static RaftLaw Available { get; } = new(
         nameof(Available),
-        "Once all faults are healed and one voter of three or more is lost for good, the others elect a leader and "
-        + "commit entries.");
+        "Once all faults are healed and one voter of three or more is lost permanently, "
+        + "the others elect a leader and commit entries.");
 
     /// <summary>No unnecessary messages are sent.</summary>
     public static RaftLaw Thrift { get; } = new(

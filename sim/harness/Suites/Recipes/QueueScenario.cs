@@ -83,7 +83,7 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
         {
             if (cluster.IsCalm && cluster.Now - _changed > RecipeTest.Soon && !_taken.IsSupersetOf(_added.Keys))
             {
-                world.Fail(VigilCluster.Progress, $"{worker.Name} waited in vain, though the queue has an item");
+                world.Fail(VigilCluster.Progress, $"{worker.Name} received nothing, though the queue has an item");
             }
         }
         catch (SessionLostException)

@@ -90,7 +90,8 @@ internal sealed class RecipeWorker
                 }
                 catch (SessionLostException e) when (!session.IsLost && !_cluster.HasDrift)
                 {
-                    _world.Fail(VigilCluster.Progress, $"the session of {Name} lives, but a call said: {e.Message}");
+                    _world.Fail(
+                        VigilCluster.Progress, $"the session of {Name} is alive, but a call failed: {e.Message}");
                     throw;
                 }
                 finally

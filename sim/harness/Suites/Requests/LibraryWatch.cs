@@ -69,7 +69,7 @@ internal sealed class LibraryWatch : IDisposable
             _world.Fail(
                 Law.Compatible.Name,
                 $"a watch of {_wanted.ToText()} with {_options} {gap}got {_creations} creations and "
-                + $"[{string.Join("; ", _received)}], and the model has [{string.Join("; ", _expected)}]");
+                + $"[{string.Join("; ", _received)}], but the model has [{string.Join("; ", _expected)}]");
         }
 
         _expected.Clear();

@@ -102,7 +102,7 @@ internal sealed class LimitTest
             var isRefused = refusal?.Contains(limit.Refusal, StringComparison.Ordinal) == true;
             if (amount > limit.Max ? !isRefused : refusal is not null)
             {
-                Fail(Law.Compatible, $"{amount} {limit.Name}, of at most {limit.Max}, got {refusal ?? "no refusal"}");
+                Fail(Law.Compatible, $"{amount} {limit.Name}, of at most {limit.Max}, got {refusal ?? "no rejection"}");
             }
         }
 

@@ -62,7 +62,7 @@ internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledS
             Compare(restored, revision, revision);
             Require(
                 !restored.Hash(revision).IsOk || restored.Hash(revision).Value.Hash == StoreHash.Of(snapshot, revision),
-                $"another hash at revision {revision} than the store that it restores");
+                $"a different hash at revision {revision} than the store that it restores");
         }
 
         Compare(new WatchableStore(snapshot.Bump(10)), _state.Revision + 10, _state.Revision);
@@ -118,7 +118,7 @@ internal sealed class ModeledBackup(SimWorld world, CallInvoker server, ModeledS
         var request = new Model.RangeRequest(Model.KeyRange.All) { Revision = ofModel };
         Require(
             ResponseMatch.IsEqual(request, _state.Step(request).Response, answer, out var key),
-            $"something else at revision {revision}, from the key {key} on");
+            $"different data at revision {revision}, from the key {key} on");
     }
 
     private void Require(bool holds, string what)

@@ -200,5 +200,5 @@ internal sealed class ModeledStore(SimWorld world, CallInvoker server)
     }
 
     private void Fail(string request, string answer, string expected) =>
-        world.Fail(Law.Compatible.Name, $"{request} was answered with {answer}, and by the model with {expected}");
+        world.Fail(Law.Compatible.Name, $"{request} returned {answer}, but the model returned {expected}");
 }

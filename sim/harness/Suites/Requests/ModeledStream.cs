@@ -100,8 +100,8 @@ internal sealed class ModeledStream : IDisposable
             var gap = _received.Count < _expected.Count ? "has a gap: it " : "";
             _world.Fail(
                 Law.Compatible.Name,
-                $"a watch stream {gap}got [{string.Join("; ", InOrder(_received))}], and the model has "
-                + $"[{string.Join("; ", InOrder(_expected))}]");
+                $"a watch stream {gap}got [{string.Join("; ", InOrder(_received))}], "
+                + $"but the model has [{string.Join("; ", InOrder(_expected))}]");
         }
 
         _expected.Clear();

@@ -278,7 +278,7 @@ internal sealed class RequestTest
 
         member.HealDisk();
         await _world.Delay(ClusterPlan.Tick);
-        _world.Check(!member.HasIgnoredDisk, "A member goes on, though it can't read its values.");
+        _world.Check(!member.HasIgnoredDisk, "A member keeps running, though it can't read its values.");
     }
 
     private Task StartAsync()
@@ -317,13 +317,13 @@ internal sealed class RequestTest
         var (entries, files) = (member.Node?.Status.Applied ?? 0, member.ValueFiles.Count);
         if (entries > writes + (EntriesPerStart * _starts))
         {
-            Fail(Law.MemoryBounded, $"{writes} writes and {_starts} starts have cost {entries} entries of the log");
+            Fail(Law.MemoryBounded, $"{writes} writes and {_starts} starts produced {entries} log entries");
         }
 
         // Small files are merged, as the digits of a counter are.
         if (member.Store?.Scale == StoreScale.Default && files > 4 + (2 * Math.Log2(1 + writes)))
         {
-            Fail(Law.MemoryBounded, $"{writes} writes have left {files} files of values");
+            Fail(Law.MemoryBounded, $"{writes} writes have left {files} value files");
         }
     }
 

@@ -161,7 +161,7 @@ internal sealed class SchemaRandom(WorkloadRandom draw, Func<long> revision)
         FieldType.Enum => Enum.ToObject(
             field.EnumType.ClrType, IsOdd() ? 7 : draw.OneOf("constant", [.. field.EnumType.Values]).Number),
         FieldType.Message => Draw(field.MessageType, depth + 1),
-        _ => throw new NotSupportedException($"No {field.FieldType} is drawn, which {field.FullName} needs."),
+        _ => throw new NotSupportedException($"No {field.FieldType} can be generated, which {field.FullName} needs."),
     };
 
     private long DrawNumber() => IsOdd() ? draw.OneOf("odd number", OddNumbers)

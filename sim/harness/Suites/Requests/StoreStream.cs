@@ -93,7 +93,11 @@ internal sealed class StoreStream(
             }
         }
 
-        Require(_waiting.IsCompleted || _asked.Count == 0, Law.ProgressNotified, -1, "waits for progress in vain");
+        Require(
+            _waiting.IsCompleted || _asked.Count == 0,
+            Law.ProgressNotified,
+            -1,
+            "never receives its progress notification");
         foreach (var (id, watch) in _watches.Where(_ => !_waiting.IsCompleted))
         {
             Require(!watch.IsCanceled, Law.Convergence, id, "never receives its cancellation");
@@ -121,11 +125,11 @@ internal sealed class StoreStream(
         if (response.Kind == WatchResponseKind.Progress)
         {
             var isDue = id != WatchResponse.NoWatchId || (_asked.TryDequeue(out var at) && at <= response.Revision);
-            Require(isDue, Law.ProgressNotified, id, $"gets progress at {response.Revision}, which answers no request");
+            Require(isDue, Law.ProgressNotified, id, $"gets progress at {response.Revision}, which matches no request");
             foreach (var (other, one) in _watches.Where(one => id == WatchResponse.NoWatchId || one.Key == id))
             {
                 var isTrue = one is not { IsCreated: true, IsCanceled: false } || !Owed(one, response.Revision).Any();
-                Require(isTrue, Law.Bookmarkable, other, $"is told of progress at {response.Revision}");
+                Require(isTrue, Law.Bookmarkable, other, $"gets progress at {response.Revision}");
             }
 
             return;
@@ -185,7 +189,7 @@ internal sealed class StoreStream(
     {
         if (!holds)
         {
-            var from = _watches.TryGetValue(id, out var watch) ? $", which has all below {watch.Next}," : "";
+            var from = _watches.TryGetValue(id, out var watch) ? $", which has all revisions below {watch.Next}," : "";
             world.Fail(law.Name, $"watch {id} of {name}{from} {what}");
         }
     }

@@ -245,10 +245,10 @@ internal sealed class StoreTest
         written ??= _store.CurrentRevision > Now.Revision ? Step(request) : null;
         if (served is not { } result)
         {
-            _world.Log("store", () => $"has no room for the answer to {request}");
+            _world.Log("store", () => $"has no memory for the response to {request}");
             if (written is null && _states[first..].All(state => state.Step(request).Changes.Count > 0))
             {
-                _world.Fail(Law.Compatible.Name, $"{request} was not applied, since its answer is too large");
+                _world.Fail(Law.Compatible.Name, $"{request} was not applied, because its response is too large");
             }
 
             return;
@@ -257,7 +257,7 @@ internal sealed class StoreTest
         var answer = result.IsOk
             ? translate(result.Value, new Api.ResponseHeader { Revision = result.Value.Revision })
             : new RefusedResponse(ModelMapping.OutcomeOf(result.Error.ToException()).Error ?? default);
-        _world.Log("store", () => $"answers {request} with {ResponseText.Of(answer)}");
+        _world.Log("store", () => $"responds to {request} with {ResponseText.Of(answer)}");
         Response[] possible = written is not null ? [written]
             : [.. _states[first..].Select(state => state.Step(request))
                 .Where(static step => step.Changes.Count == 0).Select(static step => step.Response)];
@@ -265,8 +265,8 @@ internal sealed class StoreTest
         {
             _world.Fail(
                 Law.Compatible.Name,
-                $"{request} was answered with {ResponseText.Of(answer)}, and by the model with "
-                + $"[{string.Join(" or ", possible.Select(ResponseText.Of).Distinct())}]");
+                $"{request} returned {ResponseText.Of(answer)}, "
+                + $"but the model returned [{string.Join(" or ", possible.Select(ResponseText.Of).Distinct())}]");
         }
 
         void Switch()
@@ -304,7 +304,7 @@ internal sealed class StoreTest
     /// <summary>Checks a change that was made under one hold of the lock.</summary>
     private void Change(Request request, bool isOk)
     {
-        _world.Log("store", () => $"{(isOk ? "has done" : "refuses")} {request}");
+        _world.Log("store", () => $"{(isOk ? "completes" : "rejects")} {request}");
         if (isOk == (Step(request) is RefusedResponse))
         {
             _world.Fail(Law.Compatible.Name, $"the model differs about {request}");

@@ -156,7 +156,7 @@ internal sealed class StoreTimers : IDisposable
         var expected = !_leases.TryGetValue(id, out var lease) ? (long?)null
             : Now < lease.End ? (long)(lease.End - Now).TotalSeconds
             : -1;
-        Require(left == expected, Law.Reported, $"lease {id} has {left} s left, and in the model {expected}");
+        Require(left == expected, Law.Reported, $"lease {id} has {left} s left, but the model has {expected}");
     }
 
     private void Require(bool holds, Law law, string what)

@@ -122,7 +122,7 @@ internal sealed class OperatorTest(SimWorld world, VigilCluster cluster)
         {
             world.Fail(
                 Law.Reported.Name,
-                $"a change was answered with {listed.ToText()} instead of {expected.ToText()}");
+                $"a change returned {listed.ToText()} instead of {expected.ToText()}");
         }
 
         if (list.SelectMany(static one => one.PeerURLs).CountBy(static url => url).Any(static url => url.Value > 1))

@@ -79,20 +79,20 @@ internal sealed class LogListing
             }
         }
 
-        return hard != found.HardState ? $"{found.HardState} is recovered, and {hard} is shown"
+        return hard != found.HardState ? $"{found.HardState} is recovered, but {hard} is listed"
             : !log.SequenceEqual(found.Entries.Select(entry => (entry.Index, entry.Term, (long)entry.Data.Length)))
-                ? "other entries are recovered than are shown"
+                ? "the recovered entries differ from the listed entries"
             : unfinished is null != (found.CutBytes == 0) || unfinished > found.CutBytes
-                ? $"{found.CutBytes} bytes are cut, and {unfinished} are shown to be unfinished"
-            : hasDamage && !isDamaged ? "what is whole is shown to be damaged"
+                ? $"{found.CutBytes} bytes are truncated, but {unfinished} are listed as unfinished"
+            : hasDamage && !isDamaged ? "intact data is listed as damaged"
             : _frames.Exists(frame => frame.Kind != LogFrameKind.Damage && !_names.Contains(frame.File))
-                ? "a file is shown that is not there"
+                ? "a listed file does not exist"
             : _frames.Zip(_frames.Skip(1)).Any(pair => pair.First.Kind == LogFrameKind.Unfinished
                 && pair.First.File == pair.Second.File && pair.First.Offset + pair.First.Bytes > pair.Second.Offset)
-                ? "what is unfinished is shown to reach into a batch that can be read"
+                ? "data that is listed as unfinished overlaps a readable batch"
             : found.Snapshot is { } snapshot && !_frames.Exists(frame => frame is { Kind: LogFrameKind.Snapshot }
                 && (frame.Index, frame.Term, frame.Bytes) == (snapshot.Index, snapshot.Term, snapshot.Data.Length))
-                ? $"{snapshot} is recovered and not shown"
+                ? $"{snapshot} is recovered but not listed"
             : null;
     }
 }

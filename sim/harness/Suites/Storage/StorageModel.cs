@@ -101,7 +101,7 @@ internal sealed class StorageModel
 
         if (wasSettled && found.CutBytes > 0)
         {
-            throw new BrokenException($"{found.CutBytes} bytes are cut, though everything was durable");
+            throw new BrokenException($"{found.CutBytes} bytes are truncated, though everything was durable");
         }
 
         if (found.DamagedSnapshots.Count > 0 && !isRotten)

@@ -194,15 +194,15 @@ internal sealed class StorageTest
         }
         catch (StorageException refused)
         {
-            Check(_damage.IsDamaged, $"the state after a crash is refused: {refused.Message}");
-            Check(_damage.IsUnchanged(), $"a refusal changed something: {refused.Message}");
+            Check(_damage.IsDamaged, $"the state after a crash is rejected: {refused.Message}");
+            Check(_damage.IsUnchanged(), $"a rejection changed something: {refused.Message}");
             Check(
                 _damage.Named is not { } name || refused.Message.Contains(name, StringComparison.Ordinal),
                 $"{_damage.Named} is damaged, but the error names something else: {refused.Message}");
             Check(
                 dump?.ShowsDamage != false
                 || (_damage.Named is null && !refused.Message.Contains("middle", StringComparison.Ordinal)),
-                $"damage is refused, but not listed: {refused.Message}");
+                $"damage is rejected, but not listed: {refused.Message}");
             await CheckRefusedAgainAsync(disk, options, refused);
             _damage.Heal();
             return null;
@@ -224,10 +224,10 @@ internal sealed class StorageTest
         }
         catch (StorageException again)
         {
-            throw new BrokenException($"refused as {refused.Message}, and then as {again.Message}");
+            throw new BrokenException($"rejected as {refused.Message}, and then as {again.Message}");
         }
 
-        throw new BrokenException($"refused, and then accepted: {refused.Message}");
+        throw new BrokenException($"rejected, and then accepted: {refused.Message}");
     }
 
     private async Task<LogStore> CreateAsync(SimDisk disk, StorageOptions options)

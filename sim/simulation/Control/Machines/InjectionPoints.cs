@@ -45,7 +45,7 @@ internal sealed class InjectionPoints
         var all = Repeatable.Sum(static entry => entry.Calls);
         return all == 0
             ? []
-            : [string.Create(CultureInfo.InvariantCulture, $"aimed at {tried:n0} of {all:n0} injection points")];
+            : [string.Create(CultureInfo.InvariantCulture, $"targeted {tried:n0} of {all:n0} injection points")];
     }
 
     private sealed class Entry(CallSite site)

@@ -113,7 +113,8 @@ internal sealed class MachineDisk(SimMachine machine, string folder, DateTimeOff
         var before = Image.Names.ToDictionary(static name => name, name => SystemFiles.Read(PathOf(name)));
         foreach (var (name, bytes) in before.Where(one => !Image.Find(one.Key).Bytes.SequenceEqual(one.Value)))
         {
-            ControlledThreads.Note("files that are mapped or written by native code: a power cut spares them");
+            ControlledThreads.Note(
+                "files that are mapped or written by native code: a simulated power loss does not affect them");
             Adopt(name, bytes);
         }
 

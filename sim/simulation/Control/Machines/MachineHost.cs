@@ -46,7 +46,7 @@ internal sealed class MachineHost : IProgramHost, IDisposable
     /// <summary>The world of the execution.</summary>
     public SimWorld World
     {
-        get => field ?? throw new InvalidOperationException("The test has not begun.");
+        get => field ?? throw new InvalidOperationException("The test has not started.");
         private set;
     }
 
@@ -212,7 +212,9 @@ internal sealed class MachineHost : IProgramHost, IDisposable
         }
 
         var main = program.EntryPoint
-            ?? throw new ArgumentException($"{program.GetName().Name} is a library: it has no Main.", nameof(program));
+            ?? throw new ArgumentException(
+                $"{program.GetName().Name} is a library: it has no Main method. Specify an executable assembly.",
+                nameof(program));
         Current?.EntryAssembly = program;
         using var scope = AssemblyLoadContext.EnterContextualReflection(program);
         object[] given = main.GetParameters().Length == 0 ? [] : [arguments.Clone()];

@@ -24,7 +24,7 @@ internal sealed class MachineNarrator(Action<string, string> tell) : IStepObserv
         _machine = step.Lane.Process.Name;
         if (step.State is Wakeup { IsPause: true, What: [_, ..] what })
         {
-            tell(_machine, $"goes on: {what}");
+            tell(_machine, $"continues: {what}");
         }
     }
 

@@ -44,6 +44,6 @@ internal static class OutsideChanges
 
         ControlledThreads.Note(Reported.Count < MaxPaths && Reported.Add(path)
             ? $"{machine} {verb} the real path {path}; add the path to MachineOptions.Mounts"
-            : "machines change further real paths");
+            : "machines change more real paths");
     }
 }

@@ -57,7 +57,7 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
     {
         if (file.Length > MaxMegabytes << 20)
         {
-            throw new NotSupportedException($"It is larger than {MaxMegabytes} MB.");
+            throw new NotSupportedException($"The assembly is larger than {MaxMegabytes} MB.");
         }
 
         var name = Path.GetFileNameWithoutExtension(file.Name);

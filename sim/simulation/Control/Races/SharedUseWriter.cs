@@ -63,7 +63,7 @@ internal sealed class SharedUseWriter
         var isPrecompiled = module.Metadata.ImageCor20Header.ManagedNativeHeader.Size > 0;
         if (!module.IsILOnly && !isPrecompiled)
         {
-            throw new NotSupportedException("It contains native code.");
+            throw new NotSupportedException("The assembly contains native code.");
         }
 
         var writer = new SharedUseWriter(module, first, owner, tellsAll);
@@ -189,7 +189,7 @@ internal sealed class SharedUseWriter
         _uses.Add(use);
         return _uses.Count <= SharedUses.MaxCount
             ? OpCodes.Ldc_I4.ToInstruction(_first + _uses.Count - 1)
-            : throw new NotSupportedException($"It uses fields in more than {SharedUses.MaxCount} places.");
+            : throw new NotSupportedException($"The assembly uses fields in more than {SharedUses.MaxCount} places.");
     }
 
     /// <summary>Pops the arguments, reports the access with its object, and pushes the arguments again.</summary>

@@ -83,7 +83,7 @@ internal static class FailureReport
     }
 
     private static string EndOf(string output) => output.Split('\n') is { Length: > MaxOutputLines } lines
-        ? string.Join('\n', lines[^MaxOutputLines..].Prepend("… the page shows more"))
+        ? string.Join('\n', lines[^MaxOutputLines..].Prepend("… see the HTML report for the earlier output"))
         : output;
 
     /// <summary>The pauses and faults that shrinking has left, or else the step after a number of choices.</summary>
@@ -133,11 +133,11 @@ internal static class FailureReport
     {
         var count = failure.Lines.Count - 1;
         var text = new StringBuilder(
-            count == 0 ? "" : deciding.Count == 0 ? "story\n" : "story     > marks what decides\n");
+            count == 0 ? "" : deciding.Count == 0 ? "trace\n" : "trace     > marks the steps that cause the failure\n");
         var next = 0;
         foreach (var i in Told(failure.Lines, deciding).Append(count))
         {
-            text.Append(i == next ? "" : $"{Indent}… {i - next} more, which the page shows\n");
+            text.Append(i == next ? "" : $"{Indent}… {i - next} more in the HTML report\n");
             text.Append(i == count ? "" : $"  {(deciding.Contains(i) ? '>' : ' ')} {i + 1,3} {failure.Lines[i]}\n");
             next = i + 1;
         }

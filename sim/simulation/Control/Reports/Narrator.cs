@@ -65,7 +65,7 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
     {
         if (!_hasBegun)
         {
-            (_hasBegun, _step.Subject, _step.Text) = (true, _all[0], "begins");
+            (_hasBegun, _step.Subject, _step.Text) = (true, _all[0], "starts");
         }
     }
 
@@ -99,7 +99,7 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
         if (Tells)
         {
             Name().Package = null;
-            _step.Pause = $"the answer to {command}{UserStack.Callers(named: 0, more: 0)}";
+            _step.Pause = $"the response to {command}{UserStack.Callers(named: 0, more: 0)}";
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
     {
         if (Tells && context.Get("HttpContext")?.Get("Request") is { } request)
         {
-            Enter(Add($"{request.Get("Method")} {request.Get("Path")?.Get("Value")}", package: null), "begins");
+            Enter(Add($"{request.Get("Method")} {request.Get("Path")?.Get("Value")}", package: null), "starts");
         }
     }
 
@@ -234,7 +234,7 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
         {
             if (change.CurrentValue is { } current && Tells && _step.Subject?.IsRequest != true)
             {
-                (_step.Subject, _step.Text) = (current, "goes on");
+                (_step.Subject, _step.Text) = (current, "continues");
             }
         });
         (subject.IsRequest, _step.Subject, _step.Text) = (true, subject, text);
@@ -249,7 +249,7 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
             _step.Text = "runs";
         }
 
-        return _step.Subject ??= Add(_hasBegun ? "a thread of the pool" : "the set-up", package: null);
+        return _step.Subject ??= Add(_hasBegun ? "a thread pool thread" : "the setup", package: null);
     }
 
     /// <summary>A test that has failed before anything else has run has probably forgotten to wait.</summary>
@@ -272,7 +272,7 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
         if (Math.Max(0, _repeats - MaxRepeats) + later is var count and > 0)
         {
             var steps = count == 1 ? "step" : "steps";
-            tell("", string.Create(CultureInfo.InvariantCulture, $"… {count:n0} more {steps} like these"));
+            tell("", string.Create(CultureInfo.InvariantCulture, $"… {count:n0} more similar {steps}"));
         }
 
         _repeats = 0;
@@ -280,9 +280,9 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
 
     private (Subject?, string) Resume(Wakeup wakeup) =>
         _subjects.Remove(wakeup.ControlledThread, out var subject)
-            ? (subject, wakeup.IsTimedOut ? "goes on when the time is up" : "goes on")
+            ? (subject, wakeup.IsTimedOut ? "continues after a timeout" : "continues")
             : wakeup.ControlledThread.Items > 0 ? default
-            : (Add($"thread {wakeup.ControlledThread.Name}", package: null, wakeup.ControlledThread.Owner), "begins");
+            : (Add($"thread {wakeup.ControlledThread.Name}", package: null, wakeup.ControlledThread.Owner), "starts");
 
     private (Subject?, string) Begin(object item)
     {
@@ -302,7 +302,7 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
         }
 
         return (subject, machine is not null ? $"resumes in {SourceLines.OfStateMachine(machine)}"
-            : subject.Package is null ? "begins"
+            : subject.Package is null ? "starts"
             : $"runs {CodeNames.Of(method)}");
     }
 

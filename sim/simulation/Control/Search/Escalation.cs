@@ -98,12 +98,12 @@ internal sealed class Escalation(ExecutionPlan basis)
     public InjectionPoints Points { get; } = new();
 
     /// <summary>What a search that ends now has left out of the test's own code; null for nothing.</summary>
-    public string? Untried => _executions <= OnlyWaits && !IsSequential ? "no thread was paused yet"
+    public string? Untried => _executions <= OnlyWaits && !IsSequential ? "no thread was preempted yet"
         : _sites.All.Count(static site => IsOwn(site) && site.Tries == 0) is var count and > 0
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"{count:n0} of the {_sites.All.Count(IsOwn):n0} shared places in your code were not tried")
-        : _executions < MinComplete && !IsSequential ? $"fewer than {MinComplete} schedules were tried"
+                $"{count:n0} of the {_sites.All.Count(IsOwn):n0} shared-memory accesses in your code were not explored")
+        : _executions < MinComplete && !IsSequential ? $"fewer than {MinComplete} schedules were explored"
         : null;
 
     /// <summary>Plans the next execution.</summary>
@@ -175,7 +175,7 @@ internal sealed class Escalation(ExecutionPlan basis)
     {
         if (IsSequential)
         {
-            return "nothing in it runs concurrently";
+            return "nothing in the test runs concurrently";
         }
 
         var tried = _sites.All.Where(static site => site.Tries > 0).ToList();
@@ -187,13 +187,13 @@ internal sealed class Escalation(ExecutionPlan basis)
             (tried.Count > 0, tried.Count == 0 && _sites.All.Count == 0 ? "" : string.Create(
                 CultureInfo.InvariantCulture,
                 $"{(tried.Count > 0 && tried.Count < _sites.All.Count ? $"{tried.Count:n0} of " : "")}"
-                + $"{_sites.All.Count:n0} shared place{(_sites.All.Count == 1 ? "" : "s")}"
+                + $"{_sites.All.Count:n0} shared-memory access{(_sites.All.Count == 1 ? "" : "es")}"
                 + $"{(ofPackages > 0 ? $" ({ofPackages:n0} in packages)" : "")}")),
-            (_reached.Contains(Stage.Stall), $"stalls to {FaultInjector.Stalls[^1]} ms"),
+            (_reached.Contains(Stage.Stall), $"stalls up to {FaultInjector.Stalls[^1]} ms"),
             (true, basis.Faults == Faults.None ? "" : $"{basis.Faults} faults".ToLowerInvariant()),
             (false, basis.Faults == Faults.None ? "--faults" : "other faults"),
         ];
-        return $"explored {Join(isExplored: true)}; not {Join(isExplored: false)}";
+        return $"explored {Join(isExplored: true)}; not explored: {Join(isExplored: false)}";
 
         string Join(bool isExplored) => string.Join(
             ", ", all.Where(one => one.IsExplored == isExplored && one.What.Length > 0).Select(static one => one.What));

@@ -255,7 +255,8 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
             _ when failsAlways && find().IgnoredRetry is { } retry => TestFrameworks.Needs(retry).Message,
             { Broken.Message: var message } when message.Contains("Method not found", StringComparison.Ordinal)
                 && message.Contains($"{typeof(MachineProcess)}.", StringComparison.Ordinal) =>
-                "A process has Disk, Serve and Connect only under Simulation.Check. Here it uses files and sockets.",
+                "A process has Disk, Serve and Connect only under Simulation.Check. In this test, "
+                + "use files and sockets instead.",
             { Broken.Key: Broken.StepLimit, Elapsed.TotalMinutes: < 1, Steps: var steps }
                 when failsAlways || result.Steps - steps > (long)StepsOfLongTest * (result.Executions - 1) =>
                 string.Create(
@@ -306,7 +307,8 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
         catch (Exception failure)
             when (ControlledThreads.Faults?.Excuses(TestFailedException.TypeNameOf(failure)) == true)
         {
-            Console.WriteLine($"The test ends as the fault asks: {failure.Message}");
+            Console.WriteLine(
+                $"The test ends with an exception that is expected after the injected fault: {failure.Message}");
         }
         catch (TestFailedException failure)
         {

@@ -82,7 +82,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
             "Connect" => Connect(Find(a), Read(b, c)),
             "Poll" => Poll(me, (Polled*)a, (int)b, (int)c, (int*)d),
             "TryChangeSocketEventRegistration" => Register(b, e),
-            "Connectx" or "SendFile" or "Select" => throw scheduler.Refuse($"uses a socket's function {name}"),
+            "Connectx" or "SendFile" or "Select" => throw scheduler.Refuse($"uses the socket function {name}"),
 
             // Pipes come here too, and sockets of earlier executions, which the system knows as not connected.
             _ => _sockets.TryGetValue(a, out var socket) ? Call(name, socket, a, b, c, d, e) : null,
@@ -132,7 +132,7 @@ internal sealed unsafe class SocketCalls(ThreadScheduler scheduler, FaultInjecto
                 _sockets.Remove(a);
                 return null;
             default:
-                throw new InvalidOperationException($"{name} is not a hooked function of sockets.");
+                throw new InvalidOperationException($"{name} is not a hooked socket function.");
         }
     }
 

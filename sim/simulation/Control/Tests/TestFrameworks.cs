@@ -24,7 +24,7 @@ internal static class TestFrameworks
 
     /// <summary>The error for something that only the runner of a test's framework can provide.</summary>
     public static UncontrolledException Needs(string what) =>
-        new($"The test needs {what}, which only the runner of its framework provides.");
+        new($"The test needs {what}, which only its test framework's runner provides.");
 
     /// <summary>The same for an attribute.</summary>
     public static UncontrolledException Needs(Attribute what) =>

@@ -36,7 +36,7 @@ internal sealed record Diagnosis(bool IsLimit, string Text)
         }
         catch (ControlledTestException)
         {
-            return new Diagnosis(IsLimit: false, "without the simulation, the test ends its process");
+            return new Diagnosis(IsLimit: false, "without the simulation, the test terminates its process");
         }
 
         if (plain.FirstFailure is not null)

@@ -104,8 +104,9 @@ internal sealed class Worker(string host)
 
         return answer
             ?? throw new ControlledTestException(end.IsCancellationRequested
-                ? $"The process of the test was ended: an execution took more than {MaxSilence.TotalMinutes} minutes."
-                : $"The process of the test ended with {process.ExitCode}: {await errors}");
+                ? $"The test process was terminated, "
+                    + $"because an execution took more than {MaxSilence.TotalMinutes} minutes."
+                : $"The test process exited with code {process.ExitCode}: {await errors}");
     }
 
     private static async Task<string> ReadBeginningAsync(StreamReader errors)

@@ -100,5 +100,6 @@ internal sealed record WorkerRequest(string Assembly)
     public string Explored =>
         (FindsRaces ? "explored waits, locks, fields" : Locks ? "explored waits, locks" : "explored waits")
         + (Faults == Faults.None ? "" : $", {Faults} faults".ToLowerInvariant())
-        + (FindsRaces ? "; not stalls" : Locks ? "; not fields, stalls" : "; not locks, fields, stalls");
+        + (FindsRaces ? "; not explored: stalls"
+            : Locks ? "; not explored: fields, stalls" : "; not explored: locks, fields, stalls");
 }

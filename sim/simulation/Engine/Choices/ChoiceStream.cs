@@ -41,7 +41,7 @@ internal sealed class ChoiceStream(IChooser chooser)
     /// <returns>A number in [0, <paramref name="bound"/>).</returns>
     public int Next(ChoiceKind kind, string site, int bound)
     {
-        Invariant.Holds(bound >= 1, "There is at least one answer.");
+        Invariant.Holds(bound >= 1, "A choice must have at least one option.");
         if (bound == 1 || IsFrozen || IsSuspended)
         {
             return 0;
@@ -108,7 +108,7 @@ internal sealed class ChoiceStream(IChooser chooser)
 
     private int Keep(ChoiceKind kind, string site, int bound, int value)
     {
-        Invariant.Holds(value >= 0 && value < bound, "A chooser answers within the bound.");
+        Invariant.Holds(value >= 0 && value < bound, "A chooser must return a value within the bound.");
         _made.Add(new Choice(kind, site, bound, value));
         Note(((ulong)(uint)bound << 32) | ((ulong)(uint)value << 3) | (ulong)kind);
         return value;

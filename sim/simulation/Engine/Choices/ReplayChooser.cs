@@ -69,7 +69,7 @@ internal sealed class ReplayDivergedException : Exception
     {
         var now = $"choice {place} is now {kind} {site} of {bound}";
         return recorded is { } old
-            ? $"{now}, the recording has {old.Kind} {old.Site} of {old.Bound}"
-            : $"{now}, the recording ends before it";
+            ? $"{now}, but the recording has {old.Kind} {old.Site} of {old.Bound}"
+            : $"{now}, but the recording ends before it";
     }
 }

@@ -40,8 +40,8 @@ internal static class DeterminismCheck
 /// <param name="difference">Where the two runs diverge.</param>
 internal sealed class NotDeterministicException(ulong seed, string difference) : Exception(
     $"Execution 0x{seed:x} is not determined by its choices: {difference}. Something outside the scheduler makes a "
-    + "choice: a real clock, a random source, a hash code of a reference, or static state. "
-    + $"`--seed 0x{seed:x} -n 1` with the same options checks it again.")
+    + "choice: a real clock, a random source, a hash code of a reference, or static state. To check again, "
+    + $"use `--seed 0x{seed:x} -n 1` with the same options.")
 {
     /// <summary>The seed of the execution.</summary>
     public ulong Seed { get; } = seed;

@@ -37,7 +37,7 @@ internal sealed class StepTrace
             {
                 return string.Create(
                     CultureInfo.InvariantCulture,
-                    $"at step {step} both runs took {one}, but what was decided, sent or stored afterwards differs");
+                    $"at step {step} both runs took {one}, but the subsequent choices, messages or stored data differ");
             }
         }
 

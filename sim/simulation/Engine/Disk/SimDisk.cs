@@ -69,7 +69,7 @@ internal sealed class SimDisk : IDisk
     public async ValueTask RenameAsync(string from, string to)
     {
         await StepAsync(writes: true);
-        Invariant.Holds(!_open.ContainsKey(from) && !_open.ContainsKey(to), "A file that is open is not renamed.");
+        Invariant.Holds(!_open.ContainsKey(from) && !_open.ContainsKey(to), "An open file must not be renamed.");
         Rename(from, to);
     }
 
@@ -77,7 +77,7 @@ internal sealed class SimDisk : IDisk
     public async ValueTask DeleteAsync(string name)
     {
         await StepAsync(writes: true);
-        Invariant.Holds(!_open.ContainsKey(name), "A file that is open is not deleted.");
+        Invariant.Holds(!_open.ContainsKey(name), "An open file must not be deleted.");
         Delete(name);
     }
 

@@ -63,8 +63,8 @@ internal sealed class SimDiskFile(SimDisk disk, DiskNode node, string name) : ID
 
     private void Begin()
     {
-        Invariant.Holds(!_isClosed, "A file that is closed is not used.");
-        Invariant.Holds(!_isBusy, "A file is used by one call at a time.");
+        Invariant.Holds(!_isClosed, "A closed file must not be used.");
+        Invariant.Holds(!_isBusy, "A file must not be used by concurrent calls.");
         _isBusy = true;
     }
 }

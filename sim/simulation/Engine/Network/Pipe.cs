@@ -192,7 +192,7 @@ internal sealed class Pipe
     /// </remarks>
     public void Receive(IReceiver receiver)
     {
-        Invariant.Holds(_receiver is null, "A stream has one reader at a time.");
+        Invariant.Holds(_receiver is null, "A stream allows only one reader at a time.");
         Touch();
         TellTap();
         _receiver = receiver;

@@ -251,7 +251,7 @@ internal sealed class SimNetwork
     internal void Accept(SimProcess process, Exchange exchange)
     {
         var server = _servers[process.Name];
-        Invariant.Holds(server.Process == process, "A connection ends with the process that it leads to.");
+        Invariant.Holds(server.Process == process, "A connection must end when its server process exits.");
         server.Accept(exchange);
     }
 

@@ -31,7 +31,7 @@ internal static class ChoiceTable
                 || site >= sites.Length
                 || value >= bound)
             {
-                throw new ScheduleFormatException($"Its choice number {choices.Count}, '{word}', is not one.");
+                throw new ScheduleFormatException($"Choice number {choices.Count}, '{word}', is not valid.");
             }
 
             choices.Add(new Choice(sites[site].Kind, sites[site].Site, bound, value));
@@ -66,7 +66,7 @@ internal static class ChoiceTable
         {
             var (kind, site) = ToSite(name);
             var values = (text is null ? null : RunLengths.Read(text))
-                ?? throw new ScheduleFormatException($"The values of its site '{name}' are not a list of numbers.");
+                ?? throw new ScheduleFormatException($"The values of the site '{name}' are not a list of numbers.");
             choices.AddRange(values.Select(value => new Choice(kind, site, int.MaxValue, value)));
         }
 
@@ -81,7 +81,7 @@ internal static class ChoiceTable
         if (steps is null || steps.Any(step => step >= labels.Count)
             || labels.Distinct(StringComparer.Ordinal).Count() != labels.Count)
         {
-            throw new ScheduleFormatException("Its order of events is not one.");
+            throw new ScheduleFormatException("The order of events is not valid.");
         }
 
         return new EventOrder(labels, steps);
@@ -93,13 +93,13 @@ internal static class ChoiceTable
         text.StartsWith("0x", StringComparison.Ordinal)
         && ulong.TryParse(text.AsSpan(2), NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new ScheduleFormatException($"Its {what} '{text}' is not a number such as 0x2a.");
+            : throw new ScheduleFormatException($"The {what} '{text}' is not a number such as 0x2a.");
 
     private static (ChoiceKind Kind, string Site) ToSite(string text)
     {
         var parts = text.Split(':', 2);
         return parts.Length == 2 && Enum.TryParse<ChoiceKind>(parts[0], out var kind)
             ? (kind, parts[1])
-            : throw new ScheduleFormatException($"Its site '{text}' is not one.");
+            : throw new ScheduleFormatException($"The site '{text}' is not valid.");
     }
 }

@@ -93,7 +93,7 @@ internal static class ScheduleFile
     {
         var document = Refusing(() => Parse(text).Deserialize<Document<TSetup>>(Options));
         return document is not { Setup: not null }
-            ? throw new ScheduleFormatException("Its setup is null.")
+            ? throw new ScheduleFormatException("The file's setup is null.")
             : new RecordedExecution<TSetup>(
                 document.Message,
                 document.Strategy,
@@ -125,7 +125,7 @@ internal static class ScheduleFile
         {
             // The first line: the serializer appends a description of its own state to some messages.
             throw new ScheduleFormatException(
-                $"It is not valid JSON, or something is missing: {broken.Message.Split('\n')[0]}");
+                $"The file is not valid JSON, or a required value is missing: {broken.Message.Split('\n')[0]}");
         }
     }
 
@@ -136,7 +136,8 @@ internal static class ScheduleFile
             || root["kind"] is not JsonValue kind
             || kind.ToString() is not (Kind or FormerKind))
         {
-            throw new ScheduleFormatException($"It is not a schedule file: it does not say \"kind\": \"{Kind}\".");
+            throw new ScheduleFormatException(
+                $"The file is not a schedule file: it does not contain \"kind\": \"{Kind}\".");
         }
 
         if (!root.TryGetPropertyValue("format", out var given)
@@ -146,10 +147,11 @@ internal static class ScheduleFile
         {
             var found = root.ContainsKey("format") ? given?.ToJsonString() ?? "null" : "missing";
             throw new ScheduleFormatException(
-                $"Its format is {found}, and this build reads 1 to {Format}. Use the build that wrote it.");
+                $"The file's format is {found}, but this build reads 1 to {Format}. "
+                + $"Use the build that wrote the file.");
         }
 
-        return HasNullItem(root) ? throw new ScheduleFormatException("One of its lists contains null.")
+        return HasNullItem(root) ? throw new ScheduleFormatException("A list in the file contains null.")
             : format < FormatWithSetup ? Upgrade(root)
             : root;
     }

@@ -45,7 +45,8 @@ internal sealed class Join(Scheduler scheduler, int tasks) : INotifyCompletion
 
     public void OnCompleted(Action continuation)
     {
-        var lane = scheduler.Current ?? throw new InvalidOperationException("A join was awaited outside a lane.");
+        var lane = scheduler.Current ?? throw new InvalidOperationException(
+            "A join was awaited outside a logical thread.");
         var (id, _) = scheduler.NextId();
         _goOn = () => scheduler.Post(
             lane,

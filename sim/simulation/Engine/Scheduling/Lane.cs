@@ -79,7 +79,7 @@ internal sealed class Lane : SynchronizationContext, IControlledContext
 
     /// <summary>Not supported: it would run a step inside another.</summary>
     public override void Send(SendOrPostCallback d, object? state) =>
-        throw new NotSupportedException("A step can't run inside another; post it.");
+        throw new NotSupportedException("A step can't run inside another step. Post the step instead.");
 
     /// <inheritdoc/>
     public override string ToString() => $"{Process.Name}/{Name}";

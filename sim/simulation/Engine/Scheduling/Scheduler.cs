@@ -301,7 +301,7 @@ internal sealed class Scheduler(ChoiceStream choices)
 
     internal void SetTimer(SimTimer timer, TimeSpan after)
     {
-        Invariant.Holds(after >= TimeSpan.Zero, "A timer is set for now or later.");
+        Invariant.Holds(after >= TimeSpan.Zero, "A timer must not be due in the past.");
         _timers.Enqueue(new Later(timer, timer.Setting, null), (Now + after, _timersSet++));
     }
 

@@ -64,7 +64,7 @@ internal sealed class ExhaustiveChooser(List<Node> path, bool reduces, bool bran
             }
         }
 
-        throw Invariant.Unreachable("The same choices led to other steps.");
+        throw Invariant.Unreachable("The same choices led to different steps.");
     }
 
     public void Taken(Step step, IReadOnlyList<Footprint> touched)
@@ -131,4 +131,4 @@ internal sealed class ExhaustiveChooser(List<Node> path, bool reduces, bool bran
 /// <summary>
 /// Thrown when all next steps have been tried at an equivalent point, so that the execution need not be finished.
 /// </summary>
-internal sealed class RedundantException() : Exception("Another execution is as good as this one.");
+internal sealed class RedundantException() : Exception("This execution is equivalent to another execution.");

@@ -43,7 +43,7 @@ internal static class PageWriter
     public static string Read(Assembly assembly, params string[] names) => string.Concat(names.Select(name =>
     {
         using var reader = new StreamReader(assembly.GetManifestResourceStream($"explain/{name}")
-            ?? throw new InvalidOperationException($"The page's {name} is not in this build."));
+            ?? throw new InvalidOperationException($"The HTML report resource {name} is missing from this build."));
         return reader.ReadToEnd();
     }));
 }

@@ -18,8 +18,8 @@ internal sealed record Exit(string Words, bool IsWakeUp)
 
     /// <summary>Where to look when code resumes on another thread.</summary>
     public const string Hint = "Look for ConfigureAwait(false), and for methods that use it: SemaphoreSlim.WaitAsync "
-        + "with a token or a time-out, ReadAllAsync of a channel, Task.WhenEach, WhenAll over sources that continue "
-        + "asynchronously.";
+        + "with a token or a timeout, ReadAllAsync of a channel, Task.WhenEach, "
+        + "WhenAll over sources that continue asynchronously.";
 
     /// <summary>What to do with code that can't be changed.</summary>
     public const string OtherMode = "Machines run any code in a [Simulated] test that takes a SimWorld, and under "

@@ -16,7 +16,7 @@ internal static class SmallScopes
             [SmallScript.Of(TimeOut(1), Propose(1, 1), Propose(1, 2))]),
         new(
             "raft-elections",
-            "two time-outs of one or two nodes, and a proposal",
+            "two timeouts of one or two nodes, and a proposal",
             [
                 SmallScript.Of(TimeOut(1), TimeOut(2), Propose(1, 1)),
                 new SmallScript([[TimeOut(1), TimeOut(1)], [Propose(1, 1)]]),
@@ -33,7 +33,7 @@ internal static class SmallScopes
         },
         new(
             "raft-crash-elections",
-            "two time-outs, while one of the three nodes crashes",
+            "two timeouts, while one of the three nodes crashes",
             [.. Crashing(SmallScript.Of(TimeOut(1), TimeOut(2)), 1, 3)])
         {
             Mutants = ["VoteTwice", "ForgetVote", "SkipUpToDate", "AckUnsynced"],
@@ -47,7 +47,7 @@ internal static class SmallScopes
             ]),
         new(
             "raft-partition-elections",
-            "two time-outs, while one of the three nodes is partitioned",
+            "two timeouts, while one of the three nodes is partitioned",
             [
                 new SmallScript([[TimeOut(1)], [TimeOut(2)], [Cut(1), Heal()]]),
                 new SmallScript([[TimeOut(1)], [TimeOut(2)], [Cut(3), Heal()]]),
@@ -90,7 +90,7 @@ internal static class SmallScopes
         },
         new(
             "raft-heartbeat",
-            "two time-outs, while the first candidate is partitioned; then a heartbeat of the second",
+            "two timeouts, while the first candidate is partitioned; then a heartbeat of the second",
             [new SmallScript([[TimeOut(1)], [TimeOut(2)], [Cut(1), Heal(), Beat(2)]])])
         {
             Mutants = ["CommitUnmatched"],
@@ -104,7 +104,7 @@ internal static class SmallScopes
         },
         new(
             "raft-alone",
-            "a single node crashes, with two time-outs and two proposals",
+            "a single node crashes, with two timeouts and two proposals",
             [new SmallScript([[TimeOut(1), TimeOut(1)], [Propose(1, 1)], [Propose(1, 2)]]) { Crashes = 1 }])
         {
             Founders = 1,
@@ -136,7 +136,7 @@ internal static class SmallScopes
         },
         new(
             "raft-pre-vote",
-            "two time-outs with pre-votes",
+            "two timeouts with pre-votes",
             [SmallScript.Of(TimeOut(1), TimeOut(2))])
         {
             PreVote = true,
@@ -144,14 +144,14 @@ internal static class SmallScopes
         },
         new(
             "raft-three-elections",
-            "three time-outs, one per node",
+            "three timeouts, one per node",
             [SmallScript.Of(TimeOut(1), TimeOut(2), TimeOut(3))])
         {
             Mutants = ["SkipMatch"],
         },
         new(
             "raft-figure-8",
-            "four alternating time-outs of two nodes, one entry per message",
+            "four alternating timeouts of two nodes, one entry per message",
             [new SmallScript([[TimeOut(1), TimeOut(1)], [TimeOut(3), TimeOut(3)]])])
         {
             MaxMessageBytes = 1,

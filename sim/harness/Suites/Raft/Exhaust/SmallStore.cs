@@ -37,7 +37,7 @@ internal sealed class SmallStore
         if (StoreProposal.Is(entry.Data))
         {
             var command = StoreProposal.Read(entry.Data).Command;
-            Invariant.Holds(_store.Apply(command).Error == StoreError.None, "A put is not refused.");
+            Invariant.Holds(_store.Apply(command).Error == StoreError.None, "A put must not be rejected.");
             _puts.Add(_store.CurrentRevision);
         }
     }

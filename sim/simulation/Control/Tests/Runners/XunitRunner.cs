@@ -133,7 +133,7 @@ internal abstract class XunitRunner(Assembly tests, Assembly contract, string sp
         await end.Task;
         if (failure is not null || !hasPassed)
         {
-            throw failure ?? TestFrameworks.Skips(skipped ?? "xunit did not run it.");
+            throw failure ?? TestFrameworks.Skips(skipped ?? "xunit did not run the test.");
         }
     }
 

@@ -21,7 +21,7 @@ internal sealed class MessageWriter<T>(Marshaller<T> marshaller, Pipe pipe, Acti
     public async Task WriteAsync(T message, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        Invariant.Holds(!_isWriting, "A stream takes one message at a time: gRPC loses a second one.");
+        Invariant.Holds(!_isWriting, "A stream allows only one pending write. gRPC would lose the second message.");
         if (_isCompleted)
         {
             throw new InvalidOperationException("A message was written after the stream was completed.");

@@ -25,7 +25,7 @@ internal sealed class SimCallInvoker : CallInvoker
     /// <summary>Not supported: a call that blocks its thread would stop the simulation.</summary>
     public override TResponse BlockingUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) =>
-        throw new NotSupportedException("A blocking call would stop the simulation; use the asynchronous one.");
+        throw new NotSupportedException("A blocking call would stop the simulation. Use the asynchronous method.");
 
     /// <inheritdoc/>
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(

@@ -41,7 +41,8 @@ internal sealed class SimServerCallContext(string method, Exchange exchange) : S
     protected override AuthContext AuthContextCore { get; } = new(null, []);
 
     protected override ContextPropagationToken CreatePropagationTokenCore(ContextPropagationOptions? options) =>
-        throw new NotSupportedException("A call in the simulation can't be propagated; pass its token and headers on.");
+        throw new NotSupportedException(
+            "A call in the simulation can't be propagated. Pass its cancellation token and headers explicitly.");
 
     protected override Task WriteResponseHeadersAsyncCore(Metadata responseHeaders) => Task.CompletedTask;
 }

@@ -13,14 +13,14 @@ function renderCause() {
   const section = byId("cause");
   section.hidden = false;
   section.replaceChildren(...[
-    element("h2", { id: "cause-title" }, "The decisive choice"),
+    element("h2", { id: "cause-title" }, "The choice that causes the failure"),
     element("p", { class: "hint" }, "Each point replays the execution up to a choice, then continues randomly, "
       + `${cause.points[0].runs} times. Bars are 95 % intervals (Wilson).`),
     element("div", { class: "scroll", tabindex: "0", role: "group", "aria-label": "Plot" }, drawCause(cause)),
     element("p", { class: "verdict-cause", id: "cause-text" }, cause.text),
     cause.moment < 0 ? null : element("button", {
       type: "button", class: "strong", onclick: () => setCursor(cause.moment),
-    }, `To step ${cause.moment + 1}, the largest jump`),
+    }, `Go to step ${cause.moment + 1}, the largest jump`),
   ].filter(part => part !== null));
 }
 

@@ -54,7 +54,9 @@ function renderLanes() {
 }
 
 function hintOf(shown) {
-  const left = data.leftOut > 0 ? ` ${plural(data.leftOut, "step")} left out: heartbeats, and those far from the violation.` : "";
+  const left = data.leftOut > 0
+    ? ` ${plural(data.leftOut, "step")} omitted: heartbeats, and steps far from the violation.`
+    : "";
   const writes = shown.some(moment => moment.kind === "write") ? " ◆ marks a write, at the latest possible moment." : "";
   return `${shown.length} of ${plural(data.moments.length, "step")} shown, one per row, in the order in which they`
     + ` happened.${left}${writes}`;

@@ -2,16 +2,18 @@
 
 function renderVerdict() {
   const violation = data.violations[0];
-  document.title = `${data.test ? `${data.test} failed` : violation ? `${violation.law} broken` : "All laws held"} · Vigil`;
+  document.title = `${data.test ? `${data.test} failed`
+    : violation ? `${violation.law} violated` : "All properties passed"} · Vigil`;
   const facts = [
     ["seed", `${data.seed} (${data.strategy})`], ["mutant", data.mutant], ["choices", String(data.choices)], ["hash", data.hash],
   ];
   byId("verdict").append(
-    element("p", { class: "eyebrow" }, "Vigil · explained execution"),
+    element("p", { class: "eyebrow" }, "Vigil · execution report"),
     ...(data.test ? failedTest(violation) : brokenLaws(violation)),
     element("dl", {}, ...facts.filter(([, value]) => value).flatMap(([name, value]) =>
       [element("div", {}, element("dt", {}, name), element("dd", {}, value))])),
-    data.command && element("p", { class: "again" }, element("span", {}, "Again"), element("code", { tabindex: "0" }, data.command)));
+    data.command && element("p", { class: "again" },
+      element("span", {}, "Replay"), element("code", { tabindex: "0" }, data.command)));
 }
 
 function failedTest(violation) {
@@ -23,7 +25,8 @@ function failedTest(violation) {
 
 function brokenLaws(first) {
   return [
-    first ? element("h1", {}, element("span", { class: "law" }, first.law), " was broken") : element("h1", {}, "All laws held"),
+    first ? element("h1", {}, element("span", { class: "law" }, first.law), " was violated")
+      : element("h1", {}, "All properties passed"),
     ...data.violations.map(broken => element("div", { class: broken === first ? "broken-law" : "broken-law also" },
       element("p", { class: "guarantee" }, element("b", {}, broken === first ? "Guarantee" : `Also ${broken.law}`), ` ${broken.guarantee}`),
       element("p", { class: "message" }, element("b", {}, "Violation"), ` ${broken.message}`,
@@ -62,8 +65,8 @@ function renderFilters() {
     renderAll();
   });
   slice.id = "causal-only";
-  slice.parentNode.title = "Only what the violation could depend on: what happened before it at its process, or before a"
-    + " message that its process was sent";
+  slice.parentNode.title = "Show only the steps that the violation could depend on: earlier steps of its process,"
+    + " and steps that precede a message to that process";
   const shown = option(byId("filter-show"), "messages", true, isOn => {
     view.messages = isOn;
     renderAll();

@@ -17,7 +17,7 @@ function renderStory() {
     list.append(item);
   }
 
-  byId("story").replaceChildren(element("h3", { id: "story-title" }, data.test ? "The story" : "The story, as the clients saw it"), list);
+  byId("story").replaceChildren(element("h3", { id: "story-title" }, data.test ? "Trace" : "Client trace"), list);
 }
 
 function moveStoryCursor() {
