@@ -49,7 +49,7 @@ public abstract class Controller
     /// <summary>Returns the milliseconds since the machine was started.</summary>
     public virtual long TickCount(long real) => real;
 
-    /// <summary>Returns the nanoseconds since an arbitrary point in time.</summary>
+    /// <summary>Returns the <c>Stopwatch</c> ticks since an arbitrary point in time.</summary>
     public virtual long Timestamp(long real) => real;
 
     /// <summary>Called when random bytes are needed.</summary>
@@ -133,6 +133,15 @@ public abstract class Controller
 
     /// <summary>Called before another process is started.</summary>
     public virtual int StartingProcess() => Passes;
+
+    /// <summary>Called on Windows before a socket is created or a host name is resolved.</summary>
+    public virtual int UsingNetwork() => Passes;
+
+    /// <summary>Called on Windows before a handle is bound to an I/O completion port.</summary>
+    public virtual int UsingOverlappedIO() => Passes;
+
+    /// <summary>Called on Windows before a <c>FileSystemWatcher</c> starts. Returns 1 if it must not start.</summary>
+    public virtual int WatchingFiles() => Passes;
 
     /// <summary>
     /// Called instead of a native function, with its name and its first arguments. Returns its result.

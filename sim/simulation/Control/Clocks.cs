@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control;
@@ -27,6 +28,7 @@ internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
     /// <summary>The uptime at which a program starts after a power cut.</summary>
     private static readonly TimeSpan BootTime = TimeSpan.FromSeconds(10);
 
+    private readonly long _frequency = Stopwatch.Frequency;
     private TimeSpan _shown;
     private int _step;
     private int _looks;
@@ -46,8 +48,8 @@ internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
     /// <summary>Milliseconds since the machine was started.</summary>
     public long Milliseconds() => (long)Uptime().TotalMilliseconds;
 
-    /// <summary>Nanoseconds since the machine was started.</summary>
-    public long Nanoseconds() => Uptime().Ticks * TimeSpan.NanosecondsPerTick;
+    /// <summary>The time since the machine was started, in <see cref="Stopwatch"/> ticks.</summary>
+    public long Timestamp() => (long)(Math.BigMul(Uptime().Ticks, _frequency) / TimeSpan.TicksPerSecond);
 
     private TimeSpan Uptime() =>
         Elapsed() + (BootTime - ControlledThreads.Machines?.Current?.Machine.BootedAt ?? Before);

@@ -261,8 +261,10 @@ internal sealed class ControlledTests
         Action<WorkerProgress>? onProgress,
         CancellationToken stop)
     {
-        var unsearched = passed with { Explored =
-            $"{passed.Explored}; static initialization was not tested (use --reset-statics)" };
+        var unsearched = passed with
+        {
+            Explored = $"{passed.Explored}; static initialization was not tested (use --reset-statics)",
+        };
         if (before.Assemblies > MaxAssembliesToReload)
         {
             return unsearched;

@@ -80,12 +80,26 @@ internal sealed class ControlledThreads : IThreads
     /// <summary>The world of the current execution, for a test that starts machines.</summary>
     public static SimWorld TakeWorld()
     {
+        if (OperatingSystem.IsWindows())
+        {
+            throw RejectOnWindows("simulated machines");
+        }
+
         if (Machines is null)
         {
             ControlledThread.RunInside(static () => OnNeedsMachines?.Invoke());
         }
 
         return Machines?.World ?? throw new InvalidOperationException("This process has no simulated machines.");
+    }
+
+    /// <summary>Ends the execution because the test needs Linux. Returns the exception to throw.</summary>
+    /// <param name="feature">The feature that the test uses.</param>
+    public static Exception RejectOnWindows(string feature)
+    {
+        var message = $"The test uses {feature}, which the race finder doesn't support on Windows. "
+            + "Run this test in WSL or in a Linux container.";
+        return Scenario?.Reject(message) ?? new UncontrolledException(message);
     }
 
     /// <summary>Called before each execution; null for no callback.</summary>

@@ -21,10 +21,10 @@ internal sealed class Handles(ThreadScheduler scheduler)
     private readonly List<Waiter> _waiting = [];
 
     /// <summary>
-    /// The system's ids of threads whose code has ended. The runtime abandons their mutexes when the system ends them,
-    /// which is later than <see cref="Thread.Join()"/> returns.
+    /// The threads whose code has ended. The runtime abandons their mutexes when the system ends them, which is
+    /// later than <see cref="Thread.Join()"/> returns.
     /// </summary>
-    private readonly List<int> _ending = [];
+    private readonly List<SystemThread> _ending = [];
 
     /// <summary>Waits for one handle.</summary>
     public int WaitOne(ControlledThread me, nint handle, int milliseconds) =>
@@ -59,7 +59,7 @@ internal sealed class Handles(ThreadScheduler scheduler)
     /// <summary>Called on a thread that has finished: it abandons the mutexes that it holds.</summary>
     public void Ending()
     {
-        _ending.Add(SystemThreads.CurrentId());
+        _ending.Add(SystemThread.GetCurrent());
         if (_waiting.Count > 0)
         {
             PollAgain();
@@ -103,7 +103,7 @@ internal sealed class Handles(ThreadScheduler scheduler)
 
     private int Poll(Waiter waiter)
     {
-        _ending.ForEach(SystemThreads.AwaitExit);
+        _ending.ForEach(static thread => thread.AwaitExit());
         _ending.Clear();
         return waiter.Poll();
     }

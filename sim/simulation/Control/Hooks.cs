@@ -68,7 +68,7 @@ internal sealed class Hooks(
 
     public override long TickCount(long real) => ReadsClock() ? _clocks.Milliseconds() : real;
 
-    public override long Timestamp(long real) => ReadsClock() ? _clocks.Nanoseconds() : real;
+    public override long Timestamp(long real) => ReadsClock() ? _clocks.Timestamp() : real;
 
     public override int FillRandom(nint buffer, int length)
     {
@@ -313,6 +313,16 @@ internal sealed class Hooks(
     }
 
     public override int StartingProcess() => Do(_ => throw scheduler.Refuse("starts another process"));
+
+    public override int UsingNetwork() => Do(_ => throw ControlledThreads.RejectOnWindows("the network"));
+
+    public override int UsingOverlappedIO() => Do(_ => throw scheduler.Refuse("uses overlapped I/O"));
+
+    public override int WatchingFiles() => Do(_ =>
+    {
+        plan.OnLimit?.Invoke(SimulationLimits.FileWatcher);
+        return 1;
+    });
 
     public override long NativeCall(object name, nint first, nint second, nint third, nint fourth, nint fifth)
     {

@@ -52,7 +52,7 @@ internal sealed class PoolWork
     public int EnqueueFromOutside(object item)
     {
         // Machines leave their objects as they are. What finalizes them must not bring their code to life again.
-        if (_scheduler.Machines is not null && (_scheduler.IsOver || SystemThreads.IsFinalizer))
+        if (_scheduler.Machines is not null && (_scheduler.IsOver || SystemThread.IsFinalizer))
         {
             return 1;
         }

@@ -22,7 +22,7 @@ internal static class TemporaryFiles
     {
         s_root = root;
         Directory.CreateDirectory(OfTests);
-        Environment.SetEnvironmentVariable("TMPDIR", OfTests);
+        Environment.SetEnvironmentVariable(OperatingSystem.IsWindows() ? "TMP" : "TMPDIR", OfTests);
     }
 
     /// <summary>Keeps the files that are there now: static fields may refer to them.</summary>

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
+using Vigil.Seams.Hosting;
 
 namespace Vigil.Sim.Framework;
 
@@ -13,9 +14,6 @@ internal sealed class ControlledFramework
 {
     /// <summary>The folder for the instrumented runtime, instead of the user's cache folder.</summary>
     public const string CacheVariable = "VIGIL_SIM_FRAMEWORKS";
-
-    /// <summary>The errors of a file that another process has locked.</summary>
-    private const int WouldBlockOnLinux = 11, WouldBlockOnMac = 35;
 
     private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(200);
 
@@ -43,11 +41,11 @@ internal sealed class ControlledFramework
     internal static async Task<ControlledFramework> GetAsync(
         InstalledRuntime runtime, string cache, Action<string>? onStep, CancellationToken stop)
     {
-        if (OperatingSystem.IsWindows())
+        if (!OperatingSystem.IsLinux() && !OperatingSystem.IsWindows())
         {
             throw new FrameworkException(
-                "Unmodified tests can't be searched on Windows, where .NET reads clocks and uses sockets in other "
-                + "ways than the simulator controls. Run them in WSL or in a Linux container.");
+                $"The race finder and simulated machines don't support {RuntimeInformation.OSDescription}. "
+                + "Run these tests in a Linux container.");
         }
 
         var root = RootIn(cache, runtime);
@@ -76,8 +74,8 @@ internal sealed class ControlledFramework
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new FrameworkException(
-                $"The controlled framework can't be written: {failure.Message} Set {CacheVariable} to a folder that "
-                + "can be written to and has 200 MB left.",
+                $"The instrumented runtime can't be written: {failure.Message} Set {CacheVariable} to a writable "
+                + "folder with 200 MB of free space.",
                 failure);
         }
     }
@@ -93,7 +91,8 @@ internal sealed class ControlledFramework
     {
         var calls = string.Join(' ', HookedMethods.NativeCalls.Values.SelectMany(static names => names));
         var hooks = HookedMethods.All.Concat(HookedMethods.Gates.Select(static gate => gate.Method));
-        var text = $"{CoreLibWriter.Format} {runtime.Root} {calls} {string.Join(' ', hooks.Select(static one =>
+        var sources = string.Join(' ', [runtime.Root, .. CopiedAspNetCoreVersions(runtime)]);
+        var text = $"{CoreLibWriter.Format} {sources} {calls} {string.Join(' ', hooks.Select(static one =>
             $"{one} {one.Hook} {string.Join(',', one.Arguments)} {one.IsAtEnd} {one.IgnoresAnswer} "
             + $"{one.ReplacesArgument} {one.ReplacesResult}"))}";
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..12];
@@ -114,11 +113,11 @@ internal sealed class ControlledFramework
             {
                 return new FileStream(file, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
             }
-            catch (IOException held) when (held.HResult is WouldBlockOnLinux or WouldBlockOnMac)
+            catch (IOException held) when (FileLock.IsHeld(held))
             {
                 if (isFirst)
                 {
-                    onStep?.Invoke("another process makes the controlled framework");
+                    onStep?.Invoke("waiting for another process to build the instrumented runtime");
                 }
 
                 await Task.Delay(Between, stop);
@@ -133,15 +132,16 @@ internal sealed class ControlledFramework
         var made = Path.Combine(scratch, "dotnet");
         try
         {
-            onStep?.Invoke($"the controlled framework is made from .NET {runtime.Version}, once: about half a minute");
+            onStep?.Invoke($"building the instrumented runtime for .NET {runtime.Version} (once, about 30 seconds)");
             Directory.CreateDirectory(made);
-            var (written, compiled) = (Path.Combine(scratch, "hooked"), Path.Combine(scratch, "compiled"));
+            var written = Path.Combine(scratch, "hooked");
             Directory.CreateDirectory(written);
             var coreLib = Path.Combine(written, Path.GetFileName(runtime.CoreLib));
             CoreLibWriter.Write(runtime.CoreLib, coreLib);
             Copy(runtime, made);
             var assemblies = Path.Combine(made, Path.GetRelativePath(runtime.Root, runtime.Folder));
-            var gates = HookedMethods.Gates.ToLookup(static gate => gate.Assembly, static gate => gate.Method);
+            var gates = HookedMethods.Gates.Where(gate => gate.Method.AppliesTo(runtime.Major))
+                .ToLookup(static gate => gate.Assembly, static gate => gate.Method);
             foreach (var name in gates.Select(static its => its.Key).Union(HookedMethods.NativeCalls.Keys)
                 .Except([HookedMethods.CoreLib]))
             {
@@ -150,9 +150,8 @@ internal sealed class ControlledFramework
                     coreLib, Path.Combine(runtime.Folder, file), Path.Combine(assemblies, file), gates[name]);
             }
 
-            onStep?.Invoke("its System.Private.CoreLib is compiled");
-            await new NativeCompiler(runtime, scratch).CompileAsync(coreLib, compiled, stop);
-            File.Move(compiled, Path.Combine(assemblies, Path.GetFileName(coreLib)), overwrite: true);
+            var finished = await PrecompileAsync(new NativeCompiler(runtime, scratch), coreLib, root, onStep, stop);
+            File.Move(finished, Path.Combine(assemblies, Path.GetFileName(coreLib)), overwrite: true);
             // Moved last, so that the folder is complete whenever it exists.
             Directory.Move(made, root);
         }
@@ -160,6 +159,29 @@ internal sealed class ControlledFramework
         {
             Directory.Delete(scratch, recursive: true);
         }
+    }
+
+    /// <summary>Returns the path of the precompiled CoreLib, or the given path if crossgen2 is unavailable.</summary>
+    private static async Task<string> PrecompileAsync(
+        NativeCompiler compiler, string coreLib, string root, Action<string>? onStep, CancellationToken stop)
+    {
+        onStep?.Invoke("precompiling System.Private.CoreLib");
+        string package;
+        try
+        {
+            package = await compiler.RestoreAsync(stop);
+        }
+        catch (FrameworkException failure)
+        {
+            onStep?.Invoke(
+                "crossgen2 can't be restored from NuGet, so each test will take a few seconds longer to start. "
+                + $"To try again, delete {root}. {failure.Message.Trim()}");
+            return coreLib;
+        }
+
+        var compiled = $"{coreLib}.native";
+        await compiler.CompileAsync(package, coreLib, compiled, stop);
+        return compiled;
     }
 
     private static void Copy(InstalledRuntime runtime, string to)
@@ -170,9 +192,22 @@ internal sealed class ControlledFramework
         CopyFolder(runtime.Folder, Path.Combine(to, folder));
 
         // Each framework has versions of its own, and the host chooses among those that are installed when it starts.
-        var web = Path.Combine("shared", "Microsoft.AspNetCore.App");
-        Directory.CreateSymbolicLink(Path.Combine(to, web), Path.Combine(runtime.Root, web));
+        if (!OperatingSystem.IsWindows())
+        {
+            Directory.CreateSymbolicLink((runtime with { Root = to }).AspNetCore, runtime.AspNetCore);
+        }
+
+        foreach (var version in CopiedAspNetCoreVersions(runtime))
+        {
+            CopyFolder(version, Path.Combine(to, Path.GetRelativePath(runtime.Root, version)));
+        }
     }
+
+    /// <summary>The ASP.NET Core folders to copy. On Windows, ordinary users can't create symbolic links.</summary>
+    private static string[] CopiedAspNetCoreVersions(InstalledRuntime runtime) =>
+        OperatingSystem.IsWindows() && Directory.Exists(runtime.AspNetCore)
+            ? Directory.GetDirectories(runtime.AspNetCore)
+            : [];
 
     private static void CopyFolder(string from, string to)
     {

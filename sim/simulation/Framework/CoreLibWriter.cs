@@ -11,7 +11,7 @@ namespace Vigil.Sim.Framework;
 internal sealed class CoreLibWriter
 {
     /// <summary>The version of the output. Increase it when the same hooks are written differently.</summary>
-    public const int Format = 4;
+    public const int Format = 5;
 
     private readonly ModuleDefMD _module;
     private readonly ControllerClass _controller;
@@ -32,8 +32,7 @@ internal sealed class CoreLibWriter
         using var module = ModuleDefMD.Load(from);
         var writer = new CoreLibWriter(module);
         var version = module.Assembly.Version.Major;
-        foreach (var hooked in HookedMethods.All.Where(
-            one => version >= one.Versions.First && version <= one.Versions.Last))
+        foreach (var hooked in HookedMethods.All.Where(hooked => hooked.AppliesTo(version)))
         {
             if (writer.Find(hooked.Type, hooked.Name, hooked.Parameters) is { } method)
             {
@@ -42,12 +41,17 @@ internal sealed class CoreLibWriter
         }
 
         writer.HookClassConstructors();
-        writer.MapClocks();
+        writer.HookClocks(version);
         writer.FixConstants();
         NativeCallWriter.Hook(module, writer._controller.Current, writer._controller["NativeCall"]);
         if (writer._missing.Count > 0)
         {
             throw FrameworkException.OfOtherRelease(string.Join("; ", writer._missing));
+        }
+
+        if (OperatingSystem.IsWindows())
+        {
+            WindowsCoreLib.Adapt(module);
         }
 
         Save(module, to);
@@ -78,6 +82,19 @@ internal sealed class CoreLibWriter
                 || method.MethodSig.Params.Select(static one => one.TypeName).SequenceEqual(parameters)))
             .ToList() ?? [];
 
+    /// <summary>Returns the only method with that name and those parameter types.</summary>
+    /// <exception cref="FrameworkException">The method is missing or ambiguous.</exception>
+    internal static MethodDef Require(ModuleDef module, string type, string name, string[]? parameters = null)
+    {
+        var found = Find(module, type, name, parameters);
+        return found is [var method]
+            ? method
+            : throw FrameworkException.OfOtherRelease(DescribeMismatch(type, name, found.Count));
+    }
+
+    private static string DescribeMismatch(string type, string name, int count) =>
+        count == 0 ? $"{type}.{name} is missing" : $"{type}.{name} has {count} overloads";
+
     private MethodDef? Find(string type, string name, string[]? parameters = null)
     {
         var found = Find(_module, type, name, parameters);
@@ -86,7 +103,7 @@ internal sealed class CoreLibWriter
             return found[0];
         }
 
-        _missing.Add($"{type}.{name} is there {found.Count} times");
+        _missing.Add(DescribeMismatch(type, name, found.Count));
         return null;
     }
 
@@ -277,48 +294,14 @@ internal sealed class CoreLibWriter
         method.Body = body;
     }
 
-    /// <summary>Passes the result of each call to a native clock through the controller, if there is one.</summary>
-    private void MapClocks()
+    private void HookClocks(int version)
     {
-        foreach (var (native, hook) in HookedMethods.Clocks)
+        foreach (var clock in HookedMethods.Clocks.Where(clock => clock.AppliesTo(version)))
         {
-            if (Find("Interop+Sys", native) is not { } clock)
+            if (Find(clock.Type, clock.Name) is { } method)
             {
-                continue;
+                ClockWriter.Hook(method, _controller.Current, _controller[clock.Hook]);
             }
-
-            var mapped = new MethodDefUser(
-                $"Mapped{hook}",
-                MethodSig.CreateStatic(_module.CorLibTypes.Int64),
-                MethodAttributes.Assembly | MethodAttributes.Static | MethodAttributes.HideBySig)
-            {
-                Body = new CilBody { InitLocals = true },
-            };
-            var real = new Local(_module.CorLibTypes.Int64);
-            mapped.Body.Variables.Add(real);
-            var otherwise = OpCodes.Ldloc_0.ToInstruction();
-            Instruction[] code =
-            [
-                OpCodes.Call.ToInstruction(clock),
-                OpCodes.Stloc_0.ToInstruction(),
-                OpCodes.Ldsfld.ToInstruction(_controller.Current),
-                OpCodes.Brfalse.ToInstruction(otherwise),
-                OpCodes.Ldsfld.ToInstruction(_controller.Current),
-                OpCodes.Ldloc_0.ToInstruction(),
-                OpCodes.Callvirt.ToInstruction(_controller[hook]),
-                OpCodes.Ret.ToInstruction(),
-                otherwise,
-                OpCodes.Ret.ToInstruction(),
-            ];
-            foreach (var call in _module.GetTypes().SelectMany(static type => type.Methods)
-                .Where(static method => method.HasBody).SelectMany(static method => method.Body.Instructions)
-                .Where(one => one.Operand == clock))
-            {
-                call.Operand = mapped;
-            }
-
-            Array.ForEach(code, mapped.Body.Instructions.Add);
-            _controller.Current.DeclaringType.Methods.Add(mapped);
         }
     }
 

@@ -8,8 +8,8 @@ public sealed class FrameworkException : Exception
 {
     /// <summary>Creates the exception for a release of .NET that lacks a method to hook.</summary>
     internal static FrameworkException OfOtherRelease(string what) => new(
-        $"This release of .NET is made otherwise than the simulator knows: {what}. Use a newer release of the "
-        + "simulator, or run the test by another runtime.");
+        $"The race finder doesn't support this version of .NET: {what}. Update Vigil, or run the test on another "
+        + "version of .NET.");
 
     internal FrameworkException(string message, Exception? cause = null)
         : base(message, cause)

@@ -25,21 +25,17 @@ internal static class GateWriter
         var current = importer.Import(controller.FindField("Current"));
         foreach (var gate in gates)
         {
-            var found = CoreLibWriter.Find(module, gate.Type, gate.Name, gate.Parameters);
-            if (found is not [{ Body: { } body }])
-            {
-                throw FrameworkException.OfOtherRelease($"{gate} is there {found.Count} times");
-            }
-
+            var method = CoreLibWriter.Require(module, gate.Type, gate.Name, gate.Parameters);
+            var body = method.Body;
             var first = body.Instructions[0];
             Instruction[] call =
             [
                 OpCodes.Ldsfld.ToInstruction(current),
                 OpCodes.Brfalse.ToInstruction(first),
                 OpCodes.Ldsfld.ToInstruction(current),
-                .. gate.Arguments.Select(place => OpCodes.Ldarg.ToInstruction(found[0].Parameters[place])),
+                .. gate.Arguments.Select(place => OpCodes.Ldarg.ToInstruction(method.Parameters[place])),
                 OpCodes.Callvirt.ToInstruction(importer.Import(controller.FindMethod(gate.Hook))),
-                .. gate.ReplacesArgument ? Taken(found[0].Parameters[gate.Arguments[0]])
+                .. gate.ReplacesArgument ? Taken(method.Parameters[gate.Arguments[0]])
                     : gate.IgnoresAnswer ? [OpCodes.Pop.ToInstruction()]
                     : Obeyed(first),
             ];

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Vigil.Sim.Framework;
 
 /// <summary>A method of .NET that calls the controller.</summary>
@@ -16,6 +18,9 @@ internal sealed record HookedMethod(string Type, string Name, string Hook, param
     /// <summary>The major versions of .NET that it is hooked in.</summary>
     public (int First, int Last) Versions { get; init; } = (0, int.MaxValue);
 
+    /// <summary>The only operating system that it is hooked on; null for all.</summary>
+    public OSPlatform? Platform { get; init; }
+
     /// <summary>True to call the hook at the end of the method.</summary>
     public bool IsAtEnd { get; init; }
 
@@ -27,6 +32,10 @@ internal sealed record HookedMethod(string Type, string Name, string Hook, param
 
     /// <summary>True to replace the method's result with that of a hook at its end.</summary>
     public bool ReplacesResult { get; init; }
+
+    /// <summary>Whether the method is hooked in a major version of .NET on this operating system.</summary>
+    public bool AppliesTo(int version) => version >= Versions.First && version <= Versions.Last
+        && (Platform is not { } platform || RuntimeInformation.IsOSPlatform(platform));
 
     public override string ToString() =>
         $"{Type}.{Name}" + (Parameters is null ? "" : $"({string.Join(", ", Parameters)})");

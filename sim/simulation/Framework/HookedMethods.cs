@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Vigil.Sim.Framework;
 
 /// <summary>
@@ -15,6 +17,7 @@ internal static class HookedMethods
     /// <summary>The assembly that has the controller.</summary>
     public const string CoreLib = "System.Private.CoreLib";
 
+    private const string NameResolution = "System.Net.NameResolution";
     private const string Threading = "System.Threading.";
     private const string Thread = Threading + "Thread";
     private const string Monitor = Threading + "Monitor";
@@ -85,7 +88,8 @@ internal static class HookedMethods
         new("System.Reflection.RuntimeMethodInfo", "Invoke", "Invoked", 0, HookedMethod.Result) { IsAtEnd = true },
         new(Runtime + "CompilerServices.RuntimeHelpers", "GetHashCode", "HashCode", 0),
         new("Interop", "GetRandomBytes", "FillRandom", 0, 1),
-        new("Interop", "GetCryptographicallySecureRandomBytes", "FillRandom", 0, 1),
+        new("Interop", "GetCryptographicallySecureRandomBytes", "FillRandom", 0, 1) { Platform = OSPlatform.Linux },
+        RejectedOnWindows(Threading + "ThreadPoolBoundHandle", "BindHandle", "UsingOverlappedIO"),
 
         // What each simulated machine has for itself.
         new(Runtime + "CompilerServices.AsyncTaskMethodBuilder`1+AsyncStateMachineBox`1", "MoveNext", "Resuming", 0)
@@ -139,6 +143,17 @@ internal static class HookedMethods
         (Sockets, new($"{Sockets}.SocketAsyncContext", "ShouldRetrySyncOperation", "SocketBlocks", 0)
         {
             IgnoresAnswer = true,
+            Platform = OSPlatform.Linux,
+        }),
+        (Sockets, RejectedOnWindows($"{Sockets}.SocketPal", "CreateSocket", "UsingNetwork") with
+        {
+            Parameters = ["AddressFamily", "SocketType", "ProtocolType", "SafeSocketHandle&"],
+        }),
+        (NameResolution, RejectedOnWindows("System.Net.NameResolutionPal", "TryGetAddrInfo", "UsingNetwork")),
+        (NameResolution, RejectedOnWindows("System.Net.NameResolutionPal", "GetAddrInfoAsync", "UsingNetwork")),
+        ("System.IO.FileSystem.Watcher", new("System.IO.FileSystemWatcher", "StartRaisingEvents", "WatchingFiles")
+        {
+            Platform = OSPlatform.Windows,
         }),
         ("System.Security.Cryptography", new(
             "System.Security.Cryptography.RandomNumberGeneratorImplementation", "GetBytes", "FillRandom", 0, 1)
@@ -175,21 +190,28 @@ internal static class HookedMethods
     ];
 
     /// <summary>All native functions that the controller may answer, by the assembly that calls them.</summary>
-    public static IReadOnlyDictionary<string, IReadOnlyList<string>> NativeCalls { get; } =
-        new SortedDictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
+    /// <remarks>Windows has different functions, so its sockets and disks are not simulated.</remarks>
+    public static IReadOnlyDictionary<string, IReadOnlyList<string>> NativeCalls { get; } = OperatingSystem.IsWindows()
+        ? []
+        : new SortedDictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal)
         {
             [CoreLib] = [.. FileCalls, "GetHostName"],
             [Sockets] = SocketCalls,
-            ["System.Net.NameResolution"] = NameCalls,
+            [NameResolution] = NameCalls,
             ["System.IO.FileSystem.DriveInfo"] = ["GetSpaceInfoForMountPoint"],
         };
 
-    /// <summary>The native clocks on which all others are based, and the hooks that map them.</summary>
-    public static IReadOnlyList<(string Native, string Hook)> Clocks { get; } =
+    /// <summary>The clocks on which all others are based, and the hooks that map their readings.</summary>
+    public static IReadOnlyList<HookedMethod> Clocks { get; } =
     [
-        ("GetSystemTimeAsTicks", "WallClock"),
-        ("GetLowResolutionTimestamp", "TickCount"),
-        ("GetTimestamp", "Timestamp"),
+        new("System.DateTime", "get_UtcNow", "WallClock"),
+        new(Environment, "get_TickCount64", "TickCount"),
+        new(Threading + "TimerQueue", "get_TickCount64", "TickCount")
+        {
+            Platform = OSPlatform.Windows,
+            Versions = Until10,
+        },
+        new("System.Diagnostics.Stopwatch", "GetTimestamp", "Timestamp"),
     ];
 
     /// <summary>
@@ -204,6 +226,9 @@ internal static class HookedMethods
         (Environment, "get_ProcessorCount", 4),
         (Environment, "get_IsSingleProcessor", 1),
     ];
+
+    private static HookedMethod RejectedOnWindows(string type, string method, string hook) =>
+        new(type, method, hook) { IgnoresAnswer = true, Platform = OSPlatform.Windows };
 
     private static HookedMethod NamedMutex(string method, int nameArgument, params string[] parameters) =>
         new(Threading + "Mutex", method, "MutexName", nameArgument)

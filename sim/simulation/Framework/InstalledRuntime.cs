@@ -21,8 +21,8 @@ internal sealed partial record InstalledRuntime(string Root, string Version)
             return folder is { Parent: { Name: Framework, Parent: { Name: "shared", Parent: { } root } } }
                 ? new InstalledRuntime(root.FullName, folder.Name)
                 : throw new FrameworkException(
-                    $"{folder.FullName} is not a shared framework. Run the simulator by an installed .NET, not as a "
-                    + "program that has its own.");
+                    $"{folder.FullName} is not a shared framework. Run the simulator on an installed .NET runtime, "
+                    + "not as a self-contained app.");
         }
     }
 
@@ -58,6 +58,12 @@ internal sealed partial record InstalledRuntime(string Root, string Version)
 
     /// <summary>The folder of the framework's assemblies.</summary>
     public string Folder => Path.Combine(Root, "shared", Framework, Version);
+
+    /// <summary>The framework's major version.</summary>
+    public int Major => int.Parse(Version.Split('.')[0], CultureInfo.InvariantCulture);
+
+    /// <summary>The folder that contains all installed versions of ASP.NET Core. It might not exist.</summary>
+    public string AspNetCore => Path.Combine(Root, "shared", "Microsoft.AspNetCore.App");
 
     /// <summary>The path of the assembly that is rewritten.</summary>
     public string CoreLib => Path.Combine(Folder, "System.Private.CoreLib.dll");

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace Vigil.Sim.Framework;
 
@@ -12,15 +13,13 @@ internal sealed class NativeCompiler(InstalledRuntime runtime, string scratch)
     /// <summary>The ID of its package for this system, in lower case as in NuGet's folders.</summary>
     private const string Package = "microsoft.netcore.app.crossgen2.$(NETCoreSdkPortableRuntimeIdentifier)";
 
-    /// <summary>Compiles an assembly.</summary>
-    /// <exception cref="FrameworkException">The compiler is not available, or it fails.</exception>
-    public async Task CompileAsync(string from, string to, CancellationToken stop)
+    /// <summary>Compiles an assembly with the package that <see cref="RestoreAsync"/> returned.</summary>
+    /// <exception cref="FrameworkException">The compiler fails.</exception>
+    public async Task CompileAsync(string package, string from, string to, CancellationToken stop)
     {
-        var (system, machine) = (
-            OperatingSystem.IsWindows() ? "windows" : OperatingSystem.IsMacOS() ? "osx" : "linux",
-            RuntimeInformation.OSArchitecture.ToString().ToLowerInvariant());
-        var folder = await RestoreAsync(stop);
-        var tools = Path.Combine(folder, "tools");
+        var system = OperatingSystem.IsWindows() ? "windows" : "linux";
+        var machine = RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant();
+        var tools = Path.Combine(package, "tools");
         var program = Path.Combine(tools, OperatingSystem.IsWindows() ? "crossgen2.exe" : "crossgen2");
         string[] arguments = [from, "-o", to, "--targetos", system, "--targetarch", machine, "-O"];
         if (File.Exists(program))
@@ -36,7 +35,8 @@ internal sealed class NativeCompiler(InstalledRuntime runtime, string scratch)
     /// <summary>
     /// Lets the SDK restore the compiler of the runtime's release; returns the folder of its package.
     /// </summary>
-    private async Task<string> RestoreAsync(CancellationToken stop)
+    /// <exception cref="FrameworkException">The package is unavailable.</exception>
+    public async Task<string> RestoreAsync(CancellationToken stop)
     {
         var project = Path.Combine(scratch, "compiler.csproj");
         await File.WriteAllTextAsync(
@@ -62,18 +62,8 @@ internal sealed class NativeCompiler(InstalledRuntime runtime, string scratch)
             </Project>
             """,
             stop);
-        try
-        {
-            string[] arguments = ["build", project, "-restore", "-t:Find", "-getProperty:Folder", "-v:q", "-nologo"];
-            return (await RunAsync(runtime.Host, arguments, stop)).Trim();
-        }
-        catch (FrameworkException failure)
-        {
-            throw new FrameworkException(
-                $"The compiler of .NET {runtime.Version}, crossgen2, is needed once, and the SDK does not get it from "
-                + $"NuGet. {failure.Message}",
-                failure);
-        }
+        string[] arguments = ["build", project, "-restore", "-t:Find", "-getProperty:Folder", "-v:q", "-nologo"];
+        return (await RunAsync(runtime.Host, arguments, stop)).Trim();
     }
 
     private async Task<string> RunAsync(string program, IReadOnlyList<string> arguments, CancellationToken stop)
@@ -83,6 +73,7 @@ internal sealed class NativeCompiler(InstalledRuntime runtime, string scratch)
             WorkingDirectory = scratch,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
         };
         // This may run within a build or a test run, whose settings must not affect the new process.
         foreach (var name in start.Environment.Keys.Where(static name =>

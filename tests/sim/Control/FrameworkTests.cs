@@ -27,7 +27,7 @@ public sealed class FrameworkTests : IDisposable
         var refused = Assert.Throws<FrameworkException>(
             () => CoreLibWriter.Write(other, Path.Combine(_folder, "made.dll")));
         Assert.Contains(
-            "System.Threading.TimerQueue.SetTimer is there 0 times", refused.Message, StringComparison.Ordinal);
+            "System.Threading.TimerQueue.SetTimer is missing", refused.Message, StringComparison.Ordinal);
         Assert.False(File.Exists(Path.Combine(_folder, "made.dll")));
     }
 

@@ -13,6 +13,9 @@ internal sealed class Worker(string host)
     /// <summary>The exit codes after SIGINT and SIGTERM.</summary>
     private const int Interrupted = 130, Terminated = 143;
 
+    /// <summary>The exit code after Ctrl+C on Windows: STATUS_CONTROL_C_EXIT.</summary>
+    private const int InterruptedOnWindows = unchecked((int)0xC000013A);
+
     /// <summary>The same on every system.</summary>
     private const char DepsSeparator = ';';
 
@@ -96,7 +99,7 @@ internal sealed class Worker(string host)
         process.StandardInput.BaseStream.Close();
         await process.WaitForExitAsync(CancellationToken.None);
         stop.ThrowIfCancellationRequested();
-        if (answer is null && process.ExitCode is Interrupted or Terminated)
+        if (answer is null && process.ExitCode is Interrupted or Terminated or InterruptedOnWindows)
         {
             // Ctrl-C and batch systems signal all processes of a job, and may reach this one later.
             throw new OperationCanceledException();
@@ -165,6 +168,9 @@ internal sealed class Worker(string host)
         // With a single processor, code that spins yields at once, and so reaches the scheduler.
         start.Environment["DOTNET_PROCESSOR_COUNT"] = "1";
         start.Environment["DOTNET_TieredPGO"] = "0";
+
+        // The hooks are in .NET's own thread pool.
+        start.Environment["DOTNET_ThreadPool_UseWindowsThreadPool"] = "0";
 
         // The runtime would wait ten times as long before it optimizes code, and map each page of new code twice.
         start.Environment.TryAdd("DOTNET_TC_DelaySingleProcMultiplier", "1");
