@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Server.Mapping;
+using Vigil.Server.Node.Leading;
 using Vigil.Sim.Harness.Checks.Oracle;
 
 namespace Vigil.Sim.Harness.Checks;
@@ -24,7 +25,7 @@ internal static class StatusCheck
         }
 
         // All members share one secret or none, so they have no other reason to refuse each other.
-        if (failure.Status.Detail.StartsWith("vigil: the leader does not take", StringComparison.Ordinal))
+        if (failure.Status.Detail.StartsWith(LeaderOperations.RejectedByLeader, StringComparison.Ordinal))
         {
             fail(Law.InvariantHeld, $"{what} ended with {failure.Status}, between members of one cluster.");
         }

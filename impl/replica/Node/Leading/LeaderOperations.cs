@@ -23,6 +23,9 @@ internal sealed class LeaderOperations(
     Waiters waiters,
     Mailbox<INodeMail> mailbox)
 {
+    /// <summary>The start of the error message for a call that the leader could not authenticate.</summary>
+    public const string RejectedByLeader = "vigil: the leader rejected the forwarded call";
+
     /// <inheritdoc cref="ICluster.RenewAsync"/>
     public async ValueTask<long[]> RenewAsync(long[] ids, CancellationToken cancellationToken)
     {
@@ -284,7 +287,7 @@ internal sealed class LeaderOperations(
         {
             // The error is about this member's proof, and a client would take it for its own credentials.
             throw new RpcException(new Status(
-                StatusCode.Unavailable, $"vigil: the leader rejected the forwarded call: {e.Status.Detail}"));
+                StatusCode.Unavailable, $"{RejectedByLeader}: {e.Status.Detail}"));
         }
         catch (Exception e) when (BrokenConnection.Ended(e) && !(e is RpcException no && EtcdErrors.Unhealthy.Is(no)))
         {
