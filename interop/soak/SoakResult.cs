@@ -42,5 +42,5 @@ internal sealed record SoakResult
     public string Word => Violations.Count > 0 ? $"BROKEN: {Violations[0].Law}"
         : Losses > 0 ? "BROKEN: acknowledged puts are gone"
         : Complaints.Count > 0 ? "FAILED"
-        : Verdict.IsUndecided ? "undecided" : "all laws held";
+        : Verdict.IsUndecided ? "undecided" : "all properties passed";
 }

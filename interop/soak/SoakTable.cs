@@ -17,7 +17,7 @@ internal static class SoakTable
             ("rounds", Number(result.Rounds)),
             ("kills", Number(result.Kills)),
             ("operations ok", Number(operations.Count(one => one.Outcome.IsOk))),
-            ("operations refused", Number(operations.Count(one => one.Outcome.Error is not null))),
+            ("operations rejected", Number(operations.Count(one => one.Outcome.Error is not null))),
             ("operations of unknown outcome", Number(operations.Count(one => one.Outcome.IsUnknown))),
             ("revisions", Number(result.Verdict.LastRevision)),
             ("watches", Number(result.History.Watches.Count)),
@@ -32,7 +32,7 @@ internal static class SoakTable
         }
 
         rows.Add(("from the start of a process to serving", Spread(result.Starts)));
-        rows.Add(("worked for", $"{Seconds(result.Worked)}; judged in {Seconds(result.Judged)}"));
+        rows.Add(("worked for", $"{Seconds(result.Worked)}; checked in {Seconds(result.Judged)}"));
         rows.Add(("verdict", result.Word));
         return rows;
     }

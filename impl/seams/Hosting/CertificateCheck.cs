@@ -8,7 +8,7 @@ internal static class CertificateCheck
 {
     /// <summary>Creates the chain policy for verifying a peer's certificate.</summary>
     /// <remarks>
-    /// As in Go, a trusted authority need not be a root. .NET only supports roots, so <see cref="WhyRefused"/> checks
+    /// As in Go, a trusted CA need not be a root. .NET only supports roots, so <see cref="WhyRefused"/> checks
     /// whether the chain contains one of the authorities, and must always be called.
     /// </remarks>
     /// <param name="authorities">The only trusted authorities; null for those that the machine trusts.</param>
@@ -63,10 +63,10 @@ internal static class CertificateCheck
         return found switch
         {
             _ when Has(found, Unknown) =>
-                $"has a certificate of {shown.Subject}, issued by {IssuerOf(shown)}, which is not a trusted authority:"
-                + $" {trusted} names the trusted ones",
+                $"has a certificate of {shown.Subject}, issued by {IssuerOf(shown)}, which is not a trusted CA:"
+                + $" {trusted} names the trusted CAs",
             _ when Has(found, X509ChainStatusFlags.NotTimeValid) && shown.NotAfter < DateTime.Now =>
-                $"has a certificate that expired at {shown.NotAfter.ToUniversalTime():u}: give it a new one",
+                $"has a certificate that expired at {shown.NotAfter.ToUniversalTime():u}: renew the certificate",
             _ when Has(found, X509ChainStatusFlags.NotTimeValid) =>
                 $"has a certificate that is not valid before {shown.NotBefore.ToUniversalTime():u}: check the clocks",
             _ when Has(found, X509ChainStatusFlags.NotValidForUsage) => "has a certificate that is not for "

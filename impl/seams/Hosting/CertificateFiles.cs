@@ -29,8 +29,8 @@ internal static class CertificateFiles
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
             throw new InvalidDataException(
-                $"{keyFile} does not hold the key of the certificate in {certFile}: give the two that were made"
-                + " together, as PEM, the key without a password.",
+                $"{keyFile} does not hold the key of the certificate in {certFile}: specify a matching certificate"
+                + " and an unencrypted key, both in PEM format.",
                 e);
         }
     }

@@ -24,7 +24,7 @@ public sealed class ClientCertificateTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await _server.DisposeAsync();
 
-    /// <summary>As in etcd, a server with a trusted authority requires client certificates.</summary>
+    /// <summary>As in etcd, a server with a trusted CA requires client certificates.</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -45,7 +45,7 @@ public sealed class ClientCertificateTests : IAsyncLifetime
 
     [Theory]
     [InlineData("none", "it has no certificate")]
-    [InlineData("stranger", "of CN=client, issued by CN=stranger, which is not a trusted authority: --trusted-ca-file")]
+    [InlineData("stranger", "of CN=client, issued by CN=stranger, which is not a trusted CA: --trusted-ca-file")]
     [InlineData("expired", "it has a certificate that expired at ")]
     [InlineData("server", "it has a certificate that is not for clients: clientAuth must be in its extended key usage")]
     [InlineData("revoked", "it has a certificate that was revoked: ")]

@@ -70,7 +70,7 @@ public sealed class PeerCertificateTests : IAsyncLifetime
         await using var client = Client("c");
         Assert.Equal(0UL, (await client.GetStatusAsync(_files.Token)).Leader);
         Assert.Contains(_files.Log.Lines, line => line.Contains(
-            ": it has a certificate of CN=c, issued by CN=stranger, which is not a trusted authority:"
+            ": it has a certificate of CN=c, issued by CN=stranger, which is not a trusted CA:"
             + " --peer-trusted-ca-file",
             StringComparison.Ordinal));
     }

@@ -40,7 +40,7 @@ public sealed class ServerCertificateTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("stranger", "has a certificate of CN=server, issued by CN=stranger, which is not a trusted authority")]
+    [InlineData("stranger", "has a certificate of CN=server, issued by CN=stranger, which is not a trusted CA")]
     [InlineData("name", "has a certificate for example.com, 10.0.0.1, not for 127.0.0.1: use an address or a name")]
     [InlineData("expired", "has a certificate that expired at ")]
     [InlineData("early", "has a certificate that is not valid before ")]

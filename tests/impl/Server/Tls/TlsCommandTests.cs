@@ -28,8 +28,8 @@ public sealed class TlsCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("--cacert=stranger.crt", "of CN=server, issued by CN=authority, which is not a trusted authority")]
-    [InlineData("", "of CN=server, issued by CN=authority, which is not a trusted authority: --cacert names the")]
+    [InlineData("--cacert=stranger.crt", "of CN=server, issued by CN=authority, which is not a trusted CA")]
+    [InlineData("", "of CN=server, issued by CN=authority, which is not a trusted CA: --cacert names the")]
     [InlineData("--cacert=authority.crt", "it requires a client certificate, specify --cert and --key, issued by")]
     [InlineData("--cert=authority.crt", "A client certificate and its private key must be specified together")]
     [InlineData("--cacert=nowhere.crt", "The certificate in nowhere.crt can't be read: ")]
