@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Vigil.Cli.Go;
+using Vigil.Seams.Hosting;
 
 namespace Vigil.Cli;
 
@@ -48,21 +49,6 @@ internal sealed class ChildCommand(IReadOnlyList<string> words)
         }
     }
 
-    /// <summary>
-    /// Searches like a shell does. The runtime's own search starts in the current directory, which would be unsafe.
-    /// </summary>
-    private string? FindProgram()
-    {
-        if (_words[0].Contains('/', StringComparison.Ordinal))
-        {
-            return _words[0];
-        }
-
-        var folders = Environment.GetEnvironmentVariable("PATH")?.Split(':', StringSplitOptions.RemoveEmptyEntries);
-        return (folders ?? []).Select(folder => Path.Combine(folder, _words[0])).FirstOrDefault(IsExecutable);
-    }
-
-    private static bool IsExecutable(string path) => File.Exists(path) && (OperatingSystem.IsWindows()
-        || (File.GetUnixFileMode(path)
-            & (UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0);
+    private string? FindProgram() =>
+        SearchPath.IsBareName(_words[0]) ? SearchPath.Find(_words[0]).FirstOrDefault() : _words[0];
 }

@@ -1,3 +1,4 @@
+using Vigil.Seams.Hosting;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Cli;
@@ -31,8 +32,7 @@ internal static class ThisProgram
     private static string ByAssembly => $"dotnet {Shell.Quote(typeof(ThisProgram).Assembly.Location)}";
 
     /// <summary>A local tool, or one that was installed to a folder of its own, is not.</summary>
-    private static bool IsOnPath() => Environment.ProcessPath is { } path && path == Environment
-        .GetEnvironmentVariable("PATH")?.Split(Path.PathSeparator).Where(Path.IsPathFullyQualified)
-        .Select(static folder => new FileInfo(Path.Combine(folder, Tool))).Where(static file => file.Exists)
-        .Select(static file => (file.ResolveLinkTarget(returnFinalTarget: true) ?? file).FullName).FirstOrDefault();
+    private static bool IsOnPath() => SearchPath.Find(Tool).FirstOrDefault(Path.IsPathFullyQualified) is { } found
+        && (File.ResolveLinkTarget(found, returnFinalTarget: true)?.FullName ?? Path.GetFullPath(found))
+            == Environment.ProcessPath;
 }

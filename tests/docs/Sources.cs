@@ -11,7 +11,7 @@ internal static class Sources
 
     /// <summary>The paths of all files from the root, except for those created by builds and git.</summary>
     public static IEnumerable<string> Paths() =>
-        Below(Repository.Root).Select(path => Path.GetRelativePath(Repository.Root, path));
+        Below(Repository.Root).Select(path => Path.GetRelativePath(Repository.Root, path).Replace('\\', '/'));
 
     /// <summary>A file's text.</summary>
     public static string Read(string path) => File.ReadAllText(Path.Combine(Repository.Root, path));

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text;
 using Xunit;
 
 namespace Vigil.Tests.Support;
@@ -30,6 +31,8 @@ internal sealed class ChildProcess : IDisposable
     {
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
+        start.StandardOutputEncoding ??= Encoding.UTF8;
+        start.StandardErrorEncoding ??= Encoding.UTF8;
         start.WorkingDirectory = start.WorkingDirectory.Length > 0 ? start.WorkingDirectory : Repository.Root;
 
         // The simulator optimizes each method at once, which doubles the time of the short runs of tests.

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Vigil.Seams.Hosting;
 
 namespace Vigil.Tests.Support;
 
@@ -89,18 +90,8 @@ internal sealed class Tool
             return named;
         }
 
-        var folders = (Environment.GetEnvironmentVariable("PATH") ?? "")
-            .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
-        return _programs
-            .SelectMany(_ => folders, (program, folder) => Path.Combine(folder, program))
-            .FirstOrDefault(path => IsProgram(path) && Passes(path));
+        return _programs.SelectMany(SearchPath.Find).FirstOrDefault(Passes);
     }
-
-    private static bool IsProgram(string path) =>
-        File.Exists(path)
-        && (OperatingSystem.IsWindows()
-            || (File.GetUnixFileMode(path)
-                & (UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0);
 
     private bool Passes(string path)
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
@@ -20,10 +21,22 @@ internal static class WarmUp
     /// <summary>Runs the warm-up. If it fails, the first requests are slow, and nothing else.</summary>
     public static async Task RunAsync(CancellationToken cancellationToken)
     {
-        DirectoryInfo? folder = null;
         try
         {
-            folder = Directory.CreateTempSubdirectory("vigil-");
+            await ServeAsync(cancellationToken);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ListenException or RpcException
+            or SocketException or NotSupportedException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    private static async Task ServeAsync(CancellationToken cancellationToken)
+    {
+        var folder = Directory.CreateTempSubdirectory("vigil-");
+        try
+        {
             var url = $"unix://{Path.Combine(folder.FullName, "s")}";
             await using var host = await VigilHost.StartAsync(
                 new VigilServerOptions { ListenClientUrls = [url] }, cancellationToken);
@@ -31,14 +44,9 @@ internal static class WarmUp
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
             await CallAsync(url, either.Token);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ListenException or RpcException
-            or OperationCanceledException)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-        }
         finally
         {
-            folder?.Delete(recursive: true);
+            folder.Delete(recursive: true);
         }
     }
 

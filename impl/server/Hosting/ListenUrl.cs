@@ -25,7 +25,7 @@ internal sealed record ListenUrl(
         if (scheme is Unix or SecureUnix && url.Length > scheme.Length + 3)
         {
             var path = Path.GetFullPath(url[(scheme.Length + 3)..]);
-            CheckLength(url, path);
+            CheckSocketPath(url, path);
             return new ListenUrl(flag, url, Address: null, Port: 0, path, scheme == SecureUnix);
         }
 
@@ -94,8 +94,13 @@ internal sealed record ListenUrl(
         }
     }
 
-    private static void CheckLength(string url, string path)
+    private static void CheckSocketPath(string url, string path)
     {
+        if (!Socket.OSSupportsUnixDomainSockets)
+        {
+            throw new ListenException(url, "this system has no Unix domain sockets", "specify an http or https URL");
+        }
+
         try
         {
             _ = new UnixDomainSocketEndPoint(path);

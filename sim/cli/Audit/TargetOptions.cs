@@ -126,9 +126,7 @@ internal static class TargetOptions
             return Path.GetFullPath(path);
         }
 
-        var found = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
-            .Select(directory => Path.Combine(directory, path)).FirstOrDefault(File.Exists);
-        return !path.Contains('/', StringComparison.Ordinal) && found is not null
+        return SearchPath.IsBareName(path) && SearchPath.Find(path).FirstOrDefault() is { } found
             ? found
             : throw new AuditException($"{option}: {path} does not exist.");
     }

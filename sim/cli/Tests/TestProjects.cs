@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Vigil.Sim.Control;
@@ -75,6 +76,7 @@ internal sealed partial class TestProjects(string? configuration, string? framew
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
             Environment = { ["DOTNET_NOLOGO"] = "1" },
         };
         try

@@ -1,6 +1,7 @@
 namespace Vigil.Sim.Testing;
 
 /// <summary>Writes the words of commands so that bash, zsh, fish and PowerShell read them alike.</summary>
+/// <remarks>On Windows, the words are also valid for cmd.exe where possible.</remarks>
 internal static class Shell
 {
     /// <summary>A text as one word.</summary>
@@ -13,9 +14,16 @@ internal static class Shell
 
     private static string? QuoteAlike(string text) =>
         text is [not '=', ..] && text.All(static c => char.IsAsciiLetterOrDigit(c) || "/:.-_+=".Contains(c)) ? text
+        : OperatingSystem.IsWindows() && FitsDoubleQuotesOnWindows(text) ? $"\"{text}\""
 
         // In single quotes, fish has escapes for a backslash and a quote, and PowerShell also ends at curly ones.
-        : !text.Any("'‘’\n".Contains) && !$"{text}\\".Contains(@"\\", StringComparison.Ordinal) ? $"'{text}'"
+        : !text.Any("'‘’\n".Contains) && !HasEscape(text) ? $"'{text}'"
         : !text.Any("\"“”$`\\!\n".Contains) ? $"\"{text}\""
         : null;
+
+    /// <summary>cmd.exe has no single quotes, and expands <c>%</c> in double quotes.</summary>
+    private static bool FitsDoubleQuotesOnWindows(string text) => !text.Any("\"“”$`%!\n".Contains) && !HasEscape(text);
+
+    /// <summary>Whether a backslash precedes another backslash or the closing quote.</summary>
+    private static bool HasEscape(string text) => text.EndsWith('\\') || text.Contains(@"\\", StringComparison.Ordinal);
 }
