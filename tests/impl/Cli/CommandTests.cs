@@ -89,7 +89,7 @@ public sealed class CommandTests
     [InlineData("snapshot restore", "the WAL is always in", "snapshot", "restore", "a.db", "--wal-dir", "/w")]
     [InlineData("defrag", "only a running member can defragment /d", "defrag", "--data-dir", "/d")]
     [InlineData("discovery", "discovery by DNS (example.com) is not supported", "get", "a", "-d", "example.com")]
-    [InlineData("a number", "invalid value \"x\" of --max-recv-bytes", "get", "a", "--max-recv-bytes", "x")]
+    [InlineData("a number", "invalid value \"x\" for --max-recv-bytes", "get", "a", "--max-recv-bytes", "x")]
     [InlineData("lock", "--ttl is 0", "lock", "a", "--ttl", "0")]
     [InlineData("endpoint", "tcp:// is not supported", "get", "a", "--endpoints", "http://h:1,tcp://127.0.0.1:2379")]
     [InlineData("mirror", "tcp:// is not supported", "make-mirror", "tcp://127.0.0.1:2379")]

@@ -99,7 +99,7 @@ internal sealed class AuditFile(ObservingOptions options, Action<string> onUnrot
         {
             Mode = FileMode.Append,
             Access = FileAccess.Write,
-            Share = FileShare.Read | FileShare.Delete,
+            Share = FileShare.Read,
             BufferSize = 0,
         };
         if (!OperatingSystem.IsWindows())
