@@ -26,17 +26,14 @@ internal static class ClockWriter
         var callHook = clock.ReturnType.ElementType == ElementType.I8
             ? [OpCodes.Ldloc.ToInstruction(reading), OpCodes.Callvirt.ToInstruction(hook)]
             : CallWithUnixTicks(hook, reading);
-        var uncontrolled = OpCodes.Pop.ToInstruction();
+        var uncontrolled = OpCodes.Ldloc.ToInstruction(reading);
         Instruction[] code =
         [
             epilogue,
-            OpCodes.Ldsfld.ToInstruction(current),
-            OpCodes.Dup.ToInstruction(),
-            OpCodes.Brfalse.ToInstruction(uncontrolled),
+            .. ControllerClass.Load(body, current, uncontrolled),
             .. callHook,
             OpCodes.Ret.ToInstruction(),
             uncontrolled,
-            OpCodes.Ldloc.ToInstruction(reading),
             OpCodes.Ret.ToInstruction(),
         ];
         Array.ForEach(code, body.Instructions.Add);

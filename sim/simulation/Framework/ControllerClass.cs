@@ -22,6 +22,21 @@ internal sealed class ControllerClass
     /// <summary>A hook by its name.</summary>
     public MethodDef this[string name] => _hooks[name];
 
+    /// <summary>Emits code that pushes the active controller, or jumps if there is no controller.</summary>
+    /// <remarks>The field is read once, because an execution can end while an uncontrolled thread is here.</remarks>
+    public static Instruction[] Load(CilBody body, IField current, Instruction otherwise)
+    {
+        var controller = body.Variables.Add(new Local(current.FieldSig.Type));
+        return
+        [
+            OpCodes.Ldsfld.ToInstruction(current),
+            OpCodes.Stloc.ToInstruction(controller),
+            OpCodes.Ldloc.ToInstruction(controller),
+            OpCodes.Brfalse.ToInstruction(otherwise),
+            OpCodes.Ldloc.ToInstruction(controller),
+        ];
+    }
+
     /// <summary>Copies the class into System.Private.CoreLib.</summary>
     public static ControllerClass AddTo(ModuleDef coreLib)
     {

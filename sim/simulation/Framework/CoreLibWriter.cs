@@ -11,7 +11,7 @@ namespace Vigil.Sim.Framework;
 internal sealed class CoreLibWriter
 {
     /// <summary>The version of the output. Increase it when the same hooks are written differently.</summary>
-    public const int Format = 5;
+    public const int Format = 6;
 
     private readonly ModuleDefMD _module;
     private readonly ControllerClass _controller;
@@ -210,9 +210,7 @@ internal sealed class CoreLibWriter
         List<Instruction> call =
         [
             .. result is null ? [] : new[] { OpCodes.Dup.ToInstruction(), OpCodes.Stloc.ToInstruction(result) },
-            OpCodes.Ldsfld.ToInstruction(_controller.Current),
-            OpCodes.Brfalse.ToInstruction(otherwise),
-            OpCodes.Ldsfld.ToInstruction(_controller.Current),
+            .. ControllerClass.Load(method.Body, _controller.Current, otherwise),
         ];
         foreach (var place in hooked.Arguments)
         {

@@ -30,9 +30,7 @@ internal static class GateWriter
             var first = body.Instructions[0];
             Instruction[] call =
             [
-                OpCodes.Ldsfld.ToInstruction(current),
-                OpCodes.Brfalse.ToInstruction(first),
-                OpCodes.Ldsfld.ToInstruction(current),
+                .. ControllerClass.Load(body, current, first),
                 .. gate.Arguments.Select(place => OpCodes.Ldarg.ToInstruction(method.Parameters[place])),
                 OpCodes.Callvirt.ToInstruction(importer.Import(controller.FindMethod(gate.Hook))),
                 .. gate.ReplacesArgument ? Taken(method.Parameters[gate.Arguments[0]])

@@ -1,4 +1,5 @@
 using dnlib.DotNet;
+using dnlib.DotNet.Emit;
 using Vigil.Sim.Framework;
 using Xunit;
 
@@ -29,6 +30,27 @@ public sealed class FrameworkTests : IDisposable
         Assert.Contains(
             "System.Threading.TimerQueue.SetTimer is missing", refused.Message, StringComparison.Ordinal);
         Assert.False(File.Exists(Path.Combine(_folder, "made.dll")));
+    }
+
+    /// <summary>Another thread can clear the field between a null check and a second read.</summary>
+    [Fact]
+    public async Task Each_hook_calls_the_controller_that_it_checked_for_null()
+    {
+        var framework = await ControlledFramework.GetAsync(InstalledRuntime.Mine);
+        var folder = (InstalledRuntime.Mine with { Root = framework.Root }).Folder;
+        foreach (var assembly in new[] { HookedMethods.CoreLib, HookedMethods.Sockets })
+        {
+            using var module = ModuleDefMD.Load(Path.Combine(folder, $"{assembly}.dll"));
+            var afterReads = module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody)
+                .SelectMany(method => method.Body.Instructions.Zip(method.Body.Instructions.Skip(1)))
+                .Where(pair => pair.First.Operand is IField { Name.String: "Current" } field
+                    && field.DeclaringType.FullName == ControllerClass.FullName)
+                .Select(pair => pair.Second)
+                .ToList();
+
+            Assert.NotEmpty(afterReads);
+            Assert.All(afterReads, next => Assert.True(next.IsStloc() || next.OpCode == OpCodes.Dup, $"{next}"));
+        }
     }
 
     [Fact]
