@@ -70,7 +70,7 @@ internal static class VigilCommand
 
             parsed = Parse(root, args);
             Check(parsed);
-            await using var output = new StreamWriter(terminal.Out, leaveOpen: true);
+            await using var output = new StreamWriter(terminal.Out, leaveOpen: true) { NewLine = "\n" };
             return await parsed.InvokeAsync(new InvocationConfiguration
             {
                 Output = output,

@@ -40,7 +40,7 @@ internal static class SoakCommand
     };
     private static readonly Option<string?> DataDir = new("--data-dir", "--data")
     {
-        Description = "Where members keep data and logs, which stay; otherwise they are deleted when all properties passed.",
+        Description = "A folder in which to keep the members' data and logs. By default, a passing run deletes them.",
     };
     private static readonly Option<string?> Server = new("--server")
     {

@@ -18,7 +18,7 @@ internal static class Cli
     public static async Task<(int ExitCode, string Output, string Errors)> TryAsync(params string[] arguments)
     {
         using var output = new MemoryStream();
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         var exitCode = await VigilCommand.RunAsync(arguments, new Terminal(Stream.Null, output, errors));
         return (exitCode, Encoding.UTF8.GetString(output.ToArray()), errors.ToString());
     }

@@ -71,7 +71,7 @@ internal static partial class CommandReference
     /// <summary>Reads the help of a command, without the details that depend on the machine or the terminal.</summary>
     private static string ReadHelp(RootCommand root, string name)
     {
-        using var output = new StringWriter();
+        using var output = new StringWriter { NewLine = "\n" };
         root.Parse($"{name} --help").Invoke(new InvocationConfiguration { Output = output });
         var help = output.ToString().ReplaceLineEndings("\n").TrimEnd()
             .Replace(ThisProgram.Name, Tool, StringComparison.Ordinal);

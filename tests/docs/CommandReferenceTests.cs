@@ -27,7 +27,7 @@ public sealed partial class CommandReferenceTests
     public void The_reference_lists_every_environment_variable()
     {
         var variables = Sources.All()
-            .Where(source => source.Path.Split(Path.DirectorySeparatorChar) is ["sim", ..] or ["tests", "support", ..])
+            .Where(source => source.Path.Split('/') is ["sim", ..] or ["tests", "support", ..])
             .SelectMany(source => PublicVariable().Matches(source.Text))
             .Select(match => match.Groups["name"].Value)
             .ToHashSet();

@@ -9,11 +9,7 @@ public sealed partial class LinkTests
 {
     private const int MaxReadmeBytes = 8192;
 
-    private static readonly string[] Files = Directory.GetFiles(Repository.Root, "*", SearchOption.AllDirectories)
-        .Select(path => Path.GetRelativePath(Repository.Root, path))
-        .Where(path => !path.StartsWith("artifacts/", StringComparison.Ordinal)
-            && !path.StartsWith(".git/", StringComparison.Ordinal))
-        .ToArray();
+    private static readonly string[] Files = [.. Sources.Paths()];
 
     private static readonly HashSet<string> FileNames = [.. Files.Select(path => Path.GetFileName(path))];
 
@@ -97,7 +93,7 @@ public sealed partial class LinkTests
             var isThere = path.Length == 0 || File.Exists(target) || Directory.Exists(target);
             var isRead = path.Length == 0 ? file
                 : isThere && path.EndsWith(".md", StringComparison.Ordinal)
-                    ? MarkdownFile.Read(Path.GetRelativePath(Repository.Root, target))
+                    ? MarkdownFile.Read(Repository.Relative(target))
                     : null;
             if (!isThere || (anchor is not null && isRead?.Anchors.Contains(anchor, StringComparer.Ordinal) != true))
             {

@@ -48,9 +48,8 @@ internal sealed class MarkdownFile
     /// <summary>All Markdown files of the repository.</summary>
     public static IReadOnlyList<MarkdownFile> All() =>
     [
-        .. Directory.GetFiles(Repository.Root, "*.md", SearchOption.AllDirectories)
-            .Select(path => System.IO.Path.GetRelativePath(Repository.Root, path))
-            .Where(path => !path.StartsWith("artifacts/", StringComparison.Ordinal))
+        .. Sources.Paths()
+            .Where(path => path.EndsWith(".md", StringComparison.Ordinal))
             .Order(StringComparer.Ordinal)
             .Select(Read),
     ];

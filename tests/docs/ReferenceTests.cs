@@ -34,5 +34,5 @@ public sealed class ReferenceTests
     private static IEnumerable<string> ReferencesOf(string project) =>
         from reference in XDocument.Parse(Sources.Read(project)).Descendants("ProjectReference")
         from path in (reference.Attribute("Include")?.Value ?? "").Split(';')
-        select Path.GetRelativePath(Repository.Root, Path.Combine(Repository.Root, project, "..", path));
+        select Repository.Relative(Path.Combine(Repository.Root, project, "..", path));
 }

@@ -10,8 +10,7 @@ internal static class Sources
         Paths().Where(path => path.EndsWith(".cs", StringComparison.Ordinal)).Select(path => (path, Read(path)));
 
     /// <summary>The paths of all files from the root, except for those created by builds and git.</summary>
-    public static IEnumerable<string> Paths() =>
-        Below(Repository.Root).Select(path => Path.GetRelativePath(Repository.Root, path).Replace('\\', '/'));
+    public static IEnumerable<string> Paths() => Below(Repository.Root).Select(Repository.Relative);
 
     /// <summary>A file's text.</summary>
     public static string Read(string path) => File.ReadAllText(Path.Combine(Repository.Root, path));

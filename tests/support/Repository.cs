@@ -11,6 +11,9 @@ internal static class Repository
     /// <summary>The command that builds and runs the simulator, in any shell and folder.</summary>
     public static string Simulator => $"dotnet run --project {Shell.Quote(Path.Combine(Root, "sim"))} --";
 
+    /// <summary>Converts a full path to a path from the root, with forward slashes.</summary>
+    public static string Relative(string path) => Path.GetRelativePath(Root, path).Replace('\\', '/');
+
     private static string Find(string folder) =>
         File.Exists(Path.Combine(folder, "Sim.sln"))
             ? folder

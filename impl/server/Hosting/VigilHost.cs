@@ -240,8 +240,13 @@ public sealed class VigilHost : IAsyncDisposable
                 ? "another server listens there, or the file is not a socket"
                 : "the port is in use, by another server or by an outgoing connection",
             one is { SocketPath: null }
-                ? $"stop that process (ss -tanp 'sport = :{one.Port}' shows it), or specify another {flags}"
+                ? $"stop that process ({CommandToShowOwner(one.Port)} shows it), or specify another {flags}"
                 : $"stop that server, or specify another {flags}",
             inUse);
     }
+
+    private static string CommandToShowOwner(int port) =>
+        OperatingSystem.IsWindows() ? "netstat -ano"
+        : OperatingSystem.IsMacOS() ? $"lsof -i :{port}"
+        : $"ss -tanp 'sport = :{port}'";
 }

@@ -19,7 +19,7 @@ internal static partial class Annotations
         var place = Frame().Matches(verdict.Result.Failure?.Found.StackTrace ?? "")
             .Select(frame => (File: Path.GetRelativePath(root, frame.Groups[1].Value), Line: frame.Groups[2].Value))
             .Where(static one => !one.File.StartsWith("..", StringComparison.Ordinal))
-            .Select(static one => $"file={Property(one.File)},line={one.Line},").FirstOrDefault();
+            .Select(static one => $"file={Property(one.File.Replace('\\', '/'))},line={one.Line},").FirstOrDefault();
         var text = verdict.Result.Failure?.Text ?? verdict.Message ?? "";
         return level is null ? "" : $"::{level} {place}title={Property(verdict.Result.Test)}::{Data(text.TrimEnd())}\n";
     }

@@ -140,7 +140,7 @@ public sealed class AnyBytesTests : IDisposable
         VigilHost host, byte[] input, string[] words)
     {
         using var output = new MemoryStream();
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         var code = await VigilCommand.RunAsync(
             ["--endpoints", host.Urls[0], .. words], new Terminal(new MemoryStream(input), output, errors));
         return (code, Encoding.Latin1.GetString(output.ToArray()), errors.ToString());

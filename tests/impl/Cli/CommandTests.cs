@@ -77,7 +77,7 @@ public sealed class CommandTests
     [Fact]
     public async Task Progress_is_shown_on_a_terminal()
     {
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         Assert.Equal(7, await ProgressBar.ShowAsync(errors, total: 10, advance =>
         {
             advance(5);

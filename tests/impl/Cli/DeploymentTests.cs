@@ -29,7 +29,7 @@ public sealed class DeploymentTests : IDisposable
             + $" --peer-cert-file={pki}/peer.crt --peer-client-cert-auth=true --peer-key-file={pki}/peer.key"
             + $" --peer-trusted-ca-file={pki}/ca.crt --snapshot-count=10000 {ofVersion}");
         Assert.Empty(warnings);
-        Assert.Equal("/var/lib/etcd", options.DataDir);
+        Assert.Equal(Path.GetFullPath("/var/lib/etcd"), options.DataDir);
         Assert.Equal(["https://127.0.0.1:2379", "https://192.168.0.2:2379"], options.ListenClientUrls);
         Assert.Equal((10_000, 16 << 20), (options.Cluster.SnapshotAfterEntries, options.Cluster.SnapshotAfterBytes));
         Assert.True(options.Tls is { ClientCertAuth: true, CertFile: $"{pki}/server.crt" });
@@ -43,7 +43,7 @@ public sealed class DeploymentTests : IDisposable
     {
         var (options, warnings) = ServeReading.Of(
             "", "ETCD_NAME=host\nETCD_DATA_DIR=/var/lib/etcd/default\nETCD_UNSUPPORTED_ARCH=arm\nDAEMON_ARGS=");
-        Assert.Equal(("host", "/var/lib/etcd/default"), (options.Name, options.DataDir));
+        Assert.Equal(("host", Path.GetFullPath("/var/lib/etcd/default")), (options.Name, options.DataDir));
         Assert.Equal(["ETCD_UNSUPPORTED_ARCH: ignored, since there is no such flag"], warnings);
     }
 
@@ -155,8 +155,10 @@ public sealed class DeploymentTests : IDisposable
         Assert.Empty(warnings);
         Assert.Equal(TimeSpan.FromSeconds(5), options.Limits.ProgressInterval);
         Assert.Equal(["https://127.0.0.1:2382"], options.Http.ListenClientHttpUrls);
-        Assert.True(options.Tls is { ClientCertAuth: true, CertFile: "/var/lib/rancher/server-client.crt" });
-        Assert.True(options.Cluster.Tls is { ClientCertAuth: true, CertFile: "/var/lib/rancher/peer.crt" });
+        Assert.True(options.Tls is { ClientCertAuth: true });
+        Assert.Equal(Path.GetFullPath("/var/lib/rancher/server-client.crt"), options.Tls.CertFile);
+        Assert.True(options.Cluster.Tls is { ClientCertAuth: true });
+        Assert.Equal(Path.GetFullPath("/var/lib/rancher/peer.crt"), options.Cluster.Tls.CertFile);
         Assert.Equal(10_000, options.Cluster.SnapshotAfterEntries);
     }
 }

@@ -56,7 +56,7 @@ public sealed class FailureTests : IDisposable
         using var client = VigilChannel.Connect(host.Urls[0]);
         var lease = await client.GrantLeaseAsync(TimeSpan.FromSeconds(2), _timeout.Token);
         using var output = Stream.Synchronized(new MemoryStream());
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         var keeping = VigilCommand.RunAsync(
             ["--endpoints", host.Urls[0], "lease", "keep-alive", $"{lease.ID:x}"],
             new Terminal(Stream.Null, output, errors));
@@ -128,7 +128,7 @@ public sealed class FailureTests : IDisposable
     private static async Task<string> TryAsync(Exception failure, int code, params string[] words)
     {
         using var output = new FailingOutput(failure);
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         Assert.Equal(code, await VigilCommand.RunAsync(words, new Terminal(Stream.Null, output, errors)));
         return errors.ToString();
     }

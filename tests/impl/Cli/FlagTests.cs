@@ -46,7 +46,7 @@ public sealed class FlagTests
     internal static async Task<(int Code, string Output, string Errors)> RunAsync(params string[] words)
     {
         using var output = new MemoryStream();
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         var code = await VigilCommand.RunAsync(words, new Terminal(Stream.Null, output, errors));
         return (code, Encoding.UTF8.GetString(output.ToArray()), errors.ToString());
     }

@@ -11,19 +11,25 @@ public sealed class InvalidPathTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData("file", "{0}/file is a file; specify a directory for --data-dir")]
-    [InlineData("file/a/b", "{0}/file is a file; specify a directory for --data-dir")]
-    [InlineData("/proc/foo", "no directory can be created there; specify another --data-dir")]
+    [InlineData("file", "{0} is a file; specify a directory for --data-dir")]
+    [InlineData("file/a/b", "{0} is a file; specify a directory for --data-dir")]
     public async Task An_impossible_data_directory_is_refused_with_the_reason(string path, string reason)
     {
-        await File.WriteAllTextAsync(Path.Combine(_folder, "file"), "");
-        var place = Path.Combine(_folder, path);
+        var file = Path.Combine(_folder, "file");
+        await File.WriteAllTextAsync(file, "");
+        var place = Path.GetFullPath(path, _folder);
         var (code, _, errors) = await FlagTests.RunAsync(
             "serve", "--data-dir", place, "--listen-client-urls", "http://127.0.0.1:0");
         Assert.Equal(1, code);
         Assert.Equal(
-            $"Error: cannot access data directory {place}: {string.Format(null, reason, _folder)}\n", errors);
+            $"Error: cannot access data directory {place}: {string.Format(null, reason, file)}\n", errors);
     }
+
+    [Fact]
+    [Trait("Category", "Linux")]
+    public Task A_data_directory_in_a_virtual_file_system_is_rejected() =>
+        An_impossible_data_directory_is_refused_with_the_reason(
+            "/proc/foo", "no directory can be created there; specify another --data-dir");
 
     [Theory]
     [InlineData("migrate")]

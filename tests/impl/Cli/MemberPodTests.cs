@@ -48,14 +48,15 @@ public sealed class MemberPodTests
             { (options.Tls, "vigil-clients"), (options.Cluster.Tls, "vigil-members") })
         {
             var mount = Container.VolumeMounts.Single(mount => secrets.GetValueOrDefault(mount.Name) == secret);
+            var folder = Path.GetFullPath($"{mount.MountPath}/");
             Assert.Equal(
-                ($"{mount.MountPath}/tls.crt", $"{mount.MountPath}/tls.key", $"{mount.MountPath}/ca.crt"),
+                ($"{folder}tls.crt", $"{folder}tls.key", $"{folder}ca.crt"),
                 (tls?.CertFile, tls?.KeyFile, tls?.TrustedCaFile));
         }
 
         var claim = Assert.Single(Set.Spec.VolumeClaimTemplates);
         var data = Container.VolumeMounts.Single(mount => mount.Name == claim.Metadata.Name);
-        Assert.StartsWith(data.MountPath, options.DataDir, StringComparison.Ordinal);
+        Assert.StartsWith(Path.GetFullPath(data.MountPath), options.DataDir, StringComparison.Ordinal);
     }
 
     [Fact]

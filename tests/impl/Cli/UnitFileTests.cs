@@ -26,7 +26,7 @@ public sealed class UnitFileTests : IDisposable
             .Select(line => line[set.Length..].Replace("%S", "/var/lib", StringComparison.Ordinal));
         var (options, warnings) = ServeReading.Of("", string.Join('\n', variables));
         Assert.Empty(warnings);
-        Assert.Equal("/var/lib/vigil", options.DataDir);
+        Assert.Equal(Path.GetFullPath("/var/lib/vigil"), options.DataDir);
     }
 
     /// <summary>By default systemd kills a service that is not ready after 90 s, and would do so for ever.</summary>

@@ -108,7 +108,7 @@ internal sealed class EtcdMember : IAsyncDisposable
     public static async Task<(int Code, string Output, string Errors)> TryAsync(params string[] words)
     {
         using var output = new MemoryStream();
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         var code = await VigilCommand.RunAsync(words, new Terminal(Stream.Null, output, errors));
         return (code, System.Text.Encoding.UTF8.GetString(output.ToArray()), errors.ToString());
     }

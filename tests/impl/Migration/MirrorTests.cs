@@ -70,7 +70,7 @@ public sealed class MirrorTests
         using var source = VigilChannel.Connect(from.Urls[0]);
         await source.PutAsync("a", "1", timeout.Token);
         await source.PutAsync("a", "2", timeout.Token);
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         var to = await StartAsync(timeout.Token);
         var url = to.Urls[0];
         using var destination = VigilChannel.Connect(

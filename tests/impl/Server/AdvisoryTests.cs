@@ -180,6 +180,7 @@ public sealed class AdvisoryTests : IAsyncLifetime
     [InlineData(SslProtocols.Tls12, TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, true)]
     [InlineData(SslProtocols.Tls12, TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA, false)]
     [InlineData(SslProtocols.Tls12, TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA, false)]
+    [Trait("Category", "Linux")]
     public async Task Cipher_suites_with_SHA_1_are_not_accepted_by_default(
         SslProtocols protocol, TlsCipherSuite suite, bool isAccepted)
     {

@@ -10,6 +10,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server;
 
 /// <summary>An audit log that goes to a pipe whose reader is slow, or does not read.</summary>
+[Trait("Category", "Linux")]
 public sealed class AuditPipeTests : IAsyncLifetime
 {
     private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(120));

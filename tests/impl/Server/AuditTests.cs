@@ -55,7 +55,7 @@ public sealed class AuditTests : IAsyncLifetime
         await root.PutAsync("a", "value-2", Token);
         await root.GetAsync("a", Token);
         await root.DeleteAsync(KeySelector.Prefix("a"), Token);
-        var text = await System.IO.File.ReadAllTextAsync(File, Token);
+        var text = ReadLog();
         Assert.DoesNotContain("value-", text, StringComparison.Ordinal);
         Assert.DoesNotContain("pass-", text, StringComparison.Ordinal);
         Assert.Equal(
@@ -155,6 +155,7 @@ public sealed class AuditTests : IAsyncLifetime
 
     /// <summary><c>/dev/full</c> fails every write as a full disk does.</summary>
     [Fact]
+    [Trait("Category", "Linux")]
     public async Task Writes_continue_and_lost_audit_lines_are_counted_when_the_disk_is_full()
     {
         await StartAsync(new ObservingOptions { AuditLog = "/dev/full" });
@@ -184,8 +185,15 @@ public sealed class AuditTests : IAsyncLifetime
         },
         Token);
 
+    /// <summary>Reads the log while the server has it open for writing.</summary>
+    private string ReadLog()
+    {
+        using var reader = new StreamReader(new FileStream(File, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        return reader.ReadToEnd();
+    }
+
     /// <summary>User, method, request and status of each line.</summary>
-    private IEnumerable<string> Lines() => System.IO.File.ReadLines(File).Select(line =>
+    private IEnumerable<string> Lines() => ReadLog().Split('\n')[..^1].Select(line =>
     {
         var json = JsonDocument.Parse(line).RootElement;
         Assert.StartsWith("127.0.0.1:", json.GetProperty("client").GetString(), StringComparison.Ordinal);

@@ -28,7 +28,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     /// <summary>The frame size that Kestrel advertises, which is RFC 9113's default.</summary>
     private const int MaxFrameBytes = 16 * 1024;
 
-    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(30));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(120));
     private readonly FakeTimeProvider _time = new();
     private WebApplication? _app;
 
@@ -276,6 +276,8 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
     /// <summary>The error code with which the server closes the connection; fails if it answers a ping first.</summary>
     private async Task<int> GoAwayAsync(RawHttp2 raw)
     {
+        // A write to the closed connection would cause a TCP reset, at which Windows discards unread frames.
+        raw.AcknowledgesSettings = false;
         while (true)
         {
             var (type, _, _, payload) = await raw.ReadAsync(_timeout.Token);

@@ -44,6 +44,7 @@ public sealed partial class MetricsTests : IAsyncLifetime
     /// exist.
     /// </summary>
     [Fact]
+    [Trait("Category", "Linux")]
     public async Task Docs_alerts_and_dashboard_agree_with_the_metrics_page()
     {
         var rows = File.ReadLines(Path.Combine(Repository.Root, "docs/server/monitoring.md"))

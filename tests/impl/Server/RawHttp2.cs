@@ -29,6 +29,9 @@ internal sealed class RawHttp2 : IDisposable
     private RawHttp2(TcpClient client, Stream stream) =>
         (_client, _stream, _scheme) = (client, stream, stream is SslStream ? (byte)0x87 : (byte)0x86);
 
+    /// <summary>Whether <see cref="ReadAsync"/> acknowledges the SETTINGS frames that it skips.</summary>
+    public bool AcknowledgesSettings { get; set; } = true;
+
     /// <summary>Accepts any server certificate.</summary>
     public static RemoteCertificateValidationCallback AnyCertificate { get; } =
         static (_, certificate, _, _) => certificate is not null;
@@ -162,7 +165,7 @@ internal sealed class RawHttp2 : IDisposable
                 return (head[3], head[4], BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(5)), payload);
             }
 
-            if (head[3] == Settings && (head[4] & 1) == 0)
+            if (AcknowledgesSettings && head[3] == Settings && (head[4] & 1) == 0)
             {
                 await WriteAsync(Settings, 1, 0, [], cancellationToken);
             }

@@ -38,6 +38,7 @@ public sealed class StartTests : IDisposable
 
     /// <summary>Nobody listens at the local port of an outgoing connection, and yet it is in use.</summary>
     [Fact]
+    [Trait("Category", "Linux")]
     public async Task The_port_of_an_outgoing_connection_is_reported_as_in_use()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -59,6 +60,7 @@ public sealed class StartTests : IDisposable
     [InlineData(28, "the disk of --data-dir /d is full. Nothing that was acknowledged is lost: free some disk space,")]
     [InlineData(122, "the disk of --data-dir /d is full. Nothing that was acknowledged is lost: free some disk space,")]
     [InlineData(5, "the disk of --data-dir /d failed: 1.wal. Nothing that was acknowledged is lost: check the disk,")]
+    [Trait("Category", "Linux")]
     public void A_disk_error_is_explained_in_one_line(int number, string line)
     {
         var failure = new IOException("appending failed", new IOException("1.wal", number));

@@ -57,7 +57,7 @@ public sealed class AuditInputTests : IDisposable
     public async Task A_program_that_exits_at_startup_is_reported()
     {
         // A program that every machine has: it complains about its arguments and exits.
-        var program = ServerProgram.Other("ls --data={data} --listen={client}");
+        var program = ServerProgram.Other("dotnet exec --data={data} --listen={client}");
         var refused = await Assert.ThrowsAsync<AuditException>(() => Fleet.StartAsync(
             program, 1, new SortedDictionary<Setting, int>(), _directory.FullName, new StoryRandom(1)));
         Assert.Contains("exited at startup", refused.Message, StringComparison.Ordinal);

@@ -84,11 +84,15 @@ public sealed class SimCommandTests
     [Theory]
     [InlineData("failures/Unique-1-a.schedule.json", "vigil-sim replay failures/Unique-1-a.schedule.json")]
     [InlineData("my sweeps/$a,b.json", "vigil-sim replay 'my sweeps/$a,b.json'")]
-    [InlineData(@"C:\a.json", @"vigil-sim replay 'C:\a.json'")]
     [InlineData("my sweeps/it's.json", "vigil-sim replay \"my sweeps/it's.json\"")]
     [InlineData("$it's.json", @"vigil-sim replay '$it'\''s.json'")]
     public void A_path_in_a_printed_command_is_one_word(string path, string command) =>
         Assert.Equal(command, FailureText.CommandFor(path));
+
+    [Fact]
+    public void A_Windows_path_has_quotes_that_the_shells_of_this_system_accept() => Assert.Equal(
+        OperatingSystem.IsWindows() ? "vigil-sim replay \"C:\\a.json\"" : @"vigil-sim replay 'C:\a.json'",
+        FailureText.CommandFor(@"C:\a.json"));
 
     private static string? Find(string line) => CommandErrors.Find(SimCommand.Create().Parse(line.Split(' ')));
 }

@@ -5,6 +5,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Control;
 
 /// <summary>The process of a test may end before it has read its request.</summary>
+[Trait("Category", "Linux")]
 public sealed class WorkerTests
 {
     private static readonly Worker EndsAtOnce = new("false");

@@ -2,6 +2,11 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.IdentityModel.Tokens;
+using Org.BouncyCastle.Asn1.X509;
+using Org.BouncyCastle.Crypto.Operators;
+using Org.BouncyCastle.Crypto.Parameters;
+using Org.BouncyCastle.Math;
+using Org.BouncyCastle.X509;
 using Vigil.Server.Auth.Jwt;
 
 namespace Vigil.Sim.Harness.Suites.Auth;
@@ -47,9 +52,18 @@ internal static class TestCredentials
             Write((CommonName, user), (Unit, "simulation"));
         }
 
-        using var key = ECDsa.Create();
-        return new CertificateRequest(new X500DistinguishedName(subject.Encode()), key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(100));
+        // The key is fixed, and no operating system takes part in the signing, so every run has the same certificate.
+        var key = new Ed25519PrivateKeyParameters(new byte[Ed25519PrivateKeyParameters.KeySize]);
+        var name = X509Name.GetInstance(subject.Encode());
+        var generator = new X509V3CertificateGenerator();
+        generator.SetSerialNumber(BigInteger.One);
+        generator.SetSubjectDN(name);
+        generator.SetIssuerDN(name);
+        generator.SetNotBefore(DateTime.UnixEpoch);
+        generator.SetNotAfter(DateTime.UnixEpoch.AddYears(100));
+        generator.SetPublicKey(key.GeneratePublicKey());
+        var certificate = generator.Generate(new Asn1SignatureFactory("Ed25519", key));
+        return X509CertificateLoader.LoadCertificate(certificate.GetEncoded());
 
         void Write(params (string Type, string Value)[] attributes)
         {

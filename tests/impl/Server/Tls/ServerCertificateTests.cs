@@ -91,6 +91,7 @@ public sealed class ServerCertificateTests : IAsyncLifetime
     [InlineData(SslProtocols.Tls12 | SslProtocols.Tls13, true, true)]
     [InlineData(SslProtocols.Tls12, true, false)]
     [InlineData(SslProtocols.Tls13, false, true)]
+    [Trait("Category", "Linux")]
     public async Task Only_the_allowed_TLS_versions_are_negotiated(SslProtocols allowed, bool has12, bool has13)
     {
         await _server.StartAsync(more: tls => tls with { Protocols = allowed });
@@ -101,6 +102,7 @@ public sealed class ServerCertificateTests : IAsyncLifetime
 
     /// <summary>TLS 1.3 has its own cipher suites, which can't be restricted.</summary>
     [Fact]
+    [Trait("Category", "Linux")]
     public async Task Only_the_allowed_TLS_1_2_cipher_suites_are_negotiated()
     {
         const string Name = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
@@ -180,6 +182,7 @@ public sealed class ServerCertificateTests : IAsyncLifetime
 
     /// <summary>Kubernetes updates a secret by replacing a symbolic link to a directory.</summary>
     [Fact]
+    [Trait("Category", "Linux")]
     public async Task A_certificate_replaced_through_symbolic_links_is_reloaded()
     {
         var data = Path.Combine(_server.Folder, "data");

@@ -83,7 +83,7 @@ public sealed class TlsCommandTests : IAsyncLifetime
     private static async Task<(int Code, string Output, string Errors)> RunAsync(string[] arguments)
     {
         using var output = new MemoryStream();
-        using var errors = new StringWriter();
+        using var errors = new StringWriter { NewLine = "\n" };
         var code = await VigilCommand.RunAsync(arguments, new Terminal(Stream.Null, output, errors));
         return (code, Encoding.UTF8.GetString(output.ToArray()), errors.ToString());
     }
