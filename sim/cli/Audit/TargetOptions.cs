@@ -111,6 +111,13 @@ internal static class TargetOptions
             IsStrict = parsed.GetValue(Strict),
             Except = Laws(parsed.GetValue(Except) ?? []),
         };
+        if (endpoints.Length == 0 && !OperatingSystem.IsLinux())
+        {
+            throw new AuditException(
+                "The audit can start, pause and partition servers only on Linux. Start the servers yourself, and "
+                + "specify --endpoints.");
+        }
+
         Array.ForEach(endpoints, url => Addresses.Of(url));
         return endpoints.Length > 0
             ? AuditTarget.Of(endpoints, parsed.GetValue(Wipe), options)

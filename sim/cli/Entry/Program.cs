@@ -5,6 +5,11 @@ using Vigil.Sim.Cli.Entry;
 using Vigil.Sim.Cli.Mutation;
 
 PortableConsole.Configure();
+if (OperatingSystem.IsWindows())
+{
+    args = Wildcards.Expand(args);
+}
+
 if (BuildWithBugs.IsNeededFor(args))
 {
     return BuildWithBugs.Run(args);
