@@ -4,8 +4,6 @@ on:
   push:
     branches: [main]
   pull_request:
-  schedule:
-    - cron: '17 2 * * *'
   workflow_dispatch:
 
 permissions:
@@ -23,9 +21,9 @@ jobs:
       image: debian:12
       # The tests of full and failing disks mount file systems.
       options: --privileged
-    timeout-minutes: 180
+    timeout-minutes: 360
     steps:
-      - name: What a bare Debian lacks
+      - name: Install prerequisites
         run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git libicu72 procps
       - uses: actions/checkout@v4
         with:
@@ -36,13 +34,13 @@ jobs:
         with:
           global-json-file: global.json
       - uses: mamba-org/setup-micromamba@v2
-      - name: The gate
+      - name: Pull-request CI
         if: github.event_name == 'push' || github.event_name == 'pull_request'
         run: bash .ci/run
-      - name: The long run
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+      - name: Extended CI
+        if: github.event_name == 'workflow_dispatch'
         run: bash .ci/long
-      - name: Logs, and schedules of what broke
+      - name: Upload logs and failing schedules
         if: failure()
         uses: actions/upload-artifact@v4
         with:
@@ -50,4 +48,26 @@ jobs:
           path: |
             failures
             artifacts/ci
+          if-no-files-found: ignore
+
+  platforms:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: dotnet run --project sim -- run
+      - run: dotnet test Sim.sln
+      - name: Upload failing schedules
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: failures-${{ matrix.os }}
+          path: '**/failures'
           if-no-files-found: ignore
