@@ -32,7 +32,8 @@ public sealed class DeploymentTests : IDisposable
         Assert.Equal(Path.GetFullPath("/var/lib/etcd"), options.DataDir);
         Assert.Equal(["https://127.0.0.1:2379", "https://192.168.0.2:2379"], options.ListenClientUrls);
         Assert.Equal((10_000, 16 << 20), (options.Cluster.SnapshotAfterEntries, options.Cluster.SnapshotAfterBytes));
-        Assert.True(options.Tls is { ClientCertAuth: true, CertFile: $"{pki}/server.crt" });
+        Assert.True(options.Tls is { ClientCertAuth: true });
+        Assert.Equal(Path.GetFullPath($"{pki}/server.crt"), options.Tls.CertFile);
         Assert.True(options.Cluster.Tls is { ClientCertAuth: true, ChecksAddress: true });
         Assert.Equal(TimeSpan.FromSeconds(5), options.Limits.ProgressInterval);
     }

@@ -39,8 +39,8 @@ public sealed partial class CheckTests : IDisposable
         Assert.True(File.Exists(Schedule().Match(message).Groups[1].Value));
         var project = Shell.Quote(Path.Combine(Repository.Root, "tests", "sim", "Vigil.Tests.Sim.csproj"));
         Assert.Contains($"by seed   dotnet test {project} ", message, StringComparison.Ordinal);
-        Assert.EndsWith(
-            " -e VIGIL_TEST_SEED=0x6 --filter 'FullyQualifiedName~.A_test'\n", message, StringComparison.Ordinal);
+        var filter = Shell.Quote("FullyQualifiedName~.A_test");
+        Assert.EndsWith($" -e VIGIL_TEST_SEED=0x6 --filter {filter}\n", message, StringComparison.Ordinal);
         var page = Assert.Single(_folder.GetFiles("*.html"));
         Assert.Contains($"report    {page.FullName}\n", message, StringComparison.Ordinal);
         Assert.Equal(2, _folder.GetFiles().Length);
@@ -131,8 +131,8 @@ public sealed partial class CheckTests : IDisposable
     public void The_schedule_is_read_from_the_environment()
     {
         var found = Assert.Throws<SimulationFailedException>(() => Simulation.Check(Broken.RunAsync, Few));
-        Assert.Contains(
-            $"~.{nameof(The_schedule_is_read_from_the_environment)}'", found.Message, StringComparison.Ordinal);
+        var filter = Shell.Quote($"FullyQualifiedName~.{nameof(The_schedule_is_read_from_the_environment)}");
+        Assert.Contains(filter, found.Message, StringComparison.Ordinal);
         var file = Schedule().Match(found.Message).Groups[1].Value;
         Assert.StartsWith(AppContext.BaseDirectory, file, StringComparison.Ordinal);
         Environment.SetEnvironmentVariable("VIGIL_TEST_SCHEDULE", file);
@@ -152,7 +152,7 @@ public sealed partial class CheckTests : IDisposable
     private static SimulationFailedException Fail(SimulationOptions options, TestSettings settings) =>
         Assert.Throws<SimulationFailedException>(() => Simulation.Check(Broken.RunAsync, options, "A_test", settings));
 
-    [GeneratedRegex("VIGIL_TEST_SCHEDULE=(.+?)'? --filter")]
+    [GeneratedRegex("VIGIL_TEST_SCHEDULE=(.+?)['\"]? --filter")]
     private static partial Regex Schedule();
 
     [GeneratedRegex("VIGIL_TEST_SEED=([^ ]+)")]

@@ -3,7 +3,7 @@
 const matrixView = { timed: [] };
 
 document.querySelector("main").prepend(element("section", { "aria-labelledby": "matrix-title" },
-  element("h2", { id: "matrix-title" }, "Delivered watch events"),
+  element("h2", { id: "matrix-title" }, "What the watches delivered"),
   element("p", { class: "hint", id: "matrix-hint" }),
   element("div", { class: "scroll", tabindex: "0", role: "group", "aria-labelledby": "matrix-title" },
     element("table", { id: "matrix" }))));
