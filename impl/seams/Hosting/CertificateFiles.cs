@@ -57,7 +57,7 @@ internal static class CertificateFiles
     }
 
     /// <summary>On Windows, TLS connections can't use a key that exists only in memory.</summary>
-    private static X509Certificate2 Usable(X509Certificate2 own) => OperatingSystem.IsWindows()
+    public static X509Certificate2 Usable(X509Certificate2 own) => OperatingSystem.IsWindows()
         ? X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), password: null)
         : own;
 }

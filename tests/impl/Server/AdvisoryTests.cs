@@ -8,6 +8,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Hosting;
+using Vigil.Seams.Hosting;
 using Vigil.Server;
 using Vigil.Server.Hosting;
 using Vigil.Tests.Impl.Server.Tls;
@@ -168,7 +169,7 @@ public sealed class AdvisoryTests : IAsyncLifetime
         await root.EnableAuthAsync(Token);
         await root.PutAsync("a", "1", Token);
 
-        using var shown = X509Certificate2.CreateFromPemFile(own.Cert, own.Key);
+        using var shown = CertificateFiles.Usable(X509Certificate2.CreateFromPemFile(own.Cert, own.Key));
         using var http = Direct.Http(RawHttp2.AnyCertificate, shown);
         using var body = new StringContent("""{"key":"YQ=="}""");
         using var answer = await http.PostAsync(new Uri($"{_tls.Url}/v3/kv/range"), body, Token);

@@ -8,6 +8,7 @@ using Vigil.Cli;
 using Vigil.Cli.Commands;
 using Vigil.Client;
 using Vigil.Client.Hosting;
+using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Tests.Support;
 using Xunit;
@@ -156,7 +157,7 @@ public sealed class AuthTests : IAsyncLifetime
 
         // The server calls itself on behalf of this request, as the same user.
         var (file, secret) = authority.Issue("alice");
-        using var shown = X509Certificate2.CreateFromPemFile(file, secret);
+        using var shown = CertificateFiles.Usable(X509Certificate2.CreateFromPemFile(file, secret));
         using var channel = Direct.Channel(url, RawHttp2.AnyCertificate, shown);
         var locks = new Api.Lock.LockClient(channel);
         var request = new LockRequest { Name = ByteString.CopyFromUtf8("a/lock") };

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Vigil.Seams.Hosting;
 
 namespace Vigil.Server.Hosting.Tls;
 
@@ -35,7 +36,7 @@ internal static class SelfSigned
         request.CertificateExtensions.Add(
             new X509EnhancedKeyUsageExtension([new Oid(ForServers), new Oid(ForClients)], critical: false));
         var now = DateTimeOffset.UtcNow;
-        var made = request.CreateSelfSigned(now, now.AddDays(365.0 * years));
+        var made = CertificateFiles.Usable(request.CreateSelfSigned(now, now.AddDays(365.0 * years)));
         return SslStreamCertificateContext.Create(made, additionalCertificates: null, offline: true);
     }
 }
