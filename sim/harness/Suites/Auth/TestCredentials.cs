@@ -59,8 +59,8 @@ internal static class TestCredentials
         generator.SetSerialNumber(BigInteger.One);
         generator.SetSubjectDN(name);
         generator.SetIssuerDN(name);
-        generator.SetNotBefore(DateTime.UnixEpoch);
-        generator.SetNotAfter(DateTime.UnixEpoch.AddYears(100));
+        generator.SetNotBefore(DateTimeOffset.UnixEpoch.UtcDateTime);
+        generator.SetNotAfter(DateTimeOffset.UnixEpoch.AddYears(100).UtcDateTime);
         generator.SetPublicKey(key.GeneratePublicKey());
         var certificate = generator.Generate(new Asn1SignatureFactory("Ed25519", key));
         return X509CertificateLoader.LoadCertificate(certificate.GetEncoded());
