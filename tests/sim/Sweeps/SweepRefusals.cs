@@ -104,7 +104,7 @@ public sealed class SweepRefusals : IDisposable
     [InlineData("6 executions, not 7", "-n", "7")]
     [InlineData("strategy is Random, not CoyoteRandom", "-n", "6", "--strategy", "CoyoteRandom")]
     [InlineData("simulates one server in memory, not clusters of 3 or 5 members", "-n", "6", "--members", "3", "5")]
-    [InlineData("mutant is none, not StaleRange", "-n", "6", "--mutant", "StaleRange")]
+    [InlineData("seeded bug is none, not StaleRange", "-n", "6", "--mutant", "StaleRange")]
     [Trait("Category", "Long")]
     public void A_different_sweep_in_the_same_folder_is_refused(string reason, params string[] what)
     {
