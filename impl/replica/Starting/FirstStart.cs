@@ -18,8 +18,11 @@ namespace Vigil.Server.Starting;
 internal sealed class FirstStart(
     string name, IReadOnlyList<string> advertised, string? initialCluster, string token, PeerQuery peers)
 {
-    /// <summary>How long another member may take to answer.</summary>
+    /// <summary>How long another member may take to respond to an initial member of a new cluster.</summary>
     public static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long another member may take to respond to a member that joins, as in etcd.</summary>
+    public static readonly TimeSpan JoinTimeLimit = TimeSpan.FromSeconds(10);
 
     /// <summary>Determines the member's identity and initial state.</summary>
     /// <param name="isNew">Whether it founds a cluster, and does not join one.</param>

@@ -78,7 +78,7 @@ internal sealed class DurableMember : IDisposable
         var secret = options.Cluster.PeerSecretFile is { } file ? PeerSecretFile.Read(file) : null;
         var tls = TlsOf(options.Cluster, complain);
         var disk = MemberDirectory.Open(options.DataDir ?? throw new StartException("--data-dir is not specified"));
-        var peers = new PeerChannels(tls);
+        var peers = new PeerChannels(tls) { TimeLimit = options.Cluster.ElectionTimeout };
         LogStore? storage = null;
         try
         {
@@ -86,8 +86,14 @@ internal sealed class DurableMember : IDisposable
             Recovered recovered;
             IReadOnlyList<Api.Member> knownPeers = [];
             IReadOnlyList<ulong> forcedOut = [];
-            var timeLimit = options.Cluster.ForceNewCluster ? ForcedCluster.TimeLimit : FirstStart.TimeLimit;
-            var query = new PeerQuery(ConnectorOf(peers, secret, time, entropy), time, timeLimit);
+            var isNew = options.Cluster.InitialClusterState == InitialClusterState.New;
+            var timeLimit = options.Cluster.ForceNewCluster ? ForcedCluster.TimeLimit
+                : isNew ? FirstStart.TimeLimit
+                : FirstStart.JoinTimeLimit;
+
+            // A query is not retried, so its connection may use the whole time limit.
+            using var queryChannels = new PeerChannels(tls) { TimeLimit = timeLimit };
+            var query = new PeerQuery(ConnectorOf(queryChannels, secret, time, entropy), time, timeLimit);
             var firstStart = new FirstStart(
                 options.Name,
                 options.Cluster.AdvertisePeerUrls ?? options.Cluster.ListenPeerUrls,
@@ -118,8 +124,7 @@ internal sealed class DurableMember : IDisposable
             }
             else
             {
-                var first = await firstStart.DecideAsync(
-                    options.Cluster.InitialClusterState == InitialClusterState.New, cancellationToken);
+                var first = await firstStart.DecideAsync(isNew, cancellationToken);
                 (identity, knownPeers) = (first.Identity, first.KnownPeers);
                 storage = await LogOpener.CreateAsync(
                     disk, identity, first.HardState, first.Snapshot, new StorageOptions());

@@ -14,14 +14,17 @@ namespace Vigil.Server.Hosting;
 /// <param name="tls">TLS for <c>https</c> addresses; null for a member without a certificate.</param>
 internal sealed class PeerChannels(PeerTls? tls = null) : IPeerConnector, IDisposable
 {
+    private static readonly TimeSpan MinTimeLimitPerAddress = TimeSpan.FromSeconds(1);
+
     /// <summary>Guards <see cref="_channels"/>; no other lock is taken while it is held.</summary>
     private readonly object _gate = new();
 
     /// <summary>By addresses.</summary>
     private readonly SortedDictionary<string, GrpcChannel> _channels = new(StringComparer.Ordinal);
 
-    /// <summary>The time limit for connecting to one address, including the TLS handshake.</summary>
-    public TimeSpan TimeLimit { get; init; } = TimeSpan.FromSeconds(1);
+    /// <summary>The time limit for connecting to a member, including the TLS handshake.</summary>
+    /// <remarks>The member's addresses share the limit, but each address gets at least one second.</remarks>
+    public required TimeSpan TimeLimit { get; init; }
 
     /// <inheritdoc/>
     /// <remarks>Uses the first of the member's addresses that answers.</remarks>
@@ -63,7 +66,7 @@ internal sealed class PeerChannels(PeerTls? tls = null) : IPeerConnector, IDispo
         HttpHandler = new SocketsHttpHandler
         {
             ConnectCallback = (_, cancellationToken) => ConnectAsync(addresses, cancellationToken),
-            ConnectTimeout = addresses.Count * TimeLimit,
+            ConnectTimeout = addresses.Count * TimeLimitPerAddress(addresses),
             UseProxy = false,
             KeepAlivePingDelay = TimeSpan.FromSeconds(5),
             KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
@@ -75,12 +78,18 @@ internal sealed class PeerChannels(PeerTls? tls = null) : IPeerConnector, IDispo
         MaxSendMessageSize = null,
     });
 
+    private TimeSpan TimeLimitPerAddress(IReadOnlyList<Uri> addresses)
+    {
+        var share = TimeLimit / addresses.Count;
+        return share > MinTimeLimitPerAddress ? share : MinTimeLimitPerAddress;
+    }
+
     /// <summary>Connects to the first address that answers.</summary>
     private async ValueTask<Stream> ConnectAsync(IReadOnlyList<Uri> addresses, CancellationToken cancellationToken)
     {
         for (var i = 0; ; i++)
         {
-            using var late = LongTimers.CancelAfter(TimeLimit, TimeProvider.System);
+            using var late = LongTimers.CancelAfter(TimeLimitPerAddress(addresses), TimeProvider.System);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
             try
             {

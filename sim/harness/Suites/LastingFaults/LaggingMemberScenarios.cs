@@ -85,7 +85,7 @@ internal static class LaggingMemberScenarios
         var added = await client.MemberAddAsync(new() { PeerURLs = { replaced.PeerUrls } });
 
         var initial = string.Join(',', cluster.Members.Select(static member => $"{member.Name}={member.PeerUrls[0]}"));
-        var peers = new PeerQuery(replaced.Machine.ConnectorOf(world.Test), world.Clock, FirstStart.TimeLimit);
+        var peers = new PeerQuery(replaced.Machine.ConnectorOf(world.Test), world.Clock, FirstStart.JoinTimeLimit);
         try
         {
             var start = new FirstStart(replaced.Name, replaced.PeerUrls, initial, token: "", peers);

@@ -200,7 +200,7 @@ internal sealed class MemberProcedures(ModeledCluster cluster)
             return;
         }
 
-        var query = new PeerQuery(other.ConnectorOf(cluster.World.Test), cluster.World.Clock, FirstStart.TimeLimit);
+        var query = new PeerQuery(other.ConnectorOf(cluster.World.Test), cluster.World.Clock, FirstStart.JoinTimeLimit);
         var initial = InitialClusterOf(cluster.Members.Select(static one => (one.Name, one.PeerUrls)));
         var start = new FirstStart(added.Name, added.PeerUrls, initial, "", query);
         var identity = new StorageIdentity(other.Identity.ClusterId, added.Id);
