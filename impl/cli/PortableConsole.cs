@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Vigil.Cli;
 
-/// <summary>Makes the console write the same bytes on every operating system: UTF-8, with line feeds.</summary>
+/// <summary>Makes the console use UTF-8, and <c>WriteLine</c> use a line feed, on every operating system.</summary>
 internal static class PortableConsole
 {
     /// <summary>Configures the console. Call this method before the first output.</summary>
