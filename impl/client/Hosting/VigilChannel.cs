@@ -84,7 +84,6 @@ public static class VigilChannel
         {
             // gRPC connects to the endpoint itself, so requests in a proxy's format would reach the endpoint.
             UseProxy = false,
-            ConnectTimeout = options.DialTimeout,
 
             // etcd closes connections that are pinged while no call is active.
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
@@ -95,14 +94,16 @@ public static class VigilChannel
         };
         if (socket is not null || address.Scheme == Uri.UriSchemeHttps)
         {
-            handler.ConnectCallback = async (context, cancellationToken) =>
-            {
-                var connection = await TlsConnector.ConnectAsync(
-                    socket is null ? context.DnsEndPoint : new UnixDomainSocketEndPoint(socket), cancellationToken);
-                return address.Scheme == Uri.UriSchemeHttps
-                    ? await TlsConnector.SecureAsync(connection, address.IdnHost, tls.Options, cancellationToken)
-                    : connection;
-            };
+            handler.ConnectCallback = (context, cancellationToken) => TlsConnector.OpenAsync(
+                socket is null ? context.DnsEndPoint : new UnixDomainSocketEndPoint(socket),
+                address.IdnHost,
+                address.Scheme == Uri.UriSchemeHttps ? tls.Options : null,
+                options.DialTimeout,
+                cancellationToken);
+        }
+        else
+        {
+            handler.ConnectTimeout = options.DialTimeout;
         }
 
         return GrpcChannel.ForAddress(address, new GrpcChannelOptions

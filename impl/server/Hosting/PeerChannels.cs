@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Core;
 using Grpc.Net.Client;
-using Vigil.Seams;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting.Tls;
 using Vigil.Server.Node.Peers;
@@ -66,7 +65,6 @@ internal sealed class PeerChannels(PeerTls? tls = null) : IPeerConnector, IDispo
         HttpHandler = new SocketsHttpHandler
         {
             ConnectCallback = (_, cancellationToken) => ConnectAsync(addresses, cancellationToken),
-            ConnectTimeout = addresses.Count * TimeLimitPerAddress(addresses),
             UseProxy = false,
             KeepAlivePingDelay = TimeSpan.FromSeconds(5),
             KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
@@ -89,26 +87,22 @@ internal sealed class PeerChannels(PeerTls? tls = null) : IPeerConnector, IDispo
     {
         for (var i = 0; ; i++)
         {
-            using var late = LongTimers.CancelAfter(TimeLimitPerAddress(addresses), TimeProvider.System);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
             try
             {
-                return await ConnectAsync(addresses[i], either.Token);
+                return await ConnectAsync(addresses[i], TimeLimitPerAddress(addresses), cancellationToken);
             }
             catch (Exception e) when (i + 1 < addresses.Count && !cancellationToken.IsCancellationRequested
-                && e is SocketException or IOException or AuthenticationException or OperationCanceledException)
+                && e is SocketException or IOException or AuthenticationException)
             {
                 // The next address may answer; the last one's failure is reported.
             }
         }
     }
 
-    private async ValueTask<Stream> ConnectAsync(Uri address, CancellationToken cancellationToken)
+    private ValueTask<Stream> ConnectAsync(Uri address, TimeSpan timeLimit, CancellationToken cancellationToken)
     {
         var to = new DnsEndPoint(address.IdnHost, address.Port);
-        var connection = await TlsConnector.ConnectAsync(to, cancellationToken);
-        return address.Scheme == Uri.UriSchemeHttps
-            ? await TlsConnector.SecureAsync(connection, to.Host, tls?.Options ?? new(), cancellationToken)
-            : connection;
+        var options = address.Scheme == Uri.UriSchemeHttps ? tls?.Options ?? new() : null;
+        return TlsConnector.OpenAsync(to, to.Host, options, timeLimit, cancellationToken);
     }
 }
