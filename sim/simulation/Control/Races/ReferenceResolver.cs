@@ -11,8 +11,9 @@ internal sealed class ReferenceResolver(IEnumerable<string> folders) : IAssembly
     private readonly string[] _folders = [BaseLibrary, .. folders];
     private readonly Dictionary<string, AssemblyDef?> _opened = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The context for loading a module whose references this instance resolves.</summary>
-    public ModuleContext Context => field ??= new ModuleContext(this);
+    /// <summary>Creates the context for loading a module whose references this instance resolves.</summary>
+    /// <remarks>Each module has its own context, so that its cached references are released with it.</remarks>
+    public ModuleContext CreateContext() => new(this, new CachingTypeResolver(this));
 
     /// <summary>Whether a type belongs to .NET's base library, whose code is not instrumented.</summary>
     public static bool IsInBaseLibrary(TypeDef type) =>
@@ -33,7 +34,8 @@ internal sealed class ReferenceResolver(IEnumerable<string> folders) : IAssembly
 
     private AssemblyDef Open(string file)
     {
-        var module = ModuleDefMD.Load(file, new ModuleCreationOptions(Context) { TryToLoadPdbFromDisk = false });
+        var options = new ModuleCreationOptions(CreateContext()) { TryToLoadPdbFromDisk = false };
+        var module = ModuleDefMD.Load(file, options);
         module.EnableTypeDefFindCache = true;
         return module.Assembly;
     }

@@ -59,13 +59,15 @@ internal sealed class SharedUseWriter
     public static (byte[] Assembly, byte[] Symbols, IReadOnlyList<SharedUse> Uses) Rewrite(
         string path, int first, string symbolsName, CodeOwner owner, bool tellsAll, ReferenceResolver references)
     {
-        using var module = ModuleDefMD.Load(path, references.Context);
+        using var module = ModuleDefMD.Load(path, references.CreateContext());
         var isPrecompiled = module.Metadata.ImageCor20Header.ManagedNativeHeader.Size > 0;
         if (!module.IsILOnly && !isPrecompiled)
         {
             throw new NotSupportedException("The assembly contains native code.");
         }
 
+        // Otherwise, the state machine of each async method is found by a linear search.
+        module.EnableTypeDefFindCache = true;
         var writer = new SharedUseWriter(module, first, owner, tellsAll);
         var methods = module.GetTypes().Where(static type => type.FullName != SharedFields.ReferenceCell)
             .SelectMany(static type => type.Methods);
