@@ -26,6 +26,10 @@ internal static class AssemblyWriter
         var original = references[name];
         references.Remove(name);
         var compilation = ProjectCompilation.Create(project, trees, references.Values);
+
+        // Nullable analysis only produces warnings, which aren't reported here.
+        compilation = compilation.WithOptions(
+            compilation.Options.WithNullableContextOptions(NullableContextOptions.Annotations));
         compilation = compilation.AddSyntaxTrees(CSharpSyntaxTree.ParseText(
             Friends(compilation.AddReferences(original), original),
             ProjectCompilation.Parsing,
