@@ -64,6 +64,9 @@ jobs:
           global-json-file: global.json
       - run: dotnet run --project sim -- run
       - run: dotnet test Sim.sln
+      - name: Thread-safety properties
+        if: runner.os == 'Windows'
+        run: dotnet test properties/threads --no-build --filter "Category!=Long"
       - name: Upload failing schedules
         if: failure()
         uses: actions/upload-artifact@v4

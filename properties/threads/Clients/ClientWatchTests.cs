@@ -7,6 +7,7 @@ using static Vigil.Properties.Threads.Inputs;
 namespace Vigil.Properties.Threads.Clients;
 
 /// <summary>The client's watches deliver every revision once, and answer every progress request.</summary>
+[Trait("Category", "Slow")]
 public sealed class ClientWatchTests
 {
     [Simulated(Executions = 1000)]

@@ -5,6 +5,7 @@ using Vigil.Seams;
 namespace Vigil.Properties.Threads.Clients;
 
 /// <summary>Consumers join and leave shared watches atomically, so a range never gets two server watches.</summary>
+[Trait("Category", "Slow")]
 public sealed class WatchHubTests
 {
     [Simulated(Executions = 500)]

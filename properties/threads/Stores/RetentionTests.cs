@@ -5,6 +5,7 @@ using static Vigil.Properties.Threads.Inputs;
 namespace Vigil.Properties.Threads.Stores;
 
 /// <summary>The classes that expire leases and compact history.</summary>
+[Trait("Category", "Slow")]
 public sealed class RetentionTests
 {
     private static readonly Gen<int> Seconds = Gen.Elements(2, 5);

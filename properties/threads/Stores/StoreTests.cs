@@ -5,6 +5,7 @@ using static Vigil.Properties.Threads.Inputs;
 namespace Vigil.Properties.Threads.Stores;
 
 /// <summary>The store is linearizable, wherever a thread is preempted.</summary>
+[Trait("Category", "Slow")]
 public sealed class StoreTests
 {
     private static readonly Gen<RangeOp> OldRanges =

@@ -5,6 +5,7 @@ namespace Vigil.Properties.Threads.Stores;
 
 /// <summary>A reader waits only while its stream has nothing to read.</summary>
 /// <remarks>A stream that never wakes its reader is still linearizable, so this property needs an invariant.</remarks>
+[Trait("Category", "Slow")]
 public sealed class WakeUpTests
 {
     [Simulated(Executions = 500)]

@@ -4,6 +4,7 @@ using static Vigil.Properties.Threads.Inputs;
 namespace Vigil.Properties.Threads.Stores;
 
 /// <summary>Watch streams are linearizable and wake their readers, also when threads share them.</summary>
+[Trait("Category", "Slow")]
 public sealed class WatchStreamTests
 {
     private static readonly ConcurrentTest<WatchedStore> Shared = Concurrently.Test(() => new WatchedStore())
