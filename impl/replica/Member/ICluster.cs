@@ -42,7 +42,7 @@ public interface ICluster
     long Term { get; }
 
     /// <summary>
-    /// Gets a token that is canceled when this member has been without a known leader for one election timeout.
+    /// Gets a token that is canceled when this member has been without a known leader for three election timeouts.
     /// </summary>
     /// <remarks>When the member learns of a leader again, this property returns a new token.</remarks>
     [EditorBrowsable(EditorBrowsableState.Never)]

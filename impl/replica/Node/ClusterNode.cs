@@ -416,7 +416,7 @@ internal sealed class ClusterNode : ICluster
     private void Tick()
     {
         _loop.Tick();
-        _leaderless.SetStalled(_watch.IsStalled);
+        _leaderless.SetStalled(_watch.IsStalledFor(NoLeaderSignal.ElectionTimeouts));
         Expire();
     }
 

@@ -11,7 +11,10 @@ internal sealed class LoopWatchdog(TimeProvider time, TimeSpan timeout)
     private long _turnedAt = time.GetTimestamp();
 
     /// <summary>Whether the last iteration started longer ago than the election time-out.</summary>
-    public bool IsStalled => time.GetElapsedTime(Volatile.Read(ref _turnedAt)) > timeout;
+    public bool IsStalled => IsStalledFor(timeouts: 1);
+
+    /// <summary>Whether the last iteration started longer ago than a number of election timeouts.</summary>
+    public bool IsStalledFor(int timeouts) => time.GetElapsedTime(Volatile.Read(ref _turnedAt)) / timeouts > timeout;
 
     /// <summary>Records that the loop starts an iteration.</summary>
     public void Turned() => Volatile.Write(ref _turnedAt, time.GetTimestamp());

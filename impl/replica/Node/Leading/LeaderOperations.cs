@@ -227,7 +227,7 @@ internal sealed class LeaderOperations(
     }
 
     /// <summary>Waits for the end of an election, so that a client doesn't use up its attempts meanwhile.</summary>
-    /// <exception cref="RpcException">There has been no leader for an election timeout.</exception>
+    /// <exception cref="RpcException">There has been no leader for three election timeouts.</exception>
     private async ValueTask WaitForElectionAsync(CancellationToken cancellationToken)
     {
         var leaderless = node.Leaderless;

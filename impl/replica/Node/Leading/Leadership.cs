@@ -80,10 +80,10 @@ internal sealed class Leadership(RaftNode raft, NodeOptions options, NoLeaderSig
         return (isLost, true);
     }
 
-    /// <summary>Reports the loss of the leader once it has lasted an election time-out.</summary>
+    /// <summary>Reports the loss of the leader once it has lasted longer than a repeated election.</summary>
     public void Tick(long ticks)
     {
-        if (_leader == 0 && ticks - _since >= options.ElectionTicks)
+        if (_leader == 0 && ticks - _since >= NoLeaderSignal.ElectionTimeouts * options.ElectionTicks)
         {
             leaderless.SetLeader(isKnown: false);
         }

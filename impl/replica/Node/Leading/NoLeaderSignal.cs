@@ -1,11 +1,18 @@
 namespace Vigil.Server.Node.Leading;
 
 /// <summary>
-/// Notifies streams that require a leader when this member can't confirm one: it has known no leader for an election
-/// time-out, or its loop is stalled. Thread-safe.
+/// Notifies streams that require a leader when this member can't confirm one: it has known no leader, or its loop has
+/// been stalled, for <see cref="ElectionTimeouts"/> election timeouts. Thread-safe.
 /// </summary>
 internal sealed class NoLeaderSignal
 {
+    /// <summary>The number of election timeouts for which open calls outlast a missing leader.</summary>
+    /// <remarks>
+    /// After a split vote, the next election starts up to two election timeouts later.
+    /// Source: etcd <c>server/etcdserver/api/v3rpc/interceptor.go</c>, <c>maxNoLeaderCnt</c>.
+    /// </remarks>
+    public const int ElectionTimeouts = 3;
+
     /// <summary>Guards the fields below; no other lock is taken while it is held.</summary>
     private readonly object _gate = new();
     private CancellationTokenSource _source = new();

@@ -150,16 +150,17 @@ internal sealed class FailoverScenario(ModeledCluster cluster)
     /// <returns>The time in which the member must notice that it has no leader; null if it need not.</returns>
     private TimeSpan? InjectFault(ModeledMember leader)
     {
-        // A leader steps down within two election timeouts, and reports that after one more. A member that can only
-        // receive follows its successor, and so has a leader.
-        var usual = (3 * cluster.Options.ElectionTimeout) + (2 * cluster.Options.TickInterval);
+        // A leader steps down within two election timeouts, and ends its streams after three more. A member that can
+        // only receive follows its successor, and so has a leader.
+        var stalled = (3 * cluster.Options.ElectionTimeout) + (2 * cluster.Options.TickInterval);
+        var usual = (2 * cluster.Options.ElectionTimeout) + stalled;
         var faults = cluster.World.Faults;
         (string Text, TimeSpan? Bound, Action Inject)[] all =
         [
             ("is partitioned", usual, () => faults.Block(Route.Between(leader.Name, Others(leader.Name)))),
             ("can't send", null, () => faults.Block(Route.Outbound(leader.Name, Others(leader.Name)))),
             ("can't receive", usual, () => faults.Block(Route.Inbound(leader.Name, Others(leader.Name)))),
-            ("has a frozen disk", usual, () => SimFaults.FreezeDisk(leader.Machine.Disk)),
+            ("has a frozen disk", stalled, () => SimFaults.FreezeDisk(leader.Machine.Disk)),
             ("is paused", null, () => faults.Pause(leader.Machine.Process)),
             ("loses power", null, () => leader.Machine.Kill(isSilent: true)),
             ("is killed", null, () => leader.Machine.Kill(isSilent: false)),

@@ -18,6 +18,7 @@ internal static class LastingFaultTest
         ("NarrowLinks", StableLeaderScenarios.WriteOverNarrowLinksAsync),
         ("StalledFollower", StableLeaderScenarios.StallFollowerAsync),
         ("Return", LaggingMemberScenarios.ReturnAsync),
+        ("LeaderLoss", LeaderLossScenario.RunAsync),
     ];
 
     /// <summary>The scenarios by name.</summary>
