@@ -13,7 +13,7 @@ public sealed partial class LayerTests
     [InlineData(
         "sim/harness/",
         "Harness",
-        "Instrumentation Workloads Checks Clusters Etcd Suites Mutation Reports Search Scoring")]
+        "Instrumentation Workloads Checks Clusters Etcd ModelChecking Suites Mutation Reports Search Scoring")]
     [InlineData("sim/cli/", "Cli", $"{Shared} Tests Sweeps Mutation Run Compare Exhaust Museum Score Audit Entry")]
     public void No_folder_uses_a_later_folder(string root, string space, string order)
     {

@@ -21,6 +21,7 @@ internal static class Examples
         ["compare"] = ["compare", "compare --seeds 5 -n 1000"],
         ["exhaust"] =
         [
+            "exhaust --scope watch-reconnect", "exhaust --scope watch-reconnect --mutant ResumeAtProgress",
             "exhaust", "exhaust --scope blocked --mutant DropWhenBlocked", "exhaust --scope put --estimate Random Urw",
             "exhaust --scope raft-crash", "exhaust --scope raft-elections --mutant SkipUpToDate",
             "exhaust --scope raft-term --more 1",

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness.ModelChecking;
+using Vigil.Sim.Harness.ModelChecking.Watches;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Raft.Exhaust;
@@ -9,12 +11,13 @@ using Vigil.Sim.Strategies.Exhaust;
 
 namespace Vigil.Sim.Cli.Exhaust;
 
-/// <summary><c>sim exhaust</c>: explores every equivalence class of executions in small scopes.</summary>
+/// <summary><c>sim exhaust</c>: explores every state or every interleaving of small scopes.</summary>
 internal static class ExhaustCommand
 {
     private static readonly Option<string> Only = new("--scope")
     {
-        Description = "The scope to explore. The default is all scopes. The names of Raft scopes start with 'raft-'.",
+        Description = "The scope to explore. The default is all scopes except the scopes whose names end with "
+            + "'-large'. A name that starts with 'stream-', 'watch-' or 'raft-' selects a state search.",
         HelpName = "name",
     };
 
@@ -27,16 +30,15 @@ internal static class ExhaustCommand
 
     private static readonly Option<int> Budget = new("--executions", "-n")
     {
-        Description = "The maximum number of executions per scope. A Raft scope that needs more executions is explored "
-            + "only by a search of its states.",
+        Description = "The maximum number of executions per scope. A state search ignores this option.",
         DefaultValueFactory = static _ => 2_000_000,
         HelpName = "count",
     };
 
-    private static readonly Option<int> States = new("--states")
+    private static readonly Option<int?> States = new("--states")
     {
-        Description = "The maximum number of states to explore in a Raft scope.",
-        DefaultValueFactory = static _ => 3_000_000,
+        Description = "The maximum number of states of a state search. By default, a Raft scope stops after 3,000,000 "
+            + "states for each of its scripts, and other scopes have no limit.",
         HelpName = "count",
     };
 
@@ -54,7 +56,7 @@ internal static class ExhaustCommand
     private static readonly Option<Strategy[]> Estimates = new("--estimate")
     {
         Description = "Also sample the scope with these strategies, and compare their estimates of the unexplored "
-            + "behavior with the exact numbers. Not available for Raft scopes.",
+            + "behavior with the exact numbers. Not available for a state search.",
         AllowMultipleArgumentsPerToken = true,
         HelpName = "strategy",
     };
@@ -70,8 +72,9 @@ internal static class ExhaustCommand
     {
         var command = new Command(
             "exhaust",
-            "Explores all interleavings of small, fixed workloads. Each workload is called a scope. Equivalent "
-            + "interleavings run only once.")
+            "Checks every state of the watch and of Raft within small bounds. Each set of bounds is called a scope. "
+            + "A violation is saved as a shortest trace. The scopes put, compact, blocked and reconnect instead run "
+            + "all interleavings of a fixed workload.")
         {
             Only, Mutant, AllMutants, Estimates, Sample, Budget, States, More,
         };
@@ -81,21 +84,24 @@ internal static class ExhaustCommand
         {
             var name = parsed.GetValue(Only);
             var scopes = name is null ? Scope.All : Scope.Find(name) is { } one ? [one] : [];
-            var small = name is null ? SmallScopes.All : SmallScopes.Find(name) is { } other ? [other] : [];
-            if (scopes.Count + small.Count == 0)
+            var stateScopes = FindStateScopes(name);
+            if (scopes.Count + stateScopes.Count == 0)
             {
-                var names = Scope.All.Select(scope => scope.Name).Concat(SmallScopes.All.Select(scope => scope.Name));
+                var names = Scope.All.Select(scope => scope.Name).Concat(SuiteCatalog.States.Scopes);
                 Console.Error.WriteLine($"--scope: there is no '{name}'. Choose one of: {string.Join(", ", names)}.");
                 return ExitCodes.Unusable;
             }
 
             var mutant = parsed.GetValue(Mutant) ?? "";
             var mutants = mutant.Length == 0 ? new ActiveMutant("") : DeliberateBugs.OfSweep(mutant)?.Setup.Mutant;
-            var ofRaft = RaftScopes.FindMutant(mutant);
-            if ((mutants is null || scopes.Count == 0) && (small.Count == 0 || (ofRaft is null && mutant.Length > 0)))
+            var searched = stateScopes
+                .Where(scope => mutant.Length == 0 || ScopeBugs.Find(scope, mutant) is not null)
+                .ToList();
+            if ((mutants is null || scopes.Count == 0) && searched.Count == 0)
             {
                 Console.Error.WriteLine(
-                    $"--mutant: there is no '{mutant}' here. The seeded bugs for Raft are: {RaftScopes.MutantNames}.");
+                    $"--mutant: there is no '{mutant}' here. The seeded bugs are in sim/mutants/patches. "
+                    + $"The seeded bugs for Raft are: {string.Join(", ", ScopeBugs.OfRaft)}.");
                 return ExitCodes.Unusable;
             }
 
@@ -121,12 +127,13 @@ internal static class ExhaustCommand
                 return ExitCodes.Unusable;
             }
 
-            if ((small.Count == 0 && IsGiven(parsed, States, More))
+            if ((stateScopes.Count == 0 && IsGiven(parsed, States))
+                || (!stateScopes.OfType<SmallScope>().Any() && IsGiven(parsed, More))
                 || (scopes.Count == 0 && IsGiven(parsed, Estimates)))
             {
                 return SearchOptions.ReportError(
-                    $"--states and --more apply only to Raft scopes, and --estimate only to other scopes. {name} is "
-                    + (small.Count == 0 ? "not a Raft scope." : "a Raft scope."));
+                    $"An option doesn't apply to the scope {name}. --states applies only to state searches, --more "
+                    + "only to Raft scopes, and --estimate only to the scopes put, compact, blocked and reconnect.");
             }
 
             var faults = mutants ?? default;
@@ -155,16 +162,23 @@ internal static class ExhaustCommand
                 }
             }
 
-            foreach (var scope in mutant.Length > 0 && ofRaft is null ? [] : small)
+            foreach (var scope in searched)
             {
-                var raft = new RaftScopes(scope.WithMore(parsed.GetValue(More)), budget, parsed.GetValue(States));
-                code = Math.Max(code, parsed.GetValue(AllMutants) ? raft.ShowMutants() : raft.Run(ofRaft));
+                var enlarged = scope is SmallScope raft ? raft.WithMore(parsed.GetValue(More)) : scope;
+                var search = new StateRun(enlarged, parsed.GetValue(States));
+                var bug = new ActiveMutant(ScopeBugs.Find(scope, mutant));
+                code = Math.Max(code, parsed.GetValue(AllMutants) ? search.ShowMutants() : search.Run(bug));
             }
 
             return code;
         });
         return command;
     }
+
+    private static IReadOnlyList<IStateScope> FindStateScopes(string? name) =>
+        name is null ? [.. WatchScopes.Quick, .. SmallScopes.All]
+        : StateSuite.FindScope(name) is { } scope ? [scope]
+        : [];
 
     private static bool IsGiven(ParseResult parsed, params Option[] options) =>
         Array.Exists(options, option => parsed.GetResult(option) is { Implicit: false });

@@ -72,17 +72,22 @@ internal static class DeliberateBugs
     /// <summary>The scope in which a sweep finds a bug; the default one for any other name.</summary>
     public static WorkloadScope ScopeFor(string name) => OfSweep(name)?.SweepScope ?? new WorkloadScope();
 
-    private static List<BugHeader> ReadAll()
+    /// <summary>The names of the patches that change a file whose path starts with a prefix.</summary>
+    public static IEnumerable<string> Patching(string prefix) => ReadFiles()
+        .Where(file => file.Text.Contains($"+++ b/{prefix}", StringComparison.Ordinal))
+        .Select(static file => Path.GetFileNameWithoutExtension(file.Path));
+
+    private static List<BugHeader> ReadAll() =>
+        [.. ReadFiles().Select(static file => BugHeader.Parse(file.Path, file.Text))];
+
+    private static IEnumerable<(string Path, string Text)> ReadFiles()
     {
         var assembly = typeof(DeliberateBugs).Assembly;
-        var headers = new List<BugHeader>();
         foreach (var path in assembly.GetManifestResourceNames().Order(StringComparer.Ordinal)
             .Where(static name => name.StartsWith(Folder, StringComparison.Ordinal)))
         {
             using var reader = new StreamReader(assembly.GetManifestResourceStream(path) ?? Stream.Null);
-            headers.Add(BugHeader.Parse(path, reader.ReadToEnd()));
+            yield return (path, reader.ReadToEnd());
         }
-
-        return headers;
     }
 }

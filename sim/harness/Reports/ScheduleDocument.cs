@@ -86,8 +86,10 @@ internal static class ScheduleDocument
         }
 
         var name = setup.Search ?? setup.Suite;
-        var suite = SuiteCatalog.Find(name) ?? throw new ScheduleFormatException($"This build has no suite '{name}'.");
-        if (setup.Scope.Length > 0 && !suite.Scopes.Contains(setup.Scope))
+        var suite = name == SuiteCatalog.States.Name
+            ? SuiteCatalog.States
+            : SuiteCatalog.Find(name) ?? throw new ScheduleFormatException($"This build has no suite '{name}'.");
+        if (setup.Scope.Length > 0 && !suite.HasScope(setup.Scope))
         {
             throw new ScheduleFormatException($"The suite {suite} has no scope '{setup.Scope}'.");
         }

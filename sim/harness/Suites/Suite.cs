@@ -31,6 +31,9 @@ internal abstract record Suite(string Name)
     /// <summary>The number of executions after which shrinking rarely finds a shorter trace.</summary>
     public abstract int ShrinkExecutions { get; }
 
+    /// <summary>Whether a schedule file can name a scope.</summary>
+    public virtual bool HasScope(string name) => Scopes.Contains(name);
+
     /// <summary>Explains why the suite can't run with these cluster sizes; null if it can.</summary>
     public virtual string? RejectMembers(IReadOnlyList<int> members) =>
         members.Count == 0 ? null : $"the suite {Name} chooses its own cluster sizes.";

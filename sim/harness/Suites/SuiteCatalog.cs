@@ -207,6 +207,9 @@ internal static class SuiteCatalog
         Generators = DenseGenerators.Scopes,
     };
 
+    /// <summary>Replays the model checker's counterexamples. No search samples it, so the list omits it.</summary>
+    public static StateSuite States { get; } = new() { GuidedShare = 0, Executions = 0, Cost = 1 };
+
     /// <summary>All suites. Seeds of the coverage-guided search depend on the order.</summary>
     public static IReadOnlyList<Suite> All { get; } =
     [

@@ -243,10 +243,7 @@ internal sealed class StreamConsumer(
         else if (response.WatchId == -1)
         {
             _owed.OnProgress(response.Header.Revision);
-
-            // A response below a watch's start revision says nothing about that watch.
-            foreach (var record in _live.Values.Where(
-                record => record.Request.StartRevision <= response.Header.Revision))
+            foreach (var record in _live.Values)
             {
                 history.Progress(record, response.Header.Revision, isAnswer: true);
             }

@@ -40,13 +40,16 @@ internal sealed class RetentionCheck
 
     private readonly HashSet<object> _seen = new(ReferenceEqualityComparer.Instance);
     private readonly List<string> _excess = [];
-    private readonly MemberAssembly _server;
+    private readonly MemberAssembly? _server;
 
-    private RetentionCheck(MemberAssembly server)
+    private RetentionCheck(object root)
     {
-        _server = server;
-        Visit(server);
+        _server = root as MemberAssembly;
+        Visit(root);
     }
+
+    /// <summary>Returns the names of the fields that a store without streams has not emptied.</summary>
+    public static List<string> FindRetained(Core.WatchableStore store) => new RetentionCheck(store)._excess;
 
     /// <summary>Checks all servers that are running.</summary>
     public static async Task CheckAsync(IServers servers, TimeProvider clock, Action<Law, string> fail)
@@ -65,12 +68,12 @@ internal sealed class RetentionCheck
     }
 
     /// <summary>The number of items that a field may have.</summary>
-    private int BoundOf(string field) => (field, _server.Node) switch
+    private int BoundOf(string field) => (field, _server?.Node) switch
     {
         ("Membership._members" or "RaftNode._progress" or "PeerLinks._links", { } node) => node.Members.Count,
         ("Senders._named" or "AuthenticatedConnector._invokers", { } node) =>
             node.Members.Count + node.Membership.Removed.Count,
-        ("Lessor._deadlines" or "LeaseCheckpoints._times", _) => _server.Member.Store.ReadStats().Leases,
+        ("Lessor._deadlines" or "LeaseCheckpoints._times", _) => _server?.Member.Store.ReadStats().Leases ?? 0,
         _ => 0,
     };
 

@@ -1,85 +1,20 @@
 namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
 
-/// <summary>
-/// The state of a small cluster, encoded as numbers. States are equal when the same behavior can follow.
-/// </summary>
-internal sealed class ClusterState : IEquatable<ClusterState>
+/// <summary>The state of a small cluster, encoded as numbers. States share their arrays, which never change.</summary>
+/// <param name="Script">The index of the script in its scope.</param>
+/// <param name="Nodes">The state of each machine's component.</param>
+/// <param name="Lanes">The number of events of each lane that have happened.</param>
+/// <param name="Floors">For each read, the commit index known when it was requested.</param>
+internal readonly record struct ClusterState(int Script, int[] Nodes, byte[] Lanes, byte[] Floors)
 {
-    private readonly int _hash;
+    /// <summary>Whether the links that the script cuts are currently cut.</summary>
+    public bool IsCut { get; init; }
 
-    /// <param name="locals">The state of each machine.</param>
-    /// <param name="lanes">The number of events of each lane that have happened.</param>
-    /// <param name="isCut">Whether the links that the script cuts are currently cut.</param>
-    /// <param name="floors">For each read, the commit index known when it was requested.</param>
-    /// <param name="flights">
-    /// The numbers of the messages in flight, grouped by link: in the order sent, or in ascending order if messages
-    /// may overtake each other.
-    /// </param>
-    public ClusterState(LocalState[] locals, byte[] lanes, bool isCut, byte[] floors, int[] flights)
-    {
-        (Locals, Lanes, IsCut, Floors, Flights) = (locals, lanes, isCut, floors, flights);
-        var hash = isCut ? 17u : 19u;
-        unchecked
-        {
-            foreach (var local in locals)
-            {
-                hash = Mix(hash, (uint)local.Number);
-            }
-
-            foreach (var lane in lanes)
-            {
-                hash = Mix(hash, lane);
-            }
-
-            foreach (var flight in flights)
-            {
-                hash = Mix(hash, (uint)flight);
-            }
-
-            foreach (var floor in floors)
-            {
-                hash = Mix(hash, floor);
-            }
-
-            _hash = (int)hash;
-        }
-    }
-
-    public LocalState[] Locals { get; }
-
-    public byte[] Lanes { get; }
-
-    public bool IsCut { get; }
-
-    public byte[] Floors { get; }
-
-    public int[] Flights { get; }
-
-    /// <summary>The index in the order of discovery.</summary>
-    public int Number { get; set; } = -1;
-
-    /// <inheritdoc/>
-    public bool Equals(ClusterState? other) =>
-        other is not null
-        && _hash == other._hash
-        && IsCut == other.IsCut
-        && Locals.AsSpan().SequenceEqual(other.Locals)
-        && Lanes.AsSpan().SequenceEqual(other.Lanes)
-        && Flights.AsSpan().SequenceEqual(other.Flights)
-        && Floors.AsSpan().SequenceEqual(other.Floors);
-
-    /// <inheritdoc/>
-    public override bool Equals(object? obj) => Equals(obj as ClusterState);
-
-    /// <inheritdoc/>
-    public override int GetHashCode() => _hash;
-
-    private static uint Mix(uint hash, uint value)
-    {
-        unchecked
-        {
-            hash = (hash ^ value) * 0x9E3779B1u;
-            return hash ^ (hash >> 15);
-        }
-    }
+    /// <summary>The messages in flight, in the order of <see cref="RaftMessages.Insert"/>.</summary>
+    public int[] Flights { get; init; } = [];
 }
+
+/// <summary>An event of a small cluster, with one of its outcomes.</summary>
+/// <param name="Input">The event.</param>
+/// <param name="Source">The index of the message in flight that arrives; for other events, of the lane.</param>
+internal readonly record struct ClusterAction(NodeInput Input, int Source);

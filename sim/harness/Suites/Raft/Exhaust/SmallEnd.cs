@@ -2,32 +2,11 @@ using Vigil.Raft;
 
 namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
 
-/// <summary>Fingerprints and checks the final state of an execution of a small scope.</summary>
+/// <summary>Checks the final state of an execution of a small scope.</summary>
 internal static class SmallEnd
 {
-    /// <summary>More events than any execution of a small scope has with correct nodes.</summary>
-    public const int MaxEvents = 500;
-
     private const int MaxTicks = 400;
     private const int MaxMessages = 10_000;
-
-    /// <summary>The violation reported for an execution that exceeds this number.</summary>
-    public static RaftViolation Endless { get; } =
-        new(RaftLaw.Convergence, $"the execution did not end after {MaxEvents} events", 0);
-
-    /// <summary>Returns the fingerprint of a final state.</summary>
-    /// <param name="machines">The machines.</param>
-    /// <param name="lanes">The number of events of each lane that have happened.</param>
-    public static Fingerprint Of(IEnumerable<Fingerprint> machines, IEnumerable<byte> lanes)
-    {
-        var hash = Fingerprint.Of([lanes.ToArray()]);
-        foreach (var machine in machines)
-        {
-            hash = hash.Then(machine);
-        }
-
-        return hash;
-    }
 
     /// <summary>
     /// Checks convergence: given time and in-order delivery, a leader is elected, its proposal is committed, and all

@@ -16,7 +16,6 @@ internal sealed class SmallMachine : IEntropy
 {
     private readonly RaftOptions _options;
     private readonly RaftDisk _disk = new();
-    private readonly RaftOracle? _oracle;
     private readonly List<Message> _sent = [];
     private readonly List<ReadState> _reads = [];
     private RaftNode? _node;
@@ -27,13 +26,10 @@ internal sealed class SmallMachine : IEntropy
     /// <param name="options">The options of the node.</param>
     /// <param name="founders">The initial members. A machine that is not among them starts empty.</param>
     /// <param name="canCrash">Whether the machine may crash, at most once.</param>
-    /// <param name="oracle">Checks all its actions; null for none.</param>
-    public SmallMachine(RaftOptions options, ConfState founders, bool canCrash, RaftOracle? oracle)
+    public SmallMachine(RaftOptions options, ConfState founders, bool canCrash)
     {
         _options = options;
         _canCrash = canCrash;
-        _oracle = oracle;
-        History = default(Fingerprint).Then(options.Id);
         if (founders.IsVoter(options.Id))
         {
             _disk.Found(founders);
@@ -46,12 +42,6 @@ internal sealed class SmallMachine : IEntropy
 
     /// <summary>The machine's past actions.</summary>
     public PastActions PastActions { get; } = new();
-
-    /// <summary>A hash of all inputs and crashes, which determines the machine's state.</summary>
-    public Fingerprint History { get; private set; }
-
-    /// <summary>Whether the node has ever been the leader.</summary>
-    public bool HasLed => PastActions.Led.Count > 0;
 
     /// <summary>The node since the last restart.</summary>
     public RaftNode Node => _node ?? throw Invariant.Unreachable("The machine has no node.");
@@ -75,7 +65,7 @@ internal sealed class SmallMachine : IEntropy
     /// </summary>
     public bool Draws { get; set; }
 
-    /// <summary>The parts of the state, for a <see cref="Fingerprint"/>.</summary>
+    /// <summary>The parts of the state that the search hashes.</summary>
     public IReadOnlyList<object?> Parts => [
         _node, _disk, _state.Index, _state.Hash, _canCrash, PastActions, Store?.Parts,
     ];
@@ -92,7 +82,6 @@ internal sealed class SmallMachine : IEntropy
     /// <param name="choose">Returns a number below its argument: 0 to continue, otherwise the kind of crash.</param>
     public void Feed(SmallEvent what, Message? message, Func<int, int> choose)
     {
-        History = MessageHash.Of(History.Then(((ulong)what.Kind << 32) | (uint)what.Argument), message);
         switch (what.Kind)
         {
             case SmallKind.Arrive:
@@ -157,7 +146,7 @@ internal sealed class SmallMachine : IEntropy
             }
         }
 
-        if (_canCrash && Choose(choose, 2) == 1)
+        if (_canCrash && choose(2) == 1)
         {
             Crash(0);
         }
@@ -171,7 +160,6 @@ internal sealed class SmallMachine : IEntropy
     {
         _node = new RaftNode(_options, this, _disk.HardState, _disk.Snapshot, _disk.Entries);
         _state = _disk.Snapshot is { } snapshot ? RaftState.Read(snapshot.Data) : default;
-        _oracle?.Started(_node, _state);
         PastActions.Holds(Id, _state);
         Observe();
     }
@@ -179,7 +167,6 @@ internal sealed class SmallMachine : IEntropy
     /// <returns>False when the machine crashed in between and was restarted.</returns>
     private bool TryDo(Ready ready, Func<int, int> choose)
     {
-        _oracle?.Writes(Node, ready.Entries);
         PastActions.Writes(Node, ready.Entries);
         Send(ready.Messages);
         _disk.Write(ready, writesCommits: false);
@@ -190,7 +177,7 @@ internal sealed class SmallMachine : IEntropy
 
         // If the crash keeps all writes, it differs from a completed sync only in that the dependent messages are not
         // sent.
-        if (_canCrash && Choose(choose, _disk.Unsynced + 2) is var crash and > 0)
+        if (_canCrash && choose(_disk.Unsynced + 2) is var crash and > 0)
         {
             Crash(crash - 1);
             return false;
@@ -199,14 +186,12 @@ internal sealed class SmallMachine : IEntropy
         if (ready.MustSync)
         {
             _disk.Sync();
-            _oracle?.Durable(Id, _disk.HardState);
             PastActions.Durable(Id, _disk.HardState);
         }
 
         if (ready.Snapshot is { } snapshot)
         {
             var state = RaftState.Read(snapshot.Data);
-            _oracle?.Installed(Id, _state, state);
             if (state.Index < _state.Index)
             {
                 PastActions.Break(RaftLaw.StateMachineSafety, $"n{Id} went back from {_state.Index} to {state.Index}");
@@ -217,22 +202,10 @@ internal sealed class SmallMachine : IEntropy
         }
 
         Send(ready.MessagesAfterSync);
-        foreach (var read in ready.Reads)
-        {
-            _oracle?.ReadAnswered(Id, read);
-            _reads.Add(read);
-        }
-
+        _reads.AddRange(ready.Reads);
         Node.Advance();
         Observe();
         return true;
-    }
-
-    private int Choose(Func<int, int> choose, int bound)
-    {
-        var answer = choose(bound);
-        History = History.Then((ulong)answer);
-        return answer;
     }
 
     private void Send(IReadOnlyList<Message> messages)
@@ -240,7 +213,6 @@ internal sealed class SmallMachine : IEntropy
         foreach (var message in messages)
         {
             var sent = _disk.WithSnapshot(message);
-            _oracle?.Sends(sent);
             PastActions.Sends(sent);
             _sent.Add(sent);
         }
@@ -250,16 +222,11 @@ internal sealed class SmallMachine : IEntropy
     {
         var before = _state;
         _state = before.Apply(entry);
-        _oracle?.Applied(Id, before, entry, _state);
         PastActions.Apply(Id, before, entry, _state);
         Store?.Apply(entry);
         if (entry.Kind == EntryKind.ConfChange)
         {
             Node.ApplyConfChange(ConfChange.Read(entry.Data));
-        }
-        else if (!entry.Data.IsEmpty && Node.Role == RaftRole.Leader)
-        {
-            _oracle?.Acknowledged(Node, entry);
         }
     }
 
@@ -283,9 +250,5 @@ internal sealed class SmallMachine : IEntropy
         Work(static _ => 0);
     }
 
-    private void Observe()
-    {
-        _oracle?.Observe(Node);
-        PastActions.Observe(Node);
-    }
+    private void Observe() => PastActions.Observe(Node);
 }

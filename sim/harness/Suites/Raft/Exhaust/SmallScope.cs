@@ -1,14 +1,15 @@
 using Vigil.Raft;
+using Vigil.Sim.Harness.ModelChecking;
 
 namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
 
 /// <summary>A scenario with few Raft nodes, so small that all of its interleavings can be explored.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="About">What happens in it.</param>
+/// <param name="Bounds">What happens in it.</param>
 /// <param name="Scripts">
 /// The scripts. They share no executions, so the counts of a scope are the sums over its scripts.
 /// </param>
-internal sealed record SmallScope(string Name, string About, IReadOnlyList<SmallScript> Scripts)
+internal sealed record SmallScope(string Name, string Bounds, IReadOnlyList<SmallScript> Scripts) : IStateScope
 {
     /// <summary>The number of initial members.</summary>
     public int Founders { get; init; } = 3;
@@ -37,9 +38,20 @@ internal sealed record SmallScope(string Name, string About, IReadOnlyList<Small
     /// <summary>All nodes.</summary>
     public int Nodes => Founders + Spares;
 
+    /// <inheritdoc/>
+    public Situations Required => Situations.Election | Situations.Commit
+        | (Scripts.Any(static script => script.Crashes > 0) ? Situations.Crash : Situations.None)
+        | (Scripts.Any(static script => script.CutNode > 0) ? Situations.LostMessage : Situations.None)
+        | (Scripts.Any(static script => script.Reads > 0) ? Situations.ConfirmedRead : Situations.None);
+
+    /// <inheritdoc/>
+    public StateSpace CreateSpace() => new ClusterSpace(this);
+
     /// <summary>Adds unordered proposals to node 1, to measure how the search space grows.</summary>
-    public SmallScope WithMore(int proposals) => this with
+    public SmallScope WithMore(int proposals) => proposals == 0 ? this : this with
     {
+        Name = $"{Name}+{proposals}",
+        Bounds = $"{Bounds}; additional proposals: {proposals}",
         Scripts =
         [
             .. Scripts.Select(script => script with
@@ -54,8 +66,14 @@ internal sealed record SmallScope(string Name, string About, IReadOnlyList<Small
         ],
     };
 
-    /// <summary>The Raft options of one of its nodes.</summary>
-    public RaftOptions OptionsOf(ulong node) => new()
+    /// <summary>Creates the machine of a node in its initial state.</summary>
+    public SmallMachine CreateMachine(int node, bool canCrash)
+    {
+        var founders = new ConfState([.. Enumerable.Range(1, Founders).Select(static id => (ulong)id)], []);
+        return new SmallMachine(OptionsOf((ulong)node), founders, canCrash) { Store = HasStores ? new() : null };
+    }
+
+    private RaftOptions OptionsOf(ulong node) => new()
     {
         Id = node,
         PreVote = PreVote,
@@ -80,6 +98,9 @@ internal sealed record SmallScript(IReadOnlyList<IReadOnlyList<SmallEvent>> Lane
     /// <summary>Creates a script of unordered events.</summary>
     public static SmallScript Of(params IEnumerable<SmallEvent> events) =>
         new([.. events.Select(one => (IReadOnlyList<SmallEvent>)[one])]);
+
+    /// <summary>The number of linearizable reads.</summary>
+    public int Reads => Lanes.SelectMany(static lane => lane).Count(static next => next.Kind == SmallKind.Read);
 
     /// <summary>The node that is partitioned at some time; 0 for none.</summary>
     public int CutNode { get; } =

@@ -1,0 +1,87 @@
+using System.Globalization;
+using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness.ModelChecking;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Suites.Raft.Exhaust;
+
+namespace Vigil.Sim.Cli.Exhaust;
+
+/// <summary>The part of <c>exhaust</c> that searches the states of a scope, and prints the result.</summary>
+/// <param name="scope">The scope.</param>
+/// <param name="maxStates">The value of <c>--states</c>; null if the option is not given.</param>
+internal sealed class StateRun(IStateScope scope, int? maxStates)
+{
+    /// <summary>Some Raft scopes don't fit into memory.</summary>
+    private const int DefaultStatesPerRaftScript = 3_000_000;
+
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(5);
+
+    private int MaxStates => scope is SmallScope raft
+        ? int.CreateSaturating((long)raft.Scripts.Count * (maxStates ?? DefaultStatesPerRaftScript))
+        : maxStates ?? int.MaxValue;
+
+    /// <summary>Searches the scope, and returns the exit code.</summary>
+    public int Run(ActiveMutant mutant)
+    {
+        Console.WriteLine($"{scope.Name}: {scope.Bounds}");
+        var (result, time) = Search(mutant);
+        if (result.Counterexample is { } found)
+        {
+            var saved = FailureFiles.PipelineFor(execution: 1).Report(scope, found, mutant);
+            Console.WriteLine($"  a property was violated after {result}, {time}\n\n{saved.Report}");
+            return ExitCodes.Broken;
+        }
+
+        if (result.FindFlaw(scope) is { } flaw)
+        {
+            Console.Error.WriteLine(flaw);
+            return ExitCodes.Diverged;
+        }
+
+        Console.WriteLine(result.IsComplete
+            ? $"  exhaustive: {result}, {time}; all properties passed"
+            : $"  partial: {result}, {time}; no violation so far. To search further, increase --states.");
+        return ExitCodes.Held;
+    }
+
+    /// <summary>Prints the seeded bugs that the scope finds, and returns the exit code.</summary>
+    public int ShowMutants()
+    {
+        foreach (var bug in ScopeBugs.Of(scope))
+        {
+            var (result, time) = Search(new ActiveMutant(bug));
+            if (!result.IsComplete)
+            {
+                var verdict = result.Counterexample is { } found
+                    ? $"{found.Violation.Property} in {found.Steps} steps,"
+                    : "stopped";
+                Console.WriteLine(string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{scope.Name,-24} {bug,-26} {verdict} after {result.States:n0} states, {time}"));
+            }
+        }
+
+        return ExitCodes.Held;
+    }
+
+    private (StateSearchResult Result, string Time) Search(ActiveMutant mutant)
+    {
+        using var bug = mutant.SwitchOn();
+        var clock = TimeProvider.System;
+        var started = clock.GetTimestamp();
+        var lastProgress = started;
+        var result = scope.CreateSpace().Search(new() { MaxStates = MaxStates, OnProgress = ShowProgress });
+        var seconds = clock.GetElapsedTime(started).TotalSeconds;
+        return (result, string.Create(CultureInfo.InvariantCulture, $"{seconds:n1} s"));
+
+        void ShowProgress(int states)
+        {
+            if (clock.GetElapsedTime(lastProgress) >= ProgressInterval)
+            {
+                lastProgress = clock.GetTimestamp();
+                Console.Error.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  {states:n0} states …"));
+            }
+        }
+    }
+}

@@ -1,0 +1,17 @@
+namespace Vigil.Sim.Harness.ModelChecking;
+
+/// <summary>The bounds of a state search. The search takes all actions within the bounds in every order.</summary>
+internal interface IStateScope
+{
+    /// <summary>The name in commands and schedule files.</summary>
+    string Name { get; }
+
+    /// <summary>The bounds in words.</summary>
+    string Bounds { get; }
+
+    /// <summary>The situations that a complete search must reach.</summary>
+    Situations Required { get; }
+
+    /// <summary>Creates the state space, without any visited state.</summary>
+    StateSpace CreateSpace();
+}

@@ -1,0 +1,50 @@
+namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+
+/// <summary>The actions of a client, its consumers, the network and the members.</summary>
+internal enum ClientActionKind : byte
+{
+    /// <summary>The target member makes a write. The argument is a <see cref="WriteKind"/>.</summary>
+    Write,
+
+    /// <summary>The target member compacts. The argument is the revision.</summary>
+    Compact,
+
+    /// <summary>A request arrives on the target call. The argument is the message.</summary>
+    Serve,
+
+    /// <summary>The sender of the target call runs until it waits for the store or for a flush.</summary>
+    RunSender,
+
+    /// <summary>The interval of progress notifications passes on the target call.</summary>
+    Tick,
+
+    /// <summary>A response arrives on the target call. The argument is the message.</summary>
+    Deliver,
+
+    /// <summary>The target call breaks.</summary>
+    Break,
+
+    /// <summary>The target timer of the client fires.</summary>
+    FireTimer,
+
+    /// <summary>The target consumer starts its watch. The argument is the start revision.</summary>
+    Watch,
+
+    /// <summary>The target consumer asks for its next response.</summary>
+    Pull,
+
+    /// <summary>The target consumer requests progress.</summary>
+    RequestProgress,
+
+    /// <summary>The target consumer cancels its watch.</summary>
+    Cancel,
+
+    /// <summary>The target consumer crashes while it processes a response, and starts again.</summary>
+    Crash,
+}
+
+/// <summary>An action of the system, which is also the input of the client or member that it concerns.</summary>
+/// <param name="Kind">Determines what the target and the argument mean.</param>
+/// <param name="Target">The index of a member, call, timer or consumer.</param>
+/// <param name="Argument">A write, a revision, or a number from the <see cref="MessageTable"/>.</param>
+internal readonly record struct ClientAction(ClientActionKind Kind, int Target, int Argument = 0);

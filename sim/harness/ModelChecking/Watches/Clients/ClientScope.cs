@@ -1,0 +1,50 @@
+namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+
+/// <summary>The bounds of a search of the real client, watch service and store, with connections that break.</summary>
+/// <inheritdoc cref="WatchScope"/>
+internal sealed record ClientScope(string Name, Situations Required) : WatchScope(Name, Required)
+{
+    /// <summary>The watch of each consumer; one or two. The consumers start in this order.</summary>
+    public WatchShape[] Consumers { get; init; } = [WatchShape.BothKeys];
+
+    /// <summary>The client's endpoints, in the order in which it tries them. A follower lags by any amount.</summary>
+    public MemberRole[] Endpoints { get; init; } = [MemberRole.Leader];
+
+    /// <summary>The number of calls that break, and lose the messages that are in flight.</summary>
+    public int Breaks { get; init; }
+
+    /// <summary>The number of times that a consumer crashes, and restarts from its saved position.</summary>
+    public int Crashes { get; init; }
+
+    /// <inheritdoc cref="Client.VigilClientOptions.MergeWatches"/>
+    public bool MergeWatches { get; init; }
+
+    /// <inheritdoc cref="Client.ClientWatchOptions.Resync"/>
+    public bool Resync { get; init; }
+
+    /// <summary>The size of the responses after which the sender flushes. By default, it flushes every response.</summary>
+    public int FlushBytes { get; init; } = 1;
+
+    /// <summary>Whether a second member applies the leader's writes.</summary>
+    public bool HasFollower => Endpoints.Length > 1;
+
+    /// <inheritdoc/>
+    public override StateSpace CreateSpace() => new ClientSpace(this);
+
+    /// <inheritdoc/>
+    protected override string[] DescribeOwnBounds() =>
+    [
+        Count(Endpoints.Length, "member"), Count(Consumers.Length, MergeWatches ? "merged watch" : "watch"),
+        Count(Breaks, "broken call"), Count(Crashes, "consumer crash"),
+    ];
+}
+
+/// <summary>The members of a scope.</summary>
+internal enum MemberRole : byte
+{
+    /// <summary>Applies each write immediately.</summary>
+    Leader,
+
+    /// <summary>Applies the leader's writes later.</summary>
+    Follower,
+}

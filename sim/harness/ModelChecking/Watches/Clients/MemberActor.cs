@@ -1,0 +1,134 @@
+using Vigil.Api;
+using Vigil.Seams;
+using Vigil.Server;
+using Vigil.Server.Auth;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Invariants;
+using static Vigil.Sim.Harness.ModelChecking.StateViolation;
+
+namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+
+/// <summary>What the rest of the system can see of a member.</summary>
+/// <param name="History">The writes that the member has applied.</param>
+/// <param name="Compacted">Its compacted revision.</param>
+/// <param name="Sessions">The watch session of each call; null if the call has no session on this member.</param>
+/// <param name="Situations">The situations that its store has been in.</param>
+internal sealed record MemberView(
+    ModelHistory History, int Compacted, (bool CanSend, bool CanTick)?[] Sessions, Situations Situations);
+
+/// <summary>A real in-memory member with its watch and KV services. An output is the number of a response.</summary>
+internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
+{
+    private static readonly ServerIdentity Identity = new(ClusterId: 1, MemberId: 1);
+    private static readonly ServerLimits Limits = new() { MaxFragmentBytes = 1 };
+
+    private readonly ClientScope _scope;
+    private readonly MessageTable _messages;
+    private readonly ModeledStore _store;
+    private readonly LocalMember _member;
+    private readonly Session?[] _sessions = new Session?[ClientState.MaxCalls];
+
+    /// <summary>Creates a member with an empty store. Its background work is not started.</summary>
+    public MemberActor(ClientScope scope, ModelHistory empty, MessageTable messages)
+    {
+        (_scope, _messages) = (scope, messages);
+        _store = new ModeledStore(scope.Store, empty);
+        var seams = new MemberSeams(new TimelessClock(), TimelessClock.NoJitter, new StepContext(), OnFault)
+        {
+            EncodesResponses = true,
+        };
+        var replica = new Replica(
+            seams, Identity, _store.Real, Limits, compaction: null, log: null, CallerOptions.Default);
+        _member = replica.Member;
+        _store.EndStep();
+
+        static void OnFault(string task, Exception failure) => throw Invariant.Unreachable($"{task}: {failure}");
+    }
+
+    /// <inheritdoc/>
+    public override void Apply(ClientAction input)
+    {
+        switch (input.Kind)
+        {
+            case ClientActionKind.Write:
+                _store.Write((WriteKind)input.Argument);
+                break;
+            case ClientActionKind.Compact:
+                _store.Compact(input.Argument);
+                break;
+            case ClientActionKind.Serve when _messages[input.Argument] is RangeRequest range:
+                ServeRange(range);
+                break;
+            default:
+                ApplyToSession(input, _sessions[input.Target] ??= OpenSession());
+                break;
+        }
+
+        _store.EndStep();
+    }
+
+    /// <inheritdoc/>
+    public override MemberView Inspect()
+    {
+        var isIdle = Array.TrueForAll(_sessions, static session => session is null);
+        if (isIdle && RetentionCheck.FindRetained(_store.Real) is [var retained, ..])
+        {
+            throw new StateViolationException(Law.NoLeak, $"A member without calls has not emptied {retained}.");
+        }
+
+        var sessions = Array.ConvertAll(_sessions, static session => session?.View);
+        return new MemberView(_store.History, _store.Compacted, sessions, _store.FindSituations());
+    }
+
+    private void ServeRange(RangeRequest request)
+    {
+        var reading = new KvService(_member).Range(request, new ServerCall(_scope.FlushBytes, send: null));
+        Require(reading.IsCompleted, Law.Answered, "An in-memory member does not respond to a read immediately.");
+        var response = reading.GetAwaiter().GetResult();
+        Outputs?.Add(_messages.NumberOf(response));
+    }
+
+    private void ApplyToSession(ClientAction input, Session session)
+    {
+        var (call, context, clock) = session;
+        switch (input.Kind)
+        {
+            case ClientActionKind.Serve:
+                context.Run(() => call.Requests.Deliver((WatchRequest)_messages[input.Argument]));
+                break;
+            case ClientActionKind.RunSender:
+                context.RunNext();
+                break;
+            case ClientActionKind.Tick:
+                context.Run(() => clock.Fire(0));
+                break;
+            case ClientActionKind.Break:
+                context.RunUntilIdle(call.Abort);
+                Require(context.IsFinished && clock.PendingTimers == 0, Law.NoLeak, "A session outlives its call.");
+                _sessions[input.Target] = null;
+                return;
+            default:
+                throw new ArgumentOutOfRangeException(nameof(input));
+        }
+
+        Require(!context.IsFinished, Law.InTime, "The member ends a watch stream that nobody has canceled.");
+    }
+
+    private Session OpenSession()
+    {
+        var call = new ServerCall(_scope.FlushBytes, Send);
+        var session = new Session(call, new StepContext(), new TimelessClock());
+        var service = new WatchService(_member, session.Clock, TimelessClock.NoJitter, CancellationToken.None);
+        session.Context.Run(() => session.Context.Track(service.Watch(call.Requests, call, call)));
+        return session;
+    }
+
+    private void Send(ReadOnlyMemory<byte> response) =>
+        Outputs?.Add(_messages.NumberOf(WatchResponse.Parser.ParseFrom(response.Span)));
+
+    /// <summary>Each session has its own context and clock, so that the search can run the sessions separately.</summary>
+    private sealed record Session(ServerCall Call, StepContext Context, TimelessClock Clock)
+    {
+        public (bool CanSend, bool CanTick) View => (Context.HasWork, Clock.PendingTimers > 0);
+    }
+}

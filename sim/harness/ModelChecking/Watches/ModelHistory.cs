@@ -1,0 +1,92 @@
+using Vigil.Model;
+using Vigil.Server.Mapping;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.ModelChecking.Hashing;
+
+namespace Vigil.Sim.Harness.ModelChecking.Watches;
+
+/// <summary>A sequence of writes, with the state and the changes that the reference model gives for it.</summary>
+/// <remarks>The histories of a search form a tree, so the model runs once for each sequence. Not thread-safe.</remarks>
+internal sealed class ModelHistory : IInterned
+{
+    private static readonly int KindCount = Enum.GetValues<WriteKind>().Length;
+
+    private readonly ModelHistory?[] _successors = new ModelHistory?[KindCount];
+
+    /// <inheritdoc/>
+    public long Number { get; private init; }
+
+    /// <summary>The changes of all writes, in order.</summary>
+    public Change[] Changes { get; private init; } = [];
+
+    /// <summary>The writes, in order, with their commands for the real store.</summary>
+    public (WriteKind Kind, Core.WriteCommand Command)[] Writes { get; private init; } = [];
+
+    /// <summary>The revision of the last write; 1 before the first write.</summary>
+    public int Revision => (int)State.Revision;
+
+    private State State { get; init; } = State.Initial;
+
+    /// <summary>Returns the history after a write. The result is this history if the write changes nothing.</summary>
+    public ModelHistory After(WriteKind kind) => _successors[(int)kind] ??= Extend(kind);
+
+    /// <summary>Makes a write in a real store that has this history, and returns the new history.</summary>
+    public ModelHistory Write(WriteKind kind, Core.WatchableStore store)
+    {
+        var next = After(kind);
+        store.Apply(next.Writes[^1].Command);
+        StateViolation.Require(
+            store.CurrentRevision == next.Revision, Law.LinearizableRevisions, "A write has the wrong revision.");
+        return next;
+    }
+
+    /// <summary>Reads a range at a revision that is not in the future.</summary>
+    public IReadOnlyList<KeyValue> Read(KeyRange range, long revision) =>
+        ((RangeResponse)State.Step(new RangeRequest(range) { Revision = revision }).Response).Kvs;
+
+    /// <summary>Describes the last write for a trace.</summary>
+    public string DescribeLastWrite()
+    {
+        var changes = Changes.Where(change => change.Revision == Revision).Select(static change =>
+            change.Type == ChangeType.Put ? $"put {change.Kv.Key} = {change.Kv.Value}" : $"delete {change.Kv.Key}");
+        return $"revision {Revision}: {string.Join(", ", changes)}";
+    }
+
+    private static Core.Op ToOp(KvRequest request) => request switch
+    {
+        PutRequest put => ModelMapping.ToApi(put).ToOp(),
+        DeleteRangeRequest delete => ModelMapping.ToApi(delete).ToOp(),
+        _ => ModelMapping.ToApi((TxnRequest)request).ToOp(),
+    };
+
+    private ModelHistory Extend(WriteKind kind)
+    {
+        var request = RequestOf(kind);
+        var step = State.Step(request);
+        return step.Changes.Count == 0 ? this : new ModelHistory
+        {
+            Number = (Number * KindCount) + (int)kind + 1,
+            State = step.Next,
+            Changes = [.. Changes, .. step.Changes],
+            Writes = [.. Writes, (kind, new Core.WriteCommand(ToOp(request)))],
+        };
+    }
+
+    private KvRequest RequestOf(WriteKind kind)
+    {
+        var value = Blob.Utf8($"v{Revision + 1}");
+        var putA = new PutRequest(Blob.Utf8("a"), value);
+        var putB = new PutRequest(Blob.Utf8("b"), value);
+        var delete = new DeleteRangeRequest(KeyRange.From(putA.Key));
+        return kind switch
+        {
+            WriteKind.PutA => putA,
+            WriteKind.PutB => putB,
+            WriteKind.PutBoth => new TxnRequest { Success = [putA, putB] },
+            WriteKind.DeleteBoth => delete,
+            WriteKind.PutThenDelete => new TxnRequest { Success = [putA, delete] },
+            _ => throw new ArgumentOutOfRangeException(nameof(kind)),
+        };
+    }
+}

@@ -1,0 +1,122 @@
+using Vigil.Core;
+using Vigil.Sim.Harness.Checks.Oracle;
+using static Vigil.Sim.Harness.ModelChecking.StateViolation;
+
+namespace Vigil.Sim.Harness.ModelChecking.Watches;
+
+/// <summary>The real store and the reference model, which get the same writes and compactions.</summary>
+internal sealed class ModeledStore
+{
+    /// <summary>A step that takes the store's lock this often is in an endless loop.</summary>
+    private const int MaxLocksPerStep = 10_000;
+
+    private int _locksInStep;
+
+    /// <summary>Creates an empty store.</summary>
+    /// <param name="options">The limits of the store.</param>
+    /// <param name="empty">The root of the histories of the search.</param>
+    public ModeledStore(StoreOptions options, ModelHistory empty)
+    {
+        History = empty;
+        Real = new WatchableStore(options);
+        Real.Lock.OnReleased = OnLockReleased;
+    }
+
+    /// <summary>The real store.</summary>
+    public WatchableStore Real { get; }
+
+    /// <summary>The writes so far.</summary>
+    public ModelHistory History { get; private set; }
+
+    /// <summary>The compacted revision; 0 before the first compaction.</summary>
+    public int Compacted { get; private set; }
+
+    /// <summary>A write that runs at the next release of the store's lock, as if on another thread.</summary>
+    public WriteKind? PreemptingWrite { get; set; }
+
+    /// <summary>Converts a pair of the real store to the model's type.</summary>
+    public static Model.KeyValue ToModel(KeyValue kv) => new(
+        Model.Blob.Wrap(kv.Key.Span.ToArray()),
+        Model.Blob.Wrap(kv.Value.Span.ToArray()),
+        kv.CreateRevision,
+        kv.ModRevision,
+        kv.Version,
+        kv.Lease);
+
+    /// <summary>Makes a write that changes a key.</summary>
+    public void Write(WriteKind kind) => History = History.Write(kind, Real);
+
+    /// <summary>Compacts at a revision that can be compacted.</summary>
+    public void Compact(int revision)
+    {
+        Require(Real.Compact(revision).IsOk, Law.CompactionError, "The store rejects a valid compaction.");
+        Compacted = revision;
+    }
+
+    /// <summary>Replaces the content with a snapshot from a member that is ahead.</summary>
+    public void Install(ModelHistory history, int compacted)
+    {
+        (History, Compacted) = (history, compacted);
+        var leader = new WatchableStore(Real.Options);
+        foreach (var (_, command) in history.Writes)
+        {
+            leader.Apply(command);
+        }
+
+        leader.Compact(compacted);
+        Real.Install(Real.Build(SnapshotImport.Of(leader.ReadSnapshot().Value, Real.Scale)));
+    }
+
+    /// <summary>Checks the store's own statistics at the end of a step.</summary>
+    public void EndStep()
+    {
+        var stats = Real.ReadStats();
+        _locksInStep = 0;
+        Require(stats.StarvedTotal == 0, Law.NotStarved, "A watch that reads history keeps another watch waiting.");
+        Require(
+            stats.BufferedBytes >= 0 && stats.BufferedBytesPeak <= Real.Options.BuffersBytesMax,
+            Law.MemoryBounded,
+            "The size of the buffered events is outside its limits.");
+    }
+
+    /// <summary>Returns the situations that the store's watchers have been in.</summary>
+    public Situations FindSituations()
+    {
+        var stats = Real.ReadStats();
+        return (stats.BlockedTotal > 0 ? Situations.FullBuffer : Situations.None)
+            | (stats.CaughtUpTotal > 0 ? Situations.CatchUp : Situations.None)
+            | (stats.GivenUpTotal > 0 ? Situations.Eviction : Situations.None);
+    }
+
+    /// <summary>Reads all keys at every revision, and compares the results with the model.</summary>
+    public void CheckReads()
+    {
+        for (var revision = 0; revision <= History.Revision; revision++)
+        {
+            var read = Real.Range(new RangeOp(KeyRange.All) { Revision = revision });
+            var expectedError = revision > 0 && revision < Compacted ? StoreError.Compacted : StoreError.None;
+            if (read.Error != expectedError)
+            {
+                throw new StateViolationException(
+                    Law.CompactionError, $"A read at {revision} has the error {read.Error}, not {expectedError}.");
+            }
+
+            var pairs = read.IsOk ? read.Value.Kvs.Select(ToModel) : null;
+            if (pairs?.SequenceEqual(History.Read(Model.KeyRange.All, revision)) == false)
+            {
+                throw new StateViolationException(
+                    Law.LinearizableRevisions, $"A read at {revision} returns [{string.Join(", ", pairs)}].");
+            }
+        }
+    }
+
+    private void OnLockReleased()
+    {
+        Require(++_locksInStep != MaxLocksPerStep, Law.Convergence, "A call of the store never returns.");
+        if (PreemptingWrite is { } kind)
+        {
+            PreemptingWrite = null;
+            Write(kind);
+        }
+    }
+}

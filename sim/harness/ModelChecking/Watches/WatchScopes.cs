@@ -1,0 +1,214 @@
+using Vigil.Sim.Harness.ModelChecking.Watches.Clients;
+using Vigil.Sim.Harness.ModelChecking.Watches.Streams;
+using static Vigil.Sim.Harness.ModelChecking.Situations;
+using static Vigil.Sim.Harness.ModelChecking.Watches.Clients.MemberRole;
+using static Vigil.Sim.Harness.ModelChecking.Watches.WatchScope;
+using static Vigil.Sim.Harness.ModelChecking.Watches.WatchShape;
+using static Vigil.Sim.Harness.ModelChecking.Watches.WriteKind;
+
+namespace Vigil.Sim.Harness.ModelChecking.Watches;
+
+/// <summary>The scopes in which every state of the watch is checked.</summary>
+internal static class WatchScopes
+{
+    private const Situations Resuming = Events | CatchUp | LostMessage | Reconnect;
+
+    private static readonly StreamScope StreamProgress = new("stream-progress", Progress | FullBuffer | CatchUp)
+    {
+        Writes = 2,
+        Watches = 2,
+        Starts = [0, 2, 4],
+        ProgressRequests = 2,
+    };
+
+    private static readonly ClientScope OneWatch = new(
+        "watch-resync", Resuming | FullBuffer | Resync | Situations.Fragment | Progress)
+    {
+        Consumers = [BothKeys with { PrevKv = true, Fragment = true }],
+        Resync = true,
+        Writes = 3,
+        WriteKinds = [PutA, PutBoth, DeleteBoth],
+        Compactions = 1,
+        Breaks = 2,
+        ProgressRequests = 1,
+    };
+
+    private static readonly ClientScope Combined = new(
+        "watch-combined", Resuming | FullBuffer | CompactionError | Progress | SharedWatch | LaggingMember)
+    {
+        Endpoints = [Leader, Follower],
+        Consumers = [BothKeys, KeyA],
+        MergeWatches = true,
+        Starts = [0],
+        Writes = 2,
+        Compactions = 1,
+        Breaks = 1,
+        ProgressRequests = 1,
+    };
+
+    /// <summary>The scopes of the default tests.</summary>
+    public static IReadOnlyList<WatchScope> Quick { get; } = [.. StreamScopes(), .. ClientScopes()];
+
+    /// <summary>The scopes that take minutes.</summary>
+    public static IReadOnlyList<WatchScope> Large { get; } =
+    [
+        StreamProgress with { Name = "stream-large", Cancellations = 1, Compactions = 1 },
+        OneWatch with { Name = "watch-large", Writes = 4 },
+    ];
+
+    private static StreamScope[] StreamScopes() =>
+    [
+        new("stream-events", Events | FullBuffer | CatchUp | CompactionError)
+        {
+            // With this limit, a write leaves the previous values for the reader to load.
+            Store = SmallestStore with { BufferBytesMax = 1 },
+            Writes = 3,
+            WriteKinds = [PutA, PutBoth, DeleteBoth],
+            Shapes = [KeyA with { PrevKv = true }, BothKeys with { PrevKv = true }],
+            Starts = [0, 2, 3],
+            Compactions = 1,
+            Scrubs = 1,
+        },
+        new("stream-filters", Events | FullBuffer | CatchUp)
+        {
+            Store = SmallestStore with { BufferEventsMax = 2, BatchEventsMax = 2, SyncRevisionsMax = 2 },
+            Writes = 3,
+            WriteKinds = [PutA, PutB, PutThenDelete],
+            Shapes = [KeyA with { PrevKv = true }, RangeB with { NoDelete = true }, BothKeys with { NoPut = true }],
+            Starts = [0, 2, 3],
+        },
+        new("stream-public-read", Events | CatchUp | Progress)
+        {
+            // The last limit allows one event, but not two events.
+            Store = SmallestStore with { BufferEventsMax = 2, BatchEventsMax = 4, AnswerBytesMax = 300 },
+            UsesPublicRead = true,
+            Writes = 3,
+            Shapes = [BothKeys, RangeB],
+            ProgressRequests = 1,
+        },
+        new("stream-ranges", Events)
+        {
+            Writes = 1,
+            WriteKinds = [PutBoth],
+            Watches = 3,
+            Shapes = [BothKeys, RangeB, Between("a", "b")],
+            Starts = [0],
+        },
+        new("stream-ids", Rejection | Cancellation)
+        {
+            Writes = 1,
+            Watches = 2,
+            Shapes = [BothKeys, KeyA with { WatchId = 1 }, Between("b", "a")],
+            Starts = [0, -1],
+            Cancellations = 1,
+        },
+        StreamProgress,
+        new("stream-future", Progress | Cancellation | CatchUp)
+        {
+            Writes = 1,
+            Watches = 2,
+            Starts = [2, 9],
+            ProgressRequests = 2,
+            Cancellations = 1,
+        },
+        new("stream-ticks", Notification)
+        {
+            Writes = 1,
+            Watches = 2,
+            Shapes = [BothKeys with { NoPut = true, ProgressNotify = true }, KeyA with { ProgressNotify = true }],
+            Starts = [0, 3],
+            Ticks = 2,
+        },
+        new("stream-cancel", Cancellation | CompactionError | Progress)
+        {
+            Writes = 2,
+            Watches = 2,
+            Starts = [2],
+            ProgressRequests = 1,
+            Cancellations = 1,
+            Compactions = 1,
+        },
+        new("stream-eviction", Eviction | CompactionError | Progress)
+        {
+            // All buffers together hold two events.
+            Store = SmallestStore with { BufferEventsMax = 2, BuffersBytesMax = 400 },
+            Writes = 3,
+            Watches = 2,
+            Starts = [2],
+            ProgressRequests = 1,
+            Compactions = 1,
+        },
+        new("stream-snapshot", CatchUp | CompactionError | Progress)
+        {
+            Writes = 3,
+            WriteKinds = [PutA, DeleteBoth],
+            Starts = [0, 2, 4],
+            Snapshots = 1,
+            ProgressRequests = 1,
+        },
+        new("stream-preemption", Preemption | CatchUp)
+        {
+            HasPreemptions = true,
+            Writes = 2,
+            Watches = 2,
+            MemoryShortages = 1,
+        },
+    ];
+
+    private static ClientScope[] ClientScopes() =>
+    [
+        new("watch-reconnect", Resuming | FullBuffer | CompactionError | Progress)
+        {
+            Writes = 3,
+            Compactions = 1,
+            Breaks = 2,
+            ProgressRequests = 1,
+        },
+        new("watch-ticks", Resuming | Notification | Cancellation)
+        {
+            Consumers = [KeyA with { ProgressNotify = true }],
+            FlushBytes = 4096,
+            Writes = 2,
+            WriteKinds = [PutA, PutB],
+            Breaks = 1,
+            Ticks = 2,
+            Cancellations = 1,
+        },
+        new("watch-cursor", Resuming | Crash | Resync)
+        {
+            Resync = true,
+            Writes = 2,
+            Compactions = 1,
+            Breaks = 1,
+            Crashes = 1,
+        },
+        new("watch-failover", Resuming | LaggingMember | CompactionError | Progress)
+        {
+            Endpoints = [Leader, Follower],
+            Starts = [0, 3],
+            Writes = 2,
+            Compactions = 1,
+            Breaks = 2,
+            ProgressRequests = 1,
+        },
+        new("watch-merged", Events | SharedWatch | SlowConsumer)
+        {
+            Consumers = [BothKeys with { PrevKv = true }, RangeB],
+            MergeWatches = true,
+            Starts = [2],
+            Writes = 3,
+            WriteKinds = [PutBoth],
+        },
+        new("watch-merged-progress", Resuming | SharedWatch | Progress)
+        {
+            Consumers = [BothKeys, BothKeys],
+            MergeWatches = true,
+            Starts = [0],
+            Writes = 1,
+            Breaks = 1,
+            ProgressRequests = 2,
+        },
+        Combined,
+        OneWatch,
+    ];
+}

@@ -1,0 +1,36 @@
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Determinism;
+using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness.ModelChecking;
+using Vigil.Sim.Harness.Suites;
+using static Vigil.Sim.Testing.FailureSections;
+
+namespace Vigil.Sim.Harness.Reports;
+
+/// <summary>Saves and describes a counterexample of the model checker, which needs no shrinking.</summary>
+internal static class CounterexampleReport
+{
+    /// <summary>Replays a counterexample on new objects, and saves it as a schedule.</summary>
+    /// <exception cref="NotDeterministicException">The path doesn't lead to the same violation again.</exception>
+    public static SavedFailure Report(
+        this FailurePipeline pipeline, IStateScope scope, Counterexample found, ActiveMutant mutant = default)
+    {
+        var setup = new Setup(SuiteCatalog.States) { Scope = scope.Name, Mutant = mutant };
+        var run = setup.Run(new SiteChooser(found.Choices));
+        if (run.Failure?.Law != found.Violation.Property)
+        {
+            throw new NotDeterministicException(
+                0, $"the state hash of {scope.Name} misses something that leads to {found.Violation}");
+        }
+
+        var schedule = Schedule.Of(run, seed: 0, strategy: "BreadthFirst");
+        var path = pipeline.Save(schedule.FileName, schedule.Write());
+        var report = Section("BROKEN", FailureText.Violations(run).Single())
+            + "\n"
+            + Section("bounds", scope.Bounds)
+            + Section("steps", $"{run.Steps}")
+            + FailureText.Details(schedule)
+            + (path is null ? "" : FailureText.Commands(path, pipeline.Program));
+        return new SavedFailure(run, schedule, path, report);
+    }
+}

@@ -1,0 +1,55 @@
+using Vigil.Raft;
+using Vigil.Sim.Harness.ModelChecking;
+using Vigil.Sim.Harness.ModelChecking.Hashing;
+
+namespace Vigil.Sim.Harness.Suites.Raft.Exhaust;
+
+/// <summary>Numbers the distinct messages of a search, and orders the messages in flight.</summary>
+/// <param name="overtakes">See <see cref="SmallScope.Overtakes"/>.</param>
+internal sealed class RaftMessages(bool overtakes)
+{
+    private readonly HeapHasher _hasher = new(tracksIdentity: false);
+    private readonly StateNumbers _numbers = new();
+    private readonly List<(Message Message, ulong Hash)> _messages = [];
+
+    /// <summary>Gets a message by its number.</summary>
+    public Message this[int number] => _messages[number].Message;
+
+    /// <summary>Returns the number of a message.</summary>
+    public int NumberOf(Message message)
+    {
+        var hash = _hasher.Hash(message);
+        if (_numbers.TryAdd(hash, out var number))
+        {
+            _messages.Add((message, hash));
+        }
+
+        return number;
+    }
+
+    /// <summary>Whether a message in flight can arrive next.</summary>
+    public bool CanArrive(int[] flights, int index) =>
+        index == 0 || RankOf(flights[index - 1]) != RankOf(flights[index]);
+
+    /// <summary>Adds a message to the messages in flight, which are grouped by their link.</summary>
+    /// <remarks>
+    /// A group is in the order of sending. If messages can overtake each other, that order doesn't matter, and the
+    /// group is sorted by content.
+    /// </remarks>
+    public int[] Insert(int[] flights, int number)
+    {
+        var index = flights.Length;
+        while (index > 0 && RankOf(number).CompareTo(RankOf(flights[index - 1])) < 0)
+        {
+            index--;
+        }
+
+        return [.. flights.AsSpan(0, index), number, .. flights.AsSpan(index)];
+    }
+
+    private (ulong From, ulong To, ulong Content) RankOf(int number)
+    {
+        var (message, hash) = _messages[number];
+        return (message.From, message.To, overtakes ? hash : 0);
+    }
+}

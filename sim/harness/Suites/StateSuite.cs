@@ -1,0 +1,70 @@
+using System.Globalization;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Determinism;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.ModelChecking;
+using Vigil.Sim.Harness.ModelChecking.Hashing;
+using Vigil.Sim.Harness.ModelChecking.Watches;
+using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Harness.Suites.Raft.Exhaust;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Harness.Suites;
+
+/// <summary>
+/// Runs one path through a scope of the model checker. A counterexample is therefore saved, replayed and explained like
+/// any other failure.
+/// </summary>
+internal sealed record StateSuite() : Suite("States")
+{
+    /// <summary>All scopes of the model checker. The first scope is the default.</summary>
+    public static IReadOnlyList<IStateScope> AllScopes =>
+        [.. WatchScopes.Quick, .. WatchScopes.Large, .. SmallScopes.All];
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<string> Laws =>
+        [.. Law.All.Select(static law => law.Name).Union(RaftLaw.All.Select(static law => law.Name))];
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<string> Scopes => [.. AllScopes.Select(static scope => scope.Name)];
+
+    /// <inheritdoc/>
+    public override bool SupportsCoyote => false;
+
+    /// <inheritdoc/>
+    public override int ShrinkExecutions => 500;
+
+    /// <summary>Finds a scope by its name, including a name from <see cref="SmallScope.WithMore"/>.</summary>
+    /// <returns>The scope; null if there is no such scope.</returns>
+    public static IStateScope? FindScope(string name) =>
+        name.Split('+') is [var original, var more] && ushort.TryParse(more, CultureInfo.InvariantCulture, out var count)
+            ? SmallScopes.Find(original)?.WithMore(count)
+            : AllScopes.FirstOrDefault(scope => scope.Name == name);
+
+    /// <inheritdoc/>
+    public override bool HasScope(string name) => FindScope(name) is not null;
+
+    /// <inheritdoc/>
+    public override SuiteRun Run(Setup setup, IChooser chooser, RunOptions options) => options.ChecksDeterminism
+        ? DeterminismCheck.Run((choices, _) => Run(setup, choices), chooser, options.Seed ?? 0)
+        : Run(setup, new ChoiceStream(chooser));
+
+    private static SuiteRun Run(Setup setup, ChoiceStream choices)
+    {
+        var trace = new StateTrace();
+        var violation = (FindScope(setup.Scope) ?? AllScopes[0]).CreateSpace().Walk(choices, trace);
+        foreach (var line in trace.Lines)
+        {
+            choices.Note(Hash64.Append<char>(0, line.What));
+        }
+
+        var finding = violation is null ? null : new Finding(violation.Property, violation.Message, violation.Guarantee);
+        var events = finding is null ? trace.Lines : [.. trace.Lines, TraceLine.OfBreak(at: null, finding.Message)];
+        return new SuiteRun(setup, choices.Made, choices.Hash, finding is null ? [] : [finding])
+        {
+            Steps = trace.Steps,
+            Events = events,
+            Trace = CallTrace.Of(events, finding),
+        };
+    }
+}
