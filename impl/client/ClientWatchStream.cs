@@ -41,7 +41,18 @@ internal sealed class ClientWatchStream : IDisposable
     public Endpoint Endpoint { get; }
 
     /// <summary>The failure with which the monitor broke the stream; null if it did not.</summary>
-    public Exception? MonitorFailure { get; private set; }
+    public Exception? MonitorFailure
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>The highest revision that the member has reported. Any thread can read this property.</summary>
+    public long MemberRevision
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>Runs a check in the background until the stream is closed. If it fails, the stream breaks.</summary>
     public void Monitor(Func<CancellationToken, Task> check) => _ = MonitorAsync(check);
@@ -72,6 +83,7 @@ internal sealed class ClientWatchStream : IDisposable
     public WatchResponse Take()
     {
         var response = _call.ResponseStream.Current;
+        MemberRevision = Math.Max(MemberRevision, response.Header?.Revision ?? 0);
         if (response.Created)
         {
             // From now on, the connection's keep-alive detects a dead server.

@@ -48,7 +48,7 @@ internal sealed class ClientWatcher(
         }
     }
 
-    public Task RequestProgressAsync() => _progress.RequestAsync();
+    public Task RequestProgressAsync(long minRevision) => _progress.RequestAsync(minRevision);
 
     /// <summary>Reads the next response, from a new stream if there is none.</summary>
     /// <returns>Null if the stream broke or the watch was canceled.</returns>
@@ -69,7 +69,7 @@ internal sealed class ClientWatcher(
                 var response = stream.Take();
                 if (response.Created)
                 {
-                    _progress.SetTarget(stream.RequestProgressAsync);
+                    _progress.SetTarget(ProgressSenderOf(stream));
                 }
 
                 if (response.Canceled && streams.HasExpired(response.CancelReason))
@@ -106,6 +106,23 @@ internal sealed class ClientWatcher(
 
         return null;
     }
+
+    private Func<long, Task> ProgressSenderOf(ClientWatchStream stream) => minRevision =>
+    {
+        if (stream.MemberRevision >= Math.Max(minRevision, _cursor.Next - 1))
+        {
+            return stream.RequestProgressAsync();
+        }
+
+        // A lagging member would ignore the request, or respond with a revision that is too old. It has caught up once
+        // it has served a linearizable read. If the read fails, the request is repeated on the next stream.
+        stream.Monitor(async closed =>
+        {
+            await streams.ProbeAsync(stream.Endpoint, options.Range.Key, closed);
+            await stream.RequestProgressAsync();
+        });
+        return Task.CompletedTask;
+    };
 
     /// <summary>If the watch requires a leader, makes its stream break when the member stops following one.</summary>
     private async ValueTask MonitorMemberAsync(ClientWatchStream stream, CancellationToken cancellationToken)

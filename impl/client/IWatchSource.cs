@@ -19,5 +19,8 @@ internal interface IWatchSource
     /// <summary>
     /// Requests the watch's progress. It arrives as a progress response, on another stream if this one breaks.
     /// </summary>
-    Task RequestProgressAsync();
+    /// <param name="minRevision">
+    /// The caller can't use a response below this revision, because it starts later than this source.
+    /// </param>
+    Task RequestProgressAsync(long minRevision = 0);
 }

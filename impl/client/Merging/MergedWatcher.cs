@@ -57,7 +57,7 @@ internal sealed class MergedWatcher(
     }
 
     /// <inheritdoc/>
-    public Task RequestProgressAsync() => _progress.RequestAsync();
+    public Task RequestProgressAsync(long minRevision) => _progress.RequestAsync(minRevision);
 
     /// <summary>
     /// Determines the start revision of a watch from the current one, since a shared watch may lag behind. Also
@@ -159,11 +159,7 @@ internal sealed class MergedWatcher(
     private void Join(SharedWatch shared, Subscription subscription)
     {
         (_shared, _subscription) = (shared, subscription);
-        _progress.SetTarget(() =>
-        {
-            hub.Want(subscription);
-            return shared.RequestProgressAsync();
-        });
+        _progress.SetTarget(minRevision => shared.RequestProgressAsync(Math.Max(minRevision, hub.Want(subscription))));
     }
 
     private (SharedWatch Watch, Subscription Subscription)? TakeJoined() =>

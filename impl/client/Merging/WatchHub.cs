@@ -107,11 +107,13 @@ internal sealed class WatchHub(
         return !cancellationToken.IsCancellationRequested;
     }
 
-    public void Want(Subscription subscription)
+    /// <summary>Records a progress request, and returns the lowest revision that its response can have.</summary>
+    public long Want(Subscription subscription)
     {
         lock (_gate)
         {
             subscription.WantsProgress = true;
+            return subscription.Next - 1;
         }
     }
 

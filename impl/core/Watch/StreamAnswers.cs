@@ -52,10 +52,12 @@ internal sealed class StreamAnswers
     public bool IsProgressFree => _requests == 0 && _deferred == 0 && Promised == 0;
 
     /// <summary>Adds a response.</summary>
-    public void Add(WatchResponse answer)
+    /// <param name="answer">The response.</param>
+    /// <param name="start">For a creation, the start revision of the watcher.</param>
+    public void Add(WatchResponse answer, long start = 0)
     {
         _ofWatchers += IsOfWatcher(answer) ? 1 : 0;
-        _queue.Enqueue(new Answer(answer, IsPromise: false));
+        _queue.Enqueue(new Answer(answer, IsPromise: false, start));
     }
 
     /// <summary>
@@ -69,14 +71,20 @@ internal sealed class StreamAnswers
 
     /// <summary>Takes the next response; returns false if there is none, or if it waits for events.</summary>
     /// <param name="behind">The number of watchers that are behind.</param>
+    /// <param name="current">The store's revision.</param>
     /// <param name="response">The response.</param>
-    public bool TryTake(int behind, out WatchResponse response)
+    public bool TryTake(int behind, long current, out WatchResponse response)
     {
         while (TryPeek(out var next))
         {
             response = next.Response;
             if (!next.IsPromise)
             {
+                if (_deferred > 0 && !TryOvertakeDeferred(next.Start, behind, current))
+                {
+                    return false;
+                }
+
                 _queue.Dequeue();
                 _ofWatchers -= IsOfWatcher(response) ? 1 : 0;
                 return true;
@@ -179,6 +187,34 @@ internal sealed class StreamAnswers
         response.Kind == WatchResponseKind.Created
         || response is { Kind: WatchResponseKind.Progress, WatchId: not WatchResponse.NoWatchId };
 
+    /// <summary>Ensures that no deferred progress below the start of a watcher follows its creation.</summary>
+    /// <returns>False if the creation must wait for the progress.</returns>
+    private bool TryOvertakeDeferred(long start, int behind, long current)
+    {
+        if (start > current + 1)
+        {
+            // The watcher has no events yet, so its creation can wait unless that delays other responses.
+            if (_queue.Count == 1)
+            {
+                return false;
+            }
+
+            // The earlier requests get no response, like any request beside a watcher of a future revision.
+            _deferred = _skipped;
+            Promised = _deferred > 0 ? Promised : 0;
+        }
+        else if (Promised > 0 && Promised < start - 1)
+        {
+            Promised = 0;
+            if (behind == 0)
+            {
+                PromiseDeferred(current);
+            }
+        }
+
+        return true;
+    }
+
     private bool TryPeek(out Answer next)
     {
         while (_queue.TryPeek(out next) && next.IsPromise && _skipped > 0)
@@ -198,5 +234,5 @@ internal sealed class StreamAnswers
     }
 
     /// <summary>A response. For a promise, it is the progress response to send unless it is deferred.</summary>
-    private readonly record struct Answer(WatchResponse Response, bool IsPromise);
+    private readonly record struct Answer(WatchResponse Response, bool IsPromise, long Start = 0);
 }

@@ -61,7 +61,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
     public bool Read(WatchStream stream, out WatchResponse response)
     {
         mvcc.ThrowIfFailed();
-        if (stream.Answers.TryTake(stream.BehindCount, out response))
+        if (stream.Answers.TryTake(stream.BehindCount, mvcc.CurrentRevision, out response))
         {
             AllowNextNotification(stream, response);
             return true;

@@ -241,7 +241,7 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
 
         // The revision at creation, even if the response is read later: a watcher from the current revision starts
         // after it, and a client that reconnects before the first event resumes from it.
-        stream.Answers.Add(new WatchResponse(WatchResponseKind.Created, id, mvcc.CurrentRevision));
+        stream.Answers.Add(new WatchResponse(WatchResponseKind.Created, id, mvcc.CurrentRevision), start);
         WithdrawProgress(watcher);
         return id;
     }

@@ -114,7 +114,11 @@ public sealed class WatchStream : IDisposable
     /// Each request gets its own response, in order with the stream's other responses. The exception is a stream with a
     /// watcher that is behind: the progress response is then deferred, and later responses can overtake it.
     /// </para>
-    /// <para>The request gets no response if a watcher is waiting for a future start revision.</para>
+    /// <para>
+    /// The request gets no response if a watcher is waiting for a future start revision. If you create such a watcher
+    /// while the response is deferred, the creation follows the progress response. If another response then has to wait
+    /// behind that creation, the progress request gets no response.
+    /// </para>
     /// </remarks>
     public void RequestProgress()
     {

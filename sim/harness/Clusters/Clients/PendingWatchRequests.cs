@@ -10,6 +10,9 @@ internal sealed class PendingWatchRequests(Action<Law, string> fail)
 {
     private readonly LinkedList<Owed> _owed = [];
 
+    /// <summary>The progress requests that the creation of a watch of a future revision has overtaken.</summary>
+    private int _optionalProgress;
+
     /// <summary>The kind of a request.</summary>
     private enum Kind
     {
@@ -61,6 +64,21 @@ internal sealed class PendingWatchRequests(Action<Law, string> fail)
         Take(owed => owed.Kind is Kind.Create or Kind.CreateOrRefuse && (owed.Id ?? id) == id, $"the creation of {id}")
             ?.Record;
 
+    /// <summary>
+    /// Called before <see cref="OnCreated"/>. If a watch of a future revision overtakes progress requests while later
+    /// requests are pending, the progress requests might get no response.
+    /// </summary>
+    public void BeforeCreated(long revision)
+    {
+        var creationAndLater = _owed.SkipWhile(static owed => owed.Kind == Kind.Progress).ToList();
+        var mayDrop = creationAndLater is [var creation, _, ..] && creation.Record?.Request.StartRevision > revision + 1;
+        while (mayDrop && _owed.First is { Value.Kind: Kind.Progress })
+        {
+            _owed.RemoveFirst();
+            _optionalProgress++;
+        }
+    }
+
     /// <summary>Handles the refusal of a watch.</summary>
     /// <returns>The watch's record; null when the request was invalid or no refusal was possible.</returns>
     public WatchRecord? OnRefused() =>
@@ -94,6 +112,13 @@ internal sealed class PendingWatchRequests(Action<Law, string> fail)
     /// </summary>
     public void OnProgress(long revision)
     {
+        var fitsRequired = _owed.First?.Value is { Kind: Kind.Progress } required && revision >= required.Seen;
+        if (_optionalProgress > 0 && !fitsRequired)
+        {
+            _optionalProgress--;
+            return;
+        }
+
         if (_owed.First is { Value.Kind: Kind.Progress } first)
         {
             if (revision < first.Value.Seen)

@@ -275,6 +275,7 @@ internal sealed class StreamConsumer(
 
     private void OnCreated(Api.WatchResponse response)
     {
+        _owed.BeforeCreated(response.Header.Revision);
         if (_owed.OnCreated(response.WatchId) is not { } record)
         {
             return;

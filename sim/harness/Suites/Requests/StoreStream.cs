@@ -21,6 +21,9 @@ internal sealed class StoreStream(
     /// <summary>The revisions at which progress was requested and must be answered.</summary>
     private readonly Queue<long> _asked = [];
 
+    /// <summary>The number of progress requests that were ever in <see cref="_asked"/>.</summary>
+    private int _askedTotal;
+
     /// <summary>The wait of the reader for the next response.</summary>
     private Task _waiting = Task.CompletedTask;
 
@@ -40,7 +43,7 @@ internal sealed class StoreStream(
         {
             world.Log(name, () => $"creates watch {id}: {request.ToText()}");
             var start = request.StartRevision == 0 ? model().Revision + 1 : request.StartRevision;
-            _watches.Add(id, new Watch(request) { Next = start });
+            _watches.Add(id, new Watch(request) { Next = start, EarlierRequests = _askedTotal });
         }
     }
 
@@ -68,6 +71,7 @@ internal sealed class StoreStream(
         if (_watches.Values.All(watch => watch.IsCanceled || watch.Next <= model().Revision + 1))
         {
             _asked.Enqueue(model().Revision);
+            _askedTotal++;
         }
     }
 
@@ -130,6 +134,8 @@ internal sealed class StoreStream(
             {
                 var isTrue = one is not { IsCreated: true, IsCanceled: false } || !Owed(one, response.Revision).Any();
                 Require(isTrue, Law.Bookmarkable, other, $"gets progress at {response.Revision}");
+                var isBelow = one.IsCreated && response.Revision + 1 < one.Next;
+                Require(!isBelow, Law.NothingBelowStart, other, $"gets progress at {response.Revision}");
             }
 
             return;
@@ -139,7 +145,7 @@ internal sealed class StoreStream(
         switch (response.Kind)
         {
             case WatchResponseKind.Created:
-                _watches[id].IsCreated = true;
+                TakeCreation(_watches[id]);
                 break;
             case WatchResponseKind.Events:
                 TakeEvents(id, events);
@@ -158,6 +164,16 @@ internal sealed class StoreStream(
                 break;
             default:
                 break;
+        }
+    }
+
+    /// <summary>A progress request gets no response once a watch of a future revision has overtaken it.</summary>
+    private void TakeCreation(Watch watch)
+    {
+        watch.IsCreated = true;
+        while (watch.Next > model().Revision + 1 && _askedTotal - _asked.Count < watch.EarlierRequests)
+        {
+            _asked.Dequeue();
         }
     }
 
@@ -200,6 +216,9 @@ internal sealed class StoreStream(
 
         /// <summary>The first revision of which no events were read.</summary>
         public long Next { get; set; }
+
+        /// <summary>The number of progress requests before the watch was requested.</summary>
+        public int EarlierRequests { get; init; }
 
         public bool IsCreated { get; set; }
 
