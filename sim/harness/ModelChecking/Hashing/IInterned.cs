@@ -1,6 +1,6 @@
 namespace Vigil.Sim.Harness.ModelChecking.Hashing;
 
-/// <summary>An object that many states share. Only its number is hashed.</summary>
+/// <summary>An object that a number describes. Only that number is hashed.</summary>
 internal interface IInterned
 {
     /// <summary>Distinguishes the object from the other objects of its type in the same search.</summary>

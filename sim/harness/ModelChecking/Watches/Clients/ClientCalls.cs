@@ -32,9 +32,10 @@ internal sealed class ClientCalls(Action<int, IMessage> onSent, Action<int, Memb
 
     private static RpcException CreateReset() => new(new Status(StatusCode.Unavailable, "The connection was reset."));
 
-    private Call Open(MemberRole member, CancellationToken cancellationToken)
+    private Call Open(MemberRole member, IMethod method, CancellationToken cancellationToken)
     {
-        var index = Array.IndexOf(_open, null);
+        // Unary calls count down, so that they don't change the numbers of streams and thereby multiply the states.
+        var index = method.Type == MethodType.Unary ? Array.LastIndexOf(_open, null) : Array.IndexOf(_open, null);
         StateViolation.Require(index >= 0, Law.NoLeak, "The client has more open calls than a state can hold.");
         var call = _open[index] = new Call(this, index, member);
         call.CloseOn(cancellationToken);
@@ -96,6 +97,7 @@ internal sealed class ClientCalls(Action<int, IMessage> onSent, Action<int, Memb
             if (IsOpen)
             {
                 _cancellation.Unregister();
+                _cancellation = default;
                 owner.Remove(index, member);
                 Responses.Fail(CreateReset());
             }
@@ -109,14 +111,14 @@ internal sealed class ClientCalls(Action<int, IMessage> onSent, Action<int, Memb
         public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
             Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
         {
-            var call = owner.Open(member, options.CancellationToken);
+            var call = owner.Open(member, method, options.CancellationToken);
             return new(call.ExchangeAsync<TResponse>((IMessage)request), NoHeaders, Success, NoTrailers, call.Close);
         }
 
         public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
             Method<TRequest, TResponse> method, string? host, CallOptions options)
         {
-            var call = owner.Open(member, options.CancellationToken);
+            var call = owner.Open(member, method, options.CancellationToken);
             var requests = (IClientStreamWriter<TRequest>)(object)call;
             var responses = (IAsyncStreamReader<TResponse>)(object)call;
             return new(requests, responses, NoHeaders, Success, NoTrailers, call.Close);

@@ -1,4 +1,5 @@
 using Vigil.Seams;
+using Vigil.Sim.Harness.ModelChecking.Hashing;
 
 namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
 
@@ -9,7 +10,7 @@ internal sealed class StepContext : SynchronizationContext, IControlledContext, 
     private const int MaxContinuations = 10_000;
 
     private readonly Queue<(SendOrPostCallback Callback, object? State)> _pending = [];
-    private readonly List<Task> _tracked = [];
+    private readonly TrackedTasks _tracked = [];
 
     /// <summary>Whether a continuation can run.</summary>
     public bool HasWork => _pending.Count > 0;
@@ -76,5 +77,11 @@ internal sealed class StepContext : SynchronizationContext, IControlledContext, 
     {
         var (callback, state) = _pending.Dequeue();
         callback(state);
+    }
+
+    /// <summary>The order of the tasks has no effect. The hash reaches each task through whatever it awaits.</summary>
+    private sealed class TrackedTasks : List<Task>, IInterned
+    {
+        public long Number => Count;
     }
 }
