@@ -1,6 +1,6 @@
 namespace Vigil.Client;
 
-/// <summary>Keeps progress requests until they are answered, while the source of a watch changes. Thread-safe.</summary>
+/// <summary>Keeps progress requests until they are answered, while a watch changes its source. Thread-safe.</summary>
 /// <remarks>
 /// The reader of the watch sets the target. Any thread may request progress. The requests are counted, because the
 /// response to an earlier request can be too old for a later request.

@@ -1,6 +1,7 @@
 using Vigil.Seams;
-using Vigil.Sim.Cli.Exhaust;
 using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness.ModelChecking;
+using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Sim.Harness.Suites.Raft.Exhaust;
@@ -32,20 +33,12 @@ public sealed class ScopeMutantTests
     [MemberData(nameof(InRaftScopes))]
     [Trait("Category", "Long")]
     public void A_mutant_is_found_in_its_Raft_scope(string name, string mutant) =>
-        Assert.NotNull(SmallSearch.States(Find(name), mutant, 1_000_000, reduces: false).Violation);
+        Assert.NotNull(Search(Find(name), mutant));
 
     [Fact]
     public void Every_Raft_mutant_is_in_a_scope_or_listed_as_uncovered() => Assert.Equal(
-        RaftScopes.Mutants.Order(),
+        ScopeBugs.OfRaft.Order(),
         SmallScopes.All.SelectMany(static scope => scope.Mutants).Concat(SmallScopes.MutantsInNone).Distinct().Order());
-
-    [Fact]
-    public void A_search_by_executions_finds_a_mutant_and_its_story()
-    {
-        var found = SmallSearch.Executions(Find("raft-elections"), "VoteTwice", 100_000);
-        Assert.NotNull(found.Violation);
-        Assert.Contains(found.Trace, static line => line.Contains("Vote", StringComparison.Ordinal));
-    }
 
     [Fact]
     public void A_store_that_drops_events_is_caught()
@@ -63,9 +56,14 @@ public sealed class ScopeMutantTests
         {
             HasStores = true,
         };
-        Assert.Null(SmallSearch.States(scope).Violation);
-        using var bug = ActiveMutant.SwitchOn("DropWhenBlocked");
-        Assert.Equal(RaftLaw.InvariantHeld, SmallSearch.States(scope).Violation?.Law);
+        Assert.Null(Search(scope, mutant: null));
+        Assert.Equal(RaftLaw.InvariantHeld.Name, Search(scope, "DropWhenBlocked")?.Property);
+    }
+
+    private static StateViolation? Search(SmallScope scope, string? mutant)
+    {
+        using var bug = new ActiveMutant(mutant).SwitchOn();
+        return scope.CreateSpace().Search(new() { MaxStates = 1_000_000 }).Counterexample?.Violation;
     }
 
     private static TheoryData<string, string> Pairs(IEnumerable<(string Name, IReadOnlyList<string> Mutants)> scopes)

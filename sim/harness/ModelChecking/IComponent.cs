@@ -19,5 +19,5 @@ internal readonly record struct HashAudit(int Steps, string? Mismatch)
     /// <summary>Audits several components.</summary>
     public static HashAudit Of(IEnumerable<IComponent> components, int maxStepsEach) => components
         .Select(component => component.Audit(maxStepsEach))
-        .Aggregate(default(HashAudit), static (all, next) => new(all.Steps + next.Steps, all.Mismatch ?? next.Mismatch));
+        .Aggregate(new HashAudit(), static (all, next) => new(all.Steps + next.Steps, all.Mismatch ?? next.Mismatch));
 }

@@ -37,7 +37,8 @@ internal sealed record StateSuite() : Suite("States")
     /// <summary>Finds a scope by its name, including a name from <see cref="SmallScope.WithMore"/>.</summary>
     /// <returns>The scope; null if there is no such scope.</returns>
     public static IStateScope? FindScope(string name) =>
-        name.Split('+') is [var original, var more] && ushort.TryParse(more, CultureInfo.InvariantCulture, out var count)
+        name.Split('+') is [var original, var more]
+        && ushort.TryParse(more, CultureInfo.InvariantCulture, out var count)
             ? SmallScopes.Find(original)?.WithMore(count)
             : AllScopes.FirstOrDefault(scope => scope.Name == name);
 
@@ -58,7 +59,9 @@ internal sealed record StateSuite() : Suite("States")
             choices.Note(Hash64.Append<char>(0, line.What));
         }
 
-        var finding = violation is null ? null : new Finding(violation.Property, violation.Message, violation.Guarantee);
+        var finding = violation is null
+            ? null
+            : new Finding(violation.Property, violation.Message, violation.Guarantee);
         var events = finding is null ? trace.Lines : [.. trace.Lines, TraceLine.OfBreak(at: null, finding.Message)];
         return new SuiteRun(setup, choices.Made, choices.Hash, finding is null ? [] : [finding])
         {

@@ -1,15 +1,16 @@
-using Vigil.Seams;
+using Vigil.Sim.Harness.ModelChecking;
+using Vigil.Sim.Harness.ModelChecking.Hashing;
 using Vigil.Sim.Harness.Suites.Raft.Exhaust;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Exhaust;
 
-/// <summary>Exhaustive searches of small Raft scopes: their results, and that different searches agree.</summary>
+/// <summary>Exhaustive searches of small Raft scopes pass the audit of their state hash.</summary>
 public sealed class RaftScopeTests
 {
     private static readonly SmallEvent First = new(SmallKind.TimeOut, 1);
 
-    /// <summary>Scopes small enough for every execution to be run within a second.</summary>
+    /// <summary>Scopes small enough for every step to be audited.</summary>
     private static readonly SmallScope[] Smallest =
     [
         Of("proposal", SmallScript.Of(First, new(SmallKind.Propose, 1, 1))),
@@ -35,54 +36,31 @@ public sealed class RaftScopeTests
 
     [Theory]
     [MemberData(nameof(SmallestNames))]
-    [Trait("Category", "Slow")]
-    public void Searches_by_executions_and_by_states_agree(string name)
+    public void Nodes_with_the_same_hash_behave_in_the_same_way(string name)
     {
         var scope = Smallest.First(scope => scope.Name == name);
-        var plain = SmallSearch.States(scope, reduces: false);
-        var reduced = SmallSearch.States(scope);
-        var run = SmallSearch.Executions(scope);
-        Assert.Null(plain.Violation ?? reduced.Violation ?? run.Violation);
-        Assert.Equal(plain.Visits, reduced.Visits);
-        Assert.True(plain.HasEndsOf(reduced) && plain.HasEndsOf(run), $"{name} ends elsewhere.");
-        Assert.Equal(reduced.Classes, run.Classes);
-        Assert.Equal(run.Classes, (UInt128)run.Visits);
-        Assert.True(run.Classes > 1 && plain.Interleavings > run.Classes, $"{name} has {run.Classes} classes.");
-    }
 
-    [Theory]
-    [InlineData("raft-term", 3_416, 99_120, 10)]
-    [InlineData("raft-elections", 102_446, 10_639_074, 138)]
-    [InlineData("raft-crash", 3_129, 13_594, 54)]
-    [InlineData("raft-transfer", 14_222, 2_132_845, 174)]
-    [InlineData("raft-pre-vote", 50_408, 2_535_720, 44)]
-    [Trait("Category", "Slow")]
-    public void All_states_of_a_Raft_scope_satisfy_the_laws(string name, long states, long classes, int ends)
-    {
-        var plain = SmallSearch.States(Find(name), reduces: false);
-        Assert.Null(plain.Violation);
-        Assert.True(plain.IsComplete);
-        Assert.Equal((states, ends), (plain.Visits, plain.Ends));
-        var reduced = SmallSearch.States(Find(name));
-        Assert.Equal(((UInt128)classes, states), (reduced.Classes, reduced.Visits));
-        Assert.True(plain.HasEndsOf(reduced), "What sleeps hides an end.");
+        var result = scope.CreateSpace().Search(new StateSearchOptions { MaxAuditedSteps = int.MaxValue });
+
+        Assert.Null(result.Counterexample);
+        Assert.Null(result.FindFlaw(scope));
+        Assert.True(result.IsComplete);
     }
 
     [Fact]
-    public void Fingerprints_include_the_internal_state_of_nodes()
+    public void The_hash_includes_the_internal_state_of_nodes()
     {
-        var (one, other) = (Machine(), Machine());
-        Assert.Equal(Fingerprint.Of(one.Parts), Fingerprint.Of(other.Parts));
-        one.Tick();
-        Assert.NotEqual(Fingerprint.Of(one.Parts), Fingerprint.Of(other.Parts));
-        other.Tick();
-        Assert.Equal(Fingerprint.Of(one.Parts), Fingerprint.Of(other.Parts));
+        var hasher = new HeapHasher(tracksIdentity: false);
+        var one = Smallest[0].CreateMachine(node: 1, canCrash: false);
+        var other = Smallest[0].CreateMachine(node: 1, canCrash: false);
+        Assert.Equal(hasher.Hash(one.Parts), hasher.Hash(other.Parts));
 
-        SmallMachine Machine() => SmallStart.Machine(Smallest[0], Smallest[0].Scripts[0], null, 1);
+        one.Tick();
+        Assert.NotEqual(hasher.Hash(one.Parts), hasher.Hash(other.Parts));
+
+        other.Tick();
+        Assert.Equal(hasher.Hash(one.Parts), hasher.Hash(other.Parts));
     }
 
     private static SmallScope Of(string name, SmallScript script) => new(name, name, [script]);
-
-    private static SmallScope Find(string name) =>
-        SmallScopes.Find(name) ?? throw Invariant.Unreachable($"{name} is a scope.");
 }

@@ -71,7 +71,8 @@ internal sealed class PendingWatchRequests(Action<Law, string> fail)
     public void BeforeCreated(long revision)
     {
         var creationAndLater = _owed.SkipWhile(static owed => owed.Kind == Kind.Progress).ToList();
-        var mayDrop = creationAndLater is [var creation, _, ..] && creation.Record?.Request.StartRevision > revision + 1;
+        var mayDrop = creationAndLater is [var creation, _, ..]
+            && creation.Record?.Request.StartRevision > revision + 1;
         while (mayDrop && _owed.First is { Value.Kind: Kind.Progress })
         {
             _owed.RemoveFirst();

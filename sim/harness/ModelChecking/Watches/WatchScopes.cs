@@ -13,34 +13,26 @@ internal static class WatchScopes
 {
     private const Situations Resuming = Events | CatchUp | LostMessage | Reconnect;
 
-    private static readonly StreamScope StreamProgress = new("stream-progress", Progress | FullBuffer | CatchUp)
+    private static readonly ClientScope Failover = new(
+        "watch-failover", Resuming | FullBuffer | LaggingMember | CompactionError | Progress)
     {
-        Writes = 2,
-        Watches = 2,
-        Starts = [0, 2, 4],
-        ProgressRequests = 2,
-    };
-
-    private static readonly ClientScope OneWatch = new(
-        "watch-resync", Resuming | FullBuffer | Resync | Situations.Fragment | Progress)
-    {
-        Consumers = [BothKeys with { PrevKv = true, Fragment = true }],
-        Resync = true,
+        Endpoints = [Leader, Follower],
+        Starts = [0, 3],
         Writes = 3,
-        WriteKinds = [PutA, PutBoth, DeleteBoth],
+        WriteKinds = [PutA, DeleteBoth],
         Compactions = 1,
         Breaks = 2,
         ProgressRequests = 1,
     };
 
     private static readonly ClientScope Combined = new(
-        "watch-combined", Resuming | FullBuffer | CompactionError | Progress | SharedWatch | LaggingMember)
+        "watch-combined", Resuming | Progress | SharedWatch | LaggingMember)
     {
         Endpoints = [Leader, Follower],
         Consumers = [BothKeys, KeyA],
         MergeWatches = true,
         Starts = [0],
-        Writes = 2,
+        Writes = 1,
         Compactions = 1,
         Breaks = 1,
         ProgressRequests = 1,
@@ -52,8 +44,31 @@ internal static class WatchScopes
     /// <summary>The scopes that take minutes.</summary>
     public static IReadOnlyList<WatchScope> Large { get; } =
     [
-        StreamProgress with { Name = "stream-large", Cancellations = 1, Compactions = 1 },
-        OneWatch with { Name = "watch-large", Writes = 4 },
+        new StreamScope("stream-large", Progress | FullBuffer | Cancellation | CompactionError)
+        {
+            Writes = 2,
+            Watches = 3,
+            Starts = [0, 2, 4],
+            Compactions = 1,
+            ProgressRequests = 2,
+            Cancellations = 1,
+        },
+        new ClientScope("watch-progress-large", Resuming | SharedWatch | Progress)
+        {
+            Consumers = [BothKeys, BothKeys],
+            MergeWatches = true,
+            Starts = [0],
+            Writes = 1,
+            Breaks = 1,
+            ProgressRequests = 2,
+        },
+        Failover with { Name = "watch-failover-large", Writes = 4, Starts = [0, 2, 3] },
+        Combined with
+        {
+            Name = "watch-combined-large",
+            Required = Combined.Required | FullBuffer | CompactionError,
+            Writes = 2,
+        },
     ];
 
     private static StreamScope[] StreamScopes() =>
@@ -74,7 +89,7 @@ internal static class WatchScopes
             Store = SmallestStore with { BufferEventsMax = 2, BatchEventsMax = 2, SyncRevisionsMax = 2 },
             Writes = 3,
             WriteKinds = [PutA, PutB, PutThenDelete],
-            Shapes = [KeyA with { PrevKv = true }, RangeB with { NoDelete = true }, BothKeys with { NoPut = true }],
+            Shapes = [KeyA, RangeB, BothKeys with { NoDelete = true }, BothKeys with { NoPut = true, PrevKv = true }],
             Starts = [0, 2, 3],
         },
         new("stream-public-read", Events | CatchUp | Progress)
@@ -102,7 +117,13 @@ internal static class WatchScopes
             Starts = [0, -1],
             Cancellations = 1,
         },
-        StreamProgress,
+        new("stream-progress", Progress | FullBuffer | CatchUp)
+        {
+            Writes = 2,
+            Watches = 2,
+            Starts = [0, 2, 3, 4],
+            ProgressRequests = 2,
+        },
         new("stream-future", Progress | Cancellation | CatchUp)
         {
             Writes = 1,
@@ -182,33 +203,25 @@ internal static class WatchScopes
             Breaks = 1,
             Crashes = 1,
         },
-        new("watch-failover", Resuming | LaggingMember | CompactionError | Progress)
+        new("watch-resync", Resuming | FullBuffer | Resync | Fragment | Progress)
         {
-            Endpoints = [Leader, Follower],
-            Starts = [0, 3],
-            Writes = 2,
+            Consumers = [BothKeys with { PrevKv = true, Fragment = true }],
+            Resync = true,
+            Writes = 3,
+            WriteKinds = [PutBoth, DeleteBoth],
             Compactions = 1,
-            Breaks = 2,
+            Breaks = 1,
             ProgressRequests = 1,
         },
+        Failover,
         new("watch-merged", Events | SharedWatch | SlowConsumer)
         {
             Consumers = [BothKeys with { PrevKv = true }, RangeB],
             MergeWatches = true,
-            Starts = [2],
+            Starts = [0],
             Writes = 3,
             WriteKinds = [PutBoth],
         },
-        new("watch-merged-progress", Resuming | SharedWatch | Progress)
-        {
-            Consumers = [BothKeys, BothKeys],
-            MergeWatches = true,
-            Starts = [0],
-            Writes = 1,
-            Breaks = 1,
-            ProgressRequests = 2,
-        },
         Combined,
-        OneWatch,
     ];
 }

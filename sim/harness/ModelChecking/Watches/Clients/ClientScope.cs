@@ -22,7 +22,7 @@ internal sealed record ClientScope(string Name, Situations Required) : WatchScop
     /// <inheritdoc cref="Client.ClientWatchOptions.Resync"/>
     public bool Resync { get; init; }
 
-    /// <summary>The size of the responses after which the sender flushes. By default, it flushes every response.</summary>
+    /// <summary>The number of bytes after which the sender flushes. By default, it flushes every response.</summary>
     public int FlushBytes { get; init; } = 1;
 
     /// <summary>Whether a second member applies the leader's writes.</summary>

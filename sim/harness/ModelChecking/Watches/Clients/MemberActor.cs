@@ -126,7 +126,7 @@ internal sealed class MemberActor : Actor<ClientAction, int, MemberView>
     private void Send(ReadOnlyMemory<byte> response) =>
         Outputs?.Add(_messages.NumberOf(WatchResponse.Parser.ParseFrom(response.Span)));
 
-    /// <summary>Each session has its own context and clock, so that the search can run the sessions separately.</summary>
+    /// <summary>Each session has its own context and clock, so that the search can run it separately.</summary>
     private sealed record Session(ServerCall Call, StepContext Context, TimelessClock Clock)
     {
         public (bool CanSend, bool CanTick) View => (Context.HasWork, Clock.PendingTimers > 0);

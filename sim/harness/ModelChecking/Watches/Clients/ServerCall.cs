@@ -5,7 +5,7 @@ using Vigil.Seams;
 
 namespace Vigil.Sim.Harness.ModelChecking.Watches.Clients;
 
-/// <summary>The transport of a call at a member. A flush completes only when the search runs the sender again.</summary>
+/// <summary>The transport of a call at a member. A flush completes when the search runs the sender again.</summary>
 /// <param name="flushBytes">See <see cref="ClientScope.FlushBytes"/>.</param>
 /// <param name="send">Receives each flushed watch response, as bytes; null for a call without a stream.</param>
 internal sealed class ServerCall(int flushBytes, Action<ReadOnlyMemory<byte>>? send)

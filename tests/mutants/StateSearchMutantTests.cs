@@ -1,0 +1,112 @@
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Instrumentation;
+using Vigil.Sim.Harness.ModelChecking;
+using Vigil.Sim.Harness.Mutation;
+using Vigil.Sim.Harness.Reports;
+using Vigil.Sim.Harness.Suites;
+using Xunit;
+
+namespace Vigil.Tests.Mutants;
+
+/// <summary>The model checker finds the seeded bugs of the watch, and its counterexamples replay.</summary>
+public sealed class StateSearchMutantTests
+{
+    private static readonly Dictionary<string, string[]> BugsByScope = new()
+    {
+        ["stream-cancel"] =
+        [
+            "PassLaggingWatcher", "ProgressWhileBehind", "RefuseAtCompacted", "SkipAfterSync", "SkipCompacted",
+        ],
+        ["stream-events"] =
+        [
+            "DropCompactedPrevious", "EventsFirst", "ForgetFutureStart", "ForgetPrevAtCompacted", "LastKeyOfRange",
+            "LeaveInGroup", "MiscountBuffers", "PrevKvIsPresent", "RegisterWithoutHistory",
+        ],
+        ["stream-eviction"] = ["IgnoreCeiling", "KeepTurn", "LoseGivenUp"],
+        ["stream-filters"] =
+        [
+            "DropWhenBlocked", "FilterOnlyLive", "ForgetBlocked", "ForgetFirstOfTwo", "RepeatAfterSync",
+            "SkipLeafAtStart",
+        ],
+        ["stream-future"] = ["ProgressBelowFutureStart"],
+        ["stream-ids"] = ["ForgetZeroAtRefusal", "KeepWatchedKey", "RefuseFirst", "SpendIds", "TakeNegativeStart"],
+        ["stream-preemption"] = ["CheckThenWait", "RegisterOutsideLock"],
+        ["stream-progress"] =
+        [
+            "AnswerProgressOnce", "ProgressBelowEarlierStart", "ProgressBelowNewWatch", "ProgressBelowWhatWasSeen",
+            "RepeatBlocked",
+        ],
+        ["stream-public-read"] = ["DeferUntilEvents", "FullBufferCancelsWatch", "ReadOneStep", "ShareBatch"],
+        ["stream-ranges"] = ["PruneByOwnEnd", "SplitRevision"],
+        ["stream-snapshot"] = ["ForgetFutureAtInstall", "LoseAtInstall", "PassAtInstall", "RewindAtInstall"],
+        ["stream-ticks"] = ["FilterHidesProgress", "NotifyEarly", "NotifyFirst"],
+        ["watch-cursor"] = ["ResumeFromLastDelivered", "ResumeFromNow", "SaveBeforeDone"],
+        ["watch-failover"] = ["ProgressFromLaggingMember"],
+        ["watch-merged"] = ["DropWhenFull", "JoinAnywhere", "ShareUnfiltered"],
+        ["watch-reconnect"] = ["GiveUpWatch", "ResumeAtProgress"],
+        ["watch-resync"] = ["ProgressAfterSnapshot", "ResyncFromNow", "SnapshotLimited"],
+    };
+
+    public static TheoryData<string> Bugs => [.. BugsByScope.Values.SelectMany(static bugs => bugs)];
+
+    [Fact]
+    public void Every_seeded_bug_of_the_watch_has_a_scope()
+    {
+        Assert.InRange(ScopeBugs.OfWatch.Count(), 50, int.MaxValue);
+        Assert.Empty(ScopeBugs.OfWatch.Except(BugsByScope.Values.SelectMany(static bugs => bugs)));
+    }
+
+    [Theory]
+    [MemberData(nameof(Bugs))]
+    [Trait("Category", "Slow")]
+    public void A_seeded_bug_has_a_counterexample_that_replays(string bug) =>
+        AssertReplays(Find(BugsByScope.Single(scope => scope.Value.Contains(bug)).Key, bug));
+
+    [Theory]
+    [InlineData("watch-combined", "ProgressBelowConsumer")]
+    [InlineData("watch-progress-large", "ProgressAnswersAll")]
+    [Trait("Category", "Long")]
+    public void A_lost_progress_request_of_a_merged_watch_is_found(string scope, string bug)
+    {
+        var failure = Find(scope, bug);
+
+        Assert.Equal("ProgressNotified", failure.Schedule.Law);
+        AssertReplays(failure);
+    }
+
+    [Theory]
+    [InlineData("stream-events", "EventsFirst", 3, "reader")]
+    [InlineData("watch-cursor", "ResumeFromNow", 8, "consumer 0")]
+    [InlineData("raft-crash", "AckUnsynced", 19, "n2")]
+    [InlineData("raft-elections+1", "VoteTwice", 3, "n2")]
+    public void A_counterexample_is_short_and_has_an_HTML_report(string scope, string bug, int steps, string lane)
+    {
+        var failure = Find(scope, bug);
+        var page = Explained.Of(failure.Schedule).Data;
+
+        AssertReplays(failure);
+        Assert.Equal(steps, failure.Run.Steps);
+        Assert.Equal(failure.Schedule.Law, Assert.Single(page.Violations).Law);
+        Assert.Contains(page.Moments, moment => moment.Lane == lane);
+        Assert.Contains("vigil-sim replay", failure.Report, StringComparison.Ordinal);
+    }
+
+    private static SavedFailure Find(string name, string bug)
+    {
+        using var enabled = ActiveMutant.SwitchOn(bug);
+        var scope = StateSuite.FindScope(name)!;
+        var found = scope.CreateSpace().Search(new StateSearchOptions()).Counterexample;
+
+        Assert.True(found is not null, $"The scope {name} does not find {bug}.");
+        var pipeline = new FailurePipeline("vigil-sim", Save: static (file, _) => file, Announce: static _ => { });
+        return pipeline.Report(scope, found, new ActiveMutant(bug));
+    }
+
+    private static void AssertReplays(SavedFailure failure)
+    {
+        var replayed = ReplayResult.Of(Schedule.Read(failure.Schedule.Write()), maxExecutions: 0);
+
+        Assert.Equal(ReplayResultKind.Exact, replayed.Kind);
+        Assert.Empty(replayed.Report.RepeatWithoutMutant().Findings);
+    }
+}
