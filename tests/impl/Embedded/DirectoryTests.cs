@@ -19,6 +19,7 @@ public sealed class DirectoryTests : IDisposable
     [InlineData("6c0211c8")]
     [InlineData("6cfd5b81")]
     [InlineData("dfc5e06c")]
+    [InlineData("1effb062")]
     public async Task The_directory_of_a_released_server_opens(string release)
     {
         var zip = Path.Combine(Repository.Root, "tests", "impl", "Released", release, "data.zip");

@@ -40,6 +40,7 @@ public sealed class DataDirectoryTests
     [Theory]
     [InlineData("6cfd5b81")]
     [InlineData("dfc5e06c")]
+    [InlineData("1effb062")]
     public void A_released_directory_with_files_of_values_opens_wherever_the_first_start_is_killed(string release)
     {
         var folder = Path.Combine(Repository.Root, "tests", "impl", "Released", release);

@@ -58,20 +58,24 @@ public sealed class ReleasedTests
         Assert.Contains(failure, output, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_released_corpus_is_read_whole()
+    [Theory]
+    [InlineData("dfc5e06c")]
+    [InlineData("1effb062")]
+    public void A_released_corpus_is_read_whole(string release)
     {
-        var path = Path.Combine(Folder, "dfc5e06c", "inputs.txt");
+        var path = Path.Combine(Folder, release, "inputs.txt");
         var inputs = Input.ParseAll(File.ReadAllText(path));
         Assert.Equal(File.ReadAllLines(path), inputs.Select(static input => input.ToString()));
     }
 
-    [Fact]
+    [Theory]
+    [InlineData("dfc5e06c/storage")]
+    [InlineData("1effb062/storage")]
+    [InlineData("1effb062/server")]
     [Trait("Category", "Slow")]
-    public void A_released_schedule_of_a_suite_still_finds_its_bug()
+    public void A_released_schedule_of_a_suite_still_finds_its_bug(string name)
     {
-        var (exitCode, output, _) =
-            SimProcessRun.Run("replay", Path.Combine(Folder, "dfc5e06c", "storage.schedule.json"));
+        var (exitCode, output, _) = SimProcessRun.Run("replay", Path.Combine(Folder, $"{name}.schedule.json"));
         Assert.Equal(1, exitCode);
         Assert.Contains("BROKEN", output, StringComparison.Ordinal);
     }
@@ -87,6 +91,8 @@ public sealed class ReleasedTests
     [InlineData("6cfd5b81", "embedded")]
     [InlineData("dfc5e06c", "client")]
     [InlineData("dfc5e06c", "embedded")]
+    [InlineData("1effb062", "client")]
+    [InlineData("1effb062", "embedded")]
     public void A_released_program_still_compiles(string release, string sample)
     {
         const string Usings = "global using System; global using System.Collections.Generic; global using System.Linq; "
