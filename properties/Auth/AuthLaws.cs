@@ -26,6 +26,19 @@ public sealed class AuthLaws
     [Trait("Category", "Long")]
     public void They_do_in_a_long_search() => Check(SuiteCatalog.Users, executions: 500);
 
+    [Fact]
+    public void A_joining_member_serves_no_earlier_keys_or_permissions() => CheckJoins(executions: 40);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Joining_members_in_a_long_search() => CheckJoins(executions: 1_000);
+
+    private static void CheckJoins(int executions)
+    {
+        var result = SuiteCatalog.Auth.Check(executions, JoinTest.Scope);
+        Assert.All(Enum.GetNames<JoinTest.Arrival>(), arrival => result.MustReach(arrival, perExecution: 0.01));
+    }
+
     private static void Check(TestSuite suite, int executions)
     {
         var result = suite.Check(executions);

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Server;
@@ -13,8 +14,11 @@ namespace Vigil.Sim.Harness.Checks;
 /// <param name="name">The member's name.</param>
 /// <param name="member">The member.</param>
 /// <param name="written">The highest revision of a put that any member has confirmed.</param>
+/// <param name="addedAfter">By member ID, that revision when the member's addition was requested.</param>
 /// <param name="fail">Called for each violation.</param>
-internal sealed class AnswerCheck(string name, LocalMember member, StrongBox<long> written, Action<Law, string> fail)
+internal sealed class AnswerCheck(
+    string name, LocalMember member, StrongBox<long> written, Dictionary<ulong, long> addedAfter,
+    Action<Law, string> fail)
 {
     /// <summary>Called before a unary call is served; the result is called with its response or refusal.</summary>
     public Action<object>? OnCalled(string method, object request)
@@ -34,8 +38,12 @@ internal sealed class AnswerCheck(string name, LocalMember member, StrongBox<lon
                 fail(Law.Compatible, $"{name} is a {role}, but responded to {method} with {MessageFormat.Of(said)}.");
             }
 
+            CheckNotBeforeAddition(method, answer);
             switch (request, answer)
             {
+                case (_, MemberAddResponse added):
+                    addedAfter[added.Member.ID] = writtenBefore;
+                    break;
                 case (MoveLeaderRequest move, MoveLeaderResponse):
                     CheckMoved(move.TargetID, before);
                     break;
@@ -53,6 +61,23 @@ internal sealed class AnswerCheck(string name, LocalMember member, StrongBox<lon
                     break;
             }
         };
+    }
+
+    /// <remarks>As in etcd, some responses have no revision.</remarks>
+    private void CheckNotBeforeAddition(string method, object answer)
+    {
+        if (!addedAfter.TryGetValue(member.Identity.MemberId, out var added) || answer is not IMessage response)
+        {
+            return;
+        }
+
+        var header = response.Descriptor.FindFieldByName("header")?.Accessor.GetValue(response);
+        if (header is ResponseHeader { Revision: > 0 and var revision } && revision < added)
+        {
+            fail(
+                Law.JoinsWithData,
+                $"{name} was added after revision {added}, but responded to {method} at revision {revision}.");
+        }
     }
 
     /// <summary>The target must lead, unless there has been another election since the one that it won.</summary>

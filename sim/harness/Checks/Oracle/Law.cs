@@ -104,6 +104,11 @@ public sealed class Law
         nameof(StartsWithData),
         "A member admits clients only after it has applied all entries that it knows to be committed.");
 
+    /// <summary>A new member doesn't take its missing data for the cluster's data.</summary>
+    public static Law JoinsWithData { get; } = new(
+        nameof(JoinsWithData),
+        "No response of a member is older than the member's addition to the cluster.");
+
     /// <summary>Nobody waits for the disk reads of another caller.</summary>
     public static Law ReadsUnlocked { get; } = new(
         nameof(ReadsUnlocked),
@@ -239,7 +244,7 @@ public sealed class Law
         PrevKvRight, IsCreateRight, NothingBelowStart, CompactionError, StateRebuilt, CursorKept, LeaseKept, LeaseEnds,
         MemoryBounded, ReadsUnlocked, MemoryFreed, HistoryKept, QuotaKept, HashRight, Reported, Compatible, NotStarved,
         AnsweredInOrder, ProgressNotified, Answered, InTime, BacksOff, Shares, Available, Convergence, MembersAgree,
-        Proven, Refused, NoLeak, InvariantHeld, StartsWithData, Timely, Contained, Served,
+        Proven, Refused, NoLeak, InvariantHeld, StartsWithData, Timely, Contained, Served, JoinsWithData,
     ];
 
     /// <summary>A single word, for tables and file names.</summary>

@@ -89,6 +89,9 @@ internal sealed record ClusterPlan(
     /// <summary>The highest revision of a put that any member has confirmed.</summary>
     public StrongBox<long> Written { get; } = new();
 
+    /// <summary>By member ID, the value of <see cref="Written"/> when the member's addition was requested.</summary>
+    public Dictionary<ulong, long> AddedAfter { get; } = [];
+
     /// <summary>The puts that any member has confirmed.</summary>
     public List<(Api.PutRequest Put, long Revision)> Puts { get; } = [];
 

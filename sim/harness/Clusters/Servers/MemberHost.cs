@@ -104,6 +104,9 @@ internal sealed class MemberHost
     /// <summary>Whether it runs without its directory.</summary>
     public bool HasLostDirectory => _lost is not null;
 
+    /// <summary>Whether it is an initial member whose first start is later than that of the other members.</summary>
+    public bool StartsLate { get; set; }
+
     /// <summary>Whether its next starts have <c>--force-new-cluster</c>, until that has succeeded.</summary>
     public bool ForcesNewCluster { get; set; }
 
@@ -414,7 +417,7 @@ internal sealed class MemberHost
                 () => node.Counted.Applied, _plan.Alarms, _plan.OnBroken);
             member.Space.OnRoom = quota.OnRoom;
             node.AbsentAlarms.OnDisarming = (type, absent) => _plan.Alarms.MayBeDisarmed((type, absent));
-            var answers = new AnswerCheck(Name, member, _plan.Written, _plan.OnBroken);
+            var answers = new AnswerCheck(Name, member, _plan.Written, _plan.AddedAfter, _plan.OnBroken);
             var files = new DefragmentCheck(member, Disk, _plan.Puts, _plan.OnBroken);
             Notes?.OnSnapshotReceived = files.CheckValues;
             server.OnCalled = (method, request) =>
@@ -504,7 +507,7 @@ internal sealed class MemberHost
         }
 
         // Other first starts don't ask, since nobody could know more than they do.
-        if (HasLostDirectory && _founding is { } founding)
+        if ((HasLostDirectory || StartsLate) && _founding is { } founding)
         {
             var initial = string.Join(',', founding.Founders.Select(static one => $"{one.Name}={one.PeerUrls[0]}"));
             await new FirstStart(Name, Identity.PeerUrls, initial, founding.ClusterToken, Query(FirstStart.TimeLimit))

@@ -143,7 +143,7 @@ internal sealed class ServerHost : IServers
             Name, _identity.MemberId, Store, _assembly.Member.Alarms, _limits.QuotaBytes, () => ++_looks, Alarms,
             _onBroken);
         _assembly.Member.Space.OnRoom = quota.OnRoom;
-        var answers = new AnswerCheck(Name, _assembly.Member, written: new(), _onBroken);
+        var answers = new AnswerCheck(Name, _assembly.Member, written: new(), addedAfter: [], _onBroken);
         server.OnCalled = (method, request) => quota.OnCalled(method, request) + answers.OnCalled(method, request);
         _network.Listen(server);
         return process;

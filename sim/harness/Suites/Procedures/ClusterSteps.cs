@@ -21,6 +21,15 @@ internal static class ClusterSteps
     public static async Task<ModeledCluster> StartAsync(
         SimWorld world, WorldOptions options, Func<ClusterPlan, ClusterPlan>? adapt = null)
     {
+        var cluster = Create(world, options, adapt);
+        await cluster.SettleAsync();
+        return cluster;
+    }
+
+    /// <summary>Creates a cluster whose members have not run a step yet.</summary>
+    /// <inheritdoc cref="StartAsync" path="/param"/>
+    public static ModeledCluster Create(SimWorld world, WorldOptions options, Func<ClusterPlan, ClusterPlan>? adapt)
+    {
         var plan = ClusterPlan.Of(
             options,
             default,
@@ -33,9 +42,7 @@ internal static class ClusterSteps
         world.Network.Options = new LinkOptions { WindowBytes = options.WindowBytes };
         world.OmitFromTrace("/vigil.peerpb.");
         var host = new ClusterHost(world.Scheduler, world.Network, options, plan);
-        var cluster = new ModeledCluster(world, new WorkloadRandom(world.Scheduler.Choices), host, plan.Node);
-        await cluster.SettleAsync();
-        return cluster;
+        return new ModeledCluster(world, new WorkloadRandom(world.Scheduler.Choices), host, plan.Node);
     }
 
     extension(ModeledMember member)
