@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using Grpc.Core;
+using Vigil.Client;
 using Vigil.Client.Hosting;
 
 namespace Vigil.Bench.Durable;
@@ -59,11 +61,24 @@ internal static class Sizes
         {
             await Cluster.ListenAsync(learner);
             await using var asked = VigilChannel.Connect(learner.Url);
-            while ((await asked.GetStatusAsync(CancellationToken.None)).DbSize < 10_000L * Count)
+            while (!await HasAllKeysAsync(asked))
             {
                 await Task.Delay(100);
             }
         });
+    }
+
+    private static async Task<bool> HasAllKeysAsync(VigilClient member)
+    {
+        try
+        {
+            return (await member.GetStatusAsync(CancellationToken.None)).DbSize >= 10_000L * Count;
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+        {
+            // A joining member responds only when it has caught up.
+            return false;
+        }
     }
 
     private static async Task ShowAsync(string what, Server member, Func<Keys, Task> work)

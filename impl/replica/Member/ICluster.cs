@@ -19,6 +19,9 @@ public sealed record ClusterStatus(long Term, ulong Leader, long Committed, long
 {
     /// <summary>The last entry of the member's log.</summary>
     internal (long Term, long Index) LogEnd { get; init; }
+
+    /// <summary>Whether the member may lack data or users that the cluster had before the member first ran.</summary>
+    internal bool IsJoining { get; init; }
 }
 
 /// <summary>
@@ -78,7 +81,10 @@ public interface ICluster
     internal ValueTask<string?> ChangeAuthAsync(AuthChange change, CancellationToken cancellationToken);
 
     /// <summary>Waits until this member's store includes every write that was acknowledged before the call.</summary>
-    /// <remarks>To make a read linearizable, call this method before you read from the store.</remarks>
+    /// <remarks>
+    /// To make a read linearizable, call this method before you read from the store. Also call it before the first read
+    /// or watch on a member that joins a cluster, because that member starts with an empty store.
+    /// </remarks>
     ValueTask ConfirmReadAsync(CancellationToken cancellationToken);
 
     /// <summary>Raises or clears an alarm on every member.</summary>

@@ -15,6 +15,9 @@ internal sealed record MemberLog(LogStore Storage, Recovered Recovered, IPeerCon
     /// <inheritdoc cref="NodeParts.KnownPeers"/>
     public IReadOnlyList<Api.Member> KnownPeers { get; init; } = [];
 
+    /// <inheritdoc cref="NodeParts.IsClusterNew"/>
+    public bool IsClusterNew { get; init; }
+
     /// <summary>Reads the free and the total bytes of the member's disk; null if they are unknown.</summary>
     public Func<(long Free, long Total)>? ReadDisk { get; init; }
 

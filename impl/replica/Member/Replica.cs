@@ -56,6 +56,7 @@ internal class Replica : IDisposable
                 Auth = auth,
                 Storage = log.Storage,
                 KnownPeers = log.KnownPeers,
+                IsClusterNew = log.IsClusterNew,
                 Connector = connector,
                 OnRefused = log.OnRefused,
                 OnForged = log.OnForged,

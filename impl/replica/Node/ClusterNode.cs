@@ -95,7 +95,7 @@ internal sealed class ClusterNode : ICluster
         _noSpace = new NoSpaceAlarm(Id, parts.Alarms, _proposals, _supervisor);
         var retirement = new RemovedMemberShutdown(Id, _machine.Membership, options);
         _applier = new Applier(_raft, _machine, parts, _proposals, _links, retirement, _refusals);
-        _status = ReadStatus();
+        _status = ReadStatus(wasJoining: !parts.IsClusterNew);
         var pacing = new FollowerPacing(_raft, options, parts.Time);
         _loop = new NodeLoop(options, parts.Time)
         {
@@ -422,13 +422,23 @@ internal sealed class ClusterNode : ICluster
 
     private void Expire() => _waiters.Expire(begin => _leadership.TimeoutOf(begin).ToException());
 
-    private void Publish() => _status = ReadStatus();
+    private void Publish() => _status = ReadStatus(_status.IsJoining);
 
-    private ClusterStatus ReadStatus() =>
+    private ClusterStatus ReadStatus(bool wasJoining) =>
         new(_raft.Term, _raft.Leader, _raft.Log.Committed, _machine.Applied, IsLearner())
         {
             LogEnd = (_raft.Log.LastTerm, _raft.Log.Last),
+            IsJoining = wasJoining && !HasPublished(),
         };
+
+    /// <summary>Whether this member has applied its addition, and its log has the attributes it published.</summary>
+    /// <remarks>
+    /// The attributes follow all entries that were committed before the member first ran. Recovered attributes count
+    /// before they are applied, because the commit index on disk lags, and a restart must not need a majority.
+    /// <see cref="AuthStore.IsBehind"/> covers the users in that case.
+    /// </remarks>
+    private bool HasPublished() => Membership.Find(Id) is { } self
+        && (_parts.Identity.ClientUrls.Count > 0 ? _machine.HasRun(Id) : self.Name.Length > 0);
 
     /// <remarks>Until it has applied its own addition, a member is what the others called it when it joined.</remarks>
     private bool IsLearner() => _raft.Conf.Learners.Contains(Id)

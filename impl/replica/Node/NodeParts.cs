@@ -34,6 +34,9 @@ internal sealed record NodeParts
     /// </summary>
     public IReadOnlyList<Api.Member> KnownPeers { get; init; } = [];
 
+    /// <summary>Whether the cluster is known to have committed nothing before this process started.</summary>
+    public bool IsClusterNew { get; init; }
+
     /// <summary>Connects to the other members.</summary>
     public required IPeerConnector Connector { get; init; }
 

@@ -103,7 +103,13 @@ internal sealed class FirstStart(
         }
 
         var (hardState, snapshot) = initial.Founding(Manifest.Empty);
-        return new FirstState(new StorageIdentity(initial.ClusterId, self.ID), hardState, snapshot, []);
+
+        // Each committed entry is in the log of at least one member of any majority.
+        var isMajority = known.Count + 1 >= Majority.Of(initial.Members.Count);
+        return new FirstState(new StorageIdentity(initial.ClusterId, self.ID), hardState, snapshot, [])
+        {
+            IsClusterNew = isMajority && known.TrueForAll(static answer => answer.LastIndex == RaftNode.FoundingIndex),
+        };
     }
 
     private FirstState Join(Api.Member self, List<MembersAnswer> known)
@@ -153,5 +159,9 @@ internal sealed class FirstStart(
     /// <param name="Snapshot">The initial snapshot of a new cluster; null for a member that joins.</param>
     /// <param name="KnownPeers">The members that can send a snapshot to a member that joins.</param>
     internal sealed record FirstState(
-        StorageIdentity Identity, HardState HardState, Snapshot? Snapshot, IReadOnlyList<Api.Member> KnownPeers);
+        StorageIdentity Identity, HardState HardState, Snapshot? Snapshot, IReadOnlyList<Api.Member> KnownPeers)
+    {
+        /// <inheritdoc cref="Node.NodeParts.IsClusterNew"/>
+        public bool IsClusterNew { get; init; }
+    }
 }

@@ -86,6 +86,7 @@ internal sealed class DurableMember : IDisposable
             Recovered recovered;
             IReadOnlyList<Api.Member> knownPeers = [];
             IReadOnlyList<ulong> forcedOut = [];
+            var isClusterNew = false;
             var isNew = options.Cluster.InitialClusterState == InitialClusterState.New;
             var timeLimit = options.Cluster.ForceNewCluster ? ForcedCluster.TimeLimit
                 : isNew ? FirstStart.TimeLimit
@@ -125,7 +126,7 @@ internal sealed class DurableMember : IDisposable
             else
             {
                 var first = await firstStart.DecideAsync(isNew, cancellationToken);
-                (identity, knownPeers) = (first.Identity, first.KnownPeers);
+                (identity, knownPeers, isClusterNew) = (first.Identity, first.KnownPeers, first.IsClusterNew);
                 storage = await LogOpener.CreateAsync(
                     disk, identity, first.HardState, first.Snapshot, new StorageOptions());
                 recovered = new Recovered(first.HardState, first.Snapshot, [], 0);
@@ -134,6 +135,7 @@ internal sealed class DurableMember : IDisposable
             var log = new MemberLog(storage, recovered, peers, NodeOptionsOf(options.Cluster))
             {
                 KnownPeers = knownPeers,
+                IsClusterNew = isClusterNew,
                 ReadDisk = () => MemberDirectory.SpaceOf(disk),
                 Secret = secret,
                 OnRefused = onRefused,

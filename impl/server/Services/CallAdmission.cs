@@ -22,6 +22,7 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
     {
         Admit(context, isForLearners: request is StatusRequest or RangeRequest { Serializable: true });
+        await CatchUpIfJoiningAsync(context);
         try
         {
             return await continuation(request, context);
@@ -33,25 +34,27 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
     }
 
     /// <inheritdoc/>
-    public override Task ServerStreamingServerHandler<TRequest, TResponse>(
+    public override async Task ServerStreamingServerHandler<TRequest, TResponse>(
         TRequest request,
         IServerStreamWriter<TResponse> responseStream,
         ServerCallContext context,
         ServerStreamingServerMethod<TRequest, TResponse> continuation)
     {
         Admit(context, isForLearners: request is SnapshotRequest);
-        return EndAsync(continuation(request, responseStream, context));
+        await CatchUpIfJoiningAsync(context);
+        await EndAsync(continuation(request, responseStream, context));
     }
 
     /// <inheritdoc/>
-    public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
+    public override async Task DuplexStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream,
         IServerStreamWriter<TResponse> responseStream,
         ServerCallContext context,
         DuplexStreamingServerMethod<TRequest, TResponse> continuation)
     {
         Admit(context, isForLearners: false);
-        return EndAsync(continuation(requestStream, responseStream, context), isResumed: true);
+        await CatchUpIfJoiningAsync(context);
+        await EndAsync(continuation(requestStream, responseStream, context), isResumed: true);
     }
 
     private static async Task EndAsync(Task call, bool isResumed = false)
@@ -73,6 +76,11 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         InsufficientMemoryException => new RpcException(WireBinding.OutOfMemoryFor(failure.Message)),
         _ => null,
     };
+
+    /// <summary>Holds a call until a joining member has the cluster's keys and users.</summary>
+    /// <remarks>An immediate rejection would fail writes, which clients can't safely retry.</remarks>
+    private ValueTask CatchUpIfJoiningAsync(ServerCallContext context) =>
+        member.Cluster.Status.IsJoining ? member.Cluster.ConfirmReadAsync(context.CancellationToken) : default;
 
     private void Admit(ServerCallContext context, bool isForLearners)
     {

@@ -57,6 +57,15 @@ internal sealed class MemberHost
     /// <summary>The same at the last start.</summary>
     private int _refusedAtStart;
 
+    /// <summary>The virtual time at which the machine was created.</summary>
+    private readonly TimeSpan _createdAt;
+
+    /// <summary>Whether this process started together with the other initial members.</summary>
+    private bool _startsWithCluster;
+
+    /// <summary>The timestamp of the last call that this process got while joining; null for none.</summary>
+    private long? _lastCallWhileJoining;
+
     /// <summary>Creates a machine that is powered off.</summary>
     /// <param name="scheduler">The scheduler to run on.</param>
     /// <param name="network">The network to connect to.</param>
@@ -80,6 +89,7 @@ internal sealed class MemberHost
         _plan = plan;
         _founding = founding;
         _nature = nature;
+        _createdAt = scheduler.Now;
         _starts = new StartCheck(identity.Name, plan.OnBroken);
         Identity = identity;
         Disk = new DiskImage(identity.Name);
@@ -178,6 +188,8 @@ internal sealed class MemberHost
         Process.EntropyOffset = ServerNames.PlaceOf(Name);
         Process.OnFailure = _plan.OnFailure;
         (_stop, _refusedAtStart) = (new CancellationTokenSource(), Disk.Refused);
+        _lastCallWhileJoining = null;
+        _startsWithCluster = _founding is not null && _scheduler.Now == _createdAt;
         _life = Process.Spawn(LifeName, RunAsync);
     }
 
@@ -363,7 +375,7 @@ internal sealed class MemberHost
             OnDeleted = file => Note(() => $"deletes {file}"),
             OnBlockingRead = CheckPinned,
         };
-        var (storage, recovered) = await OpenAsync(disk, process);
+        var (storage, recovered, isClusterNew) = await OpenAsync(disk, process);
         recovered = _plan.Rot?.Invoke(Name, recovered) ?? recovered;
         var memory = new MemoryAccount(
             _plan.Memory ?? MemoryPlan.Unlimited,
@@ -385,6 +397,7 @@ internal sealed class MemberHost
             new MemberLog(storage, recovered, new MemberConnector(_network, process, _plan), _plan.NodeOf(Name))
             {
                 KnownPeers = _hosts,
+                IsClusterNew = isClusterNew,
                 ReadDisk = _plan.ReadDisk is { } read ? () => read(Name) : null,
                 Secret = _plan.Secret,
                 OnForged = _plan.OnForged,
@@ -421,7 +434,10 @@ internal sealed class MemberHost
             var files = new DefragmentCheck(member, Disk, _plan.Puts, _plan.OnBroken);
             Notes?.OnSnapshotReceived = files.CheckValues;
             server.OnCalled = (method, request) =>
-                quota.OnCalled(method, request) + answers.OnCalled(method, request) + files.OnCalled(request);
+            {
+                _lastCallWhileJoining = node.Status.IsJoining ? process.Clock.GetTimestamp() : _lastCallWhileJoining;
+                return quota.OnCalled(method, request) + answers.OnCalled(method, request) + files.OnCalled(request);
+            };
         }
 
         var running = assembly.Node ?? throw Seams.Invariant.Unreachable("A member with a disk has no node.");
@@ -457,7 +473,7 @@ internal sealed class MemberHost
     /// The time limit depends on the method. A promotion makes three requests: to find out whether this member leads,
     /// whether the learner is ready, and for the change itself. A leader about to be removed may transfer leadership
     /// first. With authentication, the member may have to catch up before it knows the caller, and a login that races
-    /// with a password change is retried.
+    /// with a password change is retried. A joining member also catches up first.
     /// </remarks>
     private void CheckAnswered(string method, TimeSpan took)
     {
@@ -471,6 +487,7 @@ internal sealed class MemberHost
             : method.EndsWith("Authenticate", StringComparison.Ordinal) ? 3
             : 1;
         requests += _plan.HasUsers ? 1 : 0;
+        requests += _lastCallWhileJoining is { } call && Process.Clock.GetElapsedTime(call) <= took ? 1 : 0;
         var most = requests * _plan.Node.RequestTimeout;
 
         // A call may wait for the memory of its request, of its proposal and of its response.
@@ -490,7 +507,8 @@ internal sealed class MemberHost
         }
     }
 
-    private async Task<(LogStore Storage, Recovered Recovered)> OpenAsync(SimDisk disk, SimProcess process)
+    private async Task<(LogStore Storage, Recovered Recovered, bool IsClusterNew)> OpenAsync(
+        SimDisk disk, SimProcess process)
     {
         if (await LogOpener.IdentityAsync(disk) is not null)
         {
@@ -503,20 +521,22 @@ internal sealed class MemberHost
                 ForcesNewCluster = false;
             }
 
-            return (opened, recovered);
+            return (opened, recovered, false);
         }
 
         // Other first starts don't ask, since nobody could know more than they do.
+        var isClusterNew = _startsWithCluster;
         if ((HasLostDirectory || StartsLate) && _founding is { } founding)
         {
             var initial = string.Join(',', founding.Founders.Select(static one => $"{one.Name}={one.PeerUrls[0]}"));
-            await new FirstStart(Name, Identity.PeerUrls, initial, founding.ClusterToken, Query(FirstStart.TimeLimit))
-                .DecideAsync(isNew: true, CancellationToken.None);
+            var start = new FirstStart(
+                Name, Identity.PeerUrls, initial, founding.ClusterToken, Query(FirstStart.TimeLimit));
+            isClusterNew = (await start.DecideAsync(isNew: true, CancellationToken.None)).IsClusterNew;
         }
 
         var (hardState, snapshot) = _founding?.Begin() ?? default;
         var storage = await LogOpener.CreateAsync(disk, StorageIdentity, hardState, snapshot, _plan.Storage);
-        return (storage, new Recovered(hardState, snapshot, [], CutBytes: 0));
+        return (storage, new Recovered(hardState, snapshot, [], CutBytes: 0), isClusterNew);
 
         PeerQuery Query(TimeSpan timeLimit) => new(ConnectorOf(process), process.Clock, timeLimit);
     }

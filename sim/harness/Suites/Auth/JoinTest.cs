@@ -81,6 +81,7 @@ internal sealed class JoinTest
         _cluster.Start(member);
         await CallDuringFaultsAsync(member);
         _cluster.Start(member);
+        await _world.Delay(_cluster.Options.ElectionTimeout);
         await _cluster.RequireWithinAsync(
             TimeSpan.FromSeconds(90),
             () => member.Machine.KnowsToHaveRun(member.Machine),
