@@ -2,6 +2,7 @@ using System.Runtime.Versioning;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Sim.Audit.Servers;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Scenarios.Cluster;
@@ -68,8 +69,9 @@ public sealed class PeerSecretTests : IDisposable
             c.Process.Errors.Contains(error, StringComparison.Ordinal)));
         await Deadline.UntilAsync("another says whom it refuses", () => Task.FromResult(
             (a.Process.Errors + b.Process.Errors).Contains(warning, StringComparison.Ordinal)));
-        var status = await c.Client.GetStatusAsync(Deadline.Token);
-        Assert.Equal(0UL, status.Leader);
+        using var http = Direct.Http();
+        using var health = await http.GetAsync(new Uri($"{c.ClientUrl}/health"), Deadline.Token);
+        Assert.Contains("NO LEADER", await health.Content.ReadAsStringAsync(Deadline.Token), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -104,8 +106,8 @@ public sealed class PeerSecretTests : IDisposable
             "--initial-advertise-peer-urls", "http://127.0.0.1:1", "--log-level", "warn");
 
         // Startup messages are logged before any request is answered.
-        using var calls = VigilChannel.Connect([client], new VigilClientOptions(), new VigilChannelOptions());
-        await calls.GetStatusAsync(Deadline.Token);
+        using var http = Direct.Http();
+        await http.GetStringAsync(new Uri($"{client}/livez"), Deadline.Token);
         await process.TerminateAsync();
         Assert.Equal(
             isWarned, process.Errors.Contains("serves anyone who can reach it", StringComparison.Ordinal));

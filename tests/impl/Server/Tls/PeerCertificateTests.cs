@@ -67,8 +67,7 @@ public sealed class PeerCertificateTests : IAsyncLifetime
         await Task.WhenAll(StartAsync("a"), StartAsync("b"), StartAsync("c", _files.Stranger.CaFile));
         await ServesAsync("a", "1");
         await ServesAsync("b", "1");
-        await using var client = Client("c");
-        Assert.Equal(0UL, (await client.GetStatusAsync(_files.Token)).Leader);
+        await AssertNoLeaderAsync("c");
         Assert.Contains(_files.Log.Lines, line => line.Contains(
             ": it has a certificate of CN=c, issued by CN=stranger, which is not a trusted CA:"
             + " --peer-trusted-ca-file",
@@ -82,8 +81,7 @@ public sealed class PeerCertificateTests : IAsyncLifetime
         await Task.WhenAll([.. Names.Select(name => StartAsync(name, revoked: revoked))]);
         await ServesAsync("a", "1");
         await ServesAsync("b", "1");
-        await using var client = Client("c");
-        Assert.Equal(0UL, (await client.GetStatusAsync(_files.Token)).Leader);
+        await AssertNoLeaderAsync("c");
         Assert.Contains(
             _files.Log.Lines, line => line.Contains("it has a certificate that was revoked", StringComparison.Ordinal));
     }
@@ -154,6 +152,13 @@ public sealed class PeerCertificateTests : IAsyncLifetime
 
     private VigilClient Client(string name) => VigilChannel.Connect(
         _members[name].Urls, new VigilClientOptions { RequestTimeout = TimeSpan.FromSeconds(30) }, new());
+
+    private async Task AssertNoLeaderAsync(string name)
+    {
+        using var http = Direct.Http();
+        using var health = await http.GetAsync(new Uri($"{_members[name].Urls[0]}/health"), _files.Token);
+        Assert.Contains("NO LEADER", await health.Content.ReadAsStringAsync(_files.Token), StringComparison.Ordinal);
+    }
 
     private async Task AllServeAsync(string value)
     {
