@@ -189,6 +189,7 @@ internal sealed class Execution
     {
         var history = _history.Finish(_finalRevision, _hasConverged);
         var verdict = (_workload.World.Members == 0 ? Oracle : ClusterOracle).Judge(history);
+        verdict.RequireDecision(Fail);
         HashCheck.Check(history.Hashes, verdict.AppliedUnknownWrites == 0 ? verdict.Order : null, Fail);
         var coverage = CoverageFinder.History(
             history, verdict.Order, _servers.Totals, [.. _clients.Select(client => client.Shared)]);

@@ -14,12 +14,7 @@ internal static class SnapshotLaw
     {
         foreach (var snapshot in history.Snapshots)
         {
-            if (snapshot.IsHidden)
-            {
-                continue;
-            }
-
-            var right = StateAt(order, snapshot);
+            var right = snapshot.IsHidden ? [] : StateAt(order, snapshot);
             var given = snapshot.Kvs.OrderBy(kv => kv.Key).ToArray();
             if (!right.SequenceEqual(given))
             {

@@ -25,4 +25,16 @@ public sealed record Verdict(
 
     /// <summary>The order of writes that explains every response; null when there is none.</summary>
     internal CertifiedOrder? Order { get; init; }
+
+    /// <summary>Reports an undecided verdict, so that an unchecked history can't pass.</summary>
+    internal void RequireDecision(Action<Law, string> fail)
+    {
+        if (IsUndecided)
+        {
+            fail(
+                Law.LinearizableRevisions,
+                $"The oracle found no order for {UnknownWrites} writes with an unknown outcome in {SearchSteps} steps. "
+                + "Shrink the workload to get a verdict.");
+        }
+    }
 }

@@ -283,7 +283,11 @@ internal sealed class SimClient
         {
             outcome = Outcome.Ok(await _calls.StreamAsync(request, timeout.Token));
         }
-        catch (Exception e) when (e is RpcException or OperationCanceledException)
+        catch (RpcException failure)
+        {
+            StatusCheck.Check(failure, ModelMapping.OutcomeOf(failure), request, _fail);
+        }
+        catch (OperationCanceledException)
         {
             // The outcome is unknown and recorded as such.
         }

@@ -76,7 +76,7 @@ internal sealed class SimInspector(
         using var call = server.MemberListAsync(new Api.MemberListRequest(), options);
         var list = await call.ResponseAsync;
         // The header has no revision, as in etcd.
-        Check(Serves(member, list.Header.MemberId) && IsTermOf(list.Header), list);
+        Check(Serves(member, list.Header.MemberId) && list.Header.RaftTerm > 0, list);
         Check(list.Members.Count > 0, list);
         Check(list.Members.Select(other => other.ID).Distinct().Count() == list.Members.Count, list);
         foreach (var other in list.Members)
@@ -179,13 +179,7 @@ internal sealed class SimInspector(
     }
 
     private void CheckHeader(int member, Api.ResponseHeader header) =>
-        Check(Serves(member, header.MemberId) && header.Revision >= 1 && IsTermOf(header), header);
-
-    /// <summary>
-    /// Whether the term is plausible: initial members start in the first term, and joining members have none.
-    /// </summary>
-    private bool IsTermOf(Api.ResponseHeader header) => header.RaftTerm > 0
-        || (servers is ClusterHost cluster && cluster.Founders.All(host => host.Identity.MemberId != header.MemberId));
+        Check(Serves(member, header.MemberId) && header.Revision >= 1 && header.RaftTerm > 0, header);
 
     /// <summary>
     /// Whether the ID belongs to the member name at that index. A removed member may return under the same name with

@@ -102,6 +102,7 @@ internal sealed class WatchConsumer(
         catch (Grpc.Core.RpcException failure) when (IsRead && ModelMapping.OutcomeOf(failure).IsUnknown)
         {
             // The range could not be read; the user receives the error and gives up.
+            StatusCheck.Check(failure, Outcome.Unknown, _record, fail);
             history.Closed(_record);
         }
         finally

@@ -99,6 +99,7 @@ internal sealed class EmbeddedExecution
 
         var history = _history.Finish(_finalRevision, converged: _finalRevision is not null);
         var verdict = new HistoryOracle().Judge(history);
+        verdict.RequireDecision(Fail);
         var scheduler = _world.Scheduler;
         scheduler.Choices.Note((ulong)_history.Seq);
         return new ExecutionReport(

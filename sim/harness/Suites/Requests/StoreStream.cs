@@ -130,6 +130,7 @@ internal sealed class StoreStream(
         {
             var isDue = id != WatchResponse.NoWatchId || (_asked.TryDequeue(out var at) && at <= response.Revision);
             Require(isDue, Law.ProgressNotified, id, $"gets progress at {response.Revision}, which matches no request");
+            Require(id == WatchResponse.NoWatchId || _watches.ContainsKey(id), Law.Faithful, id, "is unknown");
             foreach (var (other, one) in _watches.Where(one => id == WatchResponse.NoWatchId || one.Key == id))
             {
                 var isTrue = one is not { IsCreated: true, IsCanceled: false } || !Owed(one, response.Revision).Any();
