@@ -61,18 +61,18 @@ internal static class Sizes
         {
             await Cluster.ListenAsync(learner);
             await using var asked = VigilChannel.Connect(learner.Url);
-            while (!await HasAllKeysAsync(asked))
+            while (!await HasSizeAsync(asked, 10_000L * Count))
             {
                 await Task.Delay(100);
             }
         });
     }
 
-    private static async Task<bool> HasAllKeysAsync(VigilClient member)
+    private static async Task<bool> HasSizeAsync(VigilClient member, long bytes)
     {
         try
         {
-            return (await member.GetStatusAsync(CancellationToken.None)).DbSize >= 10_000L * Count;
+            return (await member.GetStatusAsync(CancellationToken.None)).DbSize >= bytes;
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
