@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Mutants;
 
 /// <summary>Failures of clusters shrink as well as those of a single server.</summary>
+[Trait("Category", "Slow")]
 public sealed class ClusterShrinkTests
 {
     [Fact]

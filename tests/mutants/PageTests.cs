@@ -10,6 +10,7 @@ using Xunit;
 namespace Vigil.Tests.Mutants;
 
 /// <summary>The contents of explanation pages, and the command that writes them.</summary>
+[Trait("Category", "Slow")]
 public sealed class PageTests
 {
     private const int MaxPage = 2 * 1024 * 1024;
@@ -108,7 +109,6 @@ public sealed class PageTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void The_explain_command_overwrites_only_its_own_pages()
     {
         using var file = TemporaryFile.With(Duplicate.Value.Write());

@@ -12,12 +12,12 @@ namespace Vigil.Tests.Mutants;
 /// <summary>
 /// An execution is determined by its choices: in the same process, in another one, and when replayed from a file.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class ReplayLaws
 {
     private const string Mutant = "DropWhenBlocked";
 
     [Fact]
-    [Trait("Category", "Slow")]
     public void A_seed_gives_the_same_executions_in_two_fresh_processes()
     {
         string[] arguments = ["run", "--hash", "--executions", "200", "--seed", "77"];

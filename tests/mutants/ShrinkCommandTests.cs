@@ -10,6 +10,7 @@ using Xunit;
 namespace Vigil.Tests.Mutants;
 
 /// <summary>The shrink command can be limited and resumed, and never overwrites its input.</summary>
+[Trait("Category", "Slow")]
 public sealed class ShrinkCommandTests
 {
     private const string Mutant = "ResumeFromNow";

@@ -9,6 +9,7 @@ using Xunit;
 namespace Vigil.Tests.Mutants;
 
 /// <summary>Stored schedules can fail as regression tests, stay small, and can be read in all formats.</summary>
+[Trait("Category", "Slow")]
 public sealed class StoredScheduleTests
 {
     private const int MaxTotalBytes = 2_000_000;

@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Mutants;
 
 /// <summary>The failure that a sweep finds doesn't depend on the number of workers.</summary>
+[Trait("Category", "Slow")]
 public sealed class WorkerMutantTests
 {
     [Theory]

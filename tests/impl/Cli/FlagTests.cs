@@ -6,6 +6,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Cli;
 
 /// <summary>Boolean flags take a value only after an equals sign, never from the next argument.</summary>
+[Trait("Category", "Slow")]
 public sealed class FlagTests
 {
     [Theory]

@@ -9,6 +9,7 @@ namespace Vigil.Tests.Impl.Cli;
 /// <summary>
 /// The Kubernetes manifest of a cluster, parsed with Kubernetes' own types, and the flags that it gives its members.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class MemberPodTests
 {
     private static readonly List<object> Manifest = KubernetesYaml.LoadAllFromString(

@@ -17,6 +17,7 @@ namespace Vigil.Tests.Impl.Released;
 /// after the commits that wrote them. <c>.ci/released</c> builds and runs their programs, and
 /// <c>properties/Corpus</c> has the schedules that their sweeps wrote.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class ReleasedTests
 {
     private static readonly string Folder = Path.Combine(Repository.Root, "tests", "impl", "Released");
@@ -47,7 +48,6 @@ public sealed class ReleasedTests
     [Theory]
     [InlineData("6c0211c8/coupons", 2, "Expected: Not 175")]
     [InlineData("6cfd5b81/visits", 3, "Expected: 2")]
-    [Trait("Category", "Slow")]
     public void A_released_schedule_of_an_unmodified_test_still_finds_its_bug(string name, int format, string failure)
     {
         var path = Path.Combine(Folder, $"{name}.schedule.json");
@@ -72,7 +72,6 @@ public sealed class ReleasedTests
     [InlineData("dfc5e06c/storage")]
     [InlineData("1effb062/storage")]
     [InlineData("1effb062/server")]
-    [Trait("Category", "Slow")]
     public void A_released_schedule_of_a_suite_still_finds_its_bug(string name)
     {
         var (exitCode, output, _) = SimProcessRun.Run("replay", Path.Combine(Folder, $"{name}.schedule.json"));

@@ -18,6 +18,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server;
 
 /// <summary>What etcd's security advisories describe, tried against a real server; see SECURITY.md.</summary>
+[Trait("Category", "Slow")]
 public sealed class AdvisoryTests : IAsyncLifetime
 {
     private const string Password = "password-of-alice";
@@ -199,7 +200,6 @@ public sealed class AdvisoryTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task A_connection_that_never_begins_its_TLS_handshake_is_closed()
     {
         await _tls.StartAsync();

@@ -15,6 +15,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server;
 
 /// <summary>JSON Web Tokens: signed by one member, accepted by every member that has the key.</summary>
+[Trait("Category", "Slow")]
 public sealed class JwtTests : IAsyncLifetime
 {
     private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));

@@ -10,6 +10,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server;
 
 /// <summary>The health, readiness, version and metrics pages.</summary>
+[Trait("Category", "Slow")]
 public sealed class PagesTests : IAsyncLifetime
 {
     private const string AllReady =

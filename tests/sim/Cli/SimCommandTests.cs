@@ -9,6 +9,7 @@ namespace Vigil.Tests.Sim.Cli;
 /// An option of the simulator either has an effect or is refused with the reason, and a wrong command line never exits
 /// with the code for a broken law.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class SimCommandTests
 {
     [Theory]

@@ -6,6 +6,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Cli;
 
 /// <summary>The summary of a sweep counts what its executions have done.</summary>
+[Trait("Category", "Slow")]
 public sealed class WorkSummaryTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Coyote;
 
 /// <summary>A search under Coyote uses its workers, and its results don't depend on them.</summary>
+[Trait("Category", "Slow")]
 public sealed class CoyoteWorkerTests
 {
     private const int Executions = 20;

@@ -10,6 +10,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Estimates;
 
 /// <summary>The probabilistic guarantee of PCT is stated only for executions that it covers.</summary>
+[Trait("Category", "Slow")]
 public sealed class PctShareTests
 {
     [SeededProperty]

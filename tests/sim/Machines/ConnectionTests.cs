@@ -7,12 +7,13 @@ using Xunit;
 namespace Vigil.Tests.Sim.Machines;
 
 /// <summary>TCP between simulated machines. All waits are in virtual time.</summary>
-[Trait("Category", "Slow")]
+[Trait("Category", "Linux")]
 public sealed class ConnectionTests
 {
     private const int Port = 7;
 
     [Fact]
+    [Trait("Category", "Slow")]
     public Task Bytes_arrive_in_order_when_the_link_lets_them() => OnMachines.CheckAsync(static async world =>
     {
         world.Start("other", EchoAsync);
@@ -64,6 +65,7 @@ public sealed class ConnectionTests
     });
 
     [Fact]
+    [Trait("Category", "Slow")]
     public Task Keep_alive_probes_find_a_peer_that_is_gone() => OnMachines.CheckAsync(
         static async world =>
         {
@@ -107,6 +109,7 @@ public sealed class ConnectionTests
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("A_kill_loses_an_order_that_is_marked_too_early", "writes 4 bytes to sent.txt")]
     [InlineData("A_retry_doubles_a_reservation", "POST /reservations/tea")]
     [InlineData("Each_order_is_reserved_once", null)]

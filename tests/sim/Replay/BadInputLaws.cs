@@ -9,6 +9,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Replay;
 
 /// <summary>Invalid input is refused with the cause, its location and a remedy, and without a stack trace.</summary>
+[Trait("Category", "Slow")]
 public sealed class BadInputLaws
 {
     public static TheoryData<string, string> Foreign => new()
@@ -26,7 +27,6 @@ public sealed class BadInputLaws
 
     [Theory]
     [MemberData(nameof(Foreign))]
-    [Trait("Category", "Slow")]
     public void An_invalid_schedule_file_is_refused_with_the_reason(string text, string reason)
     {
         using var file = TemporaryFile.With(text);
@@ -106,7 +106,6 @@ public sealed class BadInputLaws
     [InlineData("replay")]
     [InlineData("shrink")]
     [InlineData("explain")]
-    [Trait("Category", "Slow")]
     public void A_failure_of_a_propertys_own_check_is_not_reported_as_passing(string command)
     {
         using var file = TemporaryFile.With((SomeSchedule() with { Law = "MyCheck", Test = "dotnet test X" }).Write());
@@ -144,7 +143,6 @@ public sealed class BadInputLaws
     [InlineData("mutants", "--seeds", "0")]
     [InlineData("compare", "--seeds", "0")]
     [InlineData("shrink", "--seconds", "soon")]
-    [Trait("Category", "Slow")]
     public void An_invalid_argument_is_named(string command, string flag, string value)
     {
         var (exitCode, output, errors) = SimProcessRun.Run(command, flag, value);

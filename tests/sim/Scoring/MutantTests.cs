@@ -12,6 +12,7 @@ namespace Vigil.Tests.Sim.Scoring;
 /// <summary>
 /// The changes that the mutation generator makes to code, and that ordinary builds contain none of them.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class MutantTests
 {
     [Theory]

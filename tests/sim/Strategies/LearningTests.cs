@@ -8,6 +8,7 @@ namespace Vigil.Tests.Sim.Strategies;
 /// <summary>
 /// Learning strategies: if each step towards a bug produces something new, they find it sooner than a random walk.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class LearningTests
 {
     private const int Budget = 4000;

@@ -13,6 +13,7 @@ namespace Vigil.Tests.Sim.Testing;
 /// The message of a failed one-line test names the law, the seed, the story and how to reproduce it, and the
 /// reproduction fails the same way.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed partial class CheckTests : IDisposable
 {
     private const string Law = "Two workers hold the lock at once.";

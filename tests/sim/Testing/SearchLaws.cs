@@ -11,6 +11,7 @@ namespace Vigil.Tests.Sim.Testing;
 /// Searches of a service that isn't part of Vigil: the bug of the sample is found and replayed, and the fixed version
 /// passes.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class SearchLaws
 {
     private static readonly LockTest Broken = new(checksAgain: false);

@@ -6,6 +6,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Testing;
 
 /// <summary>Workers, the time limit, marks, named laws and the estimate of a search.</summary>
+[Trait("Category", "Slow")]
 public sealed class SearchOptionTests
 {
     private static readonly SimulationOptions Few = new() { Executions = 100, ShrinkExecutionsMax = 50 };

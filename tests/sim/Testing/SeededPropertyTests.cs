@@ -13,6 +13,7 @@ using TemporaryFolder = Vigil.Tests.Support.TemporaryFolder;
 namespace Vigil.Tests.Sim.Testing;
 
 /// <summary>The seed and the schedule file of a failed property each reproduce its input and its schedule.</summary>
+[Trait("Category", "Slow")]
 public sealed partial class SeededPropertyTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly SimulationOptions Few = new() { Executions = 10 };

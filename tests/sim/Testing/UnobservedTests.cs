@@ -4,6 +4,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Testing;
 
 /// <summary>An exception that no await ever observes fails the execution that threw it, and no other.</summary>
+[Trait("Category", "Slow")]
 public sealed class UnobservedTests
 {
     private static readonly SimulationOptions Few = new() { Executions = 300, ShrinkExecutionsMax = 100 };
