@@ -8,7 +8,6 @@ namespace Vigil.Tests.Sim.Control;
 /// Tests without any reference to the simulator run under it: the bug of each sample is found, and the fixed version
 /// passes.
 /// </summary>
-[Trait("Category", "Slow")]
 public sealed class UnchangedTests
 {
     private const int MaxExecutions = 1000;
@@ -111,7 +110,6 @@ public sealed class UnchangedTests
     }
 
     [Fact]
-    [Trait("Category", "Long")]
     public async Task Race_detection_interleaves_reads_and_writes_of_a_field()
     {
         var samples = await Samples.Value;

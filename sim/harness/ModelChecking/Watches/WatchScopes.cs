@@ -62,7 +62,7 @@ internal static class WatchScopes
             Breaks = 1,
             ProgressRequests = 2,
         },
-        Failover with { Name = "watch-failover-large", Writes = 4, Starts = [0, 2, 3] },
+        Failover with { Name = "watch-failover-large", Writes = 4, Starts = [0, 2, 3], Breaks = 3 },
         Combined with
         {
             Name = "watch-combined-large",
