@@ -23,13 +23,13 @@ internal sealed record Scenario(Call[][] Parts)
     {
         var (maxBefore, maxPerThread, maxAfter) = specification.MaxCalls;
         var all = specification.Operations.Where(static operation => !operation.IsFinal).ToArray();
-        var final = specification.Operations.Except(all).Select(static operation => new Call(operation, [], false));
+        var final = FinalCalls(specification);
 
         // Half of the scenarios use only a few operations, so that these operations meet often.
         var few = Gen.Choose(2, 5).SelectMany(count => Gen.Elements(all).ArrayOf(count));
 
         // Calls after the threads may repair the state before a final operation reads it.
-        var withAfter = Gen.Elements(true, !final.Any());
+        var withAfter = Gen.Elements(true, final.Length == 0);
         var scenarios =
             from operations in Gen.OneOf(Gen.Constant(all), few)
             from hasThird in Gen.Elements(false, false, true)
@@ -46,9 +46,49 @@ internal sealed record Scenario(Call[][] Parts)
         return Parameter.Sample(scenarios, seed);
     }
 
+    /// <summary>Lists the pairs of operations that can overlap, including an operation with itself.</summary>
+    public static List<(Operation First, Operation Second)> Pairs(Specification specification)
+    {
+        var all = specification.Operations.Where(static operation => !operation.IsFinal).ToList();
+        return
+        [
+            .. from first in all.Index()
+               from second in all.Skip(first.Index)
+               where first.Item.Thread is null || first.Item.Thread != second.Thread
+               select first.Item.Thread > 1 || second.Thread == 1 ? (second, first.Item) : (first.Item, second),
+        ];
+    }
+
+    /// <summary>Generates a scenario with two concurrent calls. State 0 is the state of a new instance.</summary>
+    /// <param name="specification">The declaration.</param>
+    /// <param name="number">The number of the state times the number of pairs, plus the index of the pair.</param>
+    /// <param name="seed">The seed of the arguments and the sequential calls.</param>
+    public static Scenario GeneratePair(Specification specification, int number, int seed)
+    {
+        var pairs = Pairs(specification);
+        var (state, index) = Math.DivRem(number, pairs.Count);
+        var all = specification.Operations.Where(static operation => !operation.IsFinal).ToArray();
+        var final = FinalCalls(specification);
+        var maxBefore = state == 0 ? 0 : specification.MaxCalls.Before;
+        var after = final.Length > 0 ? 0 : specification.MaxCalls.After;
+        var parts = Parameter.Sample(
+            Gen.CollectToArray<Call[]>(
+            [
+                Calls(all, Math.Min(state, maxBefore), maxBefore, mayCancel: false),
+                Calls([pairs[index].First], 1, 1, mayCancel: state > 0),
+                Calls([pairs[index].Second], 1, 1, mayCancel: state > 0),
+                Calls(all, after, after, mayCancel: false),
+            ]),
+            seed);
+        return new Scenario([.. parts[..^1], [.. parts[^1], .. final]]);
+    }
+
     /// <summary>Lists simpler scenarios: with fewer calls, less concurrency, or simpler arguments.</summary>
     public IEnumerable<Scenario> Simpler() =>
         WithFewerCalls().Concat(WithLessConcurrency()).Concat(WithSimplerArguments()).Concat(WithShorterSetup());
+
+    private static Call[] FinalCalls(Specification specification) =>
+        [.. from operation in specification.Operations where operation.IsFinal select new Call(operation, [], false)];
 
     private static Operation[] OfThread(Operation[] operations, int thread) =>
         Array.FindAll(operations, operation => (operation.Thread ?? thread) == thread);

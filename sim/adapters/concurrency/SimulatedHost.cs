@@ -25,8 +25,13 @@ internal sealed class SimulatedHost(ScenarioControl control) : IScenarioHost
         var input = control.BeginCheck();
         try
         {
+            input.Pairs = Scenario.Pairs(specification)
+                .ConvertAll(static pair => (pair.First.Source, pair.Second.Source));
+            var generated = input is { PairScenario: { } number, Pairs.Count: > 0 }
+                ? Scenario.GeneratePair(specification, number, input.Seed)
+                : Scenario.Generate(specification, input.Seed);
             var scenario = input.ShrinkSteps.Aggregate(
-                Scenario.Generate(specification, input.Seed),
+                generated,
                 static (larger, candidate) => larger.Simpler().ElementAtOrDefault(candidate) ?? larger);
             var check = new ScenarioCheck(specification, scenario, new SimulatedHost(control));
             input.CountCandidates = () => scenario.Simpler().Count();

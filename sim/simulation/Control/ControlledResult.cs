@@ -54,6 +54,9 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     /// <summary>The earlier version of .NET that a test was built for if it always fails; otherwise null.</summary>
     public int? BuiltFor { get; init; }
 
+    /// <summary>The code that ran beside another thread; null unless it was measured.</summary>
+    public ThreadCoverage? Coverage { get; init; }
+
     /// <summary>The result of running all schedules; null for a search.</summary>
     public AllSchedules? All { get; init; }
 

@@ -208,6 +208,8 @@ internal sealed class ControlledTests
             Seed = options.Seed,
             Executions = options.GivenExecutions ?? (options.Time is null ? null : int.MaxValue),
             Time = time is null || options.TimeLeft < time ? options.TimeLeft : time,
+            TimeLeft = options.TimeLeft,
+            SharesWorker = options.SharesWorker && escalates,
             ShrinkTime = options.ShrinkTime,
             Escalates = escalates,
             Strategy = options.Strategy,
@@ -265,7 +267,7 @@ internal sealed class ControlledTests
         {
             Explored = $"{passed.Explored}; static initialization was not tested (use --reset-statics)",
         };
-        if (before.Assemblies > MaxAssembliesToReload)
+        if (before.Assemblies > MaxAssembliesToReload || request.SharesWorker)
         {
             return unsearched;
         }
@@ -302,6 +304,7 @@ internal sealed class ControlledTests
             Races = answer.Races,
             Warnings = answer.Warnings,
             All = answer.All,
+            Coverage = answer.Coverage,
             Seeds = request.SeedsUpTo(
                 answer.Failure?.Seed ?? unchecked(request.Seed + (ulong)answer.Executions - 1),
                 answer.Failure is { FollowsFromSeed: true }),

@@ -62,6 +62,12 @@ internal sealed record ExecutionPlan
     /// <summary>Collects the places that threads share; null for no collecting.</summary>
     public SharedSites? Sites { get; init; }
 
+    /// <summary>Collects the uses that run beside another thread; null for no collecting.</summary>
+    public HashSet<SharedUse>? Covered { get; init; }
+
+    /// <summary>Called before each use at which a preemption would let another thread run.</summary>
+    public Action<SharedUse>? OnPreemptible { get; init; }
+
     /// <summary>Called whenever the code under test draws random bytes.</summary>
     public Action? OnRandom { get; init; }
 

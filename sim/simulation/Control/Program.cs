@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json;
 using Vigil.Sim.Control.Instrumentation;
@@ -13,7 +14,7 @@ using Vigil.Sim.Testing.Hosting;
 namespace Vigil.Sim.Control;
 
 /// <summary>
-/// The process in which tests are searched: it runs in the controlled framework, reads one request, and answers it.
+/// The process in which tests are searched: it runs in the controlled framework, reads requests, and answers them.
 /// <see cref="Worker"/> starts it, and it ends with its caller. With the argument <c>prepare</c> it builds the
 /// framework.
 /// </summary>
@@ -52,9 +53,9 @@ internal static class Program
     private static void Serve()
     {
         var caller = new StreamReader(Console.OpenStandardInput());
-        var request = JsonSerializer.Deserialize(caller.ReadLine() ?? "", WorkerJson.Default.WorkerRequest)
-            ?? throw new InvalidOperationException("The worker process received no request.");
-        EndWith(caller, request.Folder);
+        var request = Parse(caller.ReadLine() ?? "");
+        using var later = new BlockingCollection<string>();
+        EndWith(caller, request.Folder, later.Add);
         TemporaryFiles.Install(request.Folder);
         Console.SetIn(TextReader.Null);
 
@@ -71,8 +72,20 @@ internal static class Program
                 Tell(new WorkerMessage(null, new WorkerAnswer { NeedsMachines = true }));
                 Thread.Sleep(Timeout.Infinite);
             };
-            var answer = Answer(request, progress => Tell(new WorkerMessage(progress, null)));
-            Tell(new WorkerMessage(null, answer with { Uncontrolled = ControlledThreads.Uncontrolled }));
+            var schedule = request.Schedule.Length > 0 ? SimulationSchedule.Read(request.Schedule) : null;
+            var recorded = new ExecutionPlan().For(schedule?.Choices ?? []);
+            var load = Loader(request, findsRaces: request.FindsRaces || recorded.Fields || recorded.Calls);
+            while (true)
+            {
+                var answer = Answer(request, schedule, load, progress => Tell(new WorkerMessage(progress, null)));
+                Tell(new WorkerMessage(null, answer with { Uncontrolled = ControlledThreads.Uncontrolled }));
+                if (!request.SharesWorker)
+                {
+                    return;
+                }
+
+                request = Parse(later.Take());
+            }
         }
         finally
         {
@@ -83,11 +96,13 @@ internal static class Program
             output.Write($"\n{request.Mark}{JsonSerializer.Serialize(message, WorkerJson.Default.WorkerMessage)}\n");
     }
 
-    private static WorkerAnswer Answer(WorkerRequest request, Action<WorkerProgress> tell)
+    private static WorkerRequest Parse(string line) =>
+        JsonSerializer.Deserialize(line, WorkerJson.Default.WorkerRequest)
+        ?? throw new InvalidOperationException("The worker process received no request.");
+
+    private static WorkerAnswer Answer(
+        WorkerRequest request, SimulationSchedule? schedule, Func<TestAssembly> load, Action<WorkerProgress> tell)
     {
-        var schedule = request.Schedule.Length > 0 ? SimulationSchedule.Read(request.Schedule) : null;
-        var recorded = new ExecutionPlan().For(schedule?.Choices ?? []);
-        var load = Loader(request, findsRaces: request.FindsRaces || recorded.Fields || recorded.Calls);
         if (request.Test.Length == 0)
         {
             return new WorkerAnswer
@@ -141,8 +156,11 @@ internal static class Program
         var copies = new InstrumentedCopies(folder, tellsAll);
         var own = Path.GetFileNameWithoutExtension(request.Assembly);
         var lasting = request.ResetsStatics ? new TestLoadContext(request.Assembly, copies, IsInstrumented) : null;
-        return () => new TestAssembly(
-            new TestLoadContext(request.Assembly, copies, IsInstrumented, lasting), request.Parameters);
+        TestAssembly? loaded = null;
+        return request.ResetsStatics ? Load : () => loaded ??= Load();
+
+        TestAssembly Load() =>
+            new(new TestLoadContext(request.Assembly, copies, IsInstrumented, lasting), request.Parameters);
 
         bool IsInstrumented(string name) => request.Omission == Omission.None && IsSearched(name);
 
@@ -158,9 +176,13 @@ internal static class Program
     /// Ends this process when its input is closed: the caller has read the answer, or has ended itself. Threads that
     /// the test has left behind don't keep the process alive.
     /// </summary>
-    private static void EndWith(StreamReader caller, string folder) => new Thread(() =>
+    private static void EndWith(StreamReader caller, string folder, Action<string> onRequest) => new Thread(() =>
     {
-        caller.ReadToEnd();
+        while (caller.ReadLine() is { } line)
+        {
+            onRequest(line);
+        }
+
         TemporaryFiles.Delete(folder);
         using var me = Process.GetCurrentProcess();
         me.Kill();

@@ -12,7 +12,8 @@ public sealed record ScheduleOptions
     /// <summary>Gets or sets the maximum number of executions, which must be at least 1.</summary>
     /// <remarks>
     /// If you set neither this property nor a time limit, an escalating search runs 1,000 to 10,000 executions and
-    /// stops after at most 20 seconds. A test with more shared-memory accesses gets more executions.
+    /// stops after at most 20 seconds. A test with more shared-memory accesses gets more executions. A test of
+    /// declared operations first runs their pairs, in up to five times as many executions and half as much time.
     /// </remarks>
     public int Executions
     {
@@ -83,6 +84,9 @@ public sealed record ScheduleOptions
 
     /// <summary>The real time that the search must not exceed, whatever its own budget is; null for none.</summary>
     internal TimeSpan? TimeLeft { get; init; }
+
+    /// <summary>Whether the test's class has a <see cref="SharesWorkerAttribute"/>.</summary>
+    internal bool SharesWorker { get; init; }
 
     /// <summary>Whether any option says where threads switch, or what fails.</summary>
     internal bool OverridesDefaults =>

@@ -135,6 +135,16 @@ internal sealed class SwitchPoints
             return;
         }
 
+        if (_plan.Covered is { } covered && !_scheduler.IsSequential && _scheduler.HasOthers)
+        {
+            covered.Add(use);
+        }
+
+        if (use.Kind == UseKind.Marker)
+        {
+            return;
+        }
+
         if (_scheduler.IsSequential || (_plan.HasMachines && !use.IsOwn && !use.IsCommand && !_plan.Fields))
         {
             Count(me, use);
@@ -195,6 +205,11 @@ internal sealed class SwitchPoints
         _stop?.BreakIfDue();
         Count(me, use);
         _races.Check(owner, use);
+        if (_plan.OnPreemptible is { } onPreemptible && CouldOthersRun)
+        {
+            onPreemptible(use);
+        }
+
         if (Pauses(use))
         {
             Pause(me, owner, use, what);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Tests;
 using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Strategies;
@@ -10,7 +11,11 @@ namespace Vigil.Sim.Control;
 /// <summary>The end of a search that found no failure.</summary>
 /// <param name="IsSearched">False when the test could not be searched, and counts as skipped.</param>
 /// <param name="Text">What was explored, or why nothing was.</param>
-internal sealed record TestOutcome(bool IsSearched, string Text);
+internal sealed record TestOutcome(bool IsSearched, string Text)
+{
+    /// <summary>The code that ran beside another thread, for each search that measured it.</summary>
+    public IReadOnlyList<ThreadCoverage> Coverage { get; init; } = [];
+}
 
 /// <summary>Searches tests that are started by their own framework.</summary>
 /// <param name="Options">The options of the search.</param>
@@ -51,7 +56,8 @@ internal sealed record TestSearch(ScheduleOptions Options)
                     false, "The test's [Simulated] attribute is from an earlier release. Update the package."));
         }
 
-        var search = new TestSearch(OptionsOf(type, method));
+        var sharesWorker = type.IsDefined(typeof(SharesWorkerAttribute), inherit: false);
+        var search = new TestSearch(OptionsOf(type, method) with { SharesWorker = sharesWorker });
         search = search with { Settings = search.Settings with { TreeNode = treeNode } };
         return Marked.GetOrAdd((type, method), new Lazy<Task<TestOutcome>>(() => search.RunAsync(type, method, stop)))
             .Value;
@@ -110,7 +116,10 @@ internal sealed record TestSearch(ScheduleOptions Options)
             ? new TestOutcome(false, $"{fullName} is not searched: it is explicit, generic, or has no data.")
             : new TestOutcome(
                 outcomes.Exists(static one => one.IsSearched),
-                string.Join('\n', outcomes.Select(static one => one.Text)));
+                string.Join('\n', outcomes.Select(static one => one.Text)))
+            {
+                Coverage = [.. outcomes.SelectMany(static one => one.Coverage)],
+            };
     }
 
     /// <summary>Searches one test.</summary>
@@ -155,7 +164,10 @@ internal sealed record TestSearch(ScheduleOptions Options)
             : result.NotSearched is { } why ? new TestOutcome(false, $"{label} is not searched. {why}{remarks}")
             : new TestOutcome(true, $"{label}: {counts}; {result.Explored}{remarks}"
                 + (result.Untried is { } untried ? $"\nincomplete: {untried}; increase Seconds" : "")
-                + (result.FaultGap is { } gap ? $"\nincomplete: {gap}" : ""));
+                + (result.FaultGap is { } gap ? $"\nincomplete: {gap}" : ""))
+            {
+                Coverage = result.Coverage is { } coverage ? [coverage] : [],
+            };
 
         void SaveUnshrunk(WorkerProgress progress)
         {

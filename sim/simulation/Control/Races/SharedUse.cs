@@ -32,6 +32,9 @@ internal enum UseKind
 
     /// <summary>Such a write.</summary>
     MemoryWrite,
+
+    /// <summary>No access, but a place for <see cref="ThreadCoverage"/>. Threads never switch there.</summary>
+    Marker,
 }
 
 /// <summary>Whose code an assembly is.</summary>

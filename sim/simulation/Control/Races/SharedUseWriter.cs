@@ -125,6 +125,7 @@ internal sealed class SharedUseWriter
         var line = "";
         var outside = _outside?.Of(method);
         var finder = new AccessFinder(method, _owner, _readOnly);
+        var hasMarkers = _owner == CodeOwner.Project && outside is null;
         List<Local> spare = [];
         var all = body.Instructions;
         for (var i = 0; i < all.Count; i++)
@@ -139,6 +140,11 @@ internal sealed class SharedUseWriter
             var answer = accesses is [{ Use.IsCommand: true }] && !prefixes.Contains(Code.Tailcall)
                 ? ((IMethod)instruction.Operand).MethodSig.RetType
                 : null;
+            if (hasMarkers && CoverageMarkers.OfLockWrapper(instruction, where + line) is { } wrapper)
+            {
+                accesses.Add(new Access(wrapper, Above: null));
+            }
+
             if (accesses.Count > 0)
             {
                 var reports = accesses.SelectMany(access => Report(body, spare, instruction, access)).ToList();
@@ -151,6 +157,11 @@ internal sealed class SharedUseWriter
                     ? [OpCodes.Call.ToInstruction(_answered), OpCodes.Castclass.ToInstruction(answer.ToTypeDefOrRef())]
                 : [];
             Array.ForEach(after, one => all.Insert(++i, one));
+        }
+
+        if (hasMarkers && CoverageMarkers.OfEntry(method, where) is { } entry)
+        {
+            Insert(all, 0, [OpCodes.Ldnull.ToInstruction(), NumberOf(entry), OpCodes.Call.ToInstruction(_before)]);
         }
 
         if (method.Name == "ProcessRequestAsync"

@@ -18,6 +18,9 @@ internal static class SharedUses
     private static readonly SharedUse[]?[] BySlot = new SharedUse[Slots][];
     private static readonly Dictionary<string, int> Numbers = new(StringComparer.Ordinal);
 
+    /// <summary>The uses of all assemblies.</summary>
+    public static IEnumerable<SharedUse> All => BySlot.SelectMany(static uses => uses ?? []);
+
     /// <summary>The use with a number.</summary>
     public static SharedUse Find(int number) => BySlot[number >> IndexBits]?[number & (MaxCount - 1)]
         ?? throw new InvalidOperationException("Instrumented code was loaded without its table of uses.");

@@ -15,6 +15,9 @@ internal sealed class UnprotectedAccesses
     /// <summary>Whether a site has had a conflict without a common lock.</summary>
     public bool Contains(SharedSite site) => _sites.Contains(site.Use.Site);
 
+    /// <summary>Whether an access has had a conflict without a common lock.</summary>
+    public bool Contains(SharedUse use) => _uses.Contains(use);
+
     /// <summary>Whether <see cref="Add"/> could learn anything from two accesses.</summary>
     public bool IsInformative(SharedUse earlier, SharedUse later) =>
         earlier.RacesWith(later) || !_uses.Contains(earlier) || !_uses.Contains(later);

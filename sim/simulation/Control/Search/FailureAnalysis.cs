@@ -49,7 +49,13 @@ internal sealed class FailureAnalysis(Func<SimWorld, Task> test, SimulationOptio
         }
 
         var inputs = GeneratedInputs.In(found.Choices);
-        ControlledThreads.Plan = ControlledThreads.Plan with { Sites = null, SeenPoints = null, Inputs = inputs };
+        ControlledThreads.Plan = ControlledThreads.Plan with
+        {
+            Sites = null,
+            SeenPoints = null,
+            OnPreemptible = null,
+            Inputs = inputs,
+        };
         if (Run(new ReplayChooser(found.Choices, isStrict: true)) is var again
             && (again.Hash != found.Hash || again.Broken?.Key != found.Broken?.Key))
         {

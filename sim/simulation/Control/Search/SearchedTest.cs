@@ -40,6 +40,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
 
     private readonly SortedDictionary<string, bool> _races = new(StringComparer.Ordinal);
     private readonly OperationWarnings _operations = new();
+    private PairSearch? _pairs;
     private bool _isOutOfTime;
     private long _told = TimeProvider.System.GetTimestamp();
 
@@ -71,6 +72,13 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
         if (first is { Report: null or { Broken.Key: Broken.Uncontrolled } })
         {
             return new WorkerAnswer { NotSearched = first.Message };
+        }
+
+        var inputs = ControlledThreads.Scenario?.Inputs.All ?? [];
+        if (request is { Escalates: true, FirstUse: [] } && inputs.Count > 0)
+        {
+            plan = plan with { Covered = [] };
+            _pairs = new PairSearch(plan, inputs, request.Seed);
         }
 
         ControlledThreads.Plan = plan with
@@ -105,7 +113,8 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
 
         var answer = new WorkerAnswer
         {
-            Executions = result.Executions,
+            Executions = result.Executions - (result.Failure is null ? _pairs?.Executions ?? 0 : 0),
+            Coverage = plan.Covered is { } covered ? ThreadCoverage.Of(covered) : null,
             Steps = result.Steps,
             Hash = result.Hash,
             All = all,
@@ -114,6 +123,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
                 [
                     .. result.Faults.Describe(),
                     .. escalation?.Points.Describe() ?? [],
+                    .. _pairs?.Describe() ?? [],
                     (escalation?.ToString() ?? request.Explored) + _operations.Describe(),
                 ]),
             FaultGap = result.Incomplete,
@@ -138,7 +148,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
             {
                 Failure = FailureReport.Of(failure, Place(), analysis.Cause) with
                 {
-                    FollowsFromSeed = escalation?.FollowsFromSeed ?? failure.FollowsFromSeed,
+                    FollowsFromSeed = FollowsFromSeed(failure, escalation),
                     FailsAlways = analysis.FailsAlways,
                     Limit = analysis.Limit,
                     CanBeDiagnosed = analysis.FailsAlways && !request.HasMachines && request.Faults == Faults.None
@@ -201,8 +211,12 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
         return new UnshrunkFailure(
             message,
             (failure.Schedule with { Test = request.Test, Message = message, Place = Place() }).Write(),
-            request.SeedsUpTo(failure.Seed, escalation?.FollowsFromSeed ?? failure.FollowsFromSeed));
+            request.SeedsUpTo(failure.Seed, FollowsFromSeed(failure, escalation)));
     }
+
+    /// <summary>The seed of the search determines the pairs, so their failures need all earlier executions.</summary>
+    private bool FollowsFromSeed(SimulationFailure failure, Escalation? escalation) =>
+        !(failure.Execution <= _pairs?.Executions) && (escalation?.FollowsFromSeed ?? failure.FollowsFromSeed);
 
     /// <summary>
     /// Looks for a failure whose schedule does not fit exactly: the code has changed, or its pools and caches are not
@@ -373,8 +387,39 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
                 }
             }), null);
 
+    /// <summary>Runs the pairs on a budget of their own, so that they take nothing from the later search.</summary>
+    /// <returns>False if an execution failed.</returns>
+    private static bool RunPairs(PairSearch pairs, SimulationOptions options, SearchTally tally)
+    {
+        var isOutOfTime = FailureAnalysis.After(options.Time / 2 ?? TimeSpan.MaxValue);
+        foreach (var (plan, chooser) in pairs.Plan())
+        {
+            // A seed tells the budget that reaches its execution.
+            var spent = pairs.Executions / PairSearch.BudgetFactor;
+            if (spent >= options.Executions || isOutOfTime())
+            {
+                break;
+            }
+
+            pairs.Executions++;
+            ControlledThreads.Plan = plan;
+            if (tally.Run(chooser, unchecked(options.Seed + (ulong)spent)).Broken is not null)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     private void Escalate(Escalation escalation, SimulationOptions options, SearchTally tally)
     {
+        var isPastDeadline = FailureAnalysis.After(request.TimeLeft ?? TimeSpan.MaxValue);
+        if (_pairs is not null && !RunPairs(_pairs, options, tally))
+        {
+            return;
+        }
+
         var begin = TimeProvider.System.GetTimestamp();
         for (var done = 0; done < (request.Executions ?? escalation.Worthwhile) && !IsSequential(); done++)
         {
@@ -390,7 +435,7 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
             }
 
             escalation.End(report);
-            if (TimeProvider.System.GetElapsedTime(begin) >= options.Time)
+            if (TimeProvider.System.GetElapsedTime(begin) >= options.Time || isPastDeadline())
             {
                 _isOutOfTime = true;
                 return;

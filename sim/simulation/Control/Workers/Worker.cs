@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using System.Threading.Channels;
 using Vigil.Sim.Control.Tests;
 
 namespace Vigil.Sim.Control.Workers;
@@ -28,6 +29,9 @@ internal sealed class Worker(string host)
     /// <summary>A process that reports nothing for this long is ended. Each execution is reported.</summary>
     private static readonly TimeSpan MaxSilence = TimeSpan.FromMinutes(10);
 
+    /// <summary>Holds the shared process while it is idle, or null if there is none.</summary>
+    private readonly Channel<RunningWorker?> _shared = CreateSlot();
+
     /// <summary>Runs a request.</summary>
     /// <param name="request">The request.</param>
     /// <param name="onProgress">Called at intervals; null for no callback.</param>
@@ -36,35 +40,67 @@ internal sealed class Worker(string host)
     public async Task<WorkerAnswer> RunAsync(
         WorkerRequest request, Action<WorkerProgress>? onProgress = null, CancellationToken stop = default)
     {
-        var folder = Directory.CreateTempSubdirectory("vigil-sim-").FullName;
+        if (request is { SharesWorker: true, ResetsStatics: false, Omission: Omission.None }
+            && await AskSharedAsync(request, onProgress, stop) is { NeedsMachines: false } shared)
+        {
+            return shared;
+        }
+
+        // With machines, other assemblies are instrumented, and they are loaded before the test can tell.
+        return await AskOnceAsync(request, onProgress, stop) is { NeedsMachines: false } answer
+            ? answer
+            : await AskOnceAsync(request with { HasMachines = true }, onProgress, stop);
+    }
+
+    private static Channel<RunningWorker?> CreateSlot()
+    {
+        var slot = Channel.CreateBounded<RunningWorker?>(1);
+        slot.Writer.TryWrite(null);
+        return slot;
+    }
+
+    private async Task<WorkerAnswer> AskOnceAsync(
+        WorkerRequest request, Action<WorkerProgress>? onProgress, CancellationToken stop)
+    {
+        await using var worker = Start(request);
+        return await AskAsync(worker, request, onProgress, stop);
+    }
+
+    /// <summary>Keeps the process only after a search that passed. A failure may leave threads behind.</summary>
+    private async Task<WorkerAnswer> AskSharedAsync(
+        WorkerRequest request, Action<WorkerProgress>? onProgress, CancellationToken stop)
+    {
+        var worker = await _shared.Reader.ReadAsync(stop);
+        var isReusable = false;
         try
         {
-            // With machines, other assemblies are instrumented, and they are loaded before the test can tell.
-            request = request with { Mark = $"{Guid.NewGuid():n} ", Folder = folder };
-            return await AskAsync(request, onProgress, stop) is { NeedsMachines: false } answer
-                ? answer
-                : await AskAsync(request with { HasMachines = true }, onProgress, stop);
+            worker ??= Start(request);
+            var answer = await AskAsync(worker, request, onProgress, stop);
+            isReusable = answer
+                is { Failure: null, FirstFailure: null, NotSearched: null, NeedsMachines: false, Uncontrolled: [] };
+            return answer;
         }
         finally
         {
-            TemporaryFiles.Delete(folder);
+            _shared.Writer.TryWrite(isReusable ? worker : null);
+            if (!isReusable && worker is not null)
+            {
+                await worker.DisposeAsync();
+            }
         }
     }
 
-    private async Task<WorkerAnswer> AskAsync(
-        WorkerRequest request, Action<WorkerProgress>? onProgress, CancellationToken stop)
+    private static async Task<WorkerAnswer> AskAsync(
+        RunningWorker worker, WorkerRequest request, Action<WorkerProgress>? onProgress, CancellationToken stop)
     {
-        var mark = request.Mark;
-        var settings = RunSettings.Read(request.Settings);
-        request = request with { Parameters = settings.Parameters };
-        using var process = Start(request.Assembly, request.Folder, settings.Variables);
+        var (process, mark) = (worker.Process, $"{Guid.NewGuid():n} ");
+        request = request with { Mark = mark, Folder = worker.Folder, Parameters = worker.Parameters };
         var patience = request.WaitsForDebugger || request.ShrinkTime.TotalDays > 1
             ? Timeout.InfiniteTimeSpan
             : MaxSilence + (request.ShrinkTime * 3);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
         await using var stopping = end.Token.Register(() => process.Kill(entireProcessTree: true));
         end.CancelAfter(patience);
-        var errors = ReadBeginningAsync(process.StandardError);
         try
         {
             await process.StandardInput.WriteLineAsync(
@@ -94,10 +130,11 @@ internal sealed class Worker(string host)
             }
         }
 
-        // This ends the process, even if the test has left threads behind. Closing the writer instead would flush it,
-        // which throws if the request could not be written.
-        process.StandardInput.BaseStream.Close();
-        await process.WaitForExitAsync(CancellationToken.None);
+        if (answer is null || !request.SharesWorker)
+        {
+            await worker.EndAsync();
+        }
+
         stop.ThrowIfCancellationRequested();
         if (answer is null && process.ExitCode is Interrupted or Terminated or InterruptedOnWindows)
         {
@@ -109,7 +146,7 @@ internal sealed class Worker(string host)
             ?? throw new ControlledTestException(end.IsCancellationRequested
                 ? $"The test process was terminated, "
                     + $"because an execution took more than {MaxSilence.TotalMinutes} minutes."
-                : $"The test process exited with code {process.ExitCode}: {await errors}");
+                : $"The test process exited with code {process.ExitCode}: {await worker.Errors}");
     }
 
     private static async Task<string> ReadBeginningAsync(StreamReader errors)
@@ -118,6 +155,21 @@ internal sealed class Worker(string host)
         var length = await errors.ReadBlockAsync(text);
         await errors.BaseStream.CopyToAsync(Stream.Null);
         return new string(text, 0, length);
+    }
+
+    private RunningWorker Start(WorkerRequest request)
+    {
+        var settings = RunSettings.Read(request.Settings);
+        var folder = Directory.CreateTempSubdirectory("vigil-sim-").FullName;
+        try
+        {
+            return new RunningWorker(Start(request.Assembly, folder, settings.Variables), folder, settings.Parameters);
+        }
+        catch
+        {
+            TemporaryFiles.Delete(folder);
+            throw;
+        }
     }
 
     private Process Start(string assembly, string scratch, Dictionary<string, string> variables)
@@ -186,5 +238,27 @@ internal sealed class Worker(string host)
         }
 
         return Process.Start(start) ?? throw new ControlledTestException($"{host} can't be started.");
+    }
+
+    /// <summary>A started process. It ends when its input is closed, which the end of this process does too.</summary>
+    private sealed record RunningWorker(Process Process, string Folder, Dictionary<string, string> Parameters)
+        : IAsyncDisposable
+    {
+        public Task<string> Errors { get; } = ReadBeginningAsync(Process.StandardError);
+
+        public Task EndAsync()
+        {
+            // This ends the process, even if the test has left threads behind. Closing the writer instead would flush
+            // it, which throws if the request could not be written.
+            Process.StandardInput.BaseStream.Close();
+            return Process.WaitForExitAsync(CancellationToken.None);
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            await EndAsync();
+            Process.Dispose();
+            TemporaryFiles.Delete(Folder);
+        }
     }
 }

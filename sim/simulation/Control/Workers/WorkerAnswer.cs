@@ -1,3 +1,5 @@
+using Vigil.Sim.Control.Races;
+
 namespace Vigil.Sim.Control.Workers;
 
 /// <summary>The answer to a request.</summary>
@@ -50,6 +52,9 @@ internal sealed record WorkerAnswer
 
     /// <summary>The places that threads shared only in the first execution, as the sites of their choices.</summary>
     public IReadOnlyList<string> FirstUse { get; init; } = [];
+
+    /// <summary>The code that ran beside another thread; null unless it was measured.</summary>
+    public ThreadCoverage? Coverage { get; init; }
 
     /// <summary>The number of assemblies that were loaded for the test.</summary>
     public int Assemblies { get; init; }

@@ -18,6 +18,12 @@ internal sealed record WorkerRequest(string Assembly)
     /// <summary>The real time after which the search stops; null for no limit.</summary>
     public TimeSpan? Time { get; init; }
 
+    /// <inheritdoc cref="ScheduleOptions.TimeLeft"/>
+    public TimeSpan? TimeLeft { get; init; }
+
+    /// <summary>Whether the process may have served earlier searches with the same instrumentation.</summary>
+    public bool SharesWorker { get; init; }
+
     /// <summary>The real time after which shrinking stops.</summary>
     public TimeSpan ShrinkTime { get; init; }
 
