@@ -15,7 +15,6 @@ public sealed class ClientStateTests
     [Simulated(Executions = 500)]
     [InlineData(false)]
     [InlineData(true)]
-    [Covers(typeof(Endpoints))]
     public Task The_choice_of_an_endpoint_is_linearizable(bool roundRobin) => Concurrently
         .Test(() => new Endpoints(Servers, new VigilClientOptions { RoundRobin = roundRobin }, new SteppedClock()))
         .Operation(endpoints => endpoints.Take().Address)
@@ -25,21 +24,12 @@ public sealed class ClientStateTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(Connections))]
     public Task Each_address_gets_one_connection() => Concurrently.Test(() => new Connections(Connect))
         .Operation(Keys, (connections, url) => connections.To(url) == connections.To(url + "/"), "IsReused")
         .Operation(connections => connections.Dispose())
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(MemoryCursorStore))]
-    public Task Watch_positions_are_linearizable() => Concurrently.Test(() => new MemoryCursorStore())
-        .Operation(Keys, Revisions, (cursors, name, revision) => cursors.SaveAsync(name, revision, default))
-        .Operation(Keys, (cursors, name) => cursors.LoadAsync(name, default))
-        .CheckAsync();
-
-    [Simulated(Executions = 500)]
-    [Covers(typeof(PutReport))]
     public Task A_load_test_counts_every_put() => Concurrently.Test(() => new PutReport())
         .Operation(Ids, (report, seconds) => report.Succeeded(TimeSpan.FromSeconds(seconds)))
         .Operation(Keys, (report, error) => report.Failed(error))
@@ -47,7 +37,6 @@ public sealed class ClientStateTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(CallHeaders))]
     public Task Calls_share_a_login_until_it_expires() => Concurrently.Test(() => new Logins())
         .Operation(logins => logins.CallAsync().MustSucceedAsync())
         .Operation(logins => logins.Expire())

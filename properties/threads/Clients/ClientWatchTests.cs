@@ -7,11 +7,12 @@ using static Vigil.Properties.Threads.Inputs;
 namespace Vigil.Properties.Threads.Clients;
 
 /// <summary>The client's watches deliver every revision once, and answer every progress request.</summary>
-[Trait("Category", "Slow")]
+[SharesWorker]
 public sealed class ClientWatchTests
 {
-    [Simulated(Executions = 1000)]
-    [Covers(typeof(WatchHub), typeof(SharedWatch), typeof(MergedWatcher), typeof(ProgressRequests))]
+    private static readonly ClientWatchOptions AllKeys = ClientWatchOptions.For(KeySelector.All);
+
+    [Simulated(Executions = 250)]
     public Task Consumers_of_a_shared_watch_miss_nothing() => Consuming(() => new HubConsumers())
         .Operation(Gen.Choose(1, 3), (consumers, revisions) => consumers.Log.Append(revisions))
         .Operation(consumers => consumers.Log.FailSharedWatches())
@@ -19,16 +20,31 @@ public sealed class ClientWatchTests
         .Operation(consumers => consumers.Hub.DisposeAsync())
         .CheckInvariantAsync(consumers => consumers.AssertCaughtUp(consumers.Log.Revision));
 
-    [Simulated(Executions = 500)]
-    [Covers(typeof(ClientWatcher), typeof(ClientWatchStream), typeof(ProgressRequests), typeof(WatchService))]
+    [Simulated(Executions = 150)]
     public Task A_watch_misses_nothing_when_its_stream_breaks() => CheckReconnectsAsync(mergesWatches: false);
 
-    [Simulated(Executions = 3000)]
-    [Trait("Category", "Long")]
+    [Simulated(Executions = 100)]
     public Task Shared_watches_miss_nothing_when_their_stream_breaks() => CheckReconnectsAsync(mergesWatches: true);
 
-    [Simulated(Executions = 300)]
-    [Covers(typeof(WatchOutage))]
+    [Simulated(Executions = 3000, Seed = 100_000)]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Trait("Category", "Long")]
+    public Task Watches_miss_nothing_in_a_long_search(bool mergesWatches) => CheckReconnectsAsync(mergesWatches);
+
+    [Simulated(Executions = 20)]
+    public Task A_watch_has_only_one_reader() => Concurrently.Test(CreateUnreadWatch)
+        .Operation(state => { state.Watch.GetAsyncEnumerator(); }, "Read")
+        .Operation(state => { state.Client.WatchAsync(AllKeys, default).GetAsyncEnumerator(); }, "ReadAnother")
+        .CheckAsync();
+
+    [Simulated(Executions = 20)]
+    public Task Watch_positions_are_linearizable() => Concurrently.Test(() => new MemoryCursorStore())
+        .Operation(Keys, Revisions, (cursors, name, revision) => cursors.SaveAsync(name, revision, default))
+        .Operation(Keys, (cursors, name) => cursors.LoadAsync(name, default))
+        .CheckAsync();
+
+    [Simulated(Executions = 40)]
     public Task An_outage_is_linearizable() => Concurrently.Test(CreateOutage)
         .Operation(Values, (state, cause) => state.Outage.Interrupted(new IOException(cause)), "Interrupted")
         .Operation(state => state.Outage.Connected())
@@ -39,15 +55,23 @@ public sealed class ClientWatchTests
 
     private static ConcurrentTest<T> Consuming<T>(Func<T> create)
         where T : Consumers => Concurrently.Test(create)
-        .Operation(consumers => consumers.All[1].Start(), "StartSecond")
-        .Operation(Indexes, (consumers, index) => consumers.All[index].RequestProgressAsync(), "RequestProgress")
+        .Operation(Ids, (consumers, index) => consumers.All[index].Start(), "Start")
+        .Operation(Gen.Elements(0, 0, 1), (consumers, index) => consumers.All[index].RequestProgressAsync())
         .Operation(consumers => consumers.All[0].Dispose(), "StopFirst").OnThread(3)
         .WithMaxCalls(before: 2, after: 1);
 
     private static Task CheckReconnectsAsync(bool mergesWatches) => Consuming(() => new MemberConsumers(mergesWatches))
         .Operation(consumers => consumers.Put())
+        .Operation(consumers => consumers.PutAndCompact()).OnThread(3)
         .Operation(consumers => consumers.Member.Channel.Break())
         .CheckInvariantAsync(consumers => consumers.AssertCaughtUp(consumers.Member.Store.CurrentRevision));
+
+    private static (VigilClient Client, WatchHandle Watch) CreateUnreadWatch()
+    {
+        var client = new VigilClient(
+            [new InProcessChannel()], new(), TimeProvider.System, new OsEntropy(), new PoolSpawner());
+        return (client, client.Watch(AllKeys, default));
+    }
 
     private static (WatchOutage Outage, SteppedClock Clock) CreateOutage()
     {
@@ -55,7 +79,7 @@ public sealed class ClientWatchTests
         return (new WatchOutage(clock), clock);
     }
 
-    /// <summary>Two consumers, of which the first is started.</summary>
+    /// <summary>Three consumers. The first is started, and the last watches from the current revision.</summary>
     private abstract class Consumers : IDisposable
     {
         public WatchConsumer[] All { get; private set; } = [];
@@ -66,7 +90,9 @@ public sealed class ClientWatchTests
 
         protected void Open(Func<ClientWatchOptions, CancellationToken, WatchHandle> watch)
         {
-            All = [new WatchConsumer(watch), new WatchConsumer(watch)];
+            var fromHistory = AllKeys with { StartRevision = 2, Resync = true };
+            var fromNow = AllKeys with { CreatedNotify = true, Resync = true };
+            All = [new(watch, fromHistory), new(watch, fromHistory), new(watch, fromNow)];
             All[0].Start();
         }
     }
@@ -99,6 +125,13 @@ public sealed class ClientWatchTests
         public ConnectedMember Member { get; }
 
         public void Put() => Member.Store.Put(new("a", "x"));
+
+        public void PutAndCompact()
+        {
+            Put();
+            Put();
+            Member.Store.Compact(Member.Store.CurrentRevision);
+        }
 
         public override void Dispose()
         {

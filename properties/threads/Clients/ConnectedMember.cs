@@ -11,13 +11,13 @@ internal sealed class ConnectedMember : IDisposable
 {
     private readonly MemberAssembly _assembly;
 
-    public ConnectedMember(bool mergesWatches = false, bool skipsBackoff = false)
+    public ConnectedMember(bool mergesWatches = false, bool skipsBackoff = false, ServerLimits? limits = null)
     {
         var seams = new MemberSeams(
             TimeProvider.System, new OsEntropy(), new PoolSpawner(), static (task, e) => Environment.FailFast(task, e));
         var auth = new AuthOptions { BcryptCost = 4 };
         _assembly = new MemberAssembly(
-            seams, new ServerIdentity(1, 1), Store, new ServerLimits(), null, null, auth, CancellationToken.None);
+            seams, new ServerIdentity(1, 1), Store, limits ?? new(), null, null, auth, CancellationToken.None);
         _assembly.Bind(Channel.Binder);
         var options = new VigilClientOptions
         {

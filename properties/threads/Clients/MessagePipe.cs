@@ -8,6 +8,7 @@ internal sealed class MessagePipe<T> : IClientStreamWriter<T>, IServerStreamWrit
 {
     private readonly Channel<T> _messages = Channel.CreateUnbounded<T>();
     private T? _current;
+    private bool _isWriting;
 
     public WriteOptions? WriteOptions { get; set; }
 
@@ -18,8 +19,20 @@ internal sealed class MessagePipe<T> : IClientStreamWriter<T>, IServerStreamWrit
 
     public Task WriteAsync(T message) => WriteAsync(message, CancellationToken.None);
 
-    public Task WriteAsync(T message, CancellationToken cancellationToken) =>
-        _messages.Writer.WriteAsync(InProcessChannel.Copy(message), cancellationToken).AsTask();
+    /// <summary>Takes two steps. As in gRPC, a write must not start before the previous write has ended.</summary>
+    public async Task WriteAsync(T message, CancellationToken cancellationToken)
+    {
+        Assert.False(Interlocked.Exchange(ref _isWriting, true), "Two writes to a stream overlap.");
+        try
+        {
+            await _messages.Writer.WriteAsync(InProcessChannel.Copy(message), cancellationToken);
+            await Task.Yield();
+        }
+        finally
+        {
+            Volatile.Write(ref _isWriting, false);
+        }
+    }
 
     public Task CompleteAsync() => Task.FromResult(_messages.Writer.TryComplete());
 

@@ -14,8 +14,6 @@ public sealed class RecipeTests
         Concurrently.Test(() => new RecipeUser()).WithMaxCalls(before: 1, perThread: 2, after: 1);
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(DistributedMutex), typeof(DistributedSemaphore), typeof(DistributedReaderWriterLock))]
-    [Covers(typeof(LeaderElection), typeof(LockHandle), typeof(Session), typeof(RetryForever))]
     public Task A_lock_has_one_holder() => Users
         .Operation(user => user.LockAsync().MustSucceedAsync())
         .Operation(user => user.AcquireAsync().MustSucceedAsync())
@@ -25,7 +23,6 @@ public sealed class RecipeTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(Stm), typeof(Journal), typeof(DistributedQueue), typeof(DistributedBarrier), typeof(Session))]
     public Task Commits_are_linearizable() => Users
         .Operation(user => user.IncrementAsync())
         .Operation(Ids, (user, item) => user.EnqueueAsync(item).MustSucceedAsync())
@@ -35,14 +32,12 @@ public sealed class RecipeTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(RangeCache))]
     public Task A_cache_shows_the_writes_that_callers_wait_for() => Users
         .Operation(Inputs.Keys, (user, key) => user.ReadOwnWriteAsync(key).MustSucceedAsync())
         .Operation(user => user.Member.Channel.Break())
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(LeaseKeeper), typeof(LeaseStream))]
     public Task Renewals_on_a_shared_stream_get_their_own_responses() => Concurrently.Test(CreateWithLease)
         .Operation(Ids, async (member, id) => (await member.Client.KeepLeaseAliveOnceAsync(id, default)).TTL, "Renew")
         .Operation(member => member.Channel.Break())

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Client;
+using Vigil.Client.Merging;
 
 namespace Vigil.Properties.Threads.Clients;
 
@@ -45,7 +46,8 @@ internal sealed class RevisionLog
 
         public long Next => Volatile.Read(ref _next);
 
-        private bool HasFailed => options.Health is not null && Volatile.Read(ref log._failures) > _failuresBefore;
+        private bool HasFailed =>
+            options.Health is SharedWatch && Volatile.Read(ref log._failures) > _failuresBefore;
 
         public Task RequestProgressAsync()
         {

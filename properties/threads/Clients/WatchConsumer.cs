@@ -6,14 +6,15 @@ namespace Vigil.Properties.Threads.Clients;
 internal sealed class WatchConsumer : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
+    private readonly WatchOutage _outage = new(TimeProvider.System);
     private readonly WatchHandle _watch;
     private readonly Lazy<Task> _reading;
     private long _delivered = 1;
     private volatile bool _awaitsProgress;
 
-    public WatchConsumer(Func<ClientWatchOptions, CancellationToken, WatchHandle> watch)
+    public WatchConsumer(Func<ClientWatchOptions, CancellationToken, WatchHandle> watch, ClientWatchOptions options)
     {
-        _watch = watch(ClientWatchOptions.For(KeySelector.All) with { StartRevision = 2 }, _stop.Token);
+        _watch = watch(options with { Health = _outage }, _stop.Token);
         _reading = new Lazy<Task>(() => Task.Run(ReadAsync));
     }
 
@@ -22,7 +23,7 @@ internal sealed class WatchConsumer : IDisposable
     public Task RequestProgressAsync()
     {
         _awaitsProgress = true;
-        return _watch.RequestProgressAsync();
+        return _watch.RequestProgressAsync().MustSucceedAsync();
     }
 
     public void Dispose() => _stop.Cancel();
@@ -42,6 +43,7 @@ internal sealed class WatchConsumer : IDisposable
         {
             Assert.True(_delivered == revision, $"The watch is stuck at revision {_delivered} of {revision}.");
             Assert.False(_awaitsProgress, "A progress request was lost.");
+            Assert.False(_outage.IsActive, "The watch still counts as interrupted.");
         }
     }
 
@@ -49,6 +51,13 @@ internal sealed class WatchConsumer : IDisposable
     {
         await foreach (var response in _watch)
         {
+            if (response.Created || response.Snapshot is not null)
+            {
+                Assert.InRange(response.Header.Revision, _delivered, long.MaxValue);
+                _delivered = response.Snapshot?.Kvs[0].ModRevision ?? response.Header.Revision;
+                continue;
+            }
+
             foreach (var change in response.Events)
             {
                 Assert.Equal(++_delivered, change.Kv.ModRevision);

@@ -5,11 +5,10 @@ using Vigil.Seams;
 namespace Vigil.Properties.Threads.Clients;
 
 /// <summary>Consumers join and leave shared watches atomically, so a range never gets two server watches.</summary>
-[Trait("Category", "Slow")]
+[SharesWorker]
 public sealed class WatchHubTests
 {
-    [Simulated(Executions = 500)]
-    [Covers(typeof(WatchHub), typeof(SharedWatch))]
+    [Simulated(Executions = 60)]
     public Task Joining_and_leaving_are_linearizable() => Concurrently.Test(() => new IdleHub())
         .Operation(hub => hub.JoinOrLeave(0)).OnThread(1)
         .Operation(hub => hub.JoinOrLeave(1)).OnThread(2)

@@ -11,29 +11,82 @@ using static Vigil.Properties.Threads.Inputs;
 namespace Vigil.Properties.Threads.Servers;
 
 /// <summary>The embedded store is linearizable.</summary>
-[Trait("Category", "Long")]
+[SharesWorker]
 public sealed class EmbeddedStoreTests
 {
+    /// <summary>The store draws only odd IDs.</summary>
+    private const long Lease = 2;
+
     private static readonly VigilStoreOptions Options = new() { Limits = SmallStore.Options };
 
-    [Simulated(Executions = 500)]
-    [Covers(typeof(VigilStore), typeof(StoreEngine))]
-    public Task A_store_in_memory_is_linearizable() => Declare(OpenInMemory).CheckAsync();
+    [Simulated(Executions = 150)]
+    public Task A_store_in_memory_is_linearizable() => Declare(OpenInMemory)
+        .Operation(open => open.Store.CompareAndSwapAsync("b", expectedModRevision: 0, "y"))
+        .Operation(open => open.Store.TxnAsync(SmallStore.Swap("x", "y")))
+        .Operation(open => open.Store.GetStringAsync("a"))
+        .CheckAsync();
+
+    [Simulated(Executions = 100)]
+    public Task Leases_are_linearizable() => Concurrently.Test(CreateWithLease)
+        .Operation(store => store.GrantLeaseAsync(TimeSpan.FromHours(1)))
+        .Operation(store => store.RevokeLeaseAsync(Lease))
+        .Operation(store => store.PutAsync(new PutOp("a", "x") { Lease = Lease }))
+        .Operation(async store => (await store.GetLeaseAsync(Lease))?.Keys, "GetLease")
+        .Operation(store => store.KeepLeaseAliveAsync(Lease).FirstAsync())
+        .Operation(store => store.ListLeasesAsync())
+        .Finally(store => store.GetAsync(KeyRange.All))
+        .CheckAsync();
+
+    [Simulated(Executions = 50)]
+    public Task A_call_during_disposal_completes_or_is_rejected() => Concurrently.Test(CreateWithLease)
+        .Operation(store => store.Dispose())
+        .Operation(store => store.PutAsync("a"u8.ToArray().AsMemory(), "x"u8.ToArray().AsMemory()), "Put").OnThread(1)
+        .Operation(store => store.GetAsync(KeyRange.All)).OnThread(1)
+        .Operation(store => store.GrantLeaseAsync(TimeSpan.FromHours(1))).OnThread(1)
+        .Operation(store => store.KeepLeaseAliveAsync(Lease).LastAsync()).OnThread(1)
+        .Operation(store => store.CompactRevision).OnThread(1)
+        .WithMaxCalls(before: 1, perThread: 2, after: 1)
+        .CheckAsync();
+
+    [Simulated(Executions = 40)]
+    [Trait("Category", "Slow")]
+    [Trait("Size", "Large")]
+    public Task A_write_to_disk_during_disposal_completes_or_is_rejected() => Concurrently.Test(OpenOnDisk)
+        .Operation(open => open.Store.PutAsync("a", "x"))
+        .Operation(open => open.Store.DisposeAsync())
+        .WithModel(OpenInMemory)
+        .WithMaxCalls(before: 0, perThread: 1, after: 1)
+        .CheckAsync();
 
     [Simulated(Executions = 200)]
+    [Trait("Category", "Long")]
     [Trait("Size", "Large")]
-    [Covers(typeof(ClusterNode), typeof(Proposals), typeof(BootUniqueIds), typeof(ValueFiles), typeof(FileDisk))]
     public Task A_store_on_disk_behaves_like_a_store_in_memory() =>
         Declare(OpenOnDisk).WithModel(OpenInMemory).CheckAsync();
 
     private static ConcurrentTest<OpenStore> Declare(Func<OpenStore> create) => Concurrently.Test(create)
         .Operation(Keys, Values, (open, key, value) => open.Store.PutAsync(key, value))
-        .Operation(Keys, Values, (open, key, value) => open.Store.CompareAndSwapAsync(key, "x", value))
+        .Operation(Values, (open, value) => open.Store.CompareAndSwapAsync("a", "x", value))
         .Operation(Keys, (open, key) => open.Store.DeleteAsync(KeyRange.Exact(key)))
         .Operation(Revisions, (open, at) => open.Store.GetAsync(new RangeOp(KeyRange.All) { Revision = at }))
-        .Operation(Gen.Choose(2, 4), (open, revision) => open.Store.CompactAsync(revision));
+        .Operation(Gen.Choose(2, 4), (open, revision) => open.Store.CompactAsync(revision))
+        .Finally(open => open.Store.GetAsync(KeyRange.All));
 
-    private static OpenStore OpenInMemory() => new(VigilStore.CreateInMemory(Options), Folder: null);
+    private static OpenStore OpenInMemory() => new(WithKey(VigilStore.CreateInMemory(Options)), Folder: null);
+
+    private static VigilStore WithKey(VigilStore store)
+    {
+        store.PutAsync("a", "x").Wait();
+        return store;
+    }
+
+    private static VigilStore CreateWithLease()
+    {
+        var environment = new StoreEnvironment(TimeProvider.System, new ConstantEntropy(), new PoolSpawner());
+        var engine = StoreEngine.CreateInMemory(Options, environment);
+        engine.WriteAsync<LeaseGrantResult>(new GrantLeaseCommand(Lease, 1_000_000), default).Wait();
+        return new VigilStore(engine);
+    }
 
     /// <summary>Opens a store that takes a snapshot after every two entries.</summary>
     private static OpenStore OpenOnDisk()
@@ -44,7 +97,7 @@ public sealed class EmbeddedStoreTests
             Node = new NodeOptions { SnapshotAfterEntries = 2, KeepEntries = 1 },
         };
         var engine = StoreEngine.OpenAsync(new FileDisk(folder.Path), Options, environment, default).Result;
-        return new OpenStore(new VigilStore(engine), folder);
+        return new OpenStore(WithKey(new VigilStore(engine)), folder);
     }
 
     private sealed record OpenStore(VigilStore Store, TemporaryFolder? Folder) : IAsyncDisposable

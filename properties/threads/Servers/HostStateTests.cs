@@ -12,20 +12,17 @@ namespace Vigil.Properties.Threads.Servers;
 public sealed class HostStateTests
 {
     [Simulated(Executions = 300)]
-    [Covers(typeof(TlsRefusals))]
     public Task A_rejected_handshake_is_logged_once() => Logging(log => new TlsRefusals(log, new SteppedClock()))
         .Operation(Keys, (state, text) => state.Target.Add(text))
         .Operation(Keys, (state, text) => state.Target.Warn(text))
         .CheckAsync();
 
     [Simulated(Executions = 300)]
-    [Covers(typeof(OpenFiles))]
     public Task A_lack_of_descriptors_is_logged_once() => Logging(log => new OpenFiles(100, new SteppedClock(), log))
         .Operation(Gen.Elements(10, 70, 99), (state, descriptor) => state.Target.TryTake(descriptor, others: 0))
         .CheckAsync();
 
     [Simulated(Executions = 100)]
-    [Covers(typeof(LiveHeap))]
     public Task The_heap_is_measured_before_it_is_compared() => Concurrently
         .Test(() => new LiveHeap(new SteppedClock()))
         .Operation(heap => Assert.False(heap.IsAtMost(1)))
@@ -33,7 +30,6 @@ public sealed class HostStateTests
         .CheckAsync();
 
     [Simulated(Executions = 300)]
-    [Covers(typeof(BoundedWork))]
     public Task Canceled_work_frees_its_slot() => Concurrently.Test(() => new BoundedWork())
         .Operation((work, token) => Record.ExceptionAsync(() => work.DoAsync(() => 1, token)), "Do")
         .CheckInvariantAsync(work => work.DoAsync(() => true, default).Result);

@@ -28,12 +28,6 @@ public sealed class HostTests
     private static readonly Gen<string> Pages = Gen.Elements("/health", "/metrics", "/version");
 
     [Simulated(Executions = 150)]
-    [Covers(typeof(HealthService), typeof(MalformedCalls), typeof(OutOfMemoryCalls), typeof(OperatorPages))]
-    [Covers(typeof(AuditInterceptor), typeof(AuditLog), typeof(CallWatch), typeof(ClientTraffic), typeof(HealthCounts))]
-    [Covers(typeof(MethodCalls), typeof(MetricsPage), typeof(WatchMetrics), typeof(GoAwayWriter), typeof(SentResets))]
-    [Covers(typeof(Http1Listener), typeof(JsonGateway), typeof(ServerStreams), typeof(EndpointSync))]
-    [Covers(typeof(ServerTls), typeof(ClientTls), typeof(CertificateTerm), typeof(RenewedFiles<>))]
-    [Covers(typeof(LastWrites))]
     public Task A_server_handles_concurrent_requests() => Declare(() => new HostedCluster(1, ConfigureServer))
         .Operation(Pages, (server, path) => server.GetPageAsync(path).MustSucceedAsync())
         .Operation(server => server.WriteAsJsonAsync().MustSucceedAsync())
@@ -43,18 +37,12 @@ public sealed class HostTests
         .CheckInvariantAsync(server => server.AssertEveryWriteIsStored());
 
     [Simulated(Executions = 100)]
-    [Covers(typeof(ClusterNode), typeof(Proposals), typeof(Reads), typeof(LoopWatchdog), typeof(MemberChanges))]
-    [Covers(typeof(Leadership), typeof(LeaderOperations), typeof(PeerLink), typeof(PeerService), typeof(Senders))]
-    [Covers(typeof(AuthenticatedCalls), typeof(AuthenticatedConnector), typeof(AuthenticatedInvoker), typeof(PeerTls))]
-    [Covers(typeof(AuthenticatedPeerService), typeof(PeerSecret), typeof(ProofNumbers), typeof(ProvenSession))]
-    [Covers(typeof(NodeLog), typeof(NodeMetrics), typeof(NodeReporter), typeof(PeerCounts), typeof(PeerChannels))]
     public Task A_cluster_handles_concurrent_requests() => Declare(() => new HostedCluster(2, ConfigureMember))
         .Operation(cluster => cluster.GetPageAsync("/metrics").MustSucceedAsync())
         .Operation(cluster => cluster.UpdateMemberAsync().MustSucceedAsync()).OnThread(1)
         .CheckInvariantAsync(cluster => cluster.AssertEveryWriteIsStored());
 
     [Simulated(Executions = 100)]
-    [Covers(typeof(SpaceCheck), typeof(NoSpaceAlarm))]
     public Task Writes_over_the_quota_raise_one_alarm() => Concurrently.Test(() => new HostedCluster(1, ConfigureQuota))
         .Operation(server => server.ExceedQuotaAsync(QuotaBytes).MustSucceedAsync())
         .WithMaxCalls(before: 0, perThread: 2, after: 0)

@@ -21,7 +21,6 @@ public sealed class MemberStateTests
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(Alarms))]
     public Task Alarms_are_linearizable() => Concurrently.Test(() => new Alarms())
         .Operation(Members, (alarms, id) => alarms.Raise(id, AlarmType.Nospace))
         .Operation(Members, (alarms, id) => alarms.Disarm(id, AlarmType.Nospace))
@@ -36,7 +35,6 @@ public sealed class MemberStateTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(Membership))]
     public Task The_member_list_is_linearizable() => Concurrently.Test(() => new Membership())
         .Operation(Members, (members, id) => members.Set(new Member { ID = id, PeerURLs = { "http://a:1" } }), "Set")
         .Operation(Members, Ids, (members, id, version) => members.SetVersion(id, version))
@@ -54,7 +52,6 @@ public sealed class MemberStateTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(DataVerification))]
     public Task The_verification_of_data_is_linearizable() => Concurrently.Test(() => new DataVerification())
         .Operation(Revisions, (data, index) => data.NoteRecovered(index))
         .Operation(Revisions, (data, index) => data.NoteCopy(index))
@@ -68,7 +65,6 @@ public sealed class MemberStateTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(SimpleTokens))]
     public Task Tokens_are_linearizable() => Concurrently.Test(() => new SimpleTokens(new SteppedClock(), Second))
         .Operation(Keys, Values, (tokens, text, user) => tokens.Add(text, new AuthInfo(user, Revision: 1)))
         .Operation(Keys, (tokens, text) => tokens.Find(text))
@@ -76,7 +72,6 @@ public sealed class MemberStateTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(Mailbox<>))]
     public Task A_mailbox_is_linearizable_and_wakes_its_reader() => Concurrently.Test(() => new Mailbox<string>())
         .Operation(Values, (mailbox, mail) => mailbox.Add(mail, limit: 2))
         .Operation(mailbox => mailbox.Wake())
@@ -86,7 +81,6 @@ public sealed class MemberStateTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(Waiters))]
     public Task Every_waiter_ends_and_is_forgotten() => Concurrently.Test(CreateWithLateWaiter)
         .Operation(Ids, (waiters, seconds, token) => WaitAsync(waiters, seconds, token), "Wait")
         .Operation(waiters => waiters.Expire(_ => new IOException("late")), "Expire")
@@ -95,7 +89,6 @@ public sealed class MemberStateTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(NoLeaderSignal))]
     public Task The_signal_ends_in_the_last_state() => Concurrently.Test(() => new NoLeaderSignal())
         .Operation(Flags, (signal, isKnown) => signal.SetLeader(isKnown))
         .Operation(Flags, (signal, isStalled) => signal.SetStalled(isStalled))
@@ -104,7 +97,6 @@ public sealed class MemberStateTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(PeerRefusals), typeof(LineRate))]
     public Task Rejected_messages_are_counted_and_logged_once() => Concurrently.Test(CreateRefusals)
         .Operation(state => state.Refusals.Add("rejected", isForged: false))
         .Operation(state => state.Refusals.Skip(index: 1, "skipped"))
@@ -114,7 +106,6 @@ public sealed class MemberStateTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(PeerStream))]
     public Task A_peer_stream_can_be_rejected_while_it_ends() => Concurrently.Test(() => new PeerStream(default))
         .Operation(Values, (stream, reason) => stream.Refuse(reason))
         .Operation(stream => Record.Exception(stream.ThrowIfRefused)?.Message, "ReadReason")
@@ -122,7 +113,6 @@ public sealed class MemberStateTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(Supervisor))]
     public Task A_supervisor_becomes_idle() => Concurrently
         .Test(() => new Supervisor(new PoolSpawner(), static (task, e) => Environment.FailFast(task, e)))
         .Operation(supervisor => supervisor.Run("work", static async () => await Task.Yield()), "Run")
@@ -130,7 +120,6 @@ public sealed class MemberStateTests
         .CheckInvariantAsync(supervisor => supervisor.IdleAsync().IsCompleted);
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(SnapshotFiles))]
     public Task The_list_of_snapshots_is_linearizable() => Concurrently.Test(() => new SnapshotFiles())
         .Operation(Revisions, (files, index) => files.Add(index, term: 1))
         .Operation(Revisions, (files, index) => files.AddDamaged(index, term: 1))

@@ -9,7 +9,6 @@ public sealed class MemoryTests
     private const int Capacity = 3;
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(MemoryShare))]
     public Task Every_reservation_is_granted_within_the_capacity_and_released() => Concurrently
         .Test(() => new MemoryShare(Capacity, TimeProvider.System, static _ => { }))
         .Operation(Gen.Choose(1, Capacity), (share, bytes) => UseAsync(share, bytes), "Use")
@@ -18,7 +17,6 @@ public sealed class MemoryTests
         .CheckInvariantAsync(share => share.UsedBytes == 0);
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(BlockPool))]
     public Task A_block_has_one_user_at_a_time() => Concurrently.Test(() => new BlockPool(2 * BlockPool.BlockBytes))
         .Operation(Gen.Choose(1, 9), (pool, mark) => WriteAndRead(pool, (byte)mark), "WriteAndRead")
         .CheckAsync();

@@ -19,14 +19,12 @@ public sealed class PeerTests
     private static readonly Gen<ulong> Sequences = Gen.Elements(1UL, 2UL);
 
     [Simulated(Executions = 300)]
-    [Covers(typeof(SnapshotIntake))]
     public Task A_new_snapshot_ends_the_previous_snapshot() => Concurrently.Test(CreateIntake)
         .Operation(ReceiveStalledAsync)
         .WithMaxCalls(before: 1, perThread: 1, after: 1)
         .CheckAsync();
 
     [Simulated(Executions = 300)]
-    [Covers(typeof(PeerQuery))]
     public Task Every_rejection_of_a_peer_is_kept() => Concurrently
         .Test(() => new PeerQuery(new RejectingPeer(), TimeProvider.System, TimeSpan.FromMinutes(1)))
         .Operation(Inputs.Keys, AskAsync)
@@ -34,7 +32,6 @@ public sealed class PeerTests
         .CheckAsync();
 
     [Simulated(Executions = 300)]
-    [Covers(typeof(NodeTraces))]
     public Task A_trace_that_was_learned_is_forwarded() => Concurrently.Test(() => new NodeTraces())
         .Operation(Sequences, LearnAndForward)
         .CheckAsync();

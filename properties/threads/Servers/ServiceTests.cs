@@ -17,8 +17,6 @@ public sealed class ServiceTests
     private static readonly ConcurrentTest<ConnectedMember> Members = Concurrently.Test(() => new ConnectedMember());
 
     [Simulated(Executions = 1000)]
-    [Covers(typeof(KvService), typeof(LeaseService), typeof(CallAdmission))]
-    [Covers(typeof(LocalMember), typeof(MemoryCluster), typeof(VigilClient), typeof(Requests))]
     public Task Keys_and_leases_are_linearizable() => Members.WithKeys(member => member.Client)
         .Operation(Keys, (member, key) => member.Client.AttachAsync(key, lease: 1))
         .Operation(member => member.Client.GrantAsync(1))
@@ -26,7 +24,6 @@ public sealed class ServiceTests
         .CheckAsync();
 
     [Simulated(Executions = 1000)]
-    [Covers(typeof(LeaseService), typeof(MemoryCluster))]
     public Task A_lease_that_exists_can_be_renewed() => Members
         .Operation(member => member.Client.GrantAsync(1))
         .Operation(member => member.Client.RevokeAsync(1))
@@ -36,7 +33,6 @@ public sealed class ServiceTests
         .CheckAsync();
 
     [Simulated(Executions = 500)]
-    [Covers(typeof(AuthService), typeof(MaintenanceService), typeof(ClusterService), typeof(MemoryCluster))]
     public Task Administration_is_linearizable() => Members.WithKeys(member => member.Client)
         .Operation(Keys, (member, role) => member.Client.AddRoleAsync(role, default).ReadAsync(_ => "added"))
         .Operation(Keys, (member, role) => member.Client.DeleteRoleAsync(role, default).ReadAsync(_ => "deleted"))
@@ -46,7 +42,6 @@ public sealed class ServiceTests
         .CheckAsync();
 
     [Simulated(Executions = 300)]
-    [Covers(typeof(LockService), typeof(ElectionService), typeof(Claims))]
     public Task A_lock_or_an_election_has_one_owner() => Members
         .Operation(member => LockAsync(member).MustSucceedAsync(), "Lock")
         .Operation(member => CampaignAsync(member).MustSucceedAsync(), "Campaign")
@@ -55,7 +50,6 @@ public sealed class ServiceTests
 
     [Simulated(Executions = 25)]
     [Trait("Size", "Large")]
-    [Covers(typeof(CallHeaders), typeof(Authenticator), typeof(Passwords), typeof(AuthService))]
     public Task Calls_log_in_again_when_their_token_is_rejected() => Concurrently.Test(ConnectAsRoot)
         .Operation(client => client.PutAsync("a", "x", default).MustSucceedAsync())
         .Operation(client => client.ChangePasswordAsync("root", "secret", default).MustSucceedAsync())

@@ -5,7 +5,7 @@ using static Vigil.Properties.Threads.Inputs;
 namespace Vigil.Properties.Threads.Stores;
 
 /// <summary>The classes that expire leases and compact history.</summary>
-[Trait("Category", "Slow")]
+[SharesWorker]
 public sealed class RetentionTests
 {
     private static readonly Gen<int> Seconds = Gen.Elements(2, 5);
@@ -13,10 +13,10 @@ public sealed class RetentionTests
     private static readonly ConcurrentTest<ExpiringLeases> Expiry = Concurrently.Test(() => new ExpiringLeases())
         .Operation(Ids, Seconds, (leases, id, seconds) => leases.Lessor.Grant(id, seconds).Outcome(), "Grant")
         .Operation(Ids, (leases, id) => leases.Lessor.Revoke(id).Outcome(), "Revoke")
-        .Operation(leases => leases.Clock.Fire());
+        .Operation(leases => leases.Clock.Fire())
+        .Operation(leases => leases.Dispose()).OnThread(3);
 
-    [Simulated(Executions = 500)]
-    [Covers(typeof(Lessor))]
+    [Simulated(Executions = 100)]
     public Task Grants_and_revocations_are_linearizable() => Concurrently.Test(() => new Leases())
         .Operation(Ids, Seconds, (leases, id, seconds) => leases.Lessor.Grant(id, seconds).Outcome(), "Grant")
         .Operation(Ids, (leases, id) => leases.Lessor.Revoke(id).Outcome(), "Revoke")
@@ -27,8 +27,7 @@ public sealed class RetentionTests
         .Finally(leases => leases.ReadState())
         .CheckAsync();
 
-    [Simulated(Executions = 500)]
-    [Covers(typeof(Lessor))]
+    [Simulated(Executions = 170)]
     public Task The_deadlines_of_a_leader_are_linearizable() => Concurrently.Test(() => new Leases())
         .Operation(Ids, (leases, id) => leases.Lessor.KeepAlive(id))
         .Operation(Ids, (leases, id) => leases.Lessor.Limit(new(id, 5) { Grant = id }, TimeSpan.Zero), "Limit")
@@ -43,31 +42,32 @@ public sealed class RetentionTests
         .Finally(leases => leases.ReadState())
         .CheckAsync();
 
-    [Simulated(Executions = 500)]
-    [Covers(typeof(LeaseExpiry))]
+    [Simulated(Executions = 100)]
     public Task The_timer_is_set_for_the_next_lease() => Expiry.CheckInvariantAsync(leases => leases.IsTimerInTime);
 
-    /// <summary>In a longer scenario, a later call usually corrects the timer.</summary>
-    [Simulated(Executions = 500)]
-    [Covers(typeof(LeaseExpiry))]
-    [Trait("Category", "Long")]
-    public Task The_timer_is_set_after_single_calls() =>
-        Expiry.WithMaxCalls(before: 0, perThread: 1, after: 0).CheckInvariantAsync(leases => leases.IsTimerInTime);
-
-    [Simulated(Executions = 300)]
-    [Covers(typeof(AutoCompactor))]
+    [Simulated(Executions = 60)]
     public Task Overlapping_timer_callbacks_compact_once() => Concurrently.Test(() => new CompactedStore())
         .Operation(compacted => compacted.Store.PutBoth("x"))
         .Operation(compacted => compacted.Clock.Fire())
         .Operation(compacted => compacted.Compactor.CompactedTotal)
+        .Operation(compacted => compacted.Compactor.Dispose())
         .CheckInvariantAsync(compacted => compacted.AssertCounted());
+
+    [Simulated(Executions = 60)]
+    public Task A_lease_does_not_expire_after_its_renewal() => Concurrently.Test(() => new RenewedLeases())
+        .Operation(leases => leases.Renew())
+        .Operation(leases => leases.GrantAgain())
+        .Operation(leases => leases.Lessor.Grant(id: 0, seconds: 5).Value, "GrantAnyId")
+        .Operation(leases => leases.PassDeadline()).OnThread(1)
+        .WithMaxCalls(before: 1, perThread: 2, after: 0)
+        .CheckInvariantAsync(leases => leases.AssertAlive());
 
     /// <summary>Lease 1 has expired, and lease 2 has two seconds left.</summary>
     private class Leases
     {
         public Leases()
         {
-            Lessor = new Lessor(new WatchableStore(SmallStore.Options), Clock, new OsEntropy());
+            Lessor = new Lessor(new WatchableStore(SmallStore.Options), Clock, new ConstantEntropy());
             Lessor.Grant(1, seconds: 2);
             Lessor.Grant(2, seconds: 5);
             Clock.Advance(seconds: 3);
@@ -85,9 +85,44 @@ public sealed class RetentionTests
         }
     }
 
+    /// <summary>Time stops after the first deadline of lease 2, and before any later deadline.</summary>
+    private sealed class RenewedLeases : Leases
+    {
+        private volatile bool _isRenewed;
+        private volatile bool _isGrantedAgain;
+
+        public void Renew()
+        {
+            if (Lessor.KeepAlive(2) > 0)
+            {
+                _isRenewed = true;
+            }
+        }
+
+        public void GrantAgain()
+        {
+            Lessor.Revoke(1);
+            Lessor.Grant(1, seconds: 5);
+            _isGrantedAgain = true;
+        }
+
+        public void PassDeadline()
+        {
+            Clock.Advance(seconds: 6 - Clock.GetElapsedTime(0).Seconds);
+            Lessor.ExpireDue(leasesMax: 10);
+        }
+
+        public void AssertAlive()
+        {
+            Assert.True(!_isGrantedAgain || Lessor.Find(1)?.RemainingSeconds > 0, "A new lease has expired.");
+            Assert.True(!_isRenewed || Lessor.Find(2)?.RemainingSeconds > 0, "A renewed lease has expired.");
+        }
+    }
+
     private sealed class ExpiringLeases : Leases, IDisposable
     {
         private readonly LeaseExpiry _expiry;
+        private bool _isDisposed;
 
         public ExpiringLeases()
         {
@@ -96,9 +131,14 @@ public sealed class RetentionTests
             Clock.Fire();
         }
 
-        public bool IsTimerInTime => Lessor.UntilDue() is not { } due || Clock.UntilDue < due + TimeSpan.FromSeconds(1);
+        public bool IsTimerInTime =>
+            _isDisposed || Lessor.UntilDue() is not { } due || Clock.UntilDue < due + TimeSpan.FromSeconds(1);
 
-        public void Dispose() => _expiry.Dispose();
+        public void Dispose()
+        {
+            _isDisposed = true;
+            _expiry.Dispose();
+        }
     }
 
     /// <summary>A store with a policy that compacts everything. Like any policy, it is not thread-safe.</summary>

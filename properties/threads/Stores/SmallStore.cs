@@ -49,20 +49,11 @@ internal static class SmallStore
     {
         foreach (var segment in store.Checkpoint().Unflushed)
         {
-            segment.Attach(new ValueFile([.. segment.Parts.SelectMany(static part => part.ToArray())]));
+            segment.Attach(new ValueFile(segment, number: 1));
         }
     }
 
     /// <summary>Moves live values to a new segment. Only one thread may do so at a time.</summary>
     public static void CompactSegments(this WatchableStore store) =>
         _ = store.Segments.Compact(long.MaxValue).LastOrDefault();
-
-    private sealed class ValueFile(byte[] bytes) : IValueFile
-    {
-        public long Number => 1;
-
-        public void Read(long offset, Span<byte> buffer) => bytes.AsSpan((int)offset, buffer.Length).CopyTo(buffer);
-
-        public Exception Damaged(long offset, string trouble, Bytes? key = null) => new InvalidDataException(trouble);
-    }
 }

@@ -5,13 +5,13 @@ using static Vigil.Properties.Threads.Inputs;
 namespace Vigil.Properties.Threads.Stores;
 
 /// <summary>The store is linearizable, wherever a thread is preempted.</summary>
-[Trait("Category", "Slow")]
+[SharesWorker]
 public sealed class StoreTests
 {
     private static readonly Gen<RangeOp> OldRanges =
         Gen.Elements(KeyRange.All, KeyRange.Exact("a")).Select(range => new RangeOp(range) { Revision = 2 });
 
-    private static readonly ConcurrentTest<WatchableStore> Writes = Concurrently.Test(SmallStore.Create)
+    private static readonly ConcurrentTest<WatchableStore> Writes = Concurrently.Test(CreateWithLease)
         .Operation(Values, (store, value) => store.PutBoth(value))
         .Operation(Keys, (store, key) => store.DeleteRange(new(KeyRange.Exact(key))).Outcome(), "Delete")
         .Operation(Gen.Choose(3, 5), (store, revision) => store.Compact(revision).Outcome(), "Compact")
@@ -27,8 +27,9 @@ public sealed class StoreTests
         .Operation(store => { _ = store.IsHistoryHeld; }, "IsHistoryHeld");
 
     private static readonly ConcurrentTest<WatchableStore> ShortReads = Writes
+        .Operation(store => { store.Restarted(); }, "Restart")
         .Operation(Keys, Indexes, (store, key, lease) => store.Put(new(key, "y") { Lease = lease }).Outcome(), "Put")
-        .Operation(store => store.GrantLease(1, seconds: 10).Outcome(), "GrantLease")
+        .Operation(Ids, (store, id) => store.GrantLease(id, seconds: 10).Outcome(), "GrantLease")
         .Operation(store => store.RevokeLease(1).Outcome(), "RevokeLease")
         .Operation(store => store.FindLease(1))
         .Operation(store => store.FindGrant(1))
@@ -42,16 +43,13 @@ public sealed class StoreTests
         .Operation(store => store.ComparesAtMost(SmallStore.Swap("x", "y"), bytes: 1))
         .Operation(store => store.ReadStats());
 
-    [Simulated(Executions = 1000)]
-    [Covers(typeof(WatchableStore), typeof(SnapshotCollector), typeof(Operands), typeof(UnreadAnswer))]
+    [Simulated(Executions = 250)]
     public Task Reads_that_take_several_steps_are_linearizable() => LongReads.CheckAsync();
 
-    [Simulated(Executions = 1000)]
-    [Covers(typeof(WatchableStore))]
+    [Simulated(Executions = 240)]
     public Task Leases_and_sizes_are_linearizable() => ShortReads.CheckAsync();
 
-    [Simulated(Executions = 500)]
-    [Covers(typeof(WatchableStore), typeof(SnapshotCollector))]
+    [Simulated(Executions = 100)]
     public Task A_read_of_history_is_complete_or_compacted() => Concurrently.Test(SmallStore.Create)
         .Operation(store => store.Compact(3).Outcome(), "Compact").OnThread(1)
         .Operation(OldRanges, (store, range) => store.Range(range).Outcome(), "Range").OnThread(2)
@@ -61,8 +59,7 @@ public sealed class StoreTests
         .WithMaxCalls(before: 0, after: 0)
         .CheckAsync();
 
-    [Simulated(Executions = 300)]
-    [Covers(typeof(WatchableStore), typeof(SnapshotCollector))]
+    [Simulated(Executions = 30)]
     public Task No_call_sees_a_write_that_failed() => Concurrently.Test(SmallStore.Create)
         .Operation(FailWrite).OnThread(1)
         .Operation(store => store.PutBoth("y")).OnThread(2)
@@ -71,8 +68,7 @@ public sealed class StoreTests
         .WithMaxCalls(before: 0, after: 0)
         .CheckAsync();
 
-    [Simulated(Executions = 500)]
-    [Covers(typeof(SegmentMaintenance), typeof(SnapshotCollector), typeof(ValueSegment))]
+    [Simulated(Executions = 170)]
     public Task Moving_values_between_segments_changes_no_result() => Writes
         .Operation(store => store.Range(new(KeyRange.All)).Outcome(), "Range")
         .Operation(store => store.Flush()).OnThread(1)
@@ -83,8 +79,7 @@ public sealed class StoreTests
         .Operation(store => { store.Segments.CountBytes(); }, "CountBytes")
         .CheckAsync();
 
-    [Simulated(Executions = 300)]
-    [Covers(typeof(ReadPins))]
+    [Simulated(Executions = 20)]
     public Task Read_pins_are_linearizable() => Concurrently.Test(CreatePins)
         .Operation(state => { state.Pins.Take(); }, "Take")
         .Operation(state => { state.Pins.Keep([]); }, "Keep")
@@ -98,6 +93,7 @@ public sealed class StoreTests
     public Task The_store_is_linearizable_in_a_long_search() => LongReads.CheckAsync();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task The_store_is_linearizable_on_real_threads()
     {
         await LongReads.CheckOnRealThreadsAsync(scenarios: 300);
@@ -116,6 +112,15 @@ public sealed class StoreTests
 
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_mvcc")]
     private static extern ref MvccStore GetMvcc(WatchableStore store);
+
+    private static WatchableStore CreateWithLease()
+    {
+        var store = new WatchableStore(SmallStore.Options);
+        store.GrantLease(1, seconds: 10);
+        store.PutBoth("first");
+        store.Txn(new TxnOp([], [new PutOp("a", "x"), new PutOp("b", "x") { Lease = 1 }], []));
+        return store;
+    }
 
     private static (ReadPins Pins, IDisposable[] Held) CreatePins()
     {

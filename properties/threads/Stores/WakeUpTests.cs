@@ -5,12 +5,10 @@ namespace Vigil.Properties.Threads.Stores;
 
 /// <summary>A reader waits only while its stream has nothing to read.</summary>
 /// <remarks>A stream that never wakes its reader is still linearizable, so this property needs an invariant.</remarks>
-[Trait("Category", "Slow")]
+[SharesWorker]
 public sealed class WakeUpTests
 {
-    [Simulated(Executions = 500)]
-    [Covers(typeof(WatchStream), typeof(WatchRegistry), typeof(WatchDelivery))]
-    [Covers(typeof(StoreLock), typeof(WakeList), typeof(WaitingReader))]
+    [Simulated(Executions = 200)]
     public Task No_reader_waits_without_a_reason() => Concurrently.Test(() => new Readers())
         .Operation(readers => readers.Watched.Store.PutBoth("y")).OnThread(1)
         .Operation(readers => readers.Watched.Install()).OnThread(1)

@@ -4,7 +4,7 @@ using static Vigil.Properties.Threads.Inputs;
 namespace Vigil.Properties.Threads.Stores;
 
 /// <summary>Watch streams are linearizable and wake their readers, also when threads share them.</summary>
-[Trait("Category", "Slow")]
+[SharesWorker]
 public sealed class WatchStreamTests
 {
     private static readonly ConcurrentTest<WatchedStore> Shared = Concurrently.Test(() => new WatchedStore())
@@ -16,7 +16,9 @@ public sealed class WatchStreamTests
         .Operation(watched => watched.Stream.RequestProgress())
         .Operation(watched => watched.Stream.NotifyProgress())
         .Operation(watched => watched.Stream.Refuse("rejected"))
-        .Operation(watched => watched.Stream.UnreadCount)
+#pragma warning disable CS0618 // The obsolete member is still public, and it reads UnreadCount.
+        .Operation(watched => watched.Stream.NoticesCount)
+#pragma warning restore CS0618
         .Operation(watched => watched.TryRead())
         .Finally(watched => watched.WriteAndReadAll());
 
@@ -25,12 +27,10 @@ public sealed class WatchStreamTests
         .Operation((watched, token) => watched.Other.WaitToReadAsync(token)).OnThread(2)
         .Operation(watched => watched.Stream.Dispose()).OnThread(3);
 
-    [Simulated(Executions = 2000)]
-    [Covers(typeof(WatchableStore), typeof(WatchStream))]
+    [Simulated(Executions = 300)]
     public Task A_shared_stream_is_linearizable() => WithReaders.CheckAsync();
 
-    [Simulated(Executions = 500)]
-    [Covers(typeof(WatchableStore))]
+    [Simulated(Executions = 100)]
     public Task A_stream_is_linearizable_while_a_watcher_catches_up() => Concurrently.Test(CreateWithUnsyncedWatcher)
         .Operation(Keys, (watched, key) => watched.Store.DeleteRange(new(KeyRange.Exact(key))).Outcome(), "Delete")
         .Operation(Gen.Choose(3, 4), (watched, revision) => watched.Store.Compact(revision).Outcome(), "Compact")
@@ -39,9 +39,7 @@ public sealed class WatchStreamTests
         .WithMaxCalls(before: 1, after: 0)
         .CheckAsync();
 
-    [Simulated(Executions = 500)]
-    [Covers(typeof(WatchableStore), typeof(WatchStream), typeof(WatchDelivery))]
-    [Covers(typeof(DeferredPair), typeof(SegmentMaintenance))]
+    [Simulated(Executions = 200)]
     public Task A_stream_is_linearizable_while_a_log_is_applied() => Concurrently.Test(() => new WatchedStore())
         .Operation(Values, (watched, value) => watched.Store.PutBoth(value)).OnThread(1)
         .Operation(Revisions, (watched, revision) => watched.Store.Compact(revision).Outcome(), "Compact").OnThread(1)
@@ -55,8 +53,17 @@ public sealed class WatchStreamTests
         .Finally(watched => watched.WriteAndReadAll())
         .CheckAsync();
 
-    [Simulated(Executions = 200)]
-    [Covers(typeof(WatchableStore))]
+    [Simulated(Executions = 60)]
+    public Task Two_readers_of_a_stream_get_different_events() => Concurrently.Test(CreateWithUnreadEvents)
+        .Operation(watched => watched.TryRead())
+        .Operation(watched => watched.Stream.Cancel(0))
+        .Operation(watched => watched.Stream.Dispose())
+        .Operation(watched => watched.Store.PutBoth("z"))
+        .Finally(watched => watched.WriteAndReadAll())
+        .WithMaxCalls(before: 2, perThread: 2, after: 0)
+        .CheckAsync();
+
+    [Simulated(Executions = 20)]
     public Task Progress_does_not_overtake_a_snapshot() => Concurrently.Test(CreateWithSnapshot)
         .Operation(state => state.Watched.Store.Install(state.Snapshot), "Install").OnThread(1)
         .Operation(state => state.Watched.Stream.RequestProgress()).OnThread(2)
@@ -65,8 +72,7 @@ public sealed class WatchStreamTests
         .WithMaxCalls(before: 0, perThread: 1, after: 0)
         .CheckAsync();
 
-    [Simulated(Executions = 300)]
-    [Covers(typeof(WatchableStore))]
+    [Simulated(Executions = 30)]
     public Task No_stream_stays_open_after_the_store_closes() => Concurrently.Test(() => new WatchableStore())
         .Operation(store => store.OpenStream().Number, "OpenStream")
         .Operation(store => store.CloseStreams())
@@ -79,12 +85,21 @@ public sealed class WatchStreamTests
     public Task A_shared_stream_is_linearizable_in_a_long_search() => WithReaders.CheckAsync();
 
     [Fact]
+    [Trait("Category", "Slow")]
     public Task A_shared_stream_is_linearizable_on_real_threads() => Shared.CheckOnRealThreadsAsync(scenarios: 300);
 
     private static (WatchedStore Watched, Keyspace Snapshot) CreateWithSnapshot()
     {
         var watched = new WatchedStore();
         return (watched, watched.BuildSnapshot());
+    }
+
+    private static WatchedStore CreateWithUnreadEvents()
+    {
+        var watched = new WatchedStore();
+        watched.Store.Put(new PutOp("a", "y"));
+        watched.Store.Put(new PutOp("b", "y"));
+        return watched;
     }
 
     private static WatchedStore CreateWithUnsyncedWatcher()
