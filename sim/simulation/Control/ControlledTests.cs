@@ -90,6 +90,15 @@ internal sealed class ControlledTests
             path, settings, worker, lists ? (await worker.RunAsync(request, onProgress: null, stop)).Tests : []);
     }
 
+    /// <summary>Opens a loaded test assembly for its classes that have a <see cref="SharesWorkerAttribute"/>.</summary>
+    public static async Task<ControlledTests> OpenSharedAsync(string path, Action<string> onStep)
+    {
+        var runtime = InstalledRuntime.For(path);
+        var worker = new Worker((await ControlledFramework.GetForOneProcessAsync(runtime, onStep, default)).Host);
+        var listed = await worker.RunAsync(new WorkerRequest(path) { SharesWorker = true, Escalates = true });
+        return new ControlledTests(path, settings: null, worker, listed.Tests);
+    }
+
     /// <summary>
     /// Runs a test under one schedule after another until it fails or its budget is spent. A failure is shrunk, and
     /// then repeated in a fresh process, which rules out state left by earlier executions.

@@ -24,8 +24,8 @@ internal sealed record TestSearch(ScheduleOptions Options)
     /// <summary>
     /// The opened test assemblies. Each is opened only once, since that may take a minute, or fail after one.
     /// </summary>
-    private static readonly ConcurrentDictionary<(string Assembly, bool Lists), Lazy<Task<ControlledTests>>> Opened =
-        new();
+    private static readonly ConcurrentDictionary<(string Assembly, bool Lists, bool IsShared),
+        Lazy<Task<ControlledTests>>> Opened = new();
 
     /// <summary>The searches of marked methods, for frameworks that run each row of a theory as a test.</summary>
     private static readonly ConcurrentDictionary<(Type, string), Lazy<Task<TestOutcome>>> Marked = new();
@@ -104,7 +104,7 @@ internal sealed record TestSearch(ScheduleOptions Options)
 
     private async Task<TestOutcome> RunAsync(Type type, string method, CancellationToken stop)
     {
-        var tests = await OpenAsync(type.Assembly.Location, lists: true);
+        var tests = await OpenAsync(type.Assembly.Location, lists: true, Options.SharesWorker);
         var fullName = $"{type.FullName}.{method}";
         List<TestOutcome> outcomes = [];
         foreach (var name in RowsOf(tests, fullName))
@@ -184,9 +184,12 @@ internal sealed record TestSearch(ScheduleOptions Options)
             : Settings.PasteSeed(options.Seed, label);
     }
 
-    private static Task<ControlledTests> OpenAsync(string assembly, bool lists) => Opened.GetOrAdd(
-        (assembly, lists),
-        static key => new Lazy<Task<ControlledTests>>(
-            () => ControlledTests.OpenAsync(
-                key.Assembly, static step => Console.Error.WriteLine(step + " …"), key.Lists))).Value;
+    private static Task<ControlledTests> OpenAsync(string assembly, bool lists, bool isShared = false) =>
+        Opened.GetOrAdd(
+            (assembly, lists, isShared),
+            static key => new Lazy<Task<ControlledTests>>(() => key.IsShared
+                ? ControlledTests.OpenSharedAsync(key.Assembly, PrintStep)
+                : ControlledTests.OpenAsync(key.Assembly, PrintStep, key.Lists))).Value;
+
+    private static void PrintStep(string step) => Console.Error.WriteLine(step + " …");
 }

@@ -25,21 +25,33 @@ internal sealed class ControlledFramework
     /// <summary>The path of its <c>dotnet</c> host.</summary>
     public string Host => Path.Combine(Root, OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet");
 
+    private static string Cache =>
+        Environment.GetEnvironmentVariable(CacheVariable) is { Length: > 0 } named ? named : DefaultCache();
+
     /// <summary>Returns the copy of an installed .NET, and builds it first if it is missing.</summary>
     /// <param name="runtime">The installed .NET.</param>
     /// <param name="onStep">Called with a description of each step that takes long; null for no callback.</param>
     /// <param name="stop">Cancels the build, and removes its incomplete results.</param>
     /// <exception cref="FrameworkException">It can't be built. The message says why, and what to do.</exception>
     public static Task<ControlledFramework> GetAsync(
-        InstalledRuntime runtime, Action<string>? onStep = null, CancellationToken stop = default) => GetAsync(
-            runtime,
-            Environment.GetEnvironmentVariable(CacheVariable) is { Length: > 0 } named ? named : DefaultCache(),
-            onStep,
-            stop);
+        InstalledRuntime runtime, Action<string>? onStep = null, CancellationToken stop = default) =>
+        GetAsync(runtime, Cache, onStep, stop);
 
-    /// <summary>The same with a given cache folder.</summary>
-    internal static async Task<ControlledFramework> GetAsync(
-        InstalledRuntime runtime, string cache, Action<string>? onStep, CancellationToken stop)
+    /// <summary>
+    /// Returns a copy for a single process. A missing copy is built without precompiled code, because precompiling
+    /// takes longer than it saves in that process.
+    /// </summary>
+    public static Task<ControlledFramework> GetForOneProcessAsync(
+        InstalledRuntime runtime, Action<string>? onStep, CancellationToken stop) =>
+        GetAsync(runtime, Cache, precompiles: Directory.Exists(RootIn(Cache, runtime)), onStep, stop);
+
+    /// <summary>Returns the precompiled copy in a given cache folder.</summary>
+    internal static Task<ControlledFramework> GetAsync(
+        InstalledRuntime runtime, string cache, Action<string>? onStep, CancellationToken stop) =>
+        GetAsync(runtime, cache, precompiles: true, onStep, stop);
+
+    private static async Task<ControlledFramework> GetAsync(
+        InstalledRuntime runtime, string cache, bool precompiles, Action<string>? onStep, CancellationToken stop)
     {
         if (!OperatingSystem.IsLinux() && !OperatingSystem.IsWindows())
         {
@@ -48,7 +60,7 @@ internal sealed class ControlledFramework
                 + "Run these tests in a Linux container.");
         }
 
-        var root = RootIn(cache, runtime);
+        var root = RootIn(cache, runtime) + (precompiles ? "" : "-il");
         if (Directory.Exists(root))
         {
             return new ControlledFramework(root);
@@ -66,7 +78,7 @@ internal sealed class ControlledFramework
                     Directory.Delete(left, recursive: true);
                 }
 
-                await MakeAsync(runtime, root, onStep, stop);
+                await MakeAsync(runtime, root, precompiles, onStep, stop);
             }
 
             return new ControlledFramework(root);
@@ -126,7 +138,7 @@ internal sealed class ControlledFramework
     }
 
     private static async Task MakeAsync(
-        InstalledRuntime runtime, string root, Action<string>? onStep, CancellationToken stop)
+        InstalledRuntime runtime, string root, bool precompiles, Action<string>? onStep, CancellationToken stop)
     {
         var scratch = $"{root}.{Environment.ProcessId}";
         var made = Path.Combine(scratch, "dotnet");
@@ -150,7 +162,9 @@ internal sealed class ControlledFramework
                     coreLib, Path.Combine(runtime.Folder, file), Path.Combine(assemblies, file), gates[name]);
             }
 
-            var finished = await PrecompileAsync(new NativeCompiler(runtime, scratch), coreLib, root, onStep, stop);
+            var finished = precompiles
+                ? await PrecompileAsync(new NativeCompiler(runtime, scratch), coreLib, root, onStep, stop)
+                : coreLib;
             File.Move(finished, Path.Combine(assemblies, Path.GetFileName(coreLib)), overwrite: true);
             // Moved last, so that the folder is complete whenever it exists.
             Directory.Move(made, root);

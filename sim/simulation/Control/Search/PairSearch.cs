@@ -9,7 +9,7 @@ namespace Vigil.Sim.Control.Search;
 /// <remarks>
 /// Each scenario first runs in both orders without preemption, which lists the accesses of its threads. It then runs
 /// once for each access that conflicted with another thread without a common lock. Entering a lock is such an access.
-/// The budget may end the search, so preemptions that resemble earlier preemptions come last.
+/// The budget may end the search, so the places in the code take turns, each with one operation after another.
 /// </remarks>
 /// <param name="basis">What all plans have in common.</param>
 /// <param name="inputs">The generated inputs of the test, one for each of its checks.</param>
@@ -59,14 +59,21 @@ internal sealed class PairSearch(ExecutionPlan basis, IReadOnlyList<GeneratedInp
             : [string.Create(culture, $"also {_pairs:n0} {noun} of operations from {States} states ({done})")];
     }
 
-    /// <summary>The user's locks and possible data races come up most often, and code of packages least often.</summary>
+    /// <summary>A place gets a turn in one of this many rounds. The user's locks get the most turns.</summary>
     private static int IntervalOf(SharedUse use)
     {
-        var ofKind = use.IsLock || use.Kind is UseKind.Read or UseKind.Write ? 1
-            : use.Kind is UseKind.MemoryRead or UseKind.MemoryWrite ? 8
-            : 2;
-        return ofKind * (use.Owner == CodeOwner.Project ? 1 : use.IsOwn ? 4 : 16);
+        var isOfAsyncIterator = use.Name.StartsWith("ManualResetValueTaskSourceCore.", StringComparison.Ordinal);
+        var ofKind = use.IsLock ? 1 : isOfAsyncIterator ? 32 : 3;
+        var ofOwner = use.Owner == CodeOwner.Project ? 1 : use.IsOwn ? 4 : 16;
+        return ofKind * ofOwner;
     }
+
+    private static IEnumerable<Preemption> AlternateOperations(IEnumerable<Preemption> preemptions) =>
+        from preemption in preemptions
+        group preemption by preemption.Scenario.LaterOperation(preemption.Schedule.IsReversed) into ofOperation
+        from entry in ofOperation.Index()
+        orderby entry.Index
+        select entry.Item;
 
     private IEnumerable<(ExecutionPlan, IChooser)> PlanBothOrders(PairScenario scenario)
     {
@@ -110,24 +117,25 @@ internal sealed class PairSearch(ExecutionPlan basis, IReadOnlyList<GeneratedInp
             _possiblePreemptions++;
             if (visit <= MaxVisits)
             {
-                var next = use.IsLock ? accesses.ElementAtOrDefault(index + 1) : null;
-                var kind = new PreemptionKind(use, next, scenario.LaterOperation(isReversed));
-                _preemptions.Add(new Preemption(scenario, new PairSchedule(isReversed, use.Site, visit), kind));
+                var afterLock = use.IsLock ? accesses.ElementAtOrDefault(index + 1) : null;
+                var schedule = new PairSchedule(isReversed, use.Site, visit);
+                _preemptions.Add(new Preemption(scenario, schedule, use, afterLock));
             }
         }
     }
 
     private IEnumerable<(ExecutionPlan, IChooser)> PlanPreemptions()
     {
-        var shuffled = _preemptions.Index().OrderBy(entry => StepId.Mix(seed, (ulong)entry.Index));
+        var shuffled = _preemptions.Index().OrderBy(entry => StepId.Mix(seed, (ulong)entry.Index))
+            .Select(static entry => entry.Item);
         var ordered =
-            from similar in shuffled.Select(static entry => entry.Item).GroupBy(static preemption => preemption.Kind)
-            from entry in similar.Index()
-            orderby (entry.Index + 1L) * IntervalOf(similar.Key.Use), entry.Index
+            from place in shuffled.GroupBy(static preemption => (preemption.Use, preemption.AfterLock))
+            from entry in AlternateOperations(place).Index()
+            orderby (entry.Index + 1L) * IntervalOf(place.Key.Use), entry.Index
             select entry.Item;
-        foreach (var (scenario, schedule, kind) in ordered)
+        foreach (var (scenario, schedule, use, _) in ordered)
         {
-            var plan = basis with { Inputs = scenario.Choices, Focus = new HashSet<string> { kind.Use.Site } };
+            var plan = basis with { Inputs = scenario.Choices, Focus = new HashSet<string> { use.Site } };
             yield return (plan, scenario.ChooserFor(schedule));
         }
     }
@@ -145,11 +153,10 @@ internal sealed class PairSearch(ExecutionPlan basis, IReadOnlyList<GeneratedInp
         }
     }
 
-    private sealed record Preemption(PairScenario Scenario, PairSchedule Schedule, PreemptionKind Kind);
-
-    /// <summary>What similar preemptions have in common.</summary>
+    /// <summary>A scenario with one preemption.</summary>
+    /// <param name="Scenario">The scenario.</param>
+    /// <param name="Schedule">The schedule.</param>
     /// <param name="Use">The access before which the thread is preempted.</param>
-    /// <param name="Next">The access after a lock, which distinguishes the callers of a method that locks.</param>
-    /// <param name="Operation">The operation that starts later.</param>
-    private readonly record struct PreemptionKind(SharedUse Use, SharedUse? Next, string Operation);
+    /// <param name="AfterLock">The access after a lock, which distinguishes the callers of a method that locks.</param>
+    private sealed record Preemption(PairScenario Scenario, PairSchedule Schedule, SharedUse Use, SharedUse? AfterLock);
 }
