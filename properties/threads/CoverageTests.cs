@@ -13,6 +13,7 @@ namespace Vigil.Properties.Threads;
 
 /// <summary>Checks which code ran beside another thread in the searches of this project.</summary>
 /// <remarks>A process runs each search only once, so these tests reuse the results of the other tests.</remarks>
+[Trait("Size", "Large")]
 public sealed partial class CoverageTests
 {
     private const BindingFlags AnyField =
@@ -53,7 +54,7 @@ public sealed partial class CoverageTests
 
         var coverage = await MeasureAsync(Searches);
 
-        var missing = documented.Except(coverage.SelectMany(static search => search.Classes.Keys)).ToList();
+        var missing = documented.FindAll(name => coverage.TrueForAll(search => search.CountMembersOf(name) == 0));
         Assert.Contains(nameof(WatchableStore), documented);
         Assert.True(missing.Count == 0, $"Declare operations that reach each class:\n{string.Join('\n', missing)}");
     }
@@ -78,7 +79,7 @@ public sealed partial class CoverageTests
         !search.CustomAttributes.Concat(search.ReflectedType!.CustomAttributes)
             .Any(static trait => trait.ConstructorArguments is [{ Value: "Category" }, _]);
 
-    /// <summary>The classes of the core and the embedded store, and of the watch in the client and the server.</summary>
+    /// <summary>The classes of the core, the embedded store, and the watch in the client and the server.</summary>
     private static IEnumerable<Type> FindCoreClasses() => typeof(WatchableStore).Assembly.GetTypes()
         .Concat(typeof(VigilStore).Assembly.GetTypes())
         .Concat(typeof(VigilClient).Assembly.GetTypes().Where(IsOfClientWatch))
@@ -86,7 +87,8 @@ public sealed partial class CoverageTests
         .Where(static type => !IsNeverShared(type));
 
     private static bool IsOfClientWatch(Type type) =>
-        type.Namespace == typeof(WatchHub).Namespace || WatchClassName().IsMatch(type.Name);
+        type.Namespace == typeof(WatchHub).Namespace
+        || (type.Namespace == typeof(VigilClient).Namespace && WatchClassName().IsMatch(type.Name));
 
     private static bool StartsClientWatch(CoveredPlace place) =>
         place.Description.StartsWith($"{nameof(VigilClient)}.{nameof(VigilClient.Watch)}", StringComparison.Ordinal);
@@ -94,7 +96,8 @@ public sealed partial class CoverageTests
     /// <summary>Requests, results and exceptions are immutable, and a policy is not thread-safe.</summary>
     private static bool IsNeverShared(Type type) => type.IsPublic
         && (type.IsValueType || type.GetMethod("<Clone>$") is not null || type.IsAssignableTo(typeof(Exception))
-            || type.IsAssignableTo(typeof(ICompactionPolicy)));
+            || type.IsAssignableTo(typeof(ICompactionPolicy))
+            || type.Name is nameof(Event) or nameof(KeyValue) or nameof(StoreSnapshot));
 
     private static string NameOf(Type type) => type.Name.Split('`')[0];
 

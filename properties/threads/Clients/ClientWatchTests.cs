@@ -30,6 +30,7 @@ public sealed class ClientWatchTests
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Category", "Long")]
+    [Trait("Size", "Large")]
     public Task Watches_miss_nothing_in_a_long_search(bool mergesWatches) => CheckReconnectsAsync(mergesWatches);
 
     [Simulated(Executions = 20)]
@@ -92,7 +93,8 @@ public sealed class ClientWatchTests
         {
             var fromHistory = AllKeys with { StartRevision = 2, Resync = true };
             var fromNow = AllKeys with { CreatedNotify = true, Resync = true };
-            All = [new(watch, fromHistory), new(watch, fromHistory), new(watch, fromNow)];
+            var withProbes = fromHistory with { RequireLeader = true };
+            All = [new(watch, withProbes), new(watch, fromHistory), new(watch, fromNow)];
             All[0].Start();
         }
     }

@@ -49,7 +49,7 @@ internal sealed class RevisionLog
         private bool HasFailed =>
             options.Health is SharedWatch && Volatile.Read(ref log._failures) > _failuresBefore;
 
-        public Task RequestProgressAsync()
+        public Task RequestProgressAsync(long minRevision)
         {
             Volatile.Write(ref _owesProgress, true);
             log.WakeAll();

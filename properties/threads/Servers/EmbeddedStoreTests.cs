@@ -50,6 +50,7 @@ public sealed class EmbeddedStoreTests
 
     [Simulated(Executions = 40)]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Linux")]
     [Trait("Size", "Large")]
     public Task A_write_to_disk_during_disposal_completes_or_is_rejected() => Concurrently.Test(OpenOnDisk)
         .Operation(open => open.Store.PutAsync("a", "x"))

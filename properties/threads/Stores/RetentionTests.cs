@@ -10,12 +10,6 @@ public sealed class RetentionTests
 {
     private static readonly Gen<int> Seconds = Gen.Elements(2, 5);
 
-    private static readonly ConcurrentTest<ExpiringLeases> Expiry = Concurrently.Test(() => new ExpiringLeases())
-        .Operation(Ids, Seconds, (leases, id, seconds) => leases.Lessor.Grant(id, seconds).Outcome(), "Grant")
-        .Operation(Ids, (leases, id) => leases.Lessor.Revoke(id).Outcome(), "Revoke")
-        .Operation(leases => leases.Clock.Fire())
-        .Operation(leases => leases.Dispose()).OnThread(3);
-
     [Simulated(Executions = 100)]
     public Task Grants_and_revocations_are_linearizable() => Concurrently.Test(() => new Leases())
         .Operation(Ids, Seconds, (leases, id, seconds) => leases.Lessor.Grant(id, seconds).Outcome(), "Grant")
@@ -42,8 +36,17 @@ public sealed class RetentionTests
         .Finally(leases => leases.ReadState())
         .CheckAsync();
 
-    [Simulated(Executions = 100)]
-    public Task The_timer_is_set_for_the_next_lease() => Expiry.CheckInvariantAsync(leases => leases.IsTimerInTime);
+    [Simulated(Executions = 60)]
+    [InlineData(true)]
+    [InlineData(false)]
+    public Task The_timer_is_set_for_the_next_lease(bool isStarted) => Concurrently
+        .Test(() => new ExpiringLeases(isStarted))
+        .Operation(Ids, Seconds, (leases, id, seconds) => leases.Lessor.Grant(id, seconds).Outcome(), "Grant")
+        .Operation(Ids, (leases, id) => leases.Lessor.Revoke(id).Outcome(), "Revoke")
+        .Operation(leases => leases.FireTimer())
+        .Operation(Ids, (leases, id) => leases.EndLease(id)).OnThread(3)
+        .Operation(leases => leases.StartOrStop()).OnThread(3)
+        .CheckInvariantAsync(leases => leases.IsTimerInTime);
 
     [Simulated(Executions = 60)]
     public Task Overlapping_timer_callbacks_compact_once() => Concurrently.Test(() => new CompactedStore())
@@ -121,23 +124,47 @@ public sealed class RetentionTests
 
     private sealed class ExpiringLeases : Leases, IDisposable
     {
-        private readonly LeaseExpiry _expiry;
+        private volatile LeaseExpiry? _expiry;
         private bool _isDisposed;
 
-        public ExpiringLeases()
+        public ExpiringLeases(bool isStarted)
         {
+            Lessor.Revoke(1);
             Lessor.Revoke(2);
-            _expiry = new LeaseExpiry(Lessor, Clock);
-            Clock.Fire();
+            _expiry = isStarted ? new LeaseExpiry(Lessor, Clock) : null;
         }
 
-        public bool IsTimerInTime =>
-            _isDisposed || Lessor.UntilDue() is not { } due || Clock.UntilDue < due + TimeSpan.FromSeconds(1);
+        public bool IsTimerInTime => _expiry is null || _isDisposed
+            || Lessor.UntilDue() is not { } due || Clock.UntilDue < due + TimeSpan.FromSeconds(1);
+
+        public void FireTimer()
+        {
+            if (_expiry is not null)
+            {
+                Clock.Fire();
+            }
+        }
+
+        /// <summary>Lets a lease expire, which makes the timer pause.</summary>
+        public void EndLease(int id)
+        {
+            if (Lessor.Find(id) is { } lease)
+            {
+                Lessor.Limit(lease, TimeSpan.Zero);
+                FireTimer();
+            }
+        }
+
+        public void StartOrStop()
+        {
+            Dispose();
+            _expiry ??= new LeaseExpiry(Lessor, Clock);
+        }
 
         public void Dispose()
         {
-            _isDisposed = true;
-            _expiry.Dispose();
+            _isDisposed = _expiry is not null;
+            _expiry?.Dispose();
         }
     }
 

@@ -90,10 +90,12 @@ public sealed class StoreTests
 
     [Simulated(Executions = 10_000, Seed = 100_000)]
     [Trait("Category", "Long")]
+    [Trait("Size", "Large")]
     public Task The_store_is_linearizable_in_a_long_search() => LongReads.CheckAsync();
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Size", "Large")]
     public async Task The_store_is_linearizable_on_real_threads()
     {
         await LongReads.CheckOnRealThreadsAsync(scenarios: 300);

@@ -18,21 +18,29 @@ public sealed class WakeUpTests
         .Operation(readers => readers.Stream.RequestProgress())
         .Operation(readers => readers.Stream.NotifyProgress())
         .Operation(readers => readers.Stream.Refuse("rejected"))
+        .Operation(readers => readers.OpenAnother()).OnThread(2)
         .Operation(readers => readers.Watched.Other.Dispose(), "CloseOther").OnThread(3)
         .Operation(readers => readers.Dispose(), "CancelReaders").OnThread(3)
         .CheckInvariantAsync(readers => readers.AssertIdle());
 
-    /// <summary>Reads both streams of a store in the background.</summary>
+    /// <summary>Reads all streams of a store in the background.</summary>
     private sealed class Readers : IDisposable
     {
         private readonly CancellationTokenSource _stop = new();
-        private readonly (WatchStream Stream, Task Reading)[] _readers;
+        private readonly List<(WatchStream Stream, Task Reading)> _readers;
 
         public Readers() => _readers = [(Stream, ReadAsync(Stream)), (Watched.Other, ReadAsync(Watched.Other))];
 
         public WatchedStore Watched { get; } = new();
 
         public WatchStream Stream => Watched.Stream;
+
+        public void OpenAnother()
+        {
+            var stream = Watched.Store.OpenStream();
+            stream.Create(new WatchOptions { Range = KeyRange.All });
+            _readers.Add((stream, ReadAsync(stream)));
+        }
 
         public void Dispose() => _stop.Cancel();
 

@@ -82,10 +82,12 @@ public sealed class WatchStreamTests
 
     [Simulated(Executions = 10_000, Seed = 100_000)]
     [Trait("Category", "Long")]
+    [Trait("Size", "Large")]
     public Task A_shared_stream_is_linearizable_in_a_long_search() => WithReaders.CheckAsync();
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Size", "Large")]
     public Task A_shared_stream_is_linearizable_on_real_threads() => Shared.CheckOnRealThreadsAsync(scenarios: 300);
 
     private static (WatchedStore Watched, Keyspace Snapshot) CreateWithSnapshot()

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Xml.Linq;
 using Vigil.Sim.Control;
+using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Harness.Scoring;
 
@@ -11,11 +12,13 @@ internal sealed class ThreadSafetyTests
 {
     private const string Assembly = "Vigil.Properties.Threads";
     private const int ShortSearchExecutions = 100;
+    private const int MaxTestsPerMutant = 8;
 
     private readonly ScoreFolder _folder;
     private readonly ScoreLimits _limits;
     private readonly ControlledTests _original;
     private readonly Lock _reporting = new();
+    private readonly ConcurrentDictionary<string, ThreadCoverage> _coverage = new();
 
     /// <summary>The test that last killed a mutant of each member and file. It is tried first.</summary>
     private readonly ConcurrentDictionary<string, string> _lastKillers = new();
@@ -45,6 +48,7 @@ internal sealed class ThreadSafetyTests
     public async Task TryAsync(IReadOnlyList<SourceMutant> mutants, Action<TrialResult> onResult)
     {
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = _limits.Workers };
+        await Parallel.ForEachAsync(mutants.Count > 0 ? ListSmallTests() : [], parallel, MeasureCoverageAsync);
         await Parallel.ForEachAsync(mutants.SelectMany(FindTests).Distinct(), parallel, CheckOriginalAsync);
         await Parallel.ForEachAsync(mutants, parallel, async (mutant, stop) =>
         {
@@ -56,17 +60,34 @@ internal sealed class ThreadSafetyTests
         });
     }
 
-    private static bool Has(ListedTest test, string trait, string value) =>
-        test.Traits.Contains(KeyValuePair.Create(trait, value));
-
-    /// <summary>Leaves out the tests that start real servers, which take too long for each execution.</summary>
-    private IEnumerable<string> FindTests(SourceMutant mutant) => _original.Tests
-        .Where(test => Has(test, "Covers", Path.GetFileNameWithoutExtension(mutant.File)))
-        .Where(static test => !Has(test, "Size", "Large"))
-        .OrderByDescending(test => test.Name == _lastKillers.GetValueOrDefault(mutant.Member))
-        .ThenByDescending(test => test.Name == _lastKillers.GetValueOrDefault(mutant.File))
-        .ThenBy(static test => test.Traits.Count)
+    /// <summary>Leaves out the large tests, which start servers, use real threads, or repeat other tests.</summary>
+    private IEnumerable<string> ListSmallTests() => _original.Tests
+        .Where(static test => !test.Traits.Contains(KeyValuePair.Create("Size", "Large")))
         .Select(static test => test.Name);
+
+    /// <summary>Prefers the tests that ran the mutated member beside another thread, and most of its class.</summary>
+    private IEnumerable<string> FindTests(SourceMutant mutant)
+    {
+        var mutatedClass = mutant.Member.Split('.')[0];
+        var covering =
+            from test in _coverage.OrderBy(static test => test.Key, StringComparer.Ordinal)
+            let members = test.Value.CountMembersOf(mutatedClass)
+            where members > 0
+            orderby test.Value.Members.Contains(mutant.Member) descending, members descending
+            select test.Key;
+        return covering.Take(MaxTestsPerMutant)
+            .OrderByDescending(test => test == _lastKillers.GetValueOrDefault(mutant.Member))
+            .ThenByDescending(test => test == _lastKillers.GetValueOrDefault(mutant.File));
+    }
+
+    private async ValueTask MeasureCoverageAsync(string test, CancellationToken stop)
+    {
+        var options = Search with { Executions = ShortSearchExecutions, SharesWorker = true };
+        if ((await _original.SearchAsync(test, options, onProgress: null, stop)).Coverage is { } coverage)
+        {
+            _coverage[test] = coverage;
+        }
+    }
 
     private async ValueTask CheckOriginalAsync(string test, CancellationToken stop)
     {

@@ -39,6 +39,45 @@ public sealed class ScenarioSearchTests
     }
 
     [Theory]
+    [InlineData("Window_in_a_loop")]
+    [InlineData("Window_in_background_work")]
+    [InlineData("Window_in_a_second_check")]
+    public async Task A_single_preemption_is_found_among_the_pairs_and_again_from_its_seed(string name)
+    {
+        var (tests, test) = (await Opened.Value, $"{Tests}.PairTests.{name}");
+        var options = new ScheduleOptions { Executions = 50, ShrinkTime = TimeSpan.Zero };
+
+        var result = await tests.SearchAsync(test, options);
+
+        Assert.NotNull(result.Failure);
+        Assert.Contains(GeneratedInputs.PairSuffix, result.Failure.Schedule, StringComparison.Ordinal);
+        Assert.Null(result.Failure.Doubt ?? result.Restart);
+        var (first, last) = (result.Seeds!.First, result.Seeds.Last);
+        var again = await tests.SearchAsync(test, options with { Seed = first, Executions = (int)(last - first + 1) });
+        Assert.Equal(result.Failure.Found.Hash, again.Failure?.Found.Hash);
+    }
+
+    [Theory]
+    [InlineData(2, @"6 pairs of operations from 3 states \(10 of 36 orders, no preemption\)")]
+    [InlineData(100, @"6 pairs of operations from 3 states \((\d+) of \1 single preemptions\)")]
+    public async Task A_pass_says_how_much_of_the_pairs_has_run(int executions, string pattern)
+    {
+        var result = await (await Opened.Value).SearchAsync(
+            $"{Tests}.CorrectTests.Stock", Options with { Executions = executions });
+        Assert.Matches(pattern, result.Explored);
+        Assert.Equal(executions, result.Executions);
+    }
+
+    [Fact]
+    public async Task A_schedule_of_a_sampled_scenario_from_an_earlier_release_replays()
+    {
+        var path = Path.Combine(Repository.Root, "tests", "fixtures", "operations", "1effb062.schedule.json");
+        var schedule = SimulationSchedule.Read(await File.ReadAllTextAsync(path));
+        var replay = await (await Opened.Value).ReplayAsync(schedule.Test, schedule, false, null, default);
+        Assert.Equal(schedule.Hash, replay?.Hash);
+    }
+
+    [Theory]
     [InlineData("Stock_is_never_negative", "The invariant `stock => stock.Count >= 0` is violated")]
     [InlineData("Unsynchronized_list", @"(?s)^RACE .*scenario .*Add\(1\) → running")]
     [InlineData("Unexpected_exception", @"(?s)Find\(\) → throws KeyNotFoundException.*BrokenTests.cs:line")]

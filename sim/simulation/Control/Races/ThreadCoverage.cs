@@ -8,17 +8,23 @@ internal sealed record CoveredPlace(string Class, string Description, bool IsCov
 
 /// <summary>The code that ran beside another thread in the executions of a search.</summary>
 /// <param name="Places">All measured places of the loaded projects.</param>
-/// <param name="Classes">For each class that ran beside another thread, the number of its accesses that did.</param>
-internal sealed record ThreadCoverage(IReadOnlyList<CoveredPlace> Places, IReadOnlyDictionary<string, int> Classes)
+/// <param name="Members">The members that ran beside another thread, as <c>Class.Member</c>.</param>
+internal sealed record ThreadCoverage(IReadOnlyList<CoveredPlace> Places, IReadOnlyList<string> Members)
 {
     /// <summary>Describes the coverage of the uses that ran beside another thread.</summary>
     public static ThreadCoverage Of(IReadOnlySet<SharedUse> covered)
     {
         var places = SharedUses.All.Where(static use => use.Owner == CodeOwner.Project && IsMeasured(use))
             .Select(use => new CoveredPlace(ClassOf(use), $"{use.Where}: {use.Name}", covered.Contains(use)));
-        var classes = covered.Where(static use => use.Owner == CodeOwner.Project).CountBy(ClassOf);
-        return new ThreadCoverage([.. places], classes.ToDictionary());
+        var members = covered.Where(static use => use.Owner == CodeOwner.Project).Select(MemberOf).Distinct();
+        return new ThreadCoverage([.. places], [.. members]);
     }
+
+    /// <summary>Counts the members of a class that ran beside another thread.</summary>
+    public int CountMembersOf(string name) => Members.Count(member => member.Split('.')[0] == name);
+
+    private static string MemberOf(SharedUse use) =>
+        use.Where.Split(' ', '(')[0].Replace(".get_", ".").Replace(".set_", ".");
 
     private static string ClassOf(SharedUse use) => use.Where.Split('.')[0];
 
