@@ -64,9 +64,9 @@ jobs:
           global-json-file: global.json
       - run: dotnet run --project sim -- run
       - run: dotnet test Sim.sln
-      - name: Thread-safety properties
+      - name: Thread-safety properties on real threads
         if: runner.os == 'Windows'
-        run: dotnet test properties/threads --no-build --filter "Category!=Long"
+        run: dotnet test properties/threads --no-build --filter "Category=Slow&Category!=Long"
       - name: Upload failing schedules
         if: failure()
         uses: actions/upload-artifact@v4
