@@ -1,7 +1,6 @@
 using Vigil.Client;
 using Vigil.Client.Merging;
 using Vigil.Seams.Hosting;
-using Vigil.Server;
 using static Vigil.Properties.Threads.Inputs;
 
 namespace Vigil.Properties.Threads.Clients;

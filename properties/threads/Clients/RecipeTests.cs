@@ -1,7 +1,3 @@
-using Vigil.Client;
-using Vigil.Client.Caching;
-using Vigil.Client.Concurrency;
-using Vigil.Client.Leases;
 using static Vigil.Properties.Threads.Inputs;
 
 namespace Vigil.Properties.Threads.Clients;

@@ -3,8 +3,6 @@ using Vigil.Embedded;
 using Vigil.Properties.Threads.Stores;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Node;
-using Vigil.Server.Node.Waiting;
-using Vigil.Storage;
 using Vigil.Tests.Support;
 using static Vigil.Properties.Threads.Inputs;
 

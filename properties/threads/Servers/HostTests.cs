@@ -1,19 +1,4 @@
-using Vigil.Client;
-using Vigil.Client.Hosting;
-using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
-using Vigil.Server.Hosting.Gateway;
-using Vigil.Server.Hosting.Http2;
-using Vigil.Server.Hosting.Observing;
-using Vigil.Server.Hosting.Pages;
-using Vigil.Server.Hosting.Tls;
-using Vigil.Server.Node;
-using Vigil.Server.Node.Leading;
-using Vigil.Server.Node.Members;
-using Vigil.Server.Node.Peers;
-using Vigil.Server.Node.Proofs;
-using Vigil.Server.Node.Waiting;
-using Vigil.Server.Upkeep;
 using Vigil.Tests.Support;
 
 namespace Vigil.Properties.Threads.Servers;

@@ -3,9 +3,6 @@ using Vigil.Api;
 using Vigil.Client;
 using Vigil.Properties.Threads.Clients;
 using Vigil.Seams.Hosting;
-using Vigil.Server;
-using Vigil.Server.Auth;
-using Vigil.Server.Concurrency;
 using static Vigil.Properties.Threads.Inputs;
 
 namespace Vigil.Properties.Threads.Servers;

@@ -1,5 +1,4 @@
 using Vigil.Core;
-using Vigil.Seams.Hosting;
 using static Vigil.Properties.Threads.Inputs;
 
 namespace Vigil.Properties.Threads.Stores;
