@@ -26,9 +26,6 @@ internal sealed class Worker(string host)
     /// <summary>The limit of the managed heap, unless the environment has one: 4 GiB, in hexadecimal.</summary>
     private const string MaxHeap = "100000000";
 
-    /// <summary>The allocations between collections in the shared process: 128 MiB, in hexadecimal.</summary>
-    private const string SharedGen0Size = "8000000";
-
     /// <summary>A process that reports nothing for this long is ended. Each execution is reported.</summary>
     private static readonly TimeSpan MaxSilence = TimeSpan.FromMinutes(10);
 
@@ -163,11 +160,6 @@ internal sealed class Worker(string host)
     private RunningWorker Start(WorkerRequest request)
     {
         var settings = RunSettings.Read(request.Settings);
-        if (request.SharesWorker)
-        {
-            settings.Variables.TryAdd("DOTNET_GCgen0size", SharedGen0Size);
-        }
-
         var folder = Directory.CreateTempSubdirectory("vigil-sim-").FullName;
         try
         {
