@@ -10,22 +10,33 @@ namespace Vigil.Sim.Coyote;
 /// <remarks>All strategies but Q-learning use the loop's workers. No result depends on their number.</remarks>
 internal static class CoyoteSearch
 {
+    /// <summary>The assumed <see cref="CoyoteIteration.Length"/> of a small test.</summary>
+    public const int TypicalLength = 100;
+
     /// <summary>The engine for one of Coyote's strategies; null for any other.</summary>
     /// <param name="strategy">The strategy.</param>
     /// <param name="onReport">Receives Coyote's statistics at the end of a search; null for no callback.</param>
-    public static SearchEngine? For(Strategy strategy, Action<CoyoteReport>? onReport = null) =>
-        Searches.OfCoyote.Contains(strategy) ? (loop, execute, add) => Run(loop, execute, add, onReport) : null;
+    /// <param name="estimatedLength">
+    /// The number of decisions over which the first iteration spreads its priority changes or delays. Without an
+    /// estimate, Coyote would make none. Later iterations use measured lengths.
+    /// </param>
+    public static SearchEngine? For(
+        Strategy strategy, Action<CoyoteReport>? onReport = null, int estimatedLength = TypicalLength) =>
+        Searches.OfCoyote.Contains(strategy)
+            ? (loop, execute, add) => Run(loop, execute, add, onReport, estimatedLength)
+            : null;
 
     private static void Run(
         SearchLoop loop,
         Func<IChooser, int, IExecution> execute,
         Predicate<IExecution> add,
-        Action<CoyoteReport>? onReport)
+        Action<CoyoteReport>? onReport,
+        int estimatedLength)
     {
         var total = new TestReport(Configuration.Create());
         var iterations = loop.Strategy == Strategy.CoyoteQLearning
             ? RunOnOneEngine(loop, execute)
-            : RunOnWorkers(loop, execute);
+            : RunOnWorkers(loop, execute, estimatedLength);
         foreach (var iteration in iterations)
         {
             total.Merge(iteration.Report);
@@ -54,7 +65,8 @@ internal static class CoyoteSearch
     /// with the current maximum. When an iteration exceeds it, which happens about ln(n) times in n iterations, the
     /// later ones are discarded and run again.
     /// </remarks>
-    private static IEnumerable<CoyoteIteration> RunOnWorkers(SearchLoop loop, Func<IChooser, int, IExecution> execute)
+    private static IEnumerable<CoyoteIteration> RunOnWorkers(
+        SearchLoop loop, Func<IChooser, int, IExecution> execute, int estimatedLength)
     {
         var workers = loop.Workers ?? OneWorker.Instance;
         var done = 0;
@@ -78,7 +90,8 @@ internal static class CoyoteSearch
             {
                 var place = first + offset;
                 using var engine = new CoyoteEngine(loop.Strategy);
-                return engine.Run(loop.SeedOf(place), maxLength, chooser => execute(chooser, place));
+                var length = place == 0 ? estimatedLength : maxLength;
+                return engine.Run(loop.SeedOf(place), length, chooser => execute(chooser, place));
             });
     }
 }

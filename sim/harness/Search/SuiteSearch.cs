@@ -49,7 +49,10 @@ internal sealed record SuiteSearch(Setup Setup, SearchLoop Loop)
         var lastSeed = Loop.Seed;
         SuiteRun? failure = null;
         CoyoteReport? coyote = null;
-        var loop = Loop with { Engine = CoyoteSearch.For(Loop.Strategy, report => coyote = report) };
+
+        // The median execution has about 140 decisions on one server (cost 1), and 1,600 on a cluster (cost 4).
+        var estimatedLength = CoyoteSearch.TypicalLength * Setup.Suite.Cost * Setup.Suite.Cost;
+        var loop = Loop with { Engine = CoyoteSearch.For(Loop.Strategy, report => coyote = report, estimatedLength) };
         var elapsed = loop.Run(Execute, (run, seed) =>
         {
             executions++;

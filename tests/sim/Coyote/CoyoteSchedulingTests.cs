@@ -41,6 +41,26 @@ public sealed class CoyoteSchedulingTests
             Assert.InRange(steps.Zip(steps.Skip(1)).Count(pair => pair.First != pair.Second), min, max);
         }).ThrowIfFailed();
 
+    /// <summary>Without a priority change or a delay, three processes switch only twice.</summary>
+    [Theory]
+    [InlineData(Strategy.CoyotePct)]
+    [InlineData(Strategy.CoyoteFairPct)]
+    [InlineData(Strategy.CoyoteDelayBounding)]
+    public void The_first_execution_of_a_search_preempts_processes(Strategy strategy)
+    {
+        var preempted = 0;
+        for (var seed = 1UL; seed <= 10; seed++)
+        {
+            CoyoteSimulation.Search(Few with { Strategy = strategy, Seed = seed, Executions = 1 }, async world =>
+            {
+                var steps = await TakeTurnsAsync(world);
+                preempted += steps.Zip(steps.Skip(1)).Count(pair => pair.First != pair.Second) > 2 ? 1 : 0;
+            }).ThrowIfFailed();
+        }
+
+        Assert.InRange(preempted, 5, 10);
+    }
+
     [Fact]
     public void Fair_PCT_lets_no_process_starve()
     {

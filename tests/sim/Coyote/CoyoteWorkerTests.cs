@@ -49,9 +49,11 @@ public sealed class CoyoteWorkerTests
     public void Workers_adapt_to_the_length_of_executions_as_one_engine_does(Strategy strategy)
     {
         using var engine = new CoyoteEngine(strategy);
-        var expected = new List<ulong>();
-        var length = 0;
-        for (var seed = 1UL; seed <= Taken; seed++)
+        using var firstEngine = new CoyoteEngine(strategy);
+        var first = firstEngine.Run(seed: 1, CoyoteSearch.TypicalLength, chooser => Execute(chooser, seed: 1));
+        var expected = new List<ulong> { first.Execution.Hash };
+        var length = first.Length;
+        for (var seed = 2UL; seed <= Taken; seed++)
         {
             var iteration = engine.Run(seed, length, chooser => Execute(chooser, seed));
             length = iteration.Length;
