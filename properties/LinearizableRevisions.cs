@@ -1,91 +1,31 @@
+// All writes take effect in one order, which is the order of their revisions. A request that starts after another
+// request has ended comes later in that order. A read shows exactly the writes up to its revision.
+
 using FsCheck;
-using FsCheck.Fluent;
 using Vigil.Model;
+using Vigil.Properties.Sequential;
 using Vigil.Properties.Support;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Workloads;
-using Vigil.Sim.Harness.Workloads.Faults;
-using Vigil.Sim.Strategies;
 using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Properties;
 
-/// <summary>Revisions put all writes into one order, which respects real time and which every read shows.</summary>
-public sealed class LinearizableRevisions
+/// <summary>Checks the guarantee in each test of <see cref="GuaranteeTests"/>.</summary>
+public sealed class LinearizableRevisions : GuaranteeTests
 {
-    private const int Keys = 3;
-
-    private static readonly Gen<int> Key = Gen.Choose(0, Keys - 1);
-
-    /// <summary>Among them a compare-and-swap, which only one of two concurrent clients may win.</summary>
-    private static readonly Gen<ScriptStep> Txn =
-        from key in Key
-        from condition in Gen.Elements(Enum.GetValues<TxnCondition>())
-        from puts in Gen.SubListOf(0, 1, 2)
-        from deletes in Gen.SubListOf(0, 1, 2)
-        select (ScriptStep)new TxnStep(key, condition, puts, deletes, Reads: true);
-
-    private static readonly Gen<ScriptStep> Step = Gen.Frequency(
-        (4, Key.Select(ScriptStep (key) => new PutStep(key, PrevKv: true))),
-        (3, Gen.Elements(0, 0, 0, 2).Select(ScriptStep (back) => new GetStep(0, Keys, back, Limit: 0))),
-        (1, Key.Select(ScriptStep (key) => new DeleteStep(key, Keys - key, PrevKv: true))),
-        (2, Txn),
-        (1, Gen.Constant<ScriptStep>(new WatchStep(0, Keys, Back: 0))));
-
-    /// <summary>A call whose answer is lost may have taken effect or not, and both must be explained.</summary>
-    private static readonly Gen<FaultStep> Fault =
-        from kind in Gen.Elements(FaultKind.Reset, FaultKind.Restart, FaultKind.BlockResponses, FaultKind.Pause)
-        from client in Gen.Choose(0, 1)
-        from afterSteps in Gen.Choose(0, 40)
-        from lastsMs in Gen.Elements(5, 500, 40_000)
-        select new FaultStep(kind, client, afterSteps, lastsMs);
-
-    private static Gen<Case> Cases(Gen<Strategy> strategies, int schedules) =>
-        from latencies in Gen.Elements(1, 1, 4)
-        from clients in Step.Between(2, 7).Select(steps => new ClientScript(steps)).Between(2, 3)
-        from faults in Fault.Between(0, 3)
-        from strategy in strategies
-        from seed in Case.Seeds
-        select new Case(
-            new Workload(new() { Keys = Keys, Latencies = latencies }, clients, faults), strategy, seed, schedules);
-
-    [SeededProperty(MaxTest = 210)]
-    public static Property Under_Coyote() => Holds(Cases(Case.Coyote, schedules: 5));
-
-    [SeededProperty(MaxTest = 210)]
-    public static Property Under_Vigils_scheduler() => Holds(Cases(Case.Vigil, schedules: 15));
-
-    [Fact]
-    public Task Catches_a_read_of_the_revision_before() =>
-        DeliberateBug.MustBeCaughtAsync("StaleRange", Under_Coyote, nameof(CheckLinearizable), maxSteps: 3);
-
-    [SeededProperty(MaxTest = 100)]
-    public static Property Embedded_in_memory() => Holds(Cases(EmbeddedCases.Strategies, schedules: 5).InMemory());
-
-    [SeededProperty(MaxTest = 100)]
-    public static Property Embedded_on_disk() => Holds(Cases(EmbeddedCases.Strategies, schedules: 5).OnDisk());
-
-    [Fact]
-    public Task Catches_a_write_that_bypasses_the_WAL() => DeliberateBug.MustBeCaughtAsync(
-        "BypassWal", Embedded_on_disk, nameof(CheckLinearizable), maxSteps: 6);
-
-    private static Property Holds(Gen<Case> cases) => Prop.ForAll(Arb.From(cases, Case.Shrink), test =>
-    {
-        var executions = test.Run();
-        return executions.Pass(CheckLinearizable)
-            .Classify(executions.Any(PutsOverlap), "puts overlapped", atLeastPercent: 50)
-            .Classify(executions.Reached(CoveragePoint.UnknownOutcome), "an answer was lost", atLeastPercent: 25);
-    });
-
     /// <summary>
     /// Compares the answered calls in pairs. The oracle goes further: it looks for one order of all calls, answered or
     /// not, in which the reference model gives the same answers.
     /// </summary>
     private static IEnumerable<string> CheckLinearizable(ExecutionHistory history)
     {
-        var calls = history.Operations.Where(call => call.Outcome.IsOk).ToList();
+        var calls = history.Operations
+            .Where(call => call is { Outcome.IsOk: true, Request: KvRequest } && !MayBeStale(call.Request))
+            .ToList();
         foreach (var (a, b) in from a in calls from b in calls where a != b select (a, b))
         {
             var (first, second) = (RevisionOf(a), RevisionOf(b));
@@ -100,7 +40,8 @@ public sealed class LinearizableRevisions
             }
 
             // A read at the revision of a put shows that put.
-            if (a.Request is PutRequest put && b is { Request: RangeRequest get, Outcome.Response: RangeResponse read }
+            if (a.Request is PutRequest { IgnoreValue: false } put
+                && b is { Request: RangeRequest get, Outcome.Response: RangeResponse read } && ReadsWholeRange(get)
                 && first == (get.Revision > 0 ? get.Revision : second) && get.Range.Contains(put.Key)
                 && !read.Kvs.Any(kv => kv.Key == put.Key && kv.Value == put.Value))
             {
@@ -109,6 +50,11 @@ public sealed class LinearizableRevisions
         }
     }
 
+    /// <summary>As in etcd, a serializable read waives the guarantee.</summary>
+    private static bool MayBeStale(Request request) => request is RangeRequest { Serializable: true };
+
+    private static bool ReadsWholeRange(RangeRequest get) => get with { Revision = 0 } == new RangeRequest(get.Range);
+
     private static bool PutsOverlap(ExecutionHistory history)
     {
         var puts = history.Operations.Where(call => call is { Request: PutRequest, Outcome.IsOk: true }).ToList();
@@ -116,4 +62,39 @@ public sealed class LinearizableRevisions
     }
 
     private static long? RevisionOf(Operation call) => call.Outcome.Response?.Revision;
+
+    private protected override Property Holds(Executions executions) => executions
+        .Pass(CheckLinearizable)
+        .Classify(executions.Any(PutsOverlap), "puts overlapped", atLeastPercent: 50)
+        .Classify(executions.Reached(CoveragePoint.UnknownOutcome), "a response was lost", atLeastPercent: 25);
+
+    private protected override Property HoldsOnThreeMembers(Executions executions) => executions
+        .Pass(CheckLinearizable)
+        .Classify(executions.Any(PutsOverlap), "puts overlapped", atLeastPercent: 10)
+        .Classify(executions.Reached(CoveragePoint.UnknownOutcome), "a response was lost", atLeastPercent: 25);
+
+    private protected override Workload Generate(ChoiceStream choices)
+    {
+        var workload = DenseGenerators.LinearizableRevisions(choices);
+        var racing = workload.Clients.Select(client => new ClientScript([new PutStep(0, true), .. client.Steps]));
+        var startsWithRace = new WorkloadRandom(choices).Chance("racing puts", 60);
+        return startsWithRace ? workload with { Clients = [.. racing] } : workload;
+    }
+
+    private protected override StepWeights Weights => new(Requests: 6, Watches: 1, Compactions: 2);
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public Task Catches_a_read_of_the_revision_before() =>
+        DeliberateBug.MustBeCaughtAsync("StaleRange", Under_Coyote, nameof(CheckLinearizable), maxSteps: 3);
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public Task Catches_a_write_that_bypasses_the_WAL() => DeliberateBug.MustBeCaughtAsync(
+        "BypassWal", Embedded_on_disk, nameof(CheckLinearizable), maxSteps: 6);
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public Task Catches_a_member_that_serves_stale_reads() => DeliberateBug.MustBeCaughtAsync(
+        "ReadWithoutIndex", On_three_members_in_a_long_search, nameof(CheckLinearizable), maxSteps: 12);
 }

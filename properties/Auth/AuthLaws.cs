@@ -12,6 +12,7 @@ namespace Vigil.Properties.Auth;
 public sealed class AuthLaws
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Requests_are_served_exactly_if_the_user_has_permission() => Check(SuiteCatalog.Auth, executions: 40);
 
     [Fact]
@@ -19,6 +20,7 @@ public sealed class AuthLaws
     public void They_are_so_in_a_long_search() => Check(SuiteCatalog.Auth, executions: 300);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void Requests_from_the_schema_get_the_users_and_permissions_of_the_model() =>
         Check(SuiteCatalog.Users, executions: 40);
 

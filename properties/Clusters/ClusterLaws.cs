@@ -34,15 +34,18 @@ public sealed class ClusterLaws(ITestOutputHelper output)
 
     /// <summary>Ordered, Unique, Reliable, Resumable, Bookmarkable: whichever member serves or leads.</summary>
     [SeededProperty(MaxTest = Cases)]
+    [Trait("Category", "Slow")]
     public static Property A_watch_that_moves_between_members_has_no_gap_and_no_duplicate() =>
         AllLawsHold(ClusterWorkloads.LeaderChanges);
 
     /// <summary>No acknowledged write is lost, whatever part of the unsynced data a crash leaves.</summary>
     [SeededProperty(MaxTest = Cases)]
+    [Trait("Category", "Slow")]
     public static Property Acknowledged_writes_survive_power_failures() => AllLawsHold(ClusterWorkloads.PowerCuts);
 
     /// <summary>Members that join and leave have the same data, including those that received a snapshot.</summary>
     [SeededProperty(MaxTest = Cases)]
+    [Trait("Category", "Slow")]
     public static Property Members_agree_during_membership_changes() => AllLawsHold(ClusterWorkloads.MemberChanges);
 
     private static Property AllLawsHold(Gen<Workload> workloads) => Prop.ForAll(

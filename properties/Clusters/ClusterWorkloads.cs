@@ -1,7 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Properties.Support;
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 
@@ -10,8 +9,8 @@ namespace Vigil.Properties.Clusters;
 /// <summary>The workloads of the sweeps of clusters, with the faults that a property is about.</summary>
 internal static class ClusterWorkloads
 {
-    private static readonly Gen<Workload> Any = Case.Seeds.Select(static seed =>
-        WorkloadGenerator.Draw(new ChoiceStream(new RandomWalk(seed)), WorkloadScope.OfCluster(3, 5)));
+    private static readonly Gen<Workload> Any =
+        Case.Generate(static choices => WorkloadGenerator.Draw(choices, WorkloadScope.OfCluster(3, 5)));
 
     /// <summary>The leader fails or moves during watched writes.</summary>
     public static Gen<Workload> LeaderChanges { get; } = Any.Select(static workload => workload with

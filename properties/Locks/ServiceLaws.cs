@@ -9,6 +9,7 @@ namespace Vigil.Properties.Locks;
 public sealed class ServiceLaws
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_lock_never_has_two_owners_at_once() =>
         SuiteCatalog.Locks.Check(150).MustReach(Ownership.Owned, perExecution: 2);
 
@@ -18,6 +19,7 @@ public sealed class ServiceLaws
         SuiteCatalog.Locks.Check(1000).MustReach(Ownership.Owned, perExecution: 2);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_streamed_range_is_the_range_at_one_revision() => SuiteCatalog.RangeStreams
         .Check(100).MustReach(RangeStreamTest.SeveralParts, perExecution: 2);
 

@@ -17,6 +17,7 @@ public sealed class RaftSweepTests(ITestOutputHelper output)
     [InlineData(5, 1_500, Strategy.Random)]
     [InlineData(3, 1_000, Strategy.Pct3)]
     [InlineData(3, 600, Strategy.Portfolio)]
+    [Trait("Category", "Slow")]
     public void Every_Raft_law_holds(int members, int executions, Strategy strategy)
     {
         var totals = new RaftTotals();

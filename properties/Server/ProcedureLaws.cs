@@ -9,6 +9,7 @@ namespace Vigil.Properties.Server;
 public sealed class ProcedureLaws
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Each_procedure_has_the_effects_and_the_refusals_of_the_model() => Check(executions: 40);
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed class RequestLaws
 
     [Fact]
     public void The_store_gives_them_with_other_calls_wherever_it_releases_its_lock() =>
-        SuiteCatalog.Store.Check(500);
+        SuiteCatalog.Store.Check(3000);
 
     [Fact]
     public void Each_limit_is_exact_and_a_refusal_takes_nothing_from_it() =>

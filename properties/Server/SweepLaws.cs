@@ -11,13 +11,16 @@ namespace Vigil.Properties.Server;
 /// <summary>Long sweeps over generated workloads: every law holds, and every situation of interest occurs.</summary>
 public sealed class SweepLaws(ITestOutputHelper output)
 {
+    [Fact]
+    public void Every_property_holds_in_a_short_search() => CheckSweep(3_000, Strategy.Random);
+
     /// <summary>The README's first command, which the gate runs, includes the first third of this sweep.</summary>
     [Fact]
     [Trait("Category", "Long")]
     public void Every_law_holds() => CheckSweep(10_000, Strategy.Random);
 
-    /// <summary>The workloads of the sweeps have all that those of the three properties lack, such as leases.</summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public void Every_law_holds_under_Coyote() => CheckSweep(300, Strategy.CoyoteRandom);
 
     [Theory]

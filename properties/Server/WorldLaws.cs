@@ -19,6 +19,7 @@ public sealed class WorldLaws
         WorkloadScope.Clusters with { Added = new AdditionShares { Checkpoints = 100 } };
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_server_and_its_clients_leave_no_exception_unobserved() =>
         Simulation.Check(static world => Execution.RunAsync(world, Server), Budget.For(500));
 

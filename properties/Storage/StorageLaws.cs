@@ -9,6 +9,7 @@ namespace Vigil.Properties.Storage;
 public sealed class StorageLaws
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Exactly_the_acknowledged_writes_are_recovered() =>
         SuiteCatalog.Storage.Check(3000).MustReach(StorageTest.Opened, perExecution: 1.5);
 }

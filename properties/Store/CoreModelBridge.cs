@@ -68,7 +68,7 @@ internal static class CoreModelBridge
         : $"{Convert.ToHexString(kv.Key.Span)}={Convert.ToHexString(kv.Value.Span)} "
             + $"{kv.CreateRevision} {kv.ModRevision} {kv.Version} {kv.Lease}";
 
-    private static Op ToOp(M.KvRequest request) => request switch
+    public static Op ToOp(M.KvRequest request) => request switch
     {
         M.PutRequest put => new PutOp(ToBytes(put.Key), ToBytes(put.Value))
         {
@@ -103,7 +103,7 @@ internal static class CoreModelBridge
             Value = ToBytes(compare.Value),
         };
 
-    private static KeyRange ToRange(M.KeyRange range) => new(ToBytes(range.Key), ToBytes(range.RangeEnd));
+    public static KeyRange ToRange(M.KeyRange range) => new(ToBytes(range.Key), ToBytes(range.RangeEnd));
 
     private static Bytes ToBytes(M.Blob blob) => Bytes.Copy(blob.Span);
 }

@@ -12,7 +12,7 @@ internal static class Records
     /// <summary>Longer lists are printed as their length.</summary>
     private const int PrintedMax = 20;
 
-    /// <summary>The cases of a generator, which shrink by losing elements of lists and options.</summary>
+    /// <summary>The cases of a generator, which shrink by losing list elements, options and size.</summary>
     public static Arbitrary<T> Shrinking<T>(this Gen<T> cases)
         where T : notnull =>
         Arb.From(cases, large => Smaller(large).Cast<T>());
@@ -23,7 +23,7 @@ internal static class Records
         IList { Count: > PrintedMax } list => $"[{list.Count} elements]",
         IList list => $"[{string.Join(", ", list.Cast<object>().Select(Describe))}]",
         not null when CloneMethod(value) is not null => $"{value.GetType().Name}({string.Join(", ", Parts(value)
-            .Where(part => !IsOption(value, part) || IsSet(part.GetValue(value)))
+            .Where(part => !IsOption(value, part) || IsSet(value, part))
             .Select(part => $"{part.Name}: {Describe(part.GetValue(value))}"))})",
         _ => $"{value}",
     };
@@ -60,14 +60,37 @@ internal static class Records
     {
         foreach (var part in Parts(record))
         {
-            var value = part.GetValue(record);
-            var isReset = value is ValueType && IsOption(record, part) && IsSet(value);
-            foreach (var smaller in isReset ? [Activator.CreateInstance(part.PropertyType)!] : Smaller(value))
+            foreach (var smaller in SmallerParts(record, part))
             {
                 var copy = CloneMethod(record)!.Invoke(record, null)!;
                 part.SetValue(copy, smaller);
                 yield return copy;
             }
+        }
+    }
+
+    private static IEnumerable<object?> SmallerParts(object record, PropertyInfo part)
+    {
+        var value = part.GetValue(record);
+        var canReset = value is ValueType || (DefaultOf(record, part) is { } plain && CloneMethod(plain) is not null);
+        if (canReset && IsOption(record, part) && IsSet(record, part))
+        {
+            yield return DefaultOf(record, part);
+        }
+
+        var isSize = part.IsDefined(typeof(SizeAttribute));
+        foreach (var smaller in isSize && value is int size ? SmallerSizes(size) : Smaller(value))
+        {
+            yield return smaller;
+        }
+    }
+
+    /// <summary>Starts at 1, and halves the distance to the size.</summary>
+    private static IEnumerable<object> SmallerSizes(int size)
+    {
+        for (var distance = size - 1; distance > 0; distance /= 2)
+        {
+            yield return size - distance;
         }
     }
 
@@ -89,6 +112,17 @@ internal static class Records
     private static bool IsOption(object record, PropertyInfo part) =>
         !record.GetType().GetConstructors()[0].GetParameters().Any(parameter => parameter.Name == part.Name);
 
-    private static bool IsSet(object? value) =>
-        value is ValueType ? !value.Equals(Activator.CreateInstance(value.GetType())) : value is not IList { Count: 0 };
+    private static bool IsSet(object record, PropertyInfo part) =>
+        part.GetValue(record) is var value and not IList { Count: 0 } && !Equals(value, DefaultOf(record, part));
+
+    /// <summary>The initial value in a record without constructor parameters; otherwise, zero or null.</summary>
+    private static object? DefaultOf(object record, PropertyInfo part)
+    {
+        if (record.GetType().GetConstructor(Type.EmptyTypes) is { } constructor)
+        {
+            return part.GetValue(constructor.Invoke(null));
+        }
+
+        return part.PropertyType.IsValueType ? Activator.CreateInstance(part.PropertyType) : null;
+    }
 }

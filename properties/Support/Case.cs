@@ -1,5 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Mutation;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Harness.Suites;
@@ -25,6 +26,10 @@ internal sealed record Case(Workload Workload, Strategy Strategy, ulong Seed, in
     /// <summary>The strategies of Vigil's own scheduler that need no long search to learn from.</summary>
     public static Gen<Strategy> Vigil { get; } =
         Gen.Elements(Strategy.Random, Strategy.Pct3, Strategy.FairPct3, Strategy.Pos);
+
+    /// <summary>Adapts a generator of the harness to FsCheck.</summary>
+    public static Gen<T> Generate<T>(Func<ChoiceStream, T> generator) =>
+        Seeds.Select(seed => generator(new ChoiceStream(new RandomWalk(seed))));
 
     /// <summary>The same case with fewer or simpler steps, faults and settings.</summary>
     public static IEnumerable<Case> Shrink(Case larger) =>

@@ -15,7 +15,9 @@ internal static class DeliberateBug
     /// <param name="maxSteps">The most steps and faults that the shrunk case may have.</param>
     public static async Task MustBeCaughtAsync(string bug, Func<Property> property, string check, int maxSteps)
     {
-        var (_, failure, input) = await PropertyRun.RunAsync(property.Method, [], bug, check);
+        // An inherited property must run on the derived class.
+        var method = property.Target?.GetType().GetMethod(property.Method.Name) ?? property.Method;
+        var (_, failure, input) = await PropertyRun.RunAsync(method, [], bug, check);
         Assert.True(failure is not null, $"{check} does not notice the bug {bug}.");
         Assert.True(
             failure.Contains($"{check}: ", StringComparison.Ordinal) && SizeOf(input.LastOrDefault()) <= maxSteps,
@@ -24,7 +26,7 @@ internal static class DeliberateBug
 
     // The case comes from the load context with the seeded bugs, so it can't be cast to this context's type.
     private static int? SizeOf(object? test) =>
-        (int?)Read(Read(test, nameof(Case.Workload)), nameof(Case.Workload.Size));
+        (int?)Read(Read(test, nameof(Case.Workload)) ?? test, nameof(Case.Workload.Size));
 
     private static object? Read(object? instance, string property) => instance?.GetType()
         .GetProperty(property, BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using FsCheck;
 using FsCheck.Fluent;
 using Vigil.Sim.Engine.Choices;
@@ -29,12 +28,10 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
     public bool Any(Func<ExecutionHistory, bool> match) => Reports.Any(report => match(report.History));
 
     /// <summary>Holds if a check finds nothing in any history, and the oracle finds no law broken either.</summary>
-    /// <param name="check">Describes what is wrong in a history.</param>
-    /// <param name="name">Supplied by the compiler: the name of the check.</param>
-    public Property Pass(
-        Func<ExecutionHistory, IEnumerable<string>> check,
-        [CallerArgumentExpression(nameof(check))] string name = "")
+    /// <param name="check">A method that describes what is wrong in a history. Reports show its name.</param>
+    public Property Pass(Func<ExecutionHistory, IEnumerable<string>> check)
     {
+        var name = check.Method.Name;
         var failures =
             from run in runs
             from message in run.Report is ExecutionReport report ? check(report.History) : []

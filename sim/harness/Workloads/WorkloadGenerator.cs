@@ -303,7 +303,8 @@ internal static class WorkloadGenerator
         _ => new SleepStep(draw.OneOf("sleep", Sleeps)),
     };
 
-    private static WatchStep DrawWatch(WorkloadRandom draw, int key, int count)
+    /// <summary>Draws a watch with any options.</summary>
+    public static WatchStep DrawWatch(WorkloadRandom draw, int key, int count)
     {
         var wantsProgress = draw.Chance("progress", 30);
         return new WatchStep(key, count, draw.Below("start", 9) - 2)

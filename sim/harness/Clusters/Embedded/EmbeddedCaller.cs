@@ -70,7 +70,8 @@ internal sealed class EmbeddedCaller(
         return outcome;
     }
 
-    private static async Task<Response> SendAsync(VigilStore store, Request request, CancellationToken token)
+    /// <summary>Sends a request for keys, or a compaction.</summary>
+    public static async Task<Response> SendAsync(VigilStore store, Request request, CancellationToken token)
     {
         OpResult result = request switch
         {
@@ -80,6 +81,12 @@ internal sealed class EmbeddedCaller(
             TxnRequest txn => await store.TxnAsync(ToApi(txn).ToOp(), token),
             _ => await store.CompactAsync(((CompactRequest)request).Revision, token),
         };
+        return ToModel(result);
+    }
+
+    /// <summary>Converts a result of the store to a response of the model.</summary>
+    public static Response ToModel(OpResult result)
+    {
         var header = new Api.ResponseHeader { Revision = result.Revision };
         return result switch
         {

@@ -1,11 +1,10 @@
 using Vigil.Sim.Engine.Choices;
-using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Harness.Workloads.Faults;
 
-namespace Vigil.Sim.Harness.Suites;
+namespace Vigil.Sim.Harness.Workloads;
 
-/// <summary>Generates short workloads on few keys, with the distributions of the three main properties.</summary>
-/// <remarks>Unlike FsCheck's generators, these draw from choice sites, which the guided search can vary.</remarks>
+/// <summary>Generates the workloads of the three main properties: short scripts on few keys.</summary>
+/// <remarks>The property tests and the suite Properties both use these generators.</remarks>
 internal static class DenseGenerators
 {
     private static readonly (string Name, Func<ChoiceStream, Workload> Generate)[] All =
@@ -17,12 +16,15 @@ internal static class DenseGenerators
 
     /// <summary>The generators by scope. The default scope uses any of them.</summary>
     public static IReadOnlyDictionary<string, Func<ChoiceStream, Workload>> Scopes { get; } =
-        All.Append(("", Any)).ToDictionary();
+        All.Append(("", Any)).Append(("AllOptions", AnyWithAllOptions)).ToDictionary();
 
     private static Workload Any(ChoiceStream choices) =>
         new WorkloadRandom(choices).OneOf("property", All).Generate(choices);
 
-    private static Workload GapFreeWatches(ChoiceStream choices)
+    private static Workload AnyWithAllOptions(ChoiceStream choices) => OptionAdditions.Add(choices, Any(choices));
+
+    /// <summary>Watches lose their connections. Small buffers and windows make them catch up from history.</summary>
+    public static Workload GapFreeWatches(ChoiceStream choices)
     {
         const int Keys = 3;
         var random = new WorkloadRandom(choices);
@@ -47,7 +49,8 @@ internal static class DenseGenerators
         };
     }
 
-    private static Workload CompactionErrors(ChoiceStream choices)
+    /// <summary>Watches and reads start near the compacted revision, and compactions overtake slow watches.</summary>
+    public static Workload CompactionErrors(ChoiceStream choices)
     {
         const int Keys = 2;
         var random = new WorkloadRandom(choices);
@@ -71,7 +74,8 @@ internal static class DenseGenerators
         };
     }
 
-    private static Workload LinearizableRevisions(ChoiceStream choices)
+    /// <summary>Clients read, write and compare the same keys, and some responses are lost.</summary>
+    public static Workload LinearizableRevisions(ChoiceStream choices)
     {
         const int Keys = 3;
         var random = new WorkloadRandom(choices);

@@ -1,0 +1,61 @@
+using Vigil.Core;
+using Vigil.Properties.Sequential.Targets;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Properties.Sequential;
+
+/// <summary>The outcome of a sequential case, and the situations that it reached.</summary>
+internal sealed class SequentialResult
+{
+    private const int MaxSchedulerSteps = 5_000_000;
+
+    /// <summary>The first difference from the model; null if there is none.</summary>
+    public string? Failure { get; private set; }
+
+    /// <summary>The option records and operations that were passed to the target.</summary>
+    public List<object> UsedOptions { get; } = [];
+
+    /// <summary>The store's statistics after each completed step.</summary>
+    public List<StoreStats> Stats { get; } = [];
+
+    public bool WasInterrupted { get; set; }
+
+    /// <summary>Runs a case. Only targets with background tasks need a scheduler.</summary>
+    public static SequentialResult Of(SequentialCase test)
+    {
+        var result = new SequentialResult();
+        var model = new ModelHistory(test.Limits.TxnOpsMax);
+        if (test.Target == TargetKind.Core)
+        {
+            RunAsync(new CoreTarget(test, model, result.UsedOptions)).GetAwaiter().GetResult();
+            return result;
+        }
+
+        var link = new LinkOptions { WindowBytes = test.WindowBytes };
+        var bounds = new TestBounds(link, MaxSchedulerSteps, MaxSchedulerSteps);
+        var choices = new ChoiceStream(new RandomWalk((ulong)test.Seed));
+        var broken = new TestExecution(choices, bounds, trace: null, TestExecution.Name).Run(
+            world => RunAsync(test.Target == TargetKind.Client
+                ? new ClientTarget(world, test, model, result.UsedOptions)
+                : new EmbeddedTarget(world, test, model, result.UsedOptions)),
+            seed: null);
+        result.Failure ??= broken?.Message;
+        return result;
+
+        async Task RunAsync(Target target)
+        {
+            try
+            {
+                await new StepRunner(target, model, result).RunAsync(test.Steps);
+            }
+            catch (Exception failure)
+            {
+                var place = result.Stats.Count < test.Size ? $"step {result.Stats.Count + 1}" : "after the last step";
+                result.Failure = $"{test.Target}, {place}: {(failure is BrokenException ? failure.Message : failure)}";
+            }
+        }
+    }
+}

@@ -1,0 +1,103 @@
+using Grpc.Core;
+using Vigil.Client;
+using Vigil.Core;
+using Vigil.Model;
+using Vigil.Server;
+using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Properties.Sequential.Targets;
+
+/// <summary>Calls a <see cref="VigilClient"/>, which reaches the gRPC services over a simulated network.</summary>
+internal sealed class ClientTarget(SimWorld world, SequentialCase test, ModelHistory model, List<object> usedOptions)
+    : Target
+{
+    private readonly ServerHost _server = new(
+        world.Scheduler,
+        world.Network,
+        new WatchableStore(test.ToStoreOptions()),
+        (task, failure) => world.Threw(ServerHost.Name, task, failure),
+        new ServerLimits
+        {
+            TxnOpsMax = test.Limits.TxnOpsMax,
+            MaxFragmentBytes = test.FragmentBytes,
+            ProgressInterval = TimeSpan.FromMinutes(2),
+        },
+        (law, message) => world.Fail(law.Name, message));
+
+    private VigilClient _client = null!;
+    private LibraryCalls _calls = null!;
+
+    public override WatchableStore Store => _server.Store;
+
+    public override string Prefix => test.HasNamespace ? "namespace/" : "";
+
+    public override async Task OpenAsync()
+    {
+        if (test.Client.User is { } user)
+        {
+            await using var admin = Connect(new VigilClientOptions());
+            await admin.AddUserAsync(user, test.Client.Password, CancellationToken.None);
+            await admin.GrantRoleAsync(user, "root", CancellationToken.None);
+            await admin.EnableAuthAsync(CancellationToken.None);
+        }
+
+        usedOptions.Add(test.Client);
+        _client = test.HasNamespace ? Connect(test.Client).WithNamespace(Prefix) : Connect(test.Client);
+        _calls = new LibraryCalls(_client);
+    }
+
+    public override async Task<Response> SendAsync(Request request)
+    {
+        try
+        {
+            return await _calls.SendAsync(request, CancellationToken.None);
+        }
+        catch (RpcException failure) when (ModelMapping.OutcomeOf(failure).Error is { } error)
+        {
+            return new RefusedResponse(error);
+        }
+    }
+
+    /// <summary>Writes to the store directly. The watches make a little progress after every eighth revision.</summary>
+    public override async Task<Response> SendInBurstAsync(Request request)
+    {
+        await ReaderPauses.YieldAsync(model.State.Revision % 8 == 0 ? 1 : 0);
+        return test.HasNamespace ? await SendAsync(request) : CoreCalls.Send(Store, request);
+    }
+
+    /// <summary>A client copies the keys by reading them as a stream.</summary>
+    public override Task<Response> ReadCopyAsync(Request request) =>
+        _calls.StreamAsync((RangeRequest)request, CancellationToken.None);
+
+    public override Task WatchAsync(ExpectedWatch watch)
+    {
+        var reader = new ClientReader(world, _client, test.Client, watch, usedOptions);
+        Readers.Add(reader);
+        return reader.StartAsync();
+    }
+
+    /// <remarks>The wait is shorter than the default backoff, so the next writes precede the reconnects.</remarks>
+    public override async Task DisconnectAsync()
+    {
+        await ReaderPauses.YieldAsync(world.Choose("steps before a reset", 20));
+        world.Network.Reset(world.Test.Name, ServerHost.Name);
+        await world.SettleAsync();
+    }
+
+    public override Task RestartAsync()
+    {
+        _server.Kill(member: 0, isSilent: false);
+        _server.Start(member: 0);
+        return world.SettleAsync();
+    }
+
+    public override Task WaitAsync(int seconds) => world.Delay(TimeSpan.FromSeconds(seconds));
+
+    private VigilClient Connect(VigilClientOptions options)
+    {
+        var endpoints = Enumerable.Range(0, 2).Select(_ => world.Network.Connect(world.Test, ServerHost.Name));
+        return new VigilClient([.. endpoints], options, world.Clock, world.Test, world.Test, owned: []);
+    }
+}

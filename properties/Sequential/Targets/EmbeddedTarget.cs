@@ -1,0 +1,122 @@
+using Microsoft.Extensions.Time.Testing;
+using Vigil.Core;
+using Vigil.Embedded;
+using Vigil.Model;
+using Vigil.Server.Node;
+using Vigil.Sim.Engine.Disk;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Clusters.Embedded;
+using Vigil.Sim.Testing;
+using Vigil.Storage;
+
+namespace Vigil.Properties.Sequential.Targets;
+
+/// <summary>Calls a <see cref="VigilStore"/>, in memory or on a simulated disk.</summary>
+internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelHistory model, List<object> usedOptions)
+    : Target
+{
+    /// <summary>Advances only in a wait, so that no automatic compaction runs beside a request.</summary>
+    private readonly FakeTimeProvider _clock = new();
+
+    /// <summary>The last revision at each earlier time of the clock.</summary>
+    private readonly List<(DateTimeOffset Time, long Revision)> _revisions = [];
+
+    private readonly DiskImage _disk = new("embedded");
+    private StoreEngine _engine = null!;
+
+    public VigilStore Api { get; private set; } = null!;
+
+    public override WatchableStore Store => _engine.Store;
+
+    public override async Task OpenAsync()
+    {
+        var options = VigilStoreOptions.Checked(new VigilStoreOptions
+        {
+            TimeProvider = _clock,
+            Limits = test.ToStoreOptions(),
+            RetainFor = test.RetainFor,
+            RetainRevisions = test.RetainRevisions,
+        });
+        usedOptions.Add(options);
+        var environment = new StoreEnvironment(world.Clock, world.Test, world.Test)
+        {
+            Node = test.SnapshotAfterBytes is { } bytes ? new NodeOptions { SnapshotAfterBytes = bytes } : new(),
+            Storage = new StorageOptions { SegmentBytes = 1 << 20, FillBytes = 4_096 },
+        };
+        _engine = test.Target == TargetKind.EmbeddedOnDisk
+            ? await StoreEngine.OpenAsync(new SimDisk(world.Test, _disk), options, environment, CancellationToken.None)
+            : StoreEngine.CreateInMemory(options, environment);
+        Api = new VigilStore(_engine);
+        await world.SettleAsync();
+    }
+
+    public override async Task<Response> SendAsync(Request request)
+    {
+        try
+        {
+            switch (request)
+            {
+                case LeaseGrantRequest grant:
+                    var lease = await Api.GrantLeaseAsync(TimeSpan.FromSeconds(grant.Seconds));
+                    return new LeaseGrantResponse(Api.CurrentRevision, lease.Id, lease.Seconds);
+                case LeaseKeepAliveRequest renewal:
+                    var timeToLive = await Api.KeepLeaseAliveOnceAsync(renewal.Id);
+                    return new LeaseKeepAliveResponse(Api.CurrentRevision, (long)timeToLive.TotalSeconds);
+                case LeaseRevokeRequest revoke:
+                    return new LeaseRevokeResponse((await Api.RevokeLeaseAsync(revoke.Id)).Revision);
+                default:
+                    return await EmbeddedCaller.SendAsync(Api, request, CancellationToken.None);
+            }
+        }
+        catch (StoreException rejected)
+        {
+            return CoreCalls.ToModel(rejected.Error);
+        }
+    }
+
+    public override Task WatchAsync(ExpectedWatch watch)
+    {
+        Readers.Add(new EmbeddedReader(world, this, watch, usedOptions));
+        return Task.CompletedTask;
+    }
+
+    public override async Task RestartAsync()
+    {
+        if (test.Target == TargetKind.EmbeddedOnDisk)
+        {
+            await Api.DisposeAsync();
+            await OpenAsync();
+        }
+
+        await DisconnectAsync();
+    }
+
+    public override async Task WaitAsync(int seconds)
+    {
+        var ticks = Math.Min(seconds, 20);
+        for (var i = 0; i < ticks; i++)
+        {
+            _revisions.Add((_clock.GetUtcNow(), Api.CurrentRevision));
+            _clock.Advance(TimeSpan.FromSeconds(seconds) / ticks);
+            await world.Delay(TimeSpan.FromMilliseconds(100));
+            model.Compactions.Add(Api.CompactRevision);
+        }
+    }
+
+    /// <summary>Also applies an automatic compaction to the model, if the retention options permit it.</summary>
+    public override void AfterStep()
+    {
+        base.AfterStep();
+        var (actual, expected) = (Api.CompactRevision, model.State.CompactRevision);
+        var permitted = test.RetainFor is { } period
+            ? _revisions.FindLast(sample => sample.Time <= _clock.GetUtcNow() - period).Revision
+            : (model.State.Revision - test.RetainRevisions) ?? 0;
+        if (actual < expected || actual > Math.Max(expected, permitted))
+        {
+            throw new BrokenException(
+                $"The compacted revision changed from {expected} to {actual}, but retention permits {permitted}.");
+        }
+
+        model.Apply(new CompactRequest(actual));
+    }
+}

@@ -1,0 +1,61 @@
+using Vigil.Core;
+using Vigil.Model;
+using Vigil.Sim.Harness.Checks;
+using Vigil.Sim.Harness.Checks.Oracle;
+
+namespace Vigil.Properties.Sequential.Targets;
+
+/// <summary>Adapts an API to the steps of a sequential case.</summary>
+internal abstract class Target
+{
+    /// <summary>The store behind the API. A restart replaces it.</summary>
+    public abstract WatchableStore Store { get; }
+
+    /// <summary>The prefix that the API adds to each key in <see cref="Store"/>.</summary>
+    public virtual string Prefix => "";
+
+    public List<IWatchReader> Readers { get; } = [];
+
+    public static void Fail(Law law, string message) => throw new BrokenException($"{law.Name}: {message}");
+
+    public abstract Task OpenAsync();
+
+    public abstract Task<Response> SendAsync(Request request);
+
+    /// <summary>Sends one of many writes, in the cheapest way.</summary>
+    public virtual Task<Response> SendInBurstAsync(Request request) => SendAsync(request);
+
+    /// <summary>Sends a read to a store that is loaded from a new snapshot.</summary>
+    public virtual Task<Response> ReadCopyAsync(Request request) =>
+        Task.FromResult(CoreCalls.Send(CoreCalls.Copy(Store), request));
+
+    public abstract Task WatchAsync(ExpectedWatch watch);
+
+    /// <inheritdoc cref="Step.Cancel"/>
+    public virtual async Task CancelAsync(Step.Cancel step)
+    {
+        Readers.RemoveAll(reader => reader.HasEnded);
+        foreach (var reader in step.Select(Readers))
+        {
+            await reader.CloseAsync();
+        }
+    }
+
+    /// <summary>Breaks the connections. Without a network, the readers resume their watches themselves.</summary>
+    public virtual async Task DisconnectAsync()
+    {
+        foreach (var reader in Readers.Where(reader => !reader.HasEnded))
+        {
+            await reader.ResumeAsync();
+        }
+    }
+
+    /// <inheritdoc cref="Step.Restart"/>
+    public abstract Task RestartAsync();
+
+    /// <inheritdoc cref="Step.Wait"/>
+    public abstract Task WaitAsync(int seconds);
+
+    /// <summary>Checks the store between two steps.</summary>
+    public virtual void AfterStep() => BufferCheck.Check(Store, [.. Store.Streams], Fail);
+}

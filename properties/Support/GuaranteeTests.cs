@@ -1,0 +1,93 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Vigil.Properties.Sequential;
+using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Strategies;
+using Vigil.Tests.Support;
+using Xunit;
+
+namespace Vigil.Properties.Support;
+
+/// <summary>The tests that each of the three main guarantees must pass.</summary>
+public abstract class GuaranteeTests
+{
+    private static readonly RequiredOptions StepOptions =
+        new(typeof(PutStep), typeof(GetStep), typeof(WatchStep), typeof(StreamStep));
+
+    /// <summary>How often each kind of step occurs in the sequential cases.</summary>
+    private protected abstract StepWeights Weights { get; }
+
+    [SeededProperty(MaxTest = 140)]
+    public Property Under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 3), Holds);
+
+    [SeededProperty(MaxTest = 700)]
+    [Trait("Category", "Long")]
+    public Property In_a_long_search_under_Coyote() => ForAll(Cases(Case.Coyote, schedules: 5), Holds);
+
+    [SeededProperty(MaxTest = 800)]
+    public Property Under_Vigils_scheduler() => ForAll(Cases(Case.Vigil, schedules: 2), Holds, StepOptions);
+
+    [SeededProperty(MaxTest = 80)]
+    public Property On_three_members() => OnThreeMembers(Case.Vigil, schedules: 1);
+
+    [SeededProperty(MaxTest = 80)]
+    [Trait("Category", "Long")]
+    public Property On_three_members_under_Coyote() => OnThreeMembers(Case.Coyote, schedules: 1);
+
+    [SeededProperty(MaxTest = 400)]
+    [Trait("Category", "Long")]
+    public Property On_three_members_in_a_long_search() => OnThreeMembers(Case.Vigil, schedules: 5);
+
+    [SeededProperty(MaxTest = 120)]
+    public Property Embedded_in_memory() => ForAll(Cases(EmbeddedCases.Strategies, schedules: 3).InMemory(), Holds);
+
+    [SeededProperty(MaxTest = 120)]
+    public Property Embedded_on_disk() => ForAll(Cases(EmbeddedCases.Strategies, schedules: 3).OnDisk(), Holds);
+
+    [SeededProperty(MaxTest = 400)]
+    public Property With_every_option() => SequentialProperties.WithEveryOption(Weights);
+
+    [SeededProperty(MaxTest = 100)]
+    public Property In_large_cases() => SequentialProperties.InLargeCases(Weights);
+
+    [SeededProperty(MaxTest = 2_000)]
+    [Trait("Category", "Long")]
+    public Property In_large_cases_in_a_long_search() => In_large_cases();
+
+    /// <summary>Generates the clients' scripts and the faults of a concurrent case.</summary>
+    private protected abstract Workload Generate(ChoiceStream choices);
+
+    /// <summary>Checks the executions of a case on one server or on an embedded store.</summary>
+    private protected abstract Property Holds(Executions executions);
+
+    /// <summary>Checks the executions of a case on a cluster.</summary>
+    private protected abstract Property HoldsOnThreeMembers(Executions executions);
+
+    private static Property ForAll(Gen<Case> cases, Func<Executions, Property> holds, RequiredOptions? required = null)
+    {
+        return Prop.ForAll(Arb.From(cases, Case.Shrink), test =>
+        {
+            required?.Count(test.Workload.Clients.SelectMany(client => client.Steps).SelectMany(WithNestedSteps));
+            return holds(test.Run());
+        });
+
+        static IEnumerable<ScriptStep> WithNestedSteps(ScriptStep step) => step switch
+        {
+            StreamStep stream => [stream, .. stream.Watches],
+            TxnStep txn => txn.Then.Concat(txn.Else).SelectMany(WithNestedSteps),
+            _ => [step],
+        };
+    }
+
+    private Property OnThreeMembers(Gen<Strategy> strategies, int schedules) =>
+        ForAll(Cases(strategies, schedules).OnThreeMembers(), HoldsOnThreeMembers);
+
+    private Gen<Case> Cases(Gen<Strategy> strategies, int schedules) =>
+        from workload in Gen.Frequency(
+            (3, Case.Generate(Generate)),
+            (2, Case.Generate(choices => OptionAdditions.Add(choices, Generate(choices)))))
+        from strategy in strategies
+        from seed in Case.Seeds
+        select new Case(workload, strategy, seed, schedules);
+}
