@@ -1,5 +1,7 @@
+using FsCheck;
 using Microsoft.Coyote.Rewriting;
 using Vigil.Core;
+using Vigil.Tests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -15,19 +17,20 @@ public sealed class LockLaws(ITestOutputHelper output)
         Assert.True(RewritingEngine.IsAssemblyRewritten(typeof(LockLaws).Assembly));
     }
 
-    [Fact]
-    public void A_watcher_delivers_nothing_after_its_cancellation() =>
-        Search.Holds(nameof(Programs.CancelAgainstSend), Programs.CancelAgainstSend(),
-        output);
+    [SeededProperty(MaxTest = Search.Searches)]
+    [Trait("Category", "Slow")]
+    public static Property A_watcher_delivers_nothing_after_its_cancellation() =>
+        Search.Holds(Programs.CancelAgainstSend());
 
-    [Fact]
-    public void A_range_that_is_read_in_steps_shows_one_revision() =>
-        Search.Holds(nameof(Programs.CompactAgainstRange), Programs.CompactAgainstRange(), output);
+    [SeededProperty(MaxTest = Search.Searches)]
+    [Trait("Category", "Slow")]
+    public static Property A_range_that_is_read_in_steps_shows_one_revision() =>
+        Search.Holds(Programs.CompactAgainstRange());
 
-    [Fact]
-    public void Progress_is_notified_after_all_events_that_it_covers() =>
-        Search.Holds(nameof(Programs.ProgressAgainstPut), Programs.ProgressAgainstPut(),
-        output);
+    [SeededProperty(MaxTest = Search.Searches)]
+    [Trait("Category", "Slow")]
+    public static Property Progress_is_notified_after_all_events_that_it_covers() =>
+        Search.Holds(Programs.ProgressAgainstPut());
 
     [Fact]
     public void Progress_that_overtakes_events_is_caught() => Search.Finds(

@@ -1,4 +1,5 @@
-using System.Globalization;
+using FsCheck;
+using FsCheck.Fluent;
 using Microsoft.Coyote;
 using Microsoft.Coyote.Runtime;
 using Microsoft.Coyote.SystematicTesting;
@@ -12,29 +13,23 @@ namespace Vigil.Properties.Coyote;
 /// <summary>Runs a small concurrent program under Coyote until it fails or the budget is spent.</summary>
 internal static class Search
 {
-    private const uint Seed = 42;
+    /// <summary>The number of searches for each program. Each search has its own seed.</summary>
+    public const int Searches = 10;
 
-    /// <summary>The iterations for each program and strategy.</summary>
-    public static uint Iterations =>
-        uint.TryParse(
-            Environment.GetEnvironmentVariable(TestVariables.Executions), NumberStyles.None,
-            CultureInfo.InvariantCulture, out var n)
-            ? Math.Max(10, n / 50)
-            : 500;
+    /// <summary>The iterations of each strategy in one search.</summary>
+    private const int Iterations = 50;
 
-    /// <summary>Fails with Coyote's report if an interleaving breaks the program.</summary>
-    public static void Holds(string law, Func<ICoyoteRuntime, Task> program, ITestOutputHelper output)
-    {
-        foreach (var strategy in Strategies(Iterations))
+    /// <summary>The seed of a test that is not a property.</summary>
+    public static uint Seed { get; } = unchecked((uint)(Budget.MovedSeed ?? 1));
+
+    /// <summary>Holds if neither random scheduling nor PCT finds an interleaving that breaks the program.</summary>
+    public static Property Holds(Func<ICoyoteRuntime, Task> program) =>
+        Prop.ForAll(Gen.Choose(0, int.MaxValue - 1).ToArbitrary(), seed =>
         {
-            using var engine = TestingEngine.Create(strategy.Configuration, program);
-            engine.Run();
-            var report = engine.TestReport;
-            output.WriteLine(
-                $"{law}: {report.NumOfFoundBugs} failures in {strategy.Iterations} iterations, {strategy.Name}");
-            Assert.True(report.NumOfFoundBugs == 0, Explain(law, strategy.Name, engine));
-        }
-    }
+            var failure = FindFailure(program, (uint)seed, isPct: false)
+                ?? FindFailure(program, (uint)seed, isPct: true);
+            return (failure is null).Label(failure ?? "");
+        });
 
     /// <summary>
     /// Fails unless an interleaving breaks the program as expected; reports the number of iterations that it took.
@@ -43,10 +38,10 @@ internal static class Search
         string mutant, string expected, Func<ICoyoteRuntime, Task> program, ITestOutputHelper output)
     {
         var found = 0;
-        using var engine = TestingEngine.Create(Configure(1000).WithRandomStrategy(), program);
+        using var engine = TestingEngine.Create(Configure(1000, Seed, isPct: false), program);
         engine.RegisterEndIterationCallBack(iteration => found = (int)iteration + 1);
         With(mutant, engine.Run);
-        Assert.True(engine.TestReport.NumOfFoundBugs > 0, $"{mutant} was not found in 1000 iterations.");
+        Assert.True(engine.TestReport.NumOfFoundBugs > 0, $"{mutant} was not found from seed {Seed}.");
         var why = engine.TestReport.BugReports.First();
         Assert.Contains(expected, why, StringComparison.OrdinalIgnoreCase);
         output.WriteLine($"{mutant}: found after {found} iterations: {why}");
@@ -68,25 +63,21 @@ internal static class Search
     }
 
     /// <summary>Coyote's settings, with which a task or a lock that it does not control is an error.</summary>
-    public static Configuration Configure(uint iterations, uint seed = Seed) => Configuration.Create()
-        .WithTestingIterations(iterations)
-        .WithRandomGeneratorSeed(seed)
-        .WithPartiallyControlledConcurrencyAllowed(false)
-        .WithTelemetryEnabled(false);
-
-    private static (string Name, uint Iterations, Configuration Configuration)[] Strategies(uint iterations) =>
-    [
-        ("random", iterations, Configure(iterations).WithRandomStrategy()),
-        ("prioritization", iterations, Configure(iterations).WithPrioritizationStrategy(false, 3)),
-    ];
-
-    private static string Explain(string law, string strategy, TestingEngine engine)
+    /// <remarks>PCT gets an additional first iteration, which changes no priority and measures the length.</remarks>
+    public static Configuration Configure(uint iterations, uint seed, bool isPct)
     {
-        var folder = Path.Combine(AppContext.BaseDirectory, "failures");
-        Directory.CreateDirectory(folder);
-        var trace = Path.Combine(folder, $"{law}.trace.json");
-        File.WriteAllText(trace, engine.ReproducibleTrace);
-        return $"BROKEN {law} ({strategy}, seed {Seed})\n{string.Join('\n', engine.TestReport.BugReports)}"
-            + $"\ntrace: {trace}";
+        var configuration = Configuration.Create()
+            .WithTestingIterations(isPct ? iterations + 1 : iterations)
+            .WithRandomGeneratorSeed(seed)
+            .WithPartiallyControlledConcurrencyAllowed(false)
+            .WithTelemetryEnabled(false);
+        return isPct ? configuration.WithPrioritizationStrategy(false, 3) : configuration.WithRandomStrategy();
+    }
+
+    private static string? FindFailure(Func<ICoyoteRuntime, Task> program, uint seed, bool isPct)
+    {
+        using var engine = TestingEngine.Create(Configure((uint)Budget.SchedulesFor(Iterations), seed, isPct), program);
+        engine.Run();
+        return engine.TestReport.BugReports.FirstOrDefault();
     }
 }

@@ -34,7 +34,7 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
     [Fact]
     public void The_property_of_all_operations_catches_a_lost_wake_up() => Search.With("CheckThenWait", () =>
     {
-        var cases = StoreCase.WithAllOperations.Generator.Sample(Cases, new Rnd(1), size: 50);
+        var cases = StoreCase.WithAllOperations.Generator.Sample(Cases, new Rnd(Search.Seed), size: 50);
         Assert.Contains(cases, test => Explore(test).Failure?.Contains("Deadlock", StringComparison.Ordinal) == true);
     });
 
@@ -46,6 +46,7 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
     }
 
     [Theory]
+    [Trait("Category", "Slow")]
     [InlineData("RegisterOutsideLock", "below its start revision", 2)]
     [InlineData("CheckThenWait", "Deadlock", 2)]
     [InlineData("DropWhenBlocked", "Deadlock|Reliable", 3)]
@@ -69,11 +70,11 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
     private static Finding Explore(StoreCase test)
     {
         var histories = new List<ExecutionHistory>();
-        var configuration = Search.Configure(test.Schedules, test.Seed)
+        var configuration = Search.Configure(test.Schedules, test.Seed, test.IsPct)
             .WithMemoryAccessRaceCheckingEnabled(test.PreemptsAtFields)
             .WithMaxSchedulingSteps(100_000);
         using var engine = TestingEngine.Create(
-            test.IsPct ? configuration.WithPrioritizationStrategy(false, 3) : configuration.WithRandomStrategy(),
+            configuration,
             async (ICoyoteRuntime runtime) =>
             {
                 var history = await new RecordedStore().RunAsync(test);
@@ -87,7 +88,7 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
         return new Finding(
             test,
             engine.TestReport.BugReports.FirstOrDefault()
-                ?? (histories.Count < test.Schedules ? "An interleaving did not end." : null),
+                ?? (histories.Count < configuration.TestingIterations ? "An interleaving did not end." : null),
             watches.Exists(watch => watch.Items
                 .SkipWhile(item => item is not WatchEvents)
                 .SkipWhile(item => item is not WatchReconnected)
