@@ -41,7 +41,7 @@ internal static class CaseGenerator
             Target = target,
             Seed = random.Below("seed", int.MaxValue),
             Steps = new StepGenerator(random, target, sizes).Generate(weights),
-            Client = new VigilClientOptions { MergeWatches = random.Chance("merges", 50) },
+            Client = new VigilClientOptions { MergeWatches = random.Chance("merges", 65) },
             SnapshotAfterBytes = random.Chance("value files", 70) ? 50_000 : null,
         };
     }

@@ -19,14 +19,14 @@ internal sealed class RequestChecker(Target target, ModelHistory model)
     /// <param name="send">Gets the response; null for <see cref="Target.SendAsync"/>.</param>
     public async Task SendAsync(Request request, Func<Request, Task<Response>>? send = null)
     {
-        var (outer, before) = (_current, model.State);
+        var outer = _current;
         var call = _current = new Call(request);
         var actual = await (send?.Invoke(request) ?? target.SendAsync(request));
         _current = outer;
 
-        // An interrupted request that changed nothing may be ordered before the interruption.
-        if (call.Response is null && model.State != before && before.Step(request) is { Changes.Count: 0 } earlier
-            && ModeledStore.IsEqual(request, earlier.Response, actual))
+        // An interrupted request that changed nothing may be ordered before any interruption.
+        if (call.Response is null && call.EarlierStates.Exists(state => state.Step(request) is { Changes: [] } earlier
+            && ModeledStore.IsEqual(request, earlier.Response, actual)))
         {
             return;
         }
@@ -49,6 +49,7 @@ internal sealed class RequestChecker(Target target, ModelHistory model)
     /// <summary>Applies the current request to the model if the store has already written it.</summary>
     public void OnInterrupted()
     {
+        _current?.EarlierStates.Add(model.State);
         if (_current is { } call && target.Store.CurrentRevision > model.State.Revision)
         {
             call.Response = model.Apply(call.Request);
@@ -73,5 +74,8 @@ internal sealed class RequestChecker(Target target, ModelHistory model)
     {
         /// <summary>The model's response, if the model has applied the request already.</summary>
         public Response? Response { get; set; }
+
+        /// <summary>The state of the model before each interruption.</summary>
+        public List<State> EarlierStates { get; } = [];
     }
 }

@@ -49,8 +49,8 @@ internal abstract record Step
     /// <summary>Compacts history.</summary>
     internal sealed record Compact(RelativeRevision At) : Step;
 
-    /// <summary>Frees the memory of some compacted revisions.</summary>
-    internal sealed record Scrub([property: Size] int Revisions) : Step;
+    /// <summary>Frees the memory of some compacted revisions in each call.</summary>
+    internal sealed record Scrub([property: Size] int Revisions, [property: Size] int Calls) : Step;
 
     /// <summary>Saves a snapshot, loads it into a new store, and reads that store.</summary>
     internal sealed record Snapshot : Step;
@@ -88,6 +88,6 @@ internal abstract record Step
     /// <summary>Lets time pass, for progress notifications and automatic compaction.</summary>
     internal sealed record Wait([property: Size] int Seconds) : Step;
 
-    /// <summary>Runs other steps when a step releases the store's lock for the nth time, as a thread could.</summary>
-    internal sealed record Interrupt(Step Outer, [property: Size] int AtRelease, Step[] Others) : Step;
+    /// <summary>Runs other steps at every nth release of the store's lock during a step, as a thread could.</summary>
+    internal sealed record Interrupt(Step Outer, int Every, [property: Size] int Times, Step[] Others) : Step;
 }

@@ -14,6 +14,9 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
 
     private const int ShortBurst = 10;
 
+    /// <summary>Somewhat more events than a buffer holds by default.</summary>
+    private const int OverfullBuffer = 1_200;
+
     private static readonly Step.Read ReadAll = new(Reader: 0, Responses: 10_000);
 
     private readonly KeySpan _allKeys = new(0, max.Keys);
@@ -46,16 +49,18 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
             .Append(Read)
             .ToList();
         List<Step> steps = random.Chance("watches first", 70) ? [Watch(), ReadAll] : [];
+        steps.AddRange(random.Chance("partial read", 45) ? PartialRead(max.Writes) : []);
         if (random.Chance("fills", 60))
         {
             steps.Add(Fill());
+            steps.AddRange(random.Chance("compacts early", 8 * weights.Compactions) ? CompactAndRead() : []);
         }
 
         for (var rounds = 2 + random.Below("rounds", MaxRounds - 1); rounds > 0; rounds--)
         {
             var writesLeft = MaxWrites - steps.OfType<Step.Write>().Sum(burst => burst.Count);
             var maxCount = Math.Min(max.Writes, Math.Max(writesLeft, ShortBurst));
-            steps.AddRange(random.Chance("partial read", 6 * weights.Watches) ? PartialRead(maxCount) : []);
+            steps.AddRange(random.Chance("partial read", 3 * weights.Watches) ? PartialRead(maxCount) : []);
             steps.Add(Write(maxCount));
             for (var left = 1 + random.Below("steps", 5); left > 0; left--)
             {
@@ -64,8 +69,10 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
         }
 
         // Writes take most of the time, so each case reads its history in several ways, also after a compaction.
-        return [.. steps, .. ReadHistory(), Compact(), Scrub(), Write(ShortBurst), .. ReadHistory()];
+        return [.. steps, .. ReadHistory(), .. CompactAndRead()];
     }
+
+    private Step[] CompactAndRead() => [Compact(), Scrub(), Write(ShortBurst), .. ReadHistory()];
 
     /// <summary>Writes enough keys or versions that the later steps work on a large store.</summary>
     private Step.Write Fill() =>
@@ -74,7 +81,7 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
     /// <summary>Writes to buffers that are partly read. A pending progress request ends a response early.</summary>
     private Step[] PartialRead(int maxCount)
     {
-        var burst = new Step.Write(1 + random.Below("count", Math.Min(maxCount, max.Writes / 2) + 1), _allKeys);
+        var burst = new Step.Write(1 + random.Below("count", Math.Min(maxCount, OverfullBuffer)), _allKeys);
         var shortBurst = burst with { Count = random.Size(Math.Min(burst.Count, 100)) };
         return
         [
@@ -93,7 +100,7 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
             watch with { Keys = new KeySpan(0, 2 + (max.Keys / 8)) },
             watch,
             watch with { From = null, Settings = new WatchSettings { SnapshotFirst = true } },
-            Send(),
+            MaybeInterrupted(Send()),
             ReadAll,
         ];
     }
@@ -101,13 +108,14 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
     private Step MaybeInterrupted(Step step)
     {
         var readsOutsideLock = step is Step.Get or Step.Send or Step.Delete or Step.Snapshot or Step.Read;
-        if (target != TargetKind.Core || !readsOutsideLock || !random.Chance("interrupted", 30))
+        if (target != TargetKind.Core || !readsOutsideLock || !random.Chance("interrupted", 40))
         {
             return step;
         }
 
-        Step[] others = [Write(Math.Min(max.Writes, 100)) with { ReadsEvery = 0 }, Delete(), Compact(), Scrub()];
-        return new Step.Interrupt(step, random.Size(4), [.. others.Where(_ => random.Chance("interrupts", 60))]);
+        Step[] others = [Write(Math.Min(max.Writes, 30)) with { ReadsEvery = 0 }, Delete(), Compact(), Scrub()];
+        var chosen = others.Where(other => random.Chance("interrupts", other is Step.Delete ? 25 : 75));
+        return new Step.Interrupt(step, Every: random.Size(3), Times: 1 + random.Below("times", 8), [.. chosen]);
     }
 
     private Step.Write Write(int maxCount) => new(random.Size(maxCount), Keys())
@@ -153,7 +161,7 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
 
     private Step.Compact Compact() => new(random.Chance("all", 40) ? new RelativeRevision(100, 0) : random.Revision());
 
-    private Step.Scrub Scrub() => new(random.Size(max.Writes));
+    private Step.Scrub Scrub() => new(random.Size(max.Writes), random.Chance("all", 50) ? 10_000 : random.Size(8));
 
     private Step.Read Read() => random.Chance("all", 25) ? ReadAll : new(Reader(), random.Size(3 * max.Watches));
 

@@ -73,7 +73,7 @@ internal sealed class StepRunner(Target target, ModelHistory model, SequentialRe
         Step.Expire when target is CoreTarget => Task.CompletedTask,
         Step.Expire expire => new ExpiryScenario(target, model, _requests).RunAsync(expire),
         Step.Compact compact => _requests.SendAsync(new CompactRequest(compact.At.In(model.State))),
-        Step.Scrub scrub => Task.FromResult(target.Store.Scrub(scrub.Revisions)),
+        Step.Scrub scrub => ScrubAsync(scrub),
         Step.Snapshot => _requests.SendAsync(new RangeRequest(KeyRange.All), target.ReadCopyAsync),
         Step.Watch watch => WatchAsync(watch),
         Step.Read read => ForReadersAsync(read.Reader, reader => ReadAsync(reader, read.Responses)),
@@ -151,6 +151,17 @@ internal sealed class StepRunner(Target target, ModelHistory model, SequentialRe
         return _requests.SendAsync(request);
     }
 
+    private Task ScrubAsync(Step.Scrub step)
+    {
+        var hasMore = true;
+        for (var call = 0; call < step.Calls && hasMore; call++)
+        {
+            hasMore = target.Store.Scrub(step.Revisions);
+        }
+
+        return Task.CompletedTask;
+    }
+
     private async Task WatchAsync(Step.Watch step)
     {
         var start = step.From?.In(model.State) ?? 0;
@@ -175,16 +186,20 @@ internal sealed class StepRunner(Target target, ModelHistory model, SequentialRe
     private async Task InterruptAsync(Step.Interrupt step)
     {
         var (storeLock, releases) = (target.Store.Lock, 0);
-        storeLock.OnReleased = () =>
+        storeLock.OnReleased = OnReleased;
+        await RunAsync(step.Outer);
+        storeLock.OnReleased = null;
+
+        void OnReleased()
         {
-            if (++releases == step.AtRelease)
+            if (++releases % step.Every == 0 && releases <= step.Every * step.Times)
             {
+                storeLock.OnReleased = null;
                 result.WasInterrupted = true;
                 _requests.OnInterrupted();
                 Array.ForEach(step.Others, other => RunAsync(other).GetAwaiter().GetResult());
+                storeLock.OnReleased = OnReleased;
             }
-        };
-        await RunAsync(step.Outer);
-        storeLock.OnReleased = null;
+        }
     }
 }
