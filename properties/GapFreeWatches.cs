@@ -72,7 +72,7 @@ public sealed class GapFreeWatches : GuaranteeTests
         .Classify(executions.Any(ThreeMembers.WatchChangedMember), "a watch changed its member", atLeastPercent: 70);
 
     private protected override Workload Generate(ChoiceStream choices) =>
-        new WorkloadRandom(choices).Chance("repeated reconnects", 50)
+        new WorkloadRandom(choices).Chance("repeated reconnects", 60)
             ? ReconnectGenerator.Generate(choices)
             : DenseGenerators.GapFreeWatches(choices);
 

@@ -8,10 +8,12 @@ namespace Vigil.Properties.Clusters;
 public sealed class LastingFaultProperties
 {
     [Fact]
+    [Trait("Category", "Slow")]
     public void Failover_repair_and_containment_do_not_wait_for_a_fault_to_heal() =>
         SuiteCatalog.LastingFaults.Check(executions: 25);
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void A_client_that_reads_is_served_under_overload() => SuiteCatalog.Overload.Check(executions: 15);
 
     [Fact]

@@ -24,6 +24,7 @@ internal static class OptionAdditions
         var world = WorkloadGenerator.DrawWorld(random, Scope) with
         {
             Keys = random.OneOf("key count", [dense.World.Keys, MaxKeys]),
+            ThinksMs = dense.World.ThinksMs,
             Merges = random.Chance("shares watches", 50),
             FragmentBytes = random.OneOf("fragment bytes", [0, 1, 60, 200]),
         };
