@@ -47,13 +47,16 @@ public sealed class StateSearchMutantTests
         ["watch-resync"] = ["ProgressAfterSnapshot", "ResyncFromNow", "SnapshotLimited"],
     };
 
+    /// <summary>These bugs need more events than any scope has. The large cases of the properties find them.</summary>
+    private static readonly string[] BeyondTheBounds = ["GrowWrappedRing"];
+
     public static TheoryData<string> Bugs => [.. BugsByScope.Values.SelectMany(static bugs => bugs)];
 
     [Fact]
-    public void Every_seeded_bug_of_the_watch_has_a_scope()
+    public void Every_seeded_bug_of_the_watch_has_a_scope_unless_it_needs_size()
     {
         Assert.InRange(ScopeBugs.OfWatch.Count(), 50, int.MaxValue);
-        Assert.Empty(ScopeBugs.OfWatch.Except(BugsByScope.Values.SelectMany(static bugs => bugs)));
+        Assert.Equal(BeyondTheBounds, ScopeBugs.OfWatch.Except(BugsByScope.Values.SelectMany(static bugs => bugs)));
     }
 
     [Theory]

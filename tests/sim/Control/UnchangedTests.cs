@@ -110,6 +110,7 @@ public sealed class UnchangedTests
     }
 
     [Fact]
+    [Trait("Category", "Linux")]
     public async Task Race_detection_interleaves_reads_and_writes_of_a_field()
     {
         var samples = await Samples.Value;
@@ -150,6 +151,7 @@ public sealed class UnchangedTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_missing_assembly_is_named() =>
         Assert.EndsWith(
             "nowhere.dll does not exist. Build the tests first, and specify their .dll.",

@@ -67,6 +67,7 @@ internal static class WatchScopes
         {
             Name = "watch-combined-large",
             Required = Combined.Required | FullBuffer | CompactionError,
+            Consumers = [BothKeys, BothKeys],
             Writes = 2,
         },
     ];
