@@ -98,7 +98,7 @@ internal sealed class Requests(
             {
                 return await SendOnceAsync(endpoint, request, send, either.Token);
             }
-            catch (RpcException e) when (attempt < options.AttemptsMax && headers.HasExpired(e))
+            catch (RpcException e) when (headers.HasExpired(e) && attempt < options.AttemptsMax)
             {
                 continue;
             }

@@ -30,7 +30,7 @@ internal sealed class ServerStreams(IEndpoints endpoints, CallHeaders headers, i
             {
                 hasNext = await SwitchOnFailureAsync(endpoint, HasNextAsync(call, cancellationToken));
             }
-            catch (RpcException e) when (attempt < maxAttempts && headers.HasExpired(e))
+            catch (RpcException e) when (headers.HasExpired(e) && attempt < maxAttempts)
             {
                 continue;
             }

@@ -38,7 +38,7 @@ internal sealed class LeaseKeeper(
                 {
                     return await stream.RenewAsync(leaseId, either.Token);
                 }
-                catch (RpcException e) when (attempt < options.AttemptsMax && headers.HasExpired(e))
+                catch (RpcException e) when (headers.HasExpired(e) && attempt < options.AttemptsMax)
                 {
                     continue;
                 }
