@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Vigil.Tests.Etcd;
 
 /// <summary>Reported kinds of bugs: on Vigil.Client in the fast mode, and on dotnet-etcd on machines.</summary>
+[Trait("Category", "Slow")]
 public sealed class ConsumerTests(ITestOutputHelper output)
 {
     private const string FailedAssertion = "(Equal|True|Contains|Single)Exception|The watch has a gap";

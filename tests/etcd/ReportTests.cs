@@ -9,13 +9,13 @@ using Xunit;
 namespace Vigil.Tests.Etcd;
 
 /// <summary>What a user reads: traces, replay commands, counts and rejections.</summary>
+[Trait("Category", "Slow")]
 public sealed class ReportTests
 {
     [Fact]
     public Task A_failure_has_an_etcd_trace_and_replays() => CheckReportAsync(onMachines: false);
 
     [Fact]
-    [Trait("Category", "Slow")]
     public Task On_machines_a_failure_has_an_etcd_trace_and_replays() => CheckReportAsync(onMachines: true);
 
     [Fact]
@@ -45,14 +45,12 @@ public sealed class ReportTests
     }
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task On_machines_a_rare_situation_fails() => Assert.StartsWith(
         "LeaseExpired occurred in 0 of 3",
         await Cases.Of<Mistakes>(nameof(Mistakes.RareSituation)).FailAsync(onMachines: true),
         StringComparison.Ordinal);
 
     [Fact]
-    [Trait("Category", "Slow")]
     public async Task On_machines_Coyote_is_rejected()
     {
         var rejection = await Assert.ThrowsAsync<ControlledTestException>(

@@ -11,6 +11,7 @@ using Xunit.Abstractions;
 namespace Vigil.Tests.Mutants;
 
 /// <summary>Each deliberate bug is caught by the law that it is meant to break.</summary>
+[Trait("Category", "Slow")]
 public sealed class MutantLaws(ITestOutputHelper output)
 {
     /// <summary>

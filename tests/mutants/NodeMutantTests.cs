@@ -8,6 +8,7 @@ using Xunit;
 namespace Vigil.Tests.Mutants;
 
 /// <summary>Deliberate bugs of a member that only specific tests of its node catch.</summary>
+[Trait("Category", "Slow")]
 public sealed class NodeMutantTests
 {
     [Fact]

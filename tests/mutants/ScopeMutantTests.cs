@@ -11,6 +11,7 @@ using Xunit;
 namespace Vigil.Tests.Mutants;
 
 /// <summary>Exhaustive searches of small scopes find the deliberate bugs that can show there.</summary>
+[Trait("Category", "Slow")]
 public sealed class ScopeMutantTests
 {
     public static TheoryData<string, string> InScopes() =>

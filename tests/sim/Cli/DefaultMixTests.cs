@@ -8,6 +8,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Cli;
 
 /// <summary>Without options, <c>run</c> exercises Coyote, clusters and reconnects.</summary>
+[Trait("Category", "Slow")]
 public sealed class DefaultMixTests
 {
     [Theory]
