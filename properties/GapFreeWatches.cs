@@ -78,6 +78,9 @@ public sealed class GapFreeWatches : GuaranteeTests
 
     private protected override StepWeights Weights => new(Requests: 1, Watches: 4, Compactions: 1);
 
+    [SeededProperty(MaxTest = 40)]
+    public Property With_many_streams() => SequentialProperties.WithManyStreams();
+
     [Fact]
     [Trait("Category", "Slow")]
     public Task Catches_a_client_that_resumes_from_now() =>

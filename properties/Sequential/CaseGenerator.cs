@@ -46,6 +46,18 @@ internal static class CaseGenerator
         };
     }
 
+    /// <summary>Generates a short case with many streams, which the other large cases can't afford.</summary>
+    public static SequentialCase WithManyStreams(WorkloadRandom random)
+    {
+        var sizes = new MaxSizes(Writes: 3, Keys: 2, Watches: 1_100, ValueBytes: 16);
+        return new SequentialCase
+        {
+            Target = TargetKind.EmbeddedInMemory,
+            Seed = random.Below("seed", int.MaxValue),
+            Steps = new StepGenerator(random, TargetKind.EmbeddedInMemory, sizes).GenerateFanOut(),
+        };
+    }
+
     /// <summary>Generates a small case in which any option may be set, with limits that the case can reach.</summary>
     public static SequentialCase WithOptions(WorkloadRandom random, StepWeights weights)
     {

@@ -41,6 +41,12 @@ internal static class SequentialProperties
                 .Classify(result.WasInterrupted, "an interrupted call", atLeastPercent: 10);
         });
 
+    public static Property WithManyStreams() => Prop.ForAll(Cases(CaseGenerator.WithManyStreams), test =>
+    {
+        var result = SequentialResult.Of(test);
+        return Holds(result).Classify(result.Stats.Exists(at => at.Streams > 500), "many streams", atLeastPercent: 1);
+    });
+
     private static Arbitrary<SequentialCase> Cases(Func<WorkloadRandom, SequentialCase> generate) =>
         Case.Generate(choices => generate(new WorkloadRandom(choices))).Shrinking();
 

@@ -72,6 +72,13 @@ internal sealed class StepGenerator(WorkloadRandom random, TargetKind target, Ma
         return [.. steps, .. ReadHistory(), .. CompactAndRead()];
     }
 
+    /// <summary>Generates writes that wake many waiting readers, before and after some readers leave.</summary>
+    public Step[] GenerateFanOut() =>
+    [
+        Watch() with { Keys = _allKeys, Shift = 0, From = null }, ReadAll, Write(max.Writes), ReadAll,
+        new Step.Cancel(random.Size(max.Watches), random.Below("skips", 3)), Write(max.Writes),
+    ];
+
     private Step[] CompactAndRead() => [Compact(), Scrub(), Write(ShortBurst), .. ReadHistory()];
 
     /// <summary>Writes enough keys or versions that the later steps work on a large store.</summary>

@@ -16,6 +16,19 @@ public sealed class VigilStoreTests : IDisposable
 
     public static TheoryData<bool> Durability => [false, true];
 
+    [Fact]
+    public async Task Both_forms_of_compare_and_swap_keep_the_lease()
+    {
+        await using var store = await OpenAsync(isDurable: false);
+        var lease = await store.GrantLeaseAsync(TimeSpan.FromHours(1));
+        var put = await store.PutAsync(new PutOp("key", "first") { Lease = lease.Id });
+
+        Assert.True(await store.CompareAndSwapAsync("key", put.Revision, "second"));
+        Assert.True(await store.CompareAndSwapAsync("key", "second", "third"));
+
+        Assert.Single((await store.GetLeaseAsync(lease.Id))!.Keys);
+    }
+
     [Theory]
     [MemberData(nameof(Durability))]
     public async Task Concurrent_increments_are_applied_and_delivered_once(bool isDurable)
