@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Vigil.Seams;
 using Change = Vigil.Core.RevisionIndex.Change;
@@ -24,10 +25,10 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
     private long _copiedBytes;
 
     /// <summary>The versions by key.</summary>
-    public KeyTree Keys { get; } = new(scale.IndexOrder);
+    public KeyTree Keys { get; } = new(scale);
 
     /// <summary>The changed keys by revision.</summary>
-    public RevisionIndex Log { get; } = new(Math.Max(MvccStore.FirstWriteRevision, compacted), scale.HistoryChunk);
+    public RevisionIndex Log { get; } = new(Math.Max(MvccStore.FirstWriteRevision, compacted), scale);
 
     /// <summary>The values of all versions.</summary>
     public ValueSegments Segments { get; } = new(scale);
@@ -87,7 +88,7 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
     /// </summary>
     public Event WithPrevious(Event change, long maxBytes)
     {
-        if (_changed[change.Revision.Sub].Index.Before(change.Revision) is not { } before)
+        if (Keys.Table[_changed[change.Revision.Sub].KeyId].Before(change.Revision) is not { } before)
         {
             return change;
         }
@@ -111,12 +112,12 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
     public void Record(KeyIndex index, KeyValue kv)
     {
         var (leased, sub) = (index.Live?.Version.Lease ?? 0, _changes.Count);
-        var entry = new IndexEntry(index.Key, Segments.Append(kv, sub));
+        var entry = new IndexEntry(kv.Key, Segments.Append(kv, sub));
         Keys.Append(index, entry.Version);
         _changes.Add(new Event(kv, prevKv: null, sub));
-        _changed.Add(new Change(index, sub));
+        _changed.Add(new Change(index.Id, sub));
         Count(entry);
-        Leases.Move(index.Key, leased, kv.Lease);
+        Leases.Move(kv.Key, leased, kv.Lease);
     }
 
     public void Commit()
@@ -136,6 +137,7 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
     }
 
     /// <summary>Adds a version to the size.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Count(in IndexEntry entry) =>
         (_keptBytes, _valueBytes) = (_keptBytes + entry.KeptBytes, _valueBytes + entry.Version.Length);
 

@@ -111,7 +111,7 @@ internal sealed class MvccStore
         {
             if (Keyspace.Keys.Find(key) is { IsLive: true } index)
             {
-                Keyspace.Record(index, KeyValue.Tombstone(index.Key, Keyspace.WriteRevision));
+                Keyspace.Record(index, KeyValue.Tombstone(key, Keyspace.WriteRevision));
             }
         }
 

@@ -14,6 +14,9 @@ internal sealed record StoreScale
     {
         HistoryChunk = 2,
         IndexOrder = 4,
+        PageBits = 1,
+        PackedBytes = 16,
+        PackedVersions = 2,
         WatcherTable = 1,
         CollectedAtOnce = 1,
         SampledChanges = 1,
@@ -34,6 +37,15 @@ internal sealed record StoreScale
     /// The maximum number of children of an inner node of the index, and of keys in a leaf. At least 4.
     /// </summary>
     public int IndexOrder { get; init; } = 64;
+
+    /// <summary>The binary logarithm of the number of keys or versions in a page of the index. At least 1.</summary>
+    public int PageBits { get; init; } = 7;
+
+    /// <summary>The bytes above which a key or the changes of a revision get their own array.</summary>
+    public int PackedBytes { get; init; } = 256;
+
+    /// <summary>The versions above which a history gets its own array. A put copies a shorter history.</summary>
+    public int PackedVersions { get; init; } = 16;
 
     /// <summary>
     /// The number of watchers of a range from which on they are found by a hash table instead of a linear search.

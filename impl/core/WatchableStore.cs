@@ -201,7 +201,7 @@ public sealed class WatchableStore
     /// <summary>Like the public overload, but reserves memory before it reads values.</summary>
     /// <param name="op">The request.</param>
     /// <param name="memory">Null for no limit.</param>
-    /// <param name="sink">Receives the pairs in place of the result. The range must not be sorted or filtered.</param>
+    /// <param name="sink">Receives the pairs in place of the result. The sort target must be the key.</param>
     /// <exception cref="MemoryBusyException">The memory is in use.</exception>
     internal Result<RangeResult> Range(RangeOp op, IResponseMemory? memory, IPairSink? sink = null)
     {
@@ -226,7 +226,7 @@ public sealed class WatchableStore
                     }
 
                     found = begun.Value;
-                    found.IsStreamed = sink is not null;
+                    found.Sink = sink;
                     sink?.Reset();
                     size.Reset();
                 }
@@ -234,10 +234,7 @@ public sealed class WatchableStore
                 _mvcc.Ranges.Collect(found, _options.Scale.CollectedAtOnce, size);
             }
 
-            if (sink is not null)
-            {
-                found.MoveTo(sink, values, size);
-            }
+            found.EndStep(values, size);
         }
 
         var result = found.Arrange(values, size);

@@ -30,13 +30,13 @@ public sealed class IndexTwins
     [SeededProperty(MaxTest = 40)]
     public Property A_key_tree_enumerates_like_a_sorted_set() => Prop.ForAll(Enumerations.Shrinking(), test =>
     {
-        var tree = new KeyTree(order: 4);
+        var tree = new KeyTree(StoreScale.Small);
         var twin = new SortedSet<Bytes>();
         foreach (var (key, isAdded) in test.Changes)
         {
             if (isAdded && twin.Add(key))
             {
-                tree.Add(new KeyIndex(key));
+                tree.FindOrAdd(key);
             }
             else if (!isAdded && twin.Remove(key))
             {
@@ -44,20 +44,16 @@ public sealed class IndexTwins
             }
         }
 
-        var walked = new List<Bytes>();
-        var cursor = tree.Seek(test.From);
-        while (cursor.TryNext(out var index))
-        {
-            walked.Add(index.Key);
-        }
-
-        return walked.SequenceEqual(twin.Where(key => key >= test.From)) && tree.Count == twin.Count;
+        var below = new KeyRange(KeyRange.All.Key, test.From);
+        return Walk(tree.Seek(test.From)).SequenceEqual(twin.Where(key => key >= test.From))
+            && Walk(tree.SeekLast(below)).SequenceEqual(twin.Reverse().Where(below.Contains))
+            && tree.Count == twin.Count;
     });
 
     [SeededProperty(MaxTest = 40)]
     public Property The_keys_of_a_range_are_counted_like_in_a_sorted_set() => Prop.ForAll(Rounds.Shrinking(), rounds =>
     {
-        var keys = new KeyTree(order: 4);
+        var keys = new KeyTree(StoreScale.Small);
         var values = new ValueSegments(StoreScale.Default);
         var twin = new SortedSet<Bytes>();
         var revision = 1;
@@ -66,17 +62,19 @@ public sealed class IndexTwins
             foreach (var (key, isPut, isCompacted) in writes)
             {
                 revision++;
-                var index = keys.Find(key) ?? new KeyIndex(key);
                 if (isPut)
                 {
                     twin.Add(key);
-                    keys.Append(index, values.Append(new KeyValue(key, default, revision, revision, 1, 0), sub: 0));
+                    var kv = new KeyValue(key, default, revision, revision, 1, 0);
+                    keys.Append(keys.FindOrAdd(key), values.Append(kv, sub: 0));
                 }
                 else if (twin.Remove(key))
                 {
+                    var index = keys.FindOrAdd(key);
                     keys.Append(index, values.Append(KeyValue.Tombstone(key, revision), sub: 0));
                     if (isCompacted)
                     {
+                        index.Compact(revision + 1, values);
                         keys.Remove(key);
                     }
                 }
@@ -125,6 +123,14 @@ public sealed class IndexTwins
 
             return (tree.Count == twin.Count).ToProperty();
         });
+
+    private static IEnumerable<Bytes> Walk(KeyCursor cursor)
+    {
+        while (cursor.TryNext(out var index))
+        {
+            yield return index.Key;
+        }
+    }
 
     private static Gen<Bytes> Key(int keys) => Gen.Choose(0, keys - 1).Select(number => Keys[number]);
 

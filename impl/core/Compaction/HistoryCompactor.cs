@@ -95,7 +95,7 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
 
     private (KeyIndex Index, int Place)? Locate(Bytes key, in KeyVersion version) =>
         keyspace.Keys.Find(key) is { } index && index.Find(version.Revision) is >= 0 and var place
-        && index.Versions[place].Segment == version.Segment
+        && index[place].Segment == version.Segment
             ? (index, place)
             : null;
 
@@ -135,7 +135,8 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
             var changes = keyspace.Log[_scrubNext];
             for (; _scrubPlace < changes.Length && left > 0; _scrubPlace++, left--)
             {
-                keyspace.ScrubKey(changes[_scrubPlace].Index);
+                // If the ID names another key by now, scrubbing that key does no harm.
+                keyspace.ScrubKey(keyspace.Keys.Table[changes[_scrubPlace].KeyId]);
             }
 
             (_scrubNext, _scrubPlace) = _scrubPlace < changes.Length ? (_scrubNext, _scrubPlace) : (_scrubNext + 1, 0);

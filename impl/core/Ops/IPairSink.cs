@@ -6,6 +6,6 @@ internal interface IPairSink
     /// <summary>Drops all pairs, because the read begins or begins again.</summary>
     void Reset();
 
-    /// <summary>Receives the next pair in key order, outside the store's lock.</summary>
+    /// <summary>Receives the next pair of the result, outside the store's lock.</summary>
     void Add(PairView pair);
 }

@@ -8,7 +8,7 @@ namespace Vigil.Core;
 internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
 {
     /// <summary>
-    /// Begins to find the versions of a range; <see cref="Collect"/> finds them. Filtering, sorting
+    /// Begins to find the versions of a range; <see cref="Collect"/> finds them. Sorting
     /// and reading them doesn't need the store, and so happens later.
     /// </summary>
     public Result<FoundRange> Find(RangeOp op)
@@ -41,15 +41,15 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
     public void Collect(FoundRange found, int maxKeys, AnswerSize size)
     {
         var (range, keep) = (found.Op.Range, found.Keep);
-        var cursor = keyspace.Keys.Seek(
-            found.Next ?? throw Invariant.Unreachable("The range is complete already."),
-            new KeyFilter(IncludesLive: true, ChangedFrom: found.Before.Main));
+        var rest = found.Next ?? throw Invariant.Unreachable("The range is complete already.");
+        var filter = new KeyFilter(IncludesLive: true, ChangedFrom: found.Before.Main);
+        var cursor = found.IsBackward ? keyspace.Keys.SeekLast(rest, filter) : keyspace.Keys.Seek(rest.Key, filter);
         found.Next = null;
         if (found.Entries.Capacity == 0 && keep > 0)
         {
             // A list that grows by doubling would allocate up to four times as much.
             var expected = range.IsSingle || keep == 1 ? 1 : Math.Min(keep, keyspace.Keys.CountLive(range));
-            var most = found.IsStreamed ? maxKeys : size.RoomBytes / IndexEntry.OverheadBytes;
+            var most = found.IsStreamed || found.Op.IsFiltered ? maxKeys : size.RoomBytes / IndexEntry.OverheadBytes;
             found.Entries.Capacity = (int)Math.Min(expected, most);
         }
 
@@ -57,13 +57,15 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
         {
             if (maxKeys-- == 0)
             {
-                found.Next = index.Key;
+                found.Next = found.IsBackward
+                    ? rest with { End = index.Key.Successor() }
+                    : rest with { Key = index.Key };
                 break;
             }
 
-            if (index.Before(found.Before) is { } entry && ++found.Count <= keep)
+            if (index.Before(found.Before) is { } entry)
             {
-                found.Entries.Add(entry);
+                found.Add(entry);
             }
 
             if (range.IsSingle)
@@ -72,7 +74,7 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
             }
 
             counts.Visited++;
-            if (found.Count > keep && found.Beyond-- <= 0)
+            if (found.IsPastLimit && found.Beyond-- <= 0)
             {
                 found.Count = found.Op.SkipsCount ? found.Count : CountByIndex(range, found.Before);
                 break;
@@ -105,12 +107,13 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
     private int CountCreated(long revision, ReadOnlySpan<Change> changes, KeyRange range)
     {
         var created = 0;
-        foreach (var (index, sub) in changes)
+        foreach (var (keyId, sub) in changes)
         {
+            var index = keyspace.Keys.Table[keyId];
             counts.Visited++;
             if (range.Contains(index.Key))
             {
-                var version = index.Versions[index.Find(new Revision(revision, sub))];
+                var version = index[index.Find(new Revision(revision, sub))];
                 created += version.Number == 1 ? 1 : version.IsTombstone ? -1 : 0;
             }
         }

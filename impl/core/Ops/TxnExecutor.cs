@@ -119,7 +119,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
     private OpResult Apply(PutOp op)
     {
         counts.Puts++;
-        var index = keyspace.Keys.Find(op.Key) ?? new KeyIndex(op.Key);
+        var index = keyspace.Keys.FindOrAdd(op.Key);
         var before = index.Live;
         var previous = op.PrevKv && before is not null ? Previous(KeyRange.Exact(op.Key)) : null;
         var value = op.IgnoreValue && before is { } live
@@ -129,7 +129,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
         var created = before?.Version.CreateRevision ?? keyspace.WriteRevision;
         var version = (before?.Version.Number ?? 0) + 1;
 
-        var kv = new KeyValue(index.Key, value, created, keyspace.WriteRevision, version, lease);
+        var kv = new KeyValue(op.Key, value, created, keyspace.WriteRevision, version, lease);
         keyspace.Record(index, kv);
         var result = new PutResult(keyspace.WriteRevision, PrevKv: null);
         return previous is null ? result : new UnreadResult(previous, result);
@@ -165,7 +165,7 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
         var previous = op.PrevKv && deleted.Count > 0 ? Previous(op.Range) : null;
         foreach (var index in deleted)
         {
-            keyspace.Record(index, KeyValue.Tombstone(index.Key, keyspace.WriteRevision));
+            keyspace.Record(index, KeyValue.Tombstone(Bytes.Copy(index.Key.Span), keyspace.WriteRevision));
         }
 
         var result = new DeleteRangeResult(keyspace.LatestRevision, deleted.Count, PrevKvs: []);

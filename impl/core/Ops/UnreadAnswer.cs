@@ -84,6 +84,8 @@ internal sealed class UnreadAnswer : IDisposable
             {
                 _ranges.Collect(found, _options.Scale.CollectedAtOnce, size);
             }
+
+            found.EndStep(values, size);
         }
 
         var range = found.Arrange(values, size);

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Vigil.Core;
 
 /// <summary>
@@ -20,36 +18,38 @@ internal sealed record Manifest(SnapshotMetadata Metadata, IReadOnlyList<Segment
     /// <summary>The size of all segments in bytes.</summary>
     public long Bytes => Segments.Sum(static state => state.Segment.Bytes);
 
-    /// <summary>Reads the versions of all keys, in key order, including compacted ones that were not freed.</summary>
-    public IEnumerable<KeyIndex> ReadKeys()
+    /// <summary>Counts the versions, including compacted versions that were not freed.</summary>
+    public int CountVersions() => Segments.Sum(static state => state.CountVersions());
+
+    /// <summary>Creates a loader that has room for all versions.</summary>
+    public KeyLoader CreateLoader(KeyTable table) =>
+        new(table, CountVersions(), seed: (ulong)Segments.Sum(static state => state.Segment.IndexSum));
+
+    /// <summary>Reads the index of each segment. An index and its keys are valid until the next one is read.</summary>
+    public IEnumerable<ValueSegment.IndexReader> ReadIndexes()
     {
-        var entries = new List<IndexEntry>(Segments.Sum(static state => state.Dead.Length));
-        foreach (var segment in Segments)
-        {
-            entries.AddRange(segment.ReadIndex());
-        }
-
-        CollectionsMarshal.AsSpan(entries).Sort(static (a, b) =>
-            a.Key.CompareTo(b.Key) is var order and not 0 ? order : a.Version.Revision.CompareTo(b.Version.Revision));
-        for (var i = 0; i < entries.Count;)
-        {
-            var index = new KeyIndex(Core.Bytes.Copy(entries[i].Key.Span));
-            for (; i < entries.Count && entries[i].Key == index.Key; i++)
-            {
-                index.Append(entries[i].Version);
-            }
-
-            yield return index;
-        }
+        var largest = Segments.Select(static state => state.Segment.IndexBytes).DefaultIfEmpty().Max();
+        var buffer = GC.AllocateUninitializedArray<byte>(largest);
+        return Segments.Select(state => state.Segment.ReadIndex(state.Dead, buffer));
     }
 
     /// <summary>Reads the state as a snapshot, whose values are read when it is enumerated.</summary>
     public StoreSnapshot ReadSnapshot()
     {
-        var entries = new List<IndexEntry>();
-        foreach (var index in ReadKeys())
+        var table = new KeyTable(StoreScale.Default);
+        var loader = CreateLoader(table);
+        foreach (var segment in ReadIndexes())
         {
-            index.CopyTo(entries, Metadata.CompactRevision);
+            while (segment.TryRead(out var entry))
+            {
+                loader.Add(entry);
+            }
+        }
+
+        var entries = new List<IndexEntry>(CountVersions());
+        foreach (var id in loader.Finish())
+        {
+            table[id].CopyTo(entries, Metadata.CompactRevision);
         }
 
         return StoreSnapshot.Of(Metadata, entries);

@@ -1,9 +1,14 @@
-using System.Runtime.InteropServices;
+using System.Runtime.CompilerServices;
 using Change = Vigil.Core.RevisionIndex.Change;
 
 namespace Vigil.Core;
 
 /// <summary>Rebuilds the index from a manifest. Needs no lock: nobody else has the result yet.</summary>
+/// <remarks>
+/// Each version goes from its segment directly to its final place, so loading needs little more memory than the index.
+/// A start is over before tiered compilation would optimize the code that runs for each version. That code is therefore
+/// marked with <see cref="MethodImplOptions.AggressiveOptimization"/>.
+/// </remarks>
 internal static class StoreLoader
 {
     /// <summary>Builds the index of a new store from segments, which no other store may have.</summary>
@@ -23,58 +28,72 @@ internal static class StoreLoader
             keyspace.Segments.Add(state.Segment);
         }
 
-        var (revisions, keys) = (new List<Revision>(), new List<KeyIndex>());
-        foreach (var index in manifest.ReadKeys())
-        {
-            index.Compact(keyspace.CompactRevision, keyspace.Segments);
-            foreach (var version in index.Versions)
-            {
-                keyspace.Count(new IndexEntry(index.Key, version));
-                if (version.ModRevision >= keyspace.Log.First)
-                {
-                    revisions.Add(version.Revision);
-                    keys.Add(index);
-                }
-            }
-
-            if (!index.IsEmpty)
-            {
-                keyspace.Keys.Add(index);
-                keyspace.Leases.Move(index.Key, 0, index.Live?.Version.Lease ?? 0);
-            }
-        }
-
-        LoadLog(keyspace, CollectionsMarshal.AsSpan(revisions), CollectionsMarshal.AsSpan(keys));
+        var lastRevision = manifest.Segments.Count > 0 ? LoadVersions(manifest, keyspace) : 0;
+        AppendRevisions(keyspace, lastRevision);
         return keyspace;
     }
 
-    private static void LoadLog(Keyspace keyspace, Span<Revision> revisions, Span<KeyIndex> keys)
+    /// <summary>Fills the key index, stages the changes of each revision, and returns the last revision.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static long LoadVersions(Manifest manifest, Keyspace keyspace)
     {
-        revisions.Sort(keys);
-        var first = keyspace.Log.First;
-        if (first == keyspace.CompactRevision && (revisions.IsEmpty || revisions[0].Main != first))
+        var loader = manifest.CreateLoader(keyspace.Keys.Table);
+        var (lastRevision, versionCount) = (0L, manifest.CountVersions());
+        foreach (var segment in manifest.ReadIndexes())
+        {
+            while (segment.TryRead(out var entry))
+            {
+                var change = new Change(loader.Add(entry), entry.Version.Sub);
+                var revision = entry.Version.ModRevision;
+                lastRevision = Math.Max(lastRevision, revision);
+                keyspace.Count(entry);
+
+                // A revision beyond the number of versions follows a gap, which AppendRevisions reports.
+                if (revision >= keyspace.Log.First && revision - keyspace.Log.First <= versionCount)
+                {
+                    keyspace.Log.Stage(revision, new ReadOnlySpan<Change>(in change));
+                }
+            }
+        }
+
+        var ids = loader.Finish();
+        keyspace.Keys.Build(ids);
+        for (var id = 0; id < ids.Length; id++)
+        {
+            var index = keyspace.Keys.Table[id];
+            if (keyspace.Leases.Count > 0 && index.Live is { Version.Lease: not 0 and var lease })
+            {
+                keyspace.Leases.Move(Bytes.Copy(index.Key.Span), 0, lease);
+            }
+
+            // A manifest may have compacted versions that were not freed yet.
+            if (keyspace.CompactRevision > 0 && (index.Count > 1 || !index.IsLive))
+            {
+                keyspace.ScrubKey(index);
+            }
+        }
+
+        return lastRevision;
+    }
+
+    private static void AppendRevisions(Keyspace keyspace, long lastRevision)
+    {
+        var log = keyspace.Log;
+        if (log.First == keyspace.CompactRevision)
         {
             // etcd retains no delete at the compacted revision, so that revision may have no changes left.
-            keyspace.Log.Append([]);
+            log.AppendStaged();
         }
 
-        var changes = new List<Change>();
-        for (var i = 0; i < revisions.Length; changes.Clear())
+        while (log.Next <= lastRevision)
         {
-            for (; i < revisions.Length && revisions[i].Main == keyspace.Log.Next; i++)
+            if (log.AppendStaged() == 0)
             {
-                changes.Add(new Change(keys[i], revisions[i].Sub));
+                throw new InvalidDataException($"The snapshot has no events for revision {log.Next - 1}.");
             }
-
-            if (changes.Count == 0)
-            {
-                throw new InvalidDataException($"The snapshot has no events for revision {keyspace.Log.Next}.");
-            }
-
-            keyspace.Log.Append(CollectionsMarshal.AsSpan(changes));
         }
 
-        if (keyspace.Log.Next != keyspace.CurrentRevision + 1)
+        if (log.Next != keyspace.CurrentRevision + 1)
         {
             throw new InvalidDataException(
                 $"The snapshot does not end at the expected revision {keyspace.CurrentRevision}.");

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Runtime.InteropServices;
 
 namespace Vigil.Core;
 
@@ -9,5 +10,24 @@ namespace Vigil.Core;
 internal sealed record SegmentState(ValueSegment Segment, BitArray Dead, long DeadBytes)
 {
     /// <summary>Reads the versions that were needed.</summary>
-    public IEnumerable<IndexEntry> ReadIndex() => Segment.ReadIndex(Dead);
+    public IEnumerable<IndexEntry> ReadIndex()
+    {
+        var index = Segment.ReadIndex(Dead, GC.AllocateUninitializedArray<byte>(Segment.IndexBytes));
+        while (index.TryRead(out var entry))
+        {
+            yield return entry;
+        }
+    }
+
+    /// <summary>Counts the versions that were needed.</summary>
+    public int CountVersions()
+    {
+        var count = Dead.Length;
+        foreach (var bits in CollectionsMarshal.AsBytes(Dead))
+        {
+            count -= byte.PopCount(bits);
+        }
+
+        return count;
+    }
 }

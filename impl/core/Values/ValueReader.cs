@@ -35,22 +35,20 @@ internal sealed class ValueReader
     }
 
     /// <summary>Returns a value that is only valid until the next call.</summary>
-    public ReadOnlySpan<byte> Borrow(scoped in IndexEntry entry)
+    public Bytes Borrow(in IndexEntry entry)
     {
-        if (entry.Version.Length == 0)
-        {
-            return default;
-        }
-
         if (entry.Version.Segment.Slice(entry.Version) is { } inMemory)
         {
-            return inMemory.Span;
+            return inMemory;
         }
 
         var bytes = ValueSegment.StoredBytes(entry.Version.Length);
         _borrowed = bytes > _borrowed.Length ? GC.AllocateUninitializedArray<byte>(bytes) : _borrowed;
-        return ReadInto(_borrowed, entry).Span;
+        return ReadInto(_borrowed, entry);
     }
+
+    /// <summary>Returns the last value of <see cref="Borrow"/> in a form that stays valid.</summary>
+    public Bytes Retain(Bytes value) => value.Span.Overlaps(_borrowed) ? Bytes.Copy(value.Span) : value;
 
     private Bytes ReadInto(byte[] buffer, in IndexEntry entry)
     {

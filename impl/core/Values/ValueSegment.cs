@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 using Vigil.Seams;
 
 namespace Vigil.Core;
@@ -147,11 +148,12 @@ internal sealed class ValueSegment
         }
     }
 
-    /// <summary>Reads the versions of a sealed segment. Their keys are parts of one array.</summary>
+    /// <summary>Reads and checks the index of a sealed segment.</summary>
     /// <param name="dead">The slots to leave out.</param>
-    public IEnumerable<IndexEntry> ReadIndex(BitArray dead)
+    /// <param name="buffer">Receives the index. The keys of the versions are slices of this array.</param>
+    public IndexReader ReadIndex(BitArray dead, byte[] buffer)
     {
-        var index = GC.AllocateUninitializedArray<byte>(IndexBytes);
+        var index = buffer.AsSpan(0, IndexBytes);
         if (_memory is { } memory)
         {
             memory.Index.Read(0, index);
@@ -166,18 +168,7 @@ internal sealed class ValueSegment
             throw Damaged(ValueBytes, "the checksum of its index is wrong");
         }
 
-        for (var (slot, at, offset) = (0, 0, 0L); slot < Count; slot++)
-        {
-            var keyLength = BinaryPrimitives.ReadInt32LittleEndian(index.AsSpan(at));
-            var version = VersionOf(index.AsSpan(at), slot, (int)offset);
-            if (!dead[slot])
-            {
-                yield return new IndexEntry(Core.Bytes.Slice(index, at + EntryBytes, keyLength), version);
-            }
-
-            at += EntryBytes + keyLength;
-            offset += StoredBytes(version.Length);
-        }
+        return new IndexReader(this, buffer, dead);
     }
 
     /// <summary>Reports that the content is damaged, and returns the exception to throw.</summary>
@@ -187,6 +178,7 @@ internal sealed class ValueSegment
 
     private IValueFile Attached() => File ?? throw Invariant.Unreachable("The segment has no file yet.");
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private KeyVersion VersionOf(ReadOnlySpan<byte> entry, int slot, int offset) => new()
     {
         Length = BinaryPrimitives.ReadInt32LittleEndian(entry[4..]),
@@ -199,6 +191,35 @@ internal sealed class ValueSegment
         Slot = slot,
         Offset = offset,
     };
+
+    /// <summary>Decodes the versions of a segment's index in order, except for the dead slots.</summary>
+    internal sealed class IndexReader(ValueSegment segment, byte[] index, BitArray dead)
+    {
+        private int _slot;
+        private int _position;
+        private long _valueOffset;
+
+        [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+        public bool TryRead(out IndexEntry entry)
+        {
+            while (_slot < segment.Count)
+            {
+                var header = index.AsSpan(_position, EntryBytes);
+                var keyLength = BinaryPrimitives.ReadInt32LittleEndian(header);
+                var key = Core.Bytes.Slice(index, _position + EntryBytes, keyLength);
+                entry = new IndexEntry(key, segment.VersionOf(header, _slot, (int)_valueOffset));
+                _position += EntryBytes + key.Length;
+                _valueOffset += StoredBytes(entry.Version.Length);
+                if (!dead[_slot++])
+                {
+                    return true;
+                }
+            }
+
+            entry = default;
+            return false;
+        }
+    }
 
     private sealed record Buffers(ChunkBuffer Values, ChunkBuffer Index);
 }

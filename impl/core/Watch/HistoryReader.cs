@@ -52,11 +52,10 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
     {
         if (keyspace.Keys.Find(watcher.Options.Range.Key) is { } index)
         {
-            var versions = index.Versions;
-            for (var i = index.FirstAfter(watcher.NextRevision - 1); i < versions.Length; i++)
+            for (var i = index.FirstAfter(watcher.NextRevision - 1); i < index.Count; i++)
             {
-                var revision = versions[i].ModRevision;
-                var isCut = maxSteps-- <= 0 && versions[i - 1].ModRevision != revision;
+                var revision = index.RevisionAt(i).Main;
+                var isCut = maxSteps-- <= 0 && index.RevisionAt(i - 1).Main != revision;
                 if (isCut || !Offer(watcher, index, i))
                 {
                     return revision;
@@ -76,7 +75,7 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
         {
             foreach (var change in keyspace.Log[revision])
             {
-                matched += watcher.Options.Range.Contains(change.Index.Key) ? 1 : 0;
+                matched += watcher.Options.Range.Contains(keyspace.Keys.Table.KeyOf(change.KeyId)) ? 1 : 0;
                 if (++sampled == scale.SampledChanges)
                 {
                     return 4 * matched < sampled;
@@ -133,9 +132,9 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
 
     private static void Enqueue(VersionQueue versions, KeyIndex index, int place)
     {
-        if (place < index.Versions.Length)
+        if (place < index.Count)
         {
-            versions.Enqueue((index, place), index.Versions[place].Revision);
+            versions.Enqueue((index, place), index.RevisionAt(place));
         }
     }
 
@@ -146,8 +145,9 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
         var last = Math.Min(keyspace.CurrentRevision, first + maxSteps - 1);
         for (var revision = first; revision <= last; revision++)
         {
-            foreach (var (index, sub) in keyspace.Log[revision])
+            foreach (var (keyId, sub) in keyspace.Log[revision])
             {
+                var index = keyspace.Keys.Table[keyId];
                 counts.Visited++;
                 if (watcher.Options.Range.Contains(index.Key)
                     && !Offer(watcher, index, index.Find(new Revision(revision, sub))))
@@ -162,7 +162,7 @@ internal sealed class HistoryReader(Keyspace keyspace, OpCounts counts, StoreSca
 
     private bool Offer(Watcher watcher, KeyIndex index, int place)
     {
-        var version = index.Versions[place];
+        var version = index[place];
         if (!watcher.Wants(version.IsTombstone ? EventType.Delete : EventType.Put))
         {
             return true;

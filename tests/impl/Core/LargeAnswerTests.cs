@@ -17,7 +17,7 @@ public sealed class LargeAnswerTests
         ["reads"] = new TxnOp([], [new PutOp("small", "v"), .. Reads], []),
         ["nested reads"] = new TxnOp([], [new PutOp("small", "v"), new TxnOp([], Reads, [])], []),
         ["sorted by value"] = new TxnOp(
-            [], [new PutOp("small", "v"), new RangeOp(Large) { SortTarget = SortTarget.Value, Limit = 1 }], []),
+            [], [new PutOp("small", "v"), new RangeOp(Large) { SortTarget = SortTarget.Value, KeysOnly = true }], []),
         ["deleted pairs"] = new DeleteRangeOp(Large) { PrevKv = true },
         ["replaced pairs"] = new TxnOp(
             [], [.. Enumerable.Range(0, Keys).Select(static i => new PutOp($"large/{i}", "v") { PrevKv = true })], []),
@@ -34,6 +34,14 @@ public sealed class LargeAnswerTests
     }
 
     public static TheoryData<string> Kinds => [.. Writes.Keys];
+
+    [Fact]
+    public void A_limited_read_can_sort_more_values_than_fit_into_a_response()
+    {
+        var first = _store.Range(new RangeOp(Large) { SortTarget = SortTarget.Value, Limit = 1 }).Value;
+
+        Assert.Equal("large/0", Assert.Single(first.Kvs).Key);
+    }
 
     [Theory]
     [MemberData(nameof(Kinds))]

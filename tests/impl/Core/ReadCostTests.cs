@@ -36,6 +36,16 @@ public sealed class ReadCostTests
     }
 
     [Fact]
+    public void A_descending_or_filtered_page_stops_at_its_limit()
+    {
+        var page = new RangeOp(KeyRange.Prefix("key/2")) { Limit = Page };
+
+        Check(page with { SortOrder = SortOrder.Descend }, 1000, maxVisited: Page + 1);
+        Check(page with { SortOrder = SortOrder.Descend, Range = KeyRange.All }, Keys, maxVisited: Page + 1);
+        Check(page with { MaxCreateRevision = _filled }, 1000, maxVisited: Page + 1);
+    }
+
+    [Fact]
     public void A_page_of_an_earlier_revision_costs_the_changes_since()
     {
         _store.DeleteRange(new DeleteRangeOp(KeyRange.Prefix("key/00")));

@@ -15,7 +15,7 @@ internal sealed class EtcdHistory
 {
     private const int RevisionBytes = 17;
 
-    private readonly Dictionary<Bytes, KeyIndex> _keys = [];
+    private readonly KeyTree _keys = new(StoreScale.Default);
     private readonly ValueSegments _values = new(StoreScale.Default);
 
     /// <summary>The last revision with missing changes, which is only valid if it was compacted.</summary>
@@ -25,7 +25,7 @@ internal sealed class EtcdHistory
     public Revision Last { get; private set; }
 
     /// <summary>The number of keys that exist at the last revision.</summary>
-    public long LiveKeys => _keys.Values.Count(index => index.IsLive);
+    public long LiveKeys => _keys.CountLive(KeyRange.All);
 
     /// <summary>Adds the next version.</summary>
     /// <exception cref="InvalidDataException">
@@ -69,7 +69,8 @@ internal sealed class EtcdHistory
         }
 
         var entries = new List<IndexEntry>();
-        foreach (var index in _keys.Values.OrderBy(index => index.Key))
+        var cursor = _keys.Seek(Bytes.Empty);
+        while (cursor.TryNext(out var index))
         {
             // A compaction may have been scheduled but not finished.
             var first = entries.Count;
@@ -97,12 +98,7 @@ internal sealed class EtcdHistory
             return;
         }
 
-        var key = stored.Key.ToStore();
-        if (!_keys.TryGetValue(key, out var index))
-        {
-            _keys.Add(key, index = new KeyIndex(key));
-        }
-
+        var index = _keys.FindOrAdd(stored.Key.ToStore());
         var before = index.Live?.With(default);
         var kv = isTombstone ? KeyValue.Tombstone(index.Key, revision.Main) : new KeyValue(
             index.Key, stored.Value.ToStore(), stored.CreateRevision, stored.ModRevision, stored.Version, stored.Lease);
@@ -112,7 +108,7 @@ internal sealed class EtcdHistory
                 $"revision {revision} has {kv}, which is inconsistent with the key's history");
         }
 
-        index.Append(_values.Append(kv, revision.Sub));
+        _keys.Append(index, _values.Append(kv, revision.Sub));
     }
 
     /// <remarks>The previous version may have been compacted.</remarks>

@@ -6,6 +6,7 @@ namespace Vigil.Core;
 internal readonly record struct IndexEntry(Bytes Key, KeyVersion Version)
 {
     /// <summary>The bytes that a version counts towards a store's size, besides its key and its value.</summary>
+    /// <remarks>The number covers the index, and the temporary memory of a backup, a hash or a response.</remarks>
     public const int OverheadBytes = 192;
 
     /// <summary>What the version counts towards a store's size: its value, and its memory in the index.</summary>
