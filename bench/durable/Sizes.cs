@@ -104,7 +104,7 @@ internal static class Sizes
             ("MB when empty", empty),
             ("fill, keys a second", await keys.FillAsync(Million, 256)),
             ("MB when filled", member.Megabytes),
-            ("put p99.9, ms", await keys.MeasurePutsAsync(Seconds)),
+            ("worst put p99.9 in the next minute, ms", await MeasureWorstPutsAsync(keys)),
             ("MB before the lists", member.Megabytes),
         ];
         var (puts, lists) = (keys.MeasurePutsAsync(Seconds), new List<double>());
@@ -142,6 +142,17 @@ internal static class Sizes
         var files = new DirectoryInfo(cluster.Folder).EnumerateFiles("*", SearchOption.AllDirectories);
         rows.Add(("MB on the disk after that", files.Sum(file => file.Exists ? file.Length : 0) / 1e6));
         return rows;
+    }
+
+    private static async Task<double> MeasureWorstPutsAsync(Keys keys)
+    {
+        var worst = 0.0;
+        for (var elapsed = 0; elapsed < 60; elapsed += Seconds)
+        {
+            worst = Math.Max(worst, await keys.MeasurePutsAsync(Seconds));
+        }
+
+        return worst;
     }
 
     private static async Task<double> RestartAsync(Cluster cluster)
