@@ -19,12 +19,9 @@ public sealed partial class CoverageTests
     private const BindingFlags AnyField =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
 
-    /// <summary>
-    /// Thread-safe classes without coverage. No test uses <c>PeerChannels</c> from several threads. The other
-    /// classes have only read-only fields, whose accesses are not recorded.
-    /// </summary>
+    /// <summary>Thread-safe classes that have only read-only fields, whose accesses are not recorded.</summary>
     private static readonly string[] Uncovered =
-        ["PeerChannels", "ClientTls", "ClusterService", "HealthService", "PeerTls", "ProofNumbers"];
+        ["ClientTls", "ClusterService", "HealthService", "PeerTls", "ProofNumbers"];
 
     private static IEnumerable<MethodInfo> Searches => typeof(CoverageTests).Assembly.GetTypes()
         .SelectMany(static type => type.GetMethods())

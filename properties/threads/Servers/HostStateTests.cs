@@ -34,6 +34,13 @@ public sealed class HostStateTests
         .Operation((work, token) => Record.ExceptionAsync(() => work.DoAsync(() => 1, token)), "Do")
         .CheckInvariantAsync(work => work.DoAsync(() => true, default).Result);
 
+    [Simulated(Executions = 100)]
+    public Task Channels_to_peers_can_be_opened_while_they_are_closed() => Concurrently
+        .Test(() => new PeerChannels { TimeLimit = TimeSpan.FromSeconds(1) })
+        .Operation(Ids, (channels, port) => Assert.NotNull(channels.Connect($"http://127.0.0.1:{port}")), "Connect")
+        .Operation(channels => channels.Dispose())
+        .CheckAsync();
+
     private static ConcurrentTest<(T Target, LevelLog Log)> Logging<T>(Func<LevelLog, T> create)
     {
         return Concurrently.Test(CreateWithLog).Finally(state => state.Log.Levels.Order());
