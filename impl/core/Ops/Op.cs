@@ -78,6 +78,8 @@ public sealed record RangeOp(KeyRange Range) : Op
     internal bool SkipsCount { get; init; }
 
     internal bool IsFiltered => (MinModRevision | MaxModRevision | MinCreateRevision | MaxCreateRevision) != 0;
+
+    internal bool IsSorted => SortTarget != SortTarget.Key || SortOrder == SortOrder.Descend;
 }
 
 /// <summary>

@@ -38,7 +38,7 @@ internal sealed class KvService : KV.KVBase
         }
 
         var memory = new ResponseMemory(_member.Memory, context);
-        var isList = !op.Range.IsSingle && op.SortTarget == SortTarget.Key;
+        var isList = !op.Range.IsSingle && !op.IsSorted && !op.IsFiltered;
         var pairs = isList && _member.EncodesResponses && memory.Output is not null
             ? new EncodedPairs(_member.Memory.Blocks)
             : null;
