@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Vigil.Seams;
 
 namespace Vigil.Core;
@@ -16,6 +17,10 @@ internal sealed class RevisionIndex(long first, StoreScale scale)
 {
     private readonly List<Chunk> _chunks = [];
     private long _chunksFirst = first;
+
+    /// <summary>Consecutive staged changes of one revision. Adding them together saves allocations.</summary>
+    private readonly List<Change> _run = [];
+    private long _runRevision;
 
     /// <summary>The first revision in the index, inclusive.</summary>
     public long First { get; private set; } = first;
@@ -37,19 +42,28 @@ internal sealed class RevisionIndex(long first, StoreScale scale)
     public void Append(ReadOnlySpan<Change> changes)
     {
         Invariant.Holds(!changes.IsEmpty, "A revision without changes was appended.");
-        Stage(Next, changes);
+        ChunkOf(Next, out var slot).Changes.Append(slot, changes);
         AppendStaged();
     }
 
-    /// <summary>Adds changes to a revision that is not appended yet. Changes can be staged in any order.</summary>
+    /// <summary>Adds a change to a revision that is not appended yet. Changes can be staged in any order.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public void Stage(long revision, ReadOnlySpan<Change> changes) =>
-        ChunkOf(revision, out var slot).Changes.Append(slot, changes);
+    public void Stage(long revision, Change change)
+    {
+        if (revision != _runRevision || _run.Count == scale.HistoryChunk)
+        {
+            EndRun();
+        }
+
+        _runRevision = revision;
+        _run.Add(change);
+    }
 
     /// <summary>Appends the next revision with the changes that were staged for it, and returns their number.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int AppendStaged()
     {
+        EndRun();
         var chunk = ChunkOf(Next, out var slot);
         var changes = chunk.Changes[slot];
         for (var i = 1; i < changes.Length; i++)
@@ -78,6 +92,17 @@ internal sealed class RevisionIndex(long first, StoreScale scale)
         for (First = Math.Max(First, _chunksFirst); First < revision; First++)
         {
             ChunkOf(First, out var slot).Changes.RemoveFirst(slot, this[First].Length);
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void EndRun()
+    {
+        if (_run.Count > 0)
+        {
+            ChunkOf(_runRevision, out var slot).Changes.Append(slot, CollectionsMarshal.AsSpan(_run));
+            _run.Clear();
+            _runRevision = 0;
         }
     }
 

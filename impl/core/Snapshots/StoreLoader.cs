@@ -51,7 +51,7 @@ internal static class StoreLoader
                 // A revision beyond the number of versions follows a gap, which AppendRevisions reports.
                 if (revision >= keyspace.Log.First && revision - keyspace.Log.First <= versionCount)
                 {
-                    keyspace.Log.Stage(revision, new ReadOnlySpan<Change>(in change));
+                    keyspace.Log.Stage(revision, change);
                 }
             }
         }
