@@ -11,14 +11,13 @@ namespace Vigil.Seams.Hosting;
 /// error number as its <see cref="Exception.HResult"/>.
 /// </para>
 /// <para>
-/// On Windows, there is no way to sync a directory, so the file system decides when names become durable.
+/// On Windows, some network file systems can't sync a directory. They decide when names become durable.
 /// </para>
 /// </remarks>
 internal static class Durable
 {
-    /// <summary>EINTR and EIO, which have the same numbers on Linux and macOS.</summary>
+    /// <summary>EINTR, which has the same number on Linux and macOS.</summary>
     private const int Interrupted = 4;
-    private const int DeviceFailed = 5;
 
     /// <summary>F_FULLFSYNC of macOS, where fsync leaves the data in the device's cache.</summary>
     private const int FullSyncOnMac = 51;
@@ -50,6 +49,7 @@ internal static class Durable
     {
         if (OperatingSystem.IsWindows())
         {
+            SyncDirectoryOnWindows(path);
             return;
         }
 
@@ -112,6 +112,55 @@ internal static class Durable
         SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path)) ?? path);
     }
 
+    private static void SyncDirectoryOnWindows(string path)
+    {
+        const int InvalidFunction = 1, NotSupported = 50;
+
+        using var directory = OpenDirectoryOnWindows(path);
+        if (!SystemCalls.FlushFileBuffers(directory)
+            && Marshal.GetLastPInvokeError() is var error and not (InvalidFunction or NotSupported))
+        {
+            throw Failure($"{path} can't be synced", error);
+        }
+    }
+
+    /// <summary>
+    /// A flush needs the right to add either files or subdirectories. Full write access would be too much to ask: in
+    /// the root of the system drive, an ordinary user may add only subdirectories.
+    /// </summary>
+    private static SafeFileHandle OpenDirectoryOnWindows(string path)
+    {
+        const int AddFile = 2, AddSubdirectory = 4, BackupSemantics = 0x0200_0000;
+        const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
+
+        // Without the prefix, a path is limited to 260 characters.
+        var extendedPath = Path.GetFullPath(path) switch
+        {
+            ['\\', '\\', '?' or '.', '\\', ..] device => device,
+            ['\\', '\\', .. var share] => $@"\\?\UNC\{share}",
+            var local => $@"\\?\{local}",
+        };
+
+        var error = 0;
+        foreach (var access in (ReadOnlySpan<int>)[AddFile, AddSubdirectory])
+        {
+            var directory = SystemCalls.CreateFile(
+                extendedPath, access, ShareAll, security: 0, FileMode.Open, BackupSemantics, template: 0);
+            if (!directory.IsInvalid)
+            {
+                return directory;
+            }
+
+            error = Marshal.GetLastPInvokeError();
+            directory.Dispose();
+        }
+
+        throw Failure($"{path} can't be opened to be synced", error);
+    }
+
+    /// <summary>Whether an error is EINVAL, ENOTTY, ENOTSUP or EOPNOTSUPP.</summary>
+    private static bool IsUnsupportedOnMac(int error) => error is 22 or 25 or 45 or 102;
+
     /// <returns>The number of the error; 0 for none.</returns>
     private static int TrySync(SafeFileHandle file)
     {
@@ -123,7 +172,7 @@ internal static class Durable
             }
 
             // Some file systems have only fsync.
-            if (Marshal.GetLastPInvokeError() is var error and (Interrupted or DeviceFailed))
+            if (Marshal.GetLastPInvokeError() is var error && !IsUnsupportedOnMac(error))
             {
                 return error;
             }
@@ -132,6 +181,11 @@ internal static class Durable
         return SystemCalls.Fsync(file) >= 0 ? 0 : Marshal.GetLastPInvokeError();
     }
 
-    private static IOException Failure(string what, int error) =>
-        new($"{what}: {Marshal.GetPInvokeErrorMessage(error)}", error);
+    /// <summary>Creates an exception with the <see cref="Exception.HResult"/> that .NET uses for the error.</summary>
+    private static IOException Failure(string what, int error)
+    {
+        const int Win32Failure = unchecked((int)0x8007_0000);
+        var result = OperatingSystem.IsWindows() ? Win32Failure | error : error;
+        return new($"{what}: {Marshal.GetPInvokeErrorMessage(error)}", result);
+    }
 }

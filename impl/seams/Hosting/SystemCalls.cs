@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Vigil.Seams.Hosting;
 
 /// <summary>The system calls for files that .NET lacks, or does not report the errors of.</summary>
-/// <remarks>Each returns -1 for an error, whose number is <see cref="Marshal.GetLastPInvokeError"/>.</remarks>
+/// <remarks>A Unix call returns -1 for an error. <see cref="Marshal.GetLastPInvokeError"/> has the number.</remarks>
 internal static class SystemCalls
 {
     private const string Program = "program";
@@ -34,4 +34,14 @@ internal static class SystemCalls
     /// <summary>flock(2).</summary>
     [DllImport(Program, EntryPoint = "flock", SetLastError = true, ExactSpelling = true)]
     public static extern int Flock(SafeFileHandle file, int operation);
+
+    /// <summary>CreateFileW of Windows. Returns an invalid handle for an error.</summary>
+    [DllImport("kernel32.dll", EntryPoint = "CreateFileW", CharSet = CharSet.Unicode, SetLastError = true)]
+    public static extern SafeFileHandle CreateFile(
+        string path, int access, FileShare share, nint security, FileMode mode, int flags, nint template);
+
+    /// <summary>FlushFileBuffers of Windows. Returns false for an error.</summary>
+    [DllImport("kernel32.dll", SetLastError = true, ExactSpelling = true)]
+    [return: MarshalAs(UnmanagedType.Bool)]
+    public static extern bool FlushFileBuffers(SafeFileHandle file);
 }
