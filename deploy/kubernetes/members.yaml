@@ -90,7 +90,8 @@ spec:
               app: vigil
       containers:
         - name: vigil
-          image: registry.example/vigil:0.1.0
+          # Replace the registry and the tag with the values that `dotnet publish` prints.
+          image: registry.example/vigil:VERSION
           args:
             - serve
             - --name=$(POD_NAME)

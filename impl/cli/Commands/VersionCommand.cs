@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Reflection;
 using Vigil.Server.Hosting;
 
 namespace Vigil.Cli.Commands;
@@ -6,9 +7,9 @@ namespace Vigil.Cli.Commands;
 /// <summary>The <c>version</c> command.</summary>
 internal static class VersionCommand
 {
-    /// <summary>The version of this program.</summary>
-    public static string Version { get; } =
-        typeof(VersionCommand).Assembly.GetName().Version?.ToString(fieldCount: 3) ?? "unknown";
+    /// <summary>The version of this program, without the commit ID that the SDK appends.</summary>
+    public static string Version { get; } = typeof(VersionCommand).Assembly
+        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "unknown";
 
     /// <summary>The version of the API, major and minor as in etcdctl.</summary>
     private static string ApiVersion { get; } =
