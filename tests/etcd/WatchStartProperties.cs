@@ -1,0 +1,131 @@
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Client;
+using Vigil.Sim.Etcd;
+using Xunit;
+
+namespace Vigil.Tests.Etcd;
+
+/// <summary>A watch starts before the later calls of its client, regardless of when it is enumerated.</summary>
+public sealed class WatchStartProperties
+{
+    private const int Writes = 3;
+
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    [EtcdProperty(Faults = EtcdFaults.None, Executions = 100)]
+    public async Task A_watch_delivers_the_later_writes_of_its_client(SimEtcd etcd)
+    {
+        var run = await WatchAndWriteAsync(etcd);
+
+        Assert.Equal(Writes, run.Acknowledged.Count);
+        Assert.Equal(run.Acknowledged, run.Delivered);
+    }
+
+    [EtcdProperty(Members = 3, Executions = 300)]
+    [Trait("Category", "Long")]
+    public async Task Under_faults_a_watch_delivers_those_writes_or_fails(SimEtcd etcd) =>
+        (await WatchAndWriteAsync(etcd)).AssertDelivered();
+
+    [EtcdProperty(Faults = EtcdFaults.None, Executions = 40)]
+    public async Task A_watch_delivers_the_writes_of_others_after_a_read_or_a_pause(SimEtcd etcd)
+    {
+        var run = new Run(etcd);
+        await etcd.PutAsync("c/old", "");
+        etcd.StartClient("app", run.WatchAnotherClientAsync);
+        await etcd.RunAsync();
+        await etcd.SettleAsync();
+
+        Assert.Equal(Assert.Single(run.Acknowledged), Assert.Single(run.Delivered));
+    }
+
+    private static async Task<Run> WatchAndWriteAsync(SimEtcd etcd)
+    {
+        var run = new Run(etcd);
+        etcd.StartClient("app", app => (run = new Run(etcd)).WatchAndWriteAsync(app));
+        await etcd.RunAsync();
+        await etcd.SettleAsync();
+        return run;
+    }
+
+    /// <summary>One life of the application.</summary>
+    private sealed class Run(SimEtcd etcd)
+    {
+        private Task _reading = Task.CompletedTask;
+
+        public List<long> Acknowledged { get; } = [];
+
+        public List<long> Delivered { get; } = [];
+
+        public async Task WatchAndWriteAsync(EtcdApp app)
+        {
+            var client = app.Connect(new() { MergeWatches = Chance("merges"), RoundRobin = Chance("round robin") });
+            var (watcher, prefix) = Chance("namespace") ? (client.WithNamespace("c/"), "") : (client, "c/");
+            var writesBeforeReading = etcd.World.Choose("writes before reading", Writes + 1);
+            var options = ClientWatchOptions.For(KeySelector.Prefix(prefix)) with
+            {
+                FromLastRevision = Chance("from last"),
+                CursorStore = Chance("saves") ? new MemoryCursorStore() : null,
+                CursorName = "app",
+
+                // A caller that is waiting for the confirmation orders its own calls.
+                CreatedNotify = Chance("confirms") && writesBeforeReading > 0,
+            };
+
+            _ = watcher.WatchAsync(options, default);
+            var watch = watcher.WatchAsync(options, default);
+            await WriteAsync(client, writesBeforeReading);
+            _reading = ReadAsync(watch);
+            await WriteAsync(client, Writes - writesBeforeReading);
+        }
+
+        public async Task WatchAnotherClientAsync(EtcdApp app)
+        {
+            var client = app.Connect(new() { MergeWatches = Chance("merges") });
+            var range = KeySelector.Prefix("c/");
+            var watch = client.WatchAsync(ClientWatchOptions.For(range), default);
+            await (etcd.World.Choose("call", 3) switch
+            {
+                0 => client.GetAsync(range, default),
+                1 => client.GetStreamAsync(new() { Key = range.Key }, default).CountAsync().AsTask(),
+                _ => Task.Delay(Second, app.Clock),
+            });
+            await WriteAsync(app.Client, count: 1);
+            _reading = ReadAsync(watch);
+        }
+
+        public void AssertDelivered()
+        {
+            var expected = _reading.IsFaulted ? Acknowledged.Where(Precedes) : Acknowledged;
+            Assert.Equal(expected, Delivered.Where(Acknowledged.Contains));
+            Assert.True(_reading.Exception?.InnerException is null or WatchCompactedException or RpcException);
+
+            bool Precedes(long revision) => revision <= Delivered.LastOrDefault();
+        }
+
+        private bool Chance(string site) => etcd.World.Choose(site, 2) == 1;
+
+        private async Task WriteAsync(VigilClient client, int count)
+        {
+            for (var i = 0; i < count; i++)
+            {
+                try
+                {
+                    Acknowledged.Add((await client.PutAsync("c/key", "", default)).Header.Revision);
+                }
+                catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+                {
+                    // The outcome is unknown, so the watch may or may not deliver the write.
+                }
+            }
+        }
+
+        private async Task ReadAsync(IAsyncEnumerable<WatchResponse> watch)
+        {
+            await foreach (var response in watch)
+            {
+                Delivered.AddRange(response.Events.Select(change => change.Kv.ModRevision));
+            }
+        }
+    }
+}
