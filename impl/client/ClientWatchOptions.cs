@@ -115,8 +115,9 @@ public record ClientWatchOptions
 
     /// <summary>Gets a value that indicates whether the watch delivers a response that confirms its creation.</summary>
     /// <remarks>
-    /// The confirmation is delivered only once, even if the watch reconnects. This option corresponds to etcd's
-    /// <c>WithCreatedNotify</c>.
+    /// The confirmation is delivered only once, even if the watch reconnects. After you begin to enumerate such a
+    /// watch, wait for the confirmation before you send the writes that the watch must deliver. This option corresponds
+    /// to etcd's <c>WithCreatedNotify</c>.
     /// </remarks>
     public bool CreatedNotify { get; init; }
 
@@ -142,6 +143,9 @@ public record ClientWatchOptions
 
     /// <summary>What is known about the store to which the start revision refers.</summary>
     internal StoreMark Origin { get; init; }
+
+    /// <summary>Where a watch from the current revision starts if a later call overtakes it; otherwise null.</summary>
+    internal WatchStarts.Start? Start { get; init; }
 
     /// <summary>An empty key means the lowest possible key to a watch; a range request would reject it.</summary>
     internal KeySelector Range => new(Key.IsEmpty ? KeySelector.All.Key : Key, RangeEnd);

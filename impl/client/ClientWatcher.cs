@@ -186,6 +186,15 @@ internal sealed class ClientWatcher(
             return _cursor.Deliver(response, observer);
         }
 
+        if (_cursor.Next == 0 && options.Start?.Take() is { } start && !start.Equals(response.Header))
+        {
+            // A later call has overtaken the creation, so the watch starts again from the revision before that call.
+            (response.Header, _store) = (start, StoreMark.Of(start));
+            _progress.SetTarget(null);
+            _stream?.Dispose();
+            _stream = null;
+        }
+
         var isFirst = !_wasCreated;
         _wasCreated = true;
         _failures = 0;

@@ -13,7 +13,8 @@ internal sealed class Requests(
     VigilClientOptions options,
     CallHeaders headers,
     TimeProvider time,
-    Backoff backoff)
+    Backoff backoff,
+    WatchStarts? watchStarts = null)
 {
     /// <summary>Sends a request.</summary>
     /// <param name="request">Passed to <paramref name="send"/>.</param>
@@ -44,6 +45,7 @@ internal sealed class Requests(
         Func<Endpoint, TRequest, CallOptions, AsyncUnaryCall<TResponse>> send,
         CancellationToken cancellationToken)
     {
+        await (watchStarts?.ResolveAsync(retriesForever: true, cancellationToken) ?? Task.CompletedTask);
         for (var attempt = 1; ; attempt++)
         {
             var endpoint = endpoints.Take();
@@ -91,6 +93,7 @@ internal sealed class Requests(
     {
         using var timeout = LongTimers.CancelAfter(options.RequestTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        await (watchStarts?.ResolveAsync(retriesForever: false, cancellationToken) ?? Task.CompletedTask);
         for (var attempt = 1; ; attempt++)
         {
             var endpoint = endpoints.Take();

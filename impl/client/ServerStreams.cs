@@ -6,7 +6,7 @@ using Vigil.Seams;
 namespace Vigil.Client;
 
 /// <summary>Makes calls whose response is a stream that can't be resumed, such as a snapshot. Thread-safe.</summary>
-internal sealed class ServerStreams(IEndpoints endpoints, CallHeaders headers, int maxAttempts)
+internal sealed class ServerStreams(IEndpoints endpoints, CallHeaders headers, int maxAttempts, WatchStarts watchStarts)
 {
     /// <summary>Returns the responses of the server in use. Calls again only if the login has expired.</summary>
     public CallerStream<T> StreamAsync<T>(
@@ -21,6 +21,7 @@ internal sealed class ServerStreams(IEndpoints endpoints, CallHeaders headers, i
         Func<Endpoint, CallOptions, AsyncServerStreamingCall<T>> begin,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        await watchStarts.ResolveAsync(retriesForever: false, cancellationToken);
         for (var attempt = 1; ; attempt++)
         {
             var metadata = await SwitchOnFailureAsync(endpoint, headers.GetAsync(endpoint, cancellationToken));

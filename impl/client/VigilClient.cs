@@ -36,6 +36,9 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     private readonly Backoff _backoff;
     private readonly CallHeaders _headers;
     private readonly Requests _requests;
+
+    /// <summary>Sends the reads of watches, which need not follow the start of any watch.</summary>
+    private readonly Requests _watchRequests;
     private readonly ServerStreams _streams;
     private readonly LeaseKeeper _leases;
 
@@ -122,7 +125,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         VigilClientOptions options,
         TimeProvider time,
         ISpawner? spawner,
-        IReadOnlyList<IDisposable> owned)
+        IReadOnlyList<IDisposable> owned,
+        WatchStarts? watchStarts = null)
     {
         _options = options;
         _time = time;
@@ -131,8 +135,10 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         _endpoints = endpoints;
         _backoff = backoff;
         _headers = headers;
-        _requests = new Requests(_endpoints, options, _headers, time, _backoff);
-        _streams = new ServerStreams(_endpoints, _headers, options.AttemptsMax);
+        _watchRequests = new Requests(_endpoints, options, _headers, time, _backoff);
+        WatchStarts = watchStarts ?? new WatchStarts(_watchRequests, time, options.WatchStartDelay);
+        _requests = new Requests(_endpoints, options, _headers, time, _backoff, WatchStarts);
+        _streams = new ServerStreams(_endpoints, _headers, options.AttemptsMax, WatchStarts);
         _leases = new LeaseKeeper(_endpoints, options, _headers, time, _backoff);
         RetryForever = new RetryForever(_requests, _leases);
         if (options.MergeWatches)
@@ -156,7 +162,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     {
         ArgumentException.ThrowIfNullOrEmpty(prefix);
         var endpoints = new NamespacedEndpoints(_endpoints, ByteString.CopyFromUtf8(prefix));
-        return new VigilClient(endpoints, _backoff, _headers, _options, _time, _spawner, owned: []);
+        return new VigilClient(endpoints, _backoff, _headers, _options, _time, _spawner, owned: [], WatchStarts);
     }
 
     /// <summary>Sets the value of a key. The key and the value are encoded as UTF-8.</summary>
@@ -189,11 +195,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
 
     /// <summary>Reads key-value pairs, using the options in the specified request.</summary>
     public Task<RangeResponse> GetAsync(RangeRequest request, CancellationToken cancellationToken) =>
-        _requests.SendAsync(
-            request,
-            isRead: true,
-            static (endpoint, range, options) => endpoint.Kv.RangeAsync(range, options),
-            cancellationToken);
+        _requests.SendAsync(request, isRead: true, SendRange, cancellationToken);
 
     /// <summary>
     /// Reads a range as a stream of responses, so that neither the client nor the server holds the whole range in
@@ -256,6 +258,10 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// response.
     /// </para>
     /// <para>
+    /// A watch from the current revision starts before the later calls of this client and its namespaces, even if you
+    /// enumerate the watch after those calls. A watch that you never enumerate opens no stream.
+    /// </para>
+    /// <para>
     /// When the stream to the server fails, the watch resumes transparently on the next server, after the last
     /// delivered event. The client reads responses from the server only as fast as you consume them.
     /// </para>
@@ -291,6 +297,9 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <summary>Sends requests that are retried for as long as no server can be reached.</summary>
     internal RetryForever RetryForever { get; }
 
+    /// <summary>The watches that don't know their start yet. A client shares them with its namespaces.</summary>
+    internal WatchStarts WatchStarts { get; }
+
     /// <summary>Waits for the backoff after <paramref name="failures"/> consecutive failures; at least 1.</summary>
     internal Task PauseAsync(int failures, CancellationToken cancellationToken) =>
         _backoff.WaitAsync(failures, cancellationToken);
@@ -310,13 +319,14 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         ClientWatchOptions options, IWatchObserver? observer, CancellationToken cancellationToken)
     {
         options.Check();
+        var startsNow = options.FromLastRevision || options is { StartRevision: 0, SnapshotFirst: false };
         var feed = new WatchFeed(
-            options,
+            startsNow ? options with { Start = WatchStarts.Add() } : options,
             (watch, start) => _hub is null
                 ? Open(watch, start, observer)
                 : new MergedWatcher(
-                    watch, start, _hub, (own, from) => Open(own, from, observer), GetAsync, ReadAnywayAsync),
-            GetAsync,
+                    watch, start, _hub, (own, from) => Open(own, from, observer), ReadAsync, ReadAnywayAsync),
+            ReadAsync,
             ReadAnywayAsync);
         return new WatchHandle(feed, cancellationToken);
     }
@@ -376,11 +386,18 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         return new ClientWatcher(options, startRevision, streams, _options, ReadAnywayAsync, observer);
     }
 
+    private static AsyncUnaryCall<RangeResponse> SendRange(Endpoint endpoint, RangeRequest range, CallOptions call) =>
+        endpoint.Kv.RangeAsync(range, call);
+
+    /// <summary>Sends a watch's read, which fails if no server responds in time.</summary>
+    private Task<RangeResponse> ReadAsync(RangeRequest request, CancellationToken cancellationToken) =>
+        _watchRequests.SendAsync(request, isRead: true, SendRange, cancellationToken);
+
     /// <summary>Sends a watch's read, which is retried for as long as no server can be reached.</summary>
     private Task<RangeResponse> ReadAnywayAsync(RangeRequest request, CancellationToken cancellationToken)
     {
         _options.OnWatchRead?.Invoke(request);
-        return RetryForever.GetAsync(request, cancellationToken);
+        return _watchRequests.RepeatAsync(request, SendRange, cancellationToken);
     }
 
     private Task<PutResponse> PutAsync(ByteString key, ByteString value, CancellationToken cancellationToken) =>

@@ -111,6 +111,12 @@ public sealed record VigilClientOptions
     /// <summary>Tells the simulation of a watch's read, to which <see cref="AttemptsMax"/> does not apply.</summary>
     internal Action<Api.RangeRequest>? OnWatchRead { get; init; }
 
+    /// <summary>
+    /// The time after which the client reads the start revision of a watch that the server has not created; null to
+    /// read the revision only before a later call.
+    /// </summary>
+    internal TimeSpan? WatchStartDelay { get; init; }
+
     /// <summary>The metadata of every call; null for none.</summary>
     internal Metadata? Headers => RequireLeader ? LeaderRequired : null;
 

@@ -27,7 +27,19 @@ internal sealed class WatchFeed(
     public async IAsyncEnumerable<WatchResponse> ReadAllAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        using var pending = options.Start;
+        if (options.CreatedNotify)
+        {
+            // From here on, the consumer orders its calls itself, by waiting for the confirmation.
+            pending?.Dispose();
+        }
+
         var start = await LoadAsync(cancellationToken);
+        if (start > 0)
+        {
+            pending?.Dispose();
+        }
+
         if (start > options.StartRevision)
         {
             // Unlike a start revision, which may be in the future, this position follows a revision that existed.
@@ -133,6 +145,13 @@ internal sealed class WatchFeed(
         request.SortOrder = RangeRequest.Types.SortOrder.Descend;
         request.Limit = 1;
         var range = await read(request, cancellationToken);
+        if (options.Start?.Take() is { } start)
+        {
+            // A later call has overtaken the read.
+            range = await read(new RangeRequest(request) { Revision = start.Revision }, cancellationToken);
+            range.Header = start;
+        }
+
         var response = new WatchResponse { Header = range.Header };
         if (!options.NoPut)
         {

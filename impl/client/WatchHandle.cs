@@ -5,8 +5,8 @@ namespace Vigil.Client;
 
 /// <summary>Represents a watch as an asynchronous sequence of responses.</summary>
 /// <remarks>
-/// The watch starts when you enumerate it, and you can enumerate it only once. After a cancellation, the enumeration
-/// throws an <see cref="OperationCanceledException"/> that carries the canceled token.
+/// The watch opens its stream when you enumerate it, and you can enumerate it only once. After a cancellation, the
+/// enumeration throws an <see cref="OperationCanceledException"/> that carries the canceled token.
 /// </remarks>
 public sealed class WatchHandle : IAsyncEnumerable<WatchResponse>
 {

@@ -81,7 +81,7 @@ public sealed class WatchStartProperties
 
         public async Task WatchAnotherClientAsync(EtcdApp app)
         {
-            var client = app.Connect(new() { MergeWatches = Chance("merges") });
+            var client = app.Connect(new() { MergeWatches = Chance("merges"), WatchStartDelay = Second / 2 });
             var range = KeySelector.Prefix("c/");
             var watch = client.WatchAsync(ClientWatchOptions.For(range), default);
             await (etcd.World.Choose("call", 3) switch

@@ -61,7 +61,7 @@ public static class VigilChannel
         var client = new VigilClient(
             [.. endpoints.Select(endpoint => WithScheme(endpoint, channelOptions.Tls is not null))],
             connections,
-            options,
+            options with { WatchStartDelay = TimeSpan.FromMilliseconds(1) },
             TimeProvider.System,
             new OsEntropy(),
             new PoolSpawner());

@@ -68,6 +68,14 @@ internal sealed class MergedWatcher(
         // A watch that needs nothing from the response waits for unreachable servers, as its stream would.
         var needsRevision = Next == 0 || options.CreatedNotify;
         var present = await VerifyStoreAsync(needsRevision ? read : readAnyway, cancellationToken);
+        if (Next == 0 && options.Start?.Take() is { } start)
+        {
+            // A later call has overtaken the read.
+            _store = await StoreMark.Of(start).VerifyAsync(
+                present, () => readAnyway(StoreMark.Probe(options.Range.Key), cancellationToken));
+            present = start;
+        }
+
         Next = Next == 0 ? present.Revision + 1 : Next;
         return options.CreatedNotify ? new WatchResponse { Header = present, Created = true } : null;
     }

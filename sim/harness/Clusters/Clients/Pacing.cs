@@ -34,6 +34,9 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
     /// <summary>The number of watch streams opened.</summary>
     public int WatchesOpened { get; private set; }
 
+    /// <summary>The number of transactions whose last permitted attempt has failed.</summary>
+    public int ExhaustedTransactions { get; private set; }
+
     /// <summary>Records that a stream begins.</summary>
     /// <param name="method">The name of the gRPC method.</param>
     /// <param name="ending">Canceled when the client ends the stream.</param>
@@ -133,6 +136,7 @@ internal sealed class Pacing(SimProcess client, VigilClientOptions options, int 
         else
         {
             _requests.GetOrCreateValue(request).End = Now;
+            ExhaustedTransactions += request is Api.TxnRequest && CountOf(request) == options.AttemptsMax ? 1 : 0;
         }
     }
 

@@ -27,6 +27,7 @@ internal sealed class CallUser(
     private const int Leases = 2;
 
     private int _writes;
+    private int _exhaustedBeforeCall;
 
     /// <summary>Makes the given number of calls.</summary>
     public async Task RunAsync(int calls)
@@ -121,6 +122,7 @@ internal sealed class CallUser(
 
     private async Task<RpcException?> CallAsync(object what, Func<CancellationToken, Task> call)
     {
+        _exhaustedBeforeCall = pacing.ExhaustedTransactions;
         var limited = limits.Begin(what);
         var begin = process.Clock.GetTimestamp();
         try
@@ -145,7 +147,10 @@ internal sealed class CallUser(
     private void Check(RpcException? failure, object request, bool isRead)
     {
         Check(failure);
-        if (isRead && failure is { StatusCode: StatusCode.Unavailable }
+
+        // A call that overtakes a watch first reads the watch's start, and may spend its attempts on that transaction.
+        var failedAtWatchStart = pacing.CountOf(request) == 0 && pacing.ExhaustedTransactions > _exhaustedBeforeCall;
+        if (isRead && !failedAtWatchStart && failure is { StatusCode: StatusCode.Unavailable }
             && pacing.CountOf(request) < options.AttemptsMax)
         {
             fail($"a read was abandoned after {pacing.CountOf(request)} of {options.AttemptsMax} attempts");

@@ -18,7 +18,8 @@ internal sealed class FakeKeys(FakeHistory history, ResponseFaults trouble) : KV
     public override async Task<RangeResponse> Range(RangeRequest request, ServerCallContext context)
     {
         await trouble.InjectAsync(context);
-        var pairs = history.Read(request.Key, request.RangeEnd, history.Revision);
+        var revision = request.Revision > 0 ? request.Revision : history.Revision;
+        var pairs = history.Read(request.Key, request.RangeEnd, revision);
         if (request.SortTarget == RangeRequest.Types.SortTarget.Mod)
         {
             pairs = request.SortOrder == RangeRequest.Types.SortOrder.Descend
@@ -34,6 +35,13 @@ internal sealed class FakeKeys(FakeHistory history, ResponseFaults trouble) : KV
         };
         response.Kvs.Add(request.CountOnly ? [] : request.Limit > 0 ? pairs.Take((int)request.Limit) : pairs);
         return response;
+    }
+
+    /// <summary>Serves the empty transaction with which the client reads the start of its watches.</summary>
+    public override async Task<TxnResponse> Txn(TxnRequest request, ServerCallContext context)
+    {
+        await trouble.InjectAsync(context);
+        return new TxnResponse { Header = new ResponseHeader { Revision = history.Revision }, Succeeded = true };
     }
 
     /// <inheritdoc/>
