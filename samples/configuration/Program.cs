@@ -6,7 +6,7 @@ await settings.ReloadAsync();
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Configuration.Sources.Add(settings);
-builder.Services.AddHostedService(_ => new ConfigurationReloader(settings));
+builder.Services.AddSingleton(settings).AddHostedService<ConfigurationReloader>();
 
 var app = builder.Build();
 app.MapGet("/", (IConfiguration configuration) => configuration["Greeting"] ?? "Hello");

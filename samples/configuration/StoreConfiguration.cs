@@ -2,7 +2,8 @@ using Vigil.Core;
 using Vigil.Embedded;
 
 /// <summary>Provides the keys with a prefix as configuration, and reloads when they change.</summary>
-internal sealed class StoreConfiguration(VigilStore store, string prefix) : ConfigurationProvider, IConfigurationSource
+internal sealed partial class StoreConfiguration(VigilStore store, string prefix)
+    : ConfigurationProvider, IConfigurationSource
 {
     private long _loadedRevision;
 
@@ -18,10 +19,9 @@ internal sealed class StoreConfiguration(VigilStore store, string prefix) : Conf
         }
 
         (Data, _loadedRevision) = (data, settings.Revision);
-        OnReload();
     }
 
-    public async Task FollowAsync(CancellationToken cancellationToken)
+    public async Task FollowAsync(ILogger logger, CancellationToken cancellationToken)
     {
         var options = StoreWatchOptions.For(KeyRange.Prefix(prefix)) with
         {
@@ -31,12 +31,26 @@ internal sealed class StoreConfiguration(VigilStore store, string prefix) : Conf
         await foreach (var _ in store.WatchAsync(options, cancellationToken))
         {
             await ReloadAsync();
+            try
+            {
+                OnReload();
+            }
+            catch (AggregateException e)
+            {
+                // A listener has failed, for example because it can't convert a setting to a number.
+                LogRejected(logger, e);
+            }
         }
     }
+
+    [LoggerMessage(LogLevel.Error, "The new settings could not be applied. Store valid values.")]
+    private static partial void LogRejected(ILogger logger, Exception exception);
 }
 
 /// <summary>Runs the watch for as long as the host runs. A failure of the store stops the host.</summary>
-internal sealed class ConfigurationReloader(StoreConfiguration configuration) : BackgroundService
+internal sealed class ConfigurationReloader(StoreConfiguration configuration, ILogger<StoreConfiguration> logger)
+    : BackgroundService
 {
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => configuration.FollowAsync(stoppingToken);
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        configuration.FollowAsync(logger, stoppingToken);
 }
