@@ -54,6 +54,12 @@ public readonly record struct KeySelector(ByteString Key, ByteString RangeEnd)
     /// <summary>Selects the single key that is the UTF-8 encoding of <paramref name="key"/>.</summary>
     public static implicit operator KeySelector(string key) => Exactly(key);
 
+    /// <summary>Selects the single key that is a copy of an array or a span.</summary>
+    /// <exception cref="ArgumentException">The key is empty, or the array is <see langword="null"/>.</exception>
+    public static implicit operator KeySelector(ReadOnlySpan<byte> key) => key.IsEmpty
+        ? throw new ArgumentException("A key must not be null or empty.", nameof(key))
+        : Exactly(key);
+
     /// <summary>Determines whether the range contains <paramref name="key"/>.</summary>
     public bool Contains(ByteString key) => RangeEnd.IsEmpty
         ? key.Equals(Key)

@@ -45,7 +45,7 @@ internal sealed class Requests(
         Func<Endpoint, TRequest, CallOptions, AsyncUnaryCall<TResponse>> send,
         CancellationToken cancellationToken)
     {
-        await (watchStarts?.ResolveAsync(retriesForever: true, cancellationToken) ?? Task.CompletedTask);
+        await FollowWatchesAsync(request, retriesForever: true, cancellationToken);
         for (var attempt = 1; ; attempt++)
         {
             var endpoint = endpoints.Take();
@@ -74,6 +74,12 @@ internal sealed class Requests(
         }
     }
 
+    private Task FollowWatchesAsync<TRequest>(
+        TRequest request, bool retriesForever, CancellationToken cancellationToken) =>
+        watchStarts is not null && WatchStarts.MustPrecede(request)
+            ? watchStarts.ResolveAsync(retriesForever, cancellationToken)
+            : Task.CompletedTask;
+
     private async Task<TResponse> SendOnceAsync<TRequest, TResponse>(
         Endpoint endpoint,
         TRequest request,
@@ -93,7 +99,7 @@ internal sealed class Requests(
     {
         using var timeout = LongTimers.CancelAfter(options.RequestTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        await (watchStarts?.ResolveAsync(retriesForever: false, cancellationToken) ?? Task.CompletedTask);
+        await FollowWatchesAsync(request, retriesForever: false, cancellationToken);
         for (var attempt = 1; ; attempt++)
         {
             var endpoint = endpoints.Take();

@@ -10,18 +10,25 @@ internal sealed class ServerStreams(IEndpoints endpoints, CallHeaders headers, i
 {
     /// <summary>Returns the responses of the server in use. Calls again only if the login has expired.</summary>
     public CallerStream<T> StreamAsync<T>(
-        Func<Endpoint, CallOptions, AsyncServerStreamingCall<T>> begin, CancellationToken cancellationToken)
+        Func<Endpoint, CallOptions, AsyncServerStreamingCall<T>> begin,
+        bool followsWatches,
+        CancellationToken cancellationToken)
     {
         var endpoint = endpoints.Take();
-        return new CallerStream<T>(token => ReadStreamAsync(endpoint, begin, token), cancellationToken);
+        return new CallerStream<T>(token => ReadStreamAsync(endpoint, begin, followsWatches, token), cancellationToken);
     }
 
     private async IAsyncEnumerable<T> ReadStreamAsync<T>(
         Endpoint endpoint,
         Func<Endpoint, CallOptions, AsyncServerStreamingCall<T>> begin,
+        bool followsWatches,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await watchStarts.ResolveAsync(retriesForever: false, cancellationToken);
+        if (followsWatches)
+        {
+            await watchStarts.ResolveAsync(retriesForever: false, cancellationToken);
+        }
+
         for (var attempt = 1; ; attempt++)
         {
             var metadata = await SwitchOnFailureAsync(endpoint, headers.GetAsync(endpoint, cancellationToken));

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
@@ -166,7 +167,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     }
 
     /// <summary>Sets the value of a key. The key and the value are encoded as UTF-8.</summary>
-    public Task<PutResponse> PutAsync(string key, string value, CancellationToken cancellationToken) =>
+    public Task<PutResponse> PutAsync(string key, string value, CancellationToken cancellationToken = default) =>
         PutAsync(ByteString.CopyFromUtf8(key), ByteString.CopyFromUtf8(value), cancellationToken);
 
     /// <summary>Sets the value of a key.</summary>
@@ -178,23 +179,75 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     public Task<PutResponse> PutAsync(
         ReadOnlyMemory<byte> key,
         ReadOnlyMemory<byte> value,
-        CancellationToken cancellationToken) =>
+        CancellationToken cancellationToken = default) =>
         PutAsync(UnsafeByteOperations.UnsafeWrap(key), UnsafeByteOperations.UnsafeWrap(value), cancellationToken);
 
+    /// <summary>Sets the value of a key to a copy of an array. The key is encoded as UTF-8.</summary>
+    [OverloadResolutionPriority(-1)]
+    public Task<PutResponse> PutAsync(string key, byte[] value, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        return PutAsync(ByteString.CopyFromUtf8(key), ByteString.CopyFrom(value), cancellationToken);
+    }
+
+    /// <summary>Sets the value of a key, such as a key from a response.</summary>
+    [OverloadResolutionPriority(-1)]
+    public Task<PutResponse> PutAsync(
+        ByteString key, ByteString value, CancellationToken cancellationToken = default) =>
+        PutAsync(new PutRequest { Key = key, Value = value }, cancellationToken);
+
     /// <summary>Sets the value of a key, using the options in the specified request.</summary>
-    public Task<PutResponse> PutAsync(PutRequest request, CancellationToken cancellationToken) =>
+    [OverloadResolutionPriority(1)] // Otherwise `(new() { ... }, default)` could be a key and a value.
+    public Task<PutResponse> PutAsync(PutRequest request, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             request,
             isRead: false,
             static (endpoint, put, options) => endpoint.Kv.PutAsync(put, options),
             cancellationToken);
 
+    /// <summary>Sets the value of a key only if the key has an expected value. The key keeps its lease.</summary>
+    /// <param name="key">The key to set. Like the values, the key is encoded as UTF-8.</param>
+    /// <param name="expectedValue">
+    /// The value that the key must have, or <see langword="null"/> if the key must not exist.
+    /// </param>
+    /// <param name="value">The new value.</param>
+    /// <param name="cancellationToken">A token that cancels the call. The write might still be applied.</param>
+    /// <returns><see langword="true"/> if the value was set; otherwise, <see langword="false"/>.</returns>
+    public Task<bool> CompareAndSwapAsync(
+        string key, string? expectedValue, string value, CancellationToken cancellationToken = default)
+    {
+        var expected = expectedValue is null ? null : ByteString.CopyFromUtf8(expectedValue);
+        var condition = expected is null
+            ? new Compare { Target = Compare.Types.CompareTarget.Mod, ModRevision = 0 }
+            : new Compare { Target = Compare.Types.CompareTarget.Value, Value = expected };
+        condition.Key = ByteString.CopyFromUtf8(key);
+        var put = new PutRequest
+        {
+            Key = condition.Key,
+            Value = ByteString.CopyFromUtf8(value),
+            IgnoreLease = expectedValue is not null,
+        };
+        var request = new TxnRequest { Compare = { condition }, Success = { new RequestOp { RequestPut = put } } };
+        return CallerContext.SelectAsync(TxnAsync(request, cancellationToken), static response => response.Succeeded);
+    }
+
+    /// <summary>Reads the value of a key as UTF-8 text.</summary>
+    /// <returns>The value, or <see langword="null"/> if the key does not exist.</returns>
+    public Task<string?> GetStringAsync(string key, CancellationToken cancellationToken = default) =>
+        CallerContext.SelectAsync(
+            GetAsync(key, cancellationToken), static range => range.Kvs is [var kv] ? kv.Value.ToStringUtf8() : null);
+
+    /// <summary>Reads a single key, such as a key from a response.</summary>
+    [OverloadResolutionPriority(-1)]
+    public Task<RangeResponse> GetAsync(ByteString key, CancellationToken cancellationToken = default) =>
+        GetAsync(new RangeRequest { Key = key }, cancellationToken);
+
     /// <summary>Reads the current key-value pairs of a range, in key order.</summary>
-    public Task<RangeResponse> GetAsync(KeySelector range, CancellationToken cancellationToken) =>
+    public Task<RangeResponse> GetAsync(KeySelector range, CancellationToken cancellationToken = default) =>
         GetAsync(new RangeRequest { Key = range.Key, RangeEnd = range.RangeEnd }, cancellationToken);
 
     /// <summary>Reads key-value pairs, using the options in the specified request.</summary>
-    public Task<RangeResponse> GetAsync(RangeRequest request, CancellationToken cancellationToken) =>
+    public Task<RangeResponse> GetAsync(RangeRequest request, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(request, isRead: true, SendRange, cancellationToken);
 
     /// <summary>
@@ -210,16 +263,25 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <see cref="StatusCode.Unavailable"/>. In that case, start the read again.
     /// </exception>
     public IAsyncEnumerable<RangeStreamResponse> GetStreamAsync(
-        RangeRequest request, CancellationToken cancellationToken) =>
-        _streams.StreamAsync((endpoint, options) => endpoint.Kv.RangeStream(request, options), cancellationToken);
+        RangeRequest request, CancellationToken cancellationToken = default) =>
+        _streams.StreamAsync(
+            (endpoint, options) => endpoint.Kv.RangeStream(request, options),
+            WatchStarts.MustPrecede(request),
+            cancellationToken);
 
     /// <summary>Deletes the keys in a range.</summary>
     /// <remarks>If no key matches, the call succeeds and the store's revision does not change.</remarks>
-    public Task<DeleteRangeResponse> DeleteAsync(KeySelector range, CancellationToken cancellationToken) =>
+    public Task<DeleteRangeResponse> DeleteAsync(KeySelector range, CancellationToken cancellationToken = default) =>
         DeleteAsync(new DeleteRangeRequest { Key = range.Key, RangeEnd = range.RangeEnd }, cancellationToken);
 
+    /// <summary>Deletes a single key, such as a key from a response.</summary>
+    [OverloadResolutionPriority(-1)]
+    public Task<DeleteRangeResponse> DeleteAsync(ByteString key, CancellationToken cancellationToken = default) =>
+        DeleteAsync(new DeleteRangeRequest { Key = key }, cancellationToken);
+
     /// <summary>Deletes keys, using the options in the specified request.</summary>
-    public Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request, CancellationToken cancellationToken) =>
+    public Task<DeleteRangeResponse> DeleteAsync(
+        DeleteRangeRequest request, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             request,
             isRead: false,
@@ -230,7 +292,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// Runs a transaction, which atomically evaluates its comparisons and then runs either its success operations or
     /// its failure operations.
     /// </summary>
-    public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken cancellationToken) =>
+    public Task<TxnResponse> TxnAsync(TxnRequest request, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             request,
             isRead: false,
@@ -240,11 +302,12 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <summary>
     /// Discards the history before <paramref name="revision"/>. Earlier revisions can't be read or watched afterward.
     /// </summary>
-    public Task<CompactionResponse> CompactAsync(long revision, CancellationToken cancellationToken) =>
+    public Task<CompactionResponse> CompactAsync(long revision, CancellationToken cancellationToken = default) =>
         CompactAsync(new CompactionRequest { Revision = revision }, cancellationToken);
 
     /// <summary>Discards old history, using the options in the specified request.</summary>
-    public Task<CompactionResponse> CompactAsync(CompactionRequest request, CancellationToken cancellationToken) =>
+    public Task<CompactionResponse> CompactAsync(
+        CompactionRequest request, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             request,
             isRead: false,
@@ -258,8 +321,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// response.
     /// </para>
     /// <para>
-    /// A watch from the current revision starts before the later calls of this client and its namespaces, even if you
-    /// enumerate the watch after those calls. A watch that you never enumerate opens no stream.
+    /// A watch from the current revision starts before the later writes and linearizable reads of this client and its
+    /// namespaces, even if you enumerate the watch after those calls. A watch that you never enumerate opens no stream.
     /// </para>
     /// <para>
     /// When the stream to the server fails, the watch resumes transparently on the next server, after the last
@@ -280,7 +343,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// The server can't serve watches, the user lacks permission, or a response is too large.
     /// </exception>
     public IAsyncEnumerable<WatchResponse> WatchAsync(
-        ClientWatchOptions options, CancellationToken cancellationToken) =>
+        ClientWatchOptions options, CancellationToken cancellationToken = default) =>
         Watch(options, cancellationToken);
 
     /// <summary>Creates a watch and returns a handle that can also request progress notifications.</summary>
@@ -288,7 +351,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// The watch behaves as described for <see cref="WatchAsync(ClientWatchOptions, CancellationToken)"/>.
     /// </remarks>
     /// <exception cref="ArgumentException">The options contradict each other.</exception>
-    public WatchHandle Watch(ClientWatchOptions options, CancellationToken cancellationToken) =>
+    public WatchHandle Watch(ClientWatchOptions options, CancellationToken cancellationToken = default) =>
         Watch(options, observer: null, cancellationToken);
 
     /// <summary>The clock for time-outs.</summary>
@@ -400,9 +463,6 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
         return _watchRequests.RepeatAsync(request, SendRange, cancellationToken);
     }
 
-    private Task<PutResponse> PutAsync(ByteString key, ByteString value, CancellationToken cancellationToken) =>
-        PutAsync(new PutRequest { Key = key, Value = value }, cancellationToken);
-
     // --- Leases: keys that are deleted unless their lease is kept alive.
 
     /// <summary>Grants a lease. The keys attached to a lease are deleted when the lease expires.</summary>
@@ -413,14 +473,16 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <param name="cancellationToken">
     /// A token that cancels the call. The lease might still be granted, and then expires after its TTL.
     /// </param>
-    public Task<LeaseGrantResponse> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken) =>
+    public Task<LeaseGrantResponse> GrantLeaseAsync(
+        TimeSpan timeToLive, CancellationToken cancellationToken = default) =>
         GrantLeaseAsync(
             new LeaseGrantRequest { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds) },
             cancellationToken);
 
     /// <summary>Grants a lease, using the options in the specified request.</summary>
     /// <remarks>If the ID in the request is 0, the server chooses an ID.</remarks>
-    public Task<LeaseGrantResponse> GrantLeaseAsync(LeaseGrantRequest request, CancellationToken cancellationToken) =>
+    public Task<LeaseGrantResponse> GrantLeaseAsync(
+        LeaseGrantRequest request, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             request,
             isRead: false,
@@ -428,7 +490,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Revokes a lease and deletes all of its keys in a single revision.</summary>
-    public Task<LeaseRevokeResponse> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken) =>
+    public Task<LeaseRevokeResponse> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             new LeaseRevokeRequest { ID = leaseId },
             isRead: false,
@@ -442,7 +504,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     public Task<LeaseTimeToLiveResponse> GetLeaseAsync(
         long leaseId,
         bool withKeys,
-        CancellationToken cancellationToken) =>
+        CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             new LeaseTimeToLiveRequest { ID = leaseId, Keys = withKeys },
             isRead: true,
@@ -450,7 +512,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Lists the IDs of all leases.</summary>
-    public Task<LeaseLeasesResponse> ListLeasesAsync(CancellationToken cancellationToken) =>
+    public Task<LeaseLeasesResponse> ListLeasesAsync(CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             new LeaseLeasesRequest(),
             isRead: true,
@@ -460,7 +522,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <summary>Renews a lease once, for its full time to live (TTL).</summary>
     /// <remarks>All lease renewals of a client share one stream to the server.</remarks>
     /// <returns>The server's response. A TTL of 0 means that the lease has expired or was revoked.</returns>
-    public Task<LeaseKeepAliveResponse> KeepLeaseAliveOnceAsync(long leaseId, CancellationToken cancellationToken)
+    public Task<LeaseKeepAliveResponse> KeepLeaseAliveOnceAsync(
+        long leaseId, CancellationToken cancellationToken = default)
     {
         using (CallerContext.Leave())
         {
@@ -482,20 +545,21 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// </exception>
     public IAsyncEnumerable<LeaseKeepAliveResponse> KeepLeaseAliveAsync(
         long leaseId,
-        CancellationToken cancellationToken) =>
+        CancellationToken cancellationToken = default) =>
         new CallerStream<LeaseKeepAliveResponse>(
             token => _leases.KeepAsync(leaseId, token), cancellationToken);
 
     // --- Cluster membership and leadership.
 
     /// <summary>Lists the members of the cluster, as known to the server that handles the request.</summary>
-    public Task<MemberListResponse> ListMembersAsync(CancellationToken cancellationToken) =>
+    [OverloadResolutionPriority(1)] // Otherwise `default` could be a request.
+    public Task<MemberListResponse> ListMembersAsync(CancellationToken cancellationToken = default) =>
         ListMembersAsync(new MemberListRequest(), cancellationToken);
 
     /// <summary>Lists the members of the cluster, using the options in the specified request.</summary>
     /// <remarks>To get a result that is guaranteed to be up to date, send a linearizable request.</remarks>
     public Task<MemberListResponse> ListMembersAsync(
-        MemberListRequest request, CancellationToken cancellationToken) =>
+        MemberListRequest request, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             request,
             isRead: true,
@@ -511,7 +575,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <exception cref="InvalidOperationException">
     /// The client was created with connections that the caller owns, or by <see cref="WithNamespace"/>.
     /// </exception>
-    public Task<IReadOnlyList<string>> SyncEndpointsAsync(CancellationToken cancellationToken)
+    public Task<IReadOnlyList<string>> SyncEndpointsAsync(CancellationToken cancellationToken = default)
     {
         using (CallerContext.Leave())
         {
@@ -543,7 +607,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// </param>
     /// <param name="cancellationToken">A token that cancels the call. The member might still be added.</param>
     public Task<MemberAddResponse> AddMemberAsync(
-        IEnumerable<string> peerUrls, bool isLearner, CancellationToken cancellationToken)
+        IEnumerable<string> peerUrls, bool isLearner, CancellationToken cancellationToken = default)
     {
         var request = new MemberAddRequest { IsLearner = isLearner };
         request.PeerURLs.Add(peerUrls);
@@ -555,7 +619,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     }
 
     /// <summary>Permanently removes a member from the cluster.</summary>
-    public Task<MemberRemoveResponse> RemoveMemberAsync(ulong id, CancellationToken cancellationToken) =>
+    public Task<MemberRemoveResponse> RemoveMemberAsync(ulong id, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             new MemberRemoveRequest { ID = id },
             isRead: false,
@@ -564,7 +628,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
 
     /// <summary>Changes the peer URLs of a member.</summary>
     public Task<MemberUpdateResponse> UpdateMemberAsync(
-        ulong id, IEnumerable<string> peerUrls, CancellationToken cancellationToken)
+        ulong id, IEnumerable<string> peerUrls, CancellationToken cancellationToken = default)
     {
         var request = new MemberUpdateRequest { ID = id };
         request.PeerURLs.Add(peerUrls);
@@ -577,7 +641,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
 
     /// <summary>Promotes a learner to a voting member.</summary>
     /// <remarks>The server rejects the request until the learner has caught up with the leader.</remarks>
-    public Task<MemberPromoteResponse> PromoteMemberAsync(ulong id, CancellationToken cancellationToken) =>
+    public Task<MemberPromoteResponse> PromoteMemberAsync(ulong id, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             new MemberPromoteRequest { ID = id },
             isRead: false,
@@ -588,7 +652,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <remarks>Only the leader accepts this request, so use a client whose only endpoint is the leader.</remarks>
     /// <param name="id">The ID of the member that becomes the leader.</param>
     /// <param name="cancellationToken">A token that cancels the call. Leadership might still be transferred.</param>
-    public Task<MoveLeaderResponse> MoveLeaderAsync(ulong id, CancellationToken cancellationToken) =>
+    public Task<MoveLeaderResponse> MoveLeaderAsync(ulong id, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             new MoveLeaderRequest { TargetID = id },
             isRead: false,
@@ -601,7 +665,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// Gets the status of the server, including its version, its database size and the current leader.
     /// </summary>
     /// <remarks>To address a specific server, use a client whose only endpoint is that server.</remarks>
-    public Task<StatusResponse> GetStatusAsync(CancellationToken cancellationToken) =>
+    public Task<StatusResponse> GetStatusAsync(CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             new StatusRequest(),
             isRead: true,
@@ -612,7 +676,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// Releases unused space in the server's database. The server might respond slowly in the meantime.
     /// </summary>
     /// <remarks>To address a specific server, use a client whose only endpoint is that server.</remarks>
-    public Task<DefragmentResponse> DefragmentAsync(CancellationToken cancellationToken) =>
+    public Task<DefragmentResponse> DefragmentAsync(CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             new DefragmentRequest(),
             isRead: true,
@@ -625,7 +689,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <remarks>To address a specific server, use a client whose only endpoint is that server.</remarks>
     /// <param name="revision">The last revision to include, or 0 for the current revision.</param>
     /// <param name="cancellationToken">A token that cancels the call.</param>
-    public Task<HashKVResponse> HashKvAsync(long revision, CancellationToken cancellationToken) =>
+    public Task<HashKVResponse> HashKvAsync(long revision, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             new HashKVRequest { Revision = revision },
             isRead: true,
@@ -633,7 +697,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Lists, activates or deactivates alarms. The call is idempotent.</summary>
-    public Task<AlarmResponse> AlarmAsync(AlarmRequest request, CancellationToken cancellationToken) =>
+    public Task<AlarmResponse> AlarmAsync(AlarmRequest request, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             request,
             isRead: true,
@@ -642,7 +706,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
 
     /// <summary>Validates, starts or cancels the downgrade of an etcd cluster.</summary>
     /// <remarks>This method requires etcd 3.5 or later. Vigil does not support downgrades.</remarks>
-    public Task<DowngradeResponse> DowngradeAsync(DowngradeRequest request, CancellationToken cancellationToken) =>
+    public Task<DowngradeResponse> DowngradeAsync(
+        DowngradeRequest request, CancellationToken cancellationToken = default) =>
         _requests.SendAsync(
             request,
             isRead: request?.Action == DowngradeRequest.Types.DowngradeAction.Validate,
@@ -656,9 +721,10 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <see cref="StatusCode.Unavailable"/>. In that case, request the snapshot again.
     /// </exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was canceled.</exception>
-    public IAsyncEnumerable<SnapshotResponse> SnapshotAsync(CancellationToken cancellationToken) =>
+    public IAsyncEnumerable<SnapshotResponse> SnapshotAsync(CancellationToken cancellationToken = default) =>
         _streams.StreamAsync(
             static (endpoint, options) => endpoint.Maintenance.Snapshot(new SnapshotRequest(), options),
+            followsWatches: false,
             cancellationToken);
 
     /// <summary>Streams a snapshot of the server's entire state in etcd's format, which etcd can restore.</summary>
@@ -666,18 +732,19 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// Apart from the format, this method behaves like <see cref="SnapshotAsync"/>. Earlier builds of the Vigil server
     /// ignore the requested format and send Vigil's own format.
     /// </remarks>
-    public IAsyncEnumerable<SnapshotResponse> SnapshotForEtcdAsync(CancellationToken cancellationToken) =>
+    public IAsyncEnumerable<SnapshotResponse> SnapshotForEtcdAsync(CancellationToken cancellationToken = default) =>
         _streams.StreamAsync(
             static (endpoint, options) => endpoint.Maintenance.Snapshot(
                 new SnapshotRequest(),
                 options.WithHeaders([.. options.Headers ?? [], new("vigil-snapshot-format", "etcd")])),
+            followsWatches: false,
             cancellationToken);
 
     // --- Users, roles and permissions.
 
     /// <summary>Enables authentication. Every later request requires a user who has the necessary permission.</summary>
     /// <remarks>The user <c>root</c> must already exist and have the role <c>root</c>.</remarks>
-    public Task<AuthEnableResponse> EnableAuthAsync(CancellationToken cancellationToken) =>
+    public Task<AuthEnableResponse> EnableAuthAsync(CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthEnableRequest(),
             isRead: false,
@@ -685,7 +752,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Disables authentication, which gives every client full access.</summary>
-    public Task<AuthDisableResponse> DisableAuthAsync(CancellationToken cancellationToken) =>
+    public Task<AuthDisableResponse> DisableAuthAsync(CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthDisableRequest(),
             isRead: false,
@@ -696,7 +763,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// Gets whether authentication is enabled, and the authentication revision, which counts the changes to users and
     /// roles.
     /// </summary>
-    public Task<AuthStatusResponse> GetAuthStatusAsync(CancellationToken cancellationToken) =>
+    public Task<AuthStatusResponse> GetAuthStatusAsync(CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthStatusRequest(),
             isRead: true,
@@ -710,7 +777,8 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// of that certificate must equal <paramref name="name"/>.
     /// </param>
     /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
-    public Task<AuthUserAddResponse> AddUserAsync(string name, string? password, CancellationToken cancellationToken) =>
+    public Task<AuthUserAddResponse> AddUserAsync(
+        string name, string? password, CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthUserAddRequest
             {
@@ -727,7 +795,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <param name="password">The new password.</param>
     /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthUserChangePasswordResponse> ChangePasswordAsync(
-        string name, string password, CancellationToken cancellationToken) =>
+        string name, string password, CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthUserChangePasswordRequest { Name = name, Password = password },
             isRead: false,
@@ -737,7 +805,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <summary>Deletes a user.</summary>
     /// <param name="name">The user name.</param>
     /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
-    public Task<AuthUserDeleteResponse> DeleteUserAsync(string name, CancellationToken cancellationToken) =>
+    public Task<AuthUserDeleteResponse> DeleteUserAsync(string name, CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthUserDeleteRequest { Name = name },
             isRead: false,
@@ -747,7 +815,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <summary>Gets the roles of a user.</summary>
     /// <param name="name">The user name.</param>
     /// <param name="cancellationToken">A token that cancels the call.</param>
-    public Task<AuthUserGetResponse> GetUserAsync(string name, CancellationToken cancellationToken) =>
+    public Task<AuthUserGetResponse> GetUserAsync(string name, CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthUserGetRequest { Name = name },
             isRead: true,
@@ -755,7 +823,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Lists the names of all users.</summary>
-    public Task<AuthUserListResponse> ListUsersAsync(CancellationToken cancellationToken) =>
+    public Task<AuthUserListResponse> ListUsersAsync(CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthUserListRequest(),
             isRead: true,
@@ -767,7 +835,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <param name="role">The role name.</param>
     /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthUserGrantRoleResponse> GrantRoleAsync(
-        string user, string role, CancellationToken cancellationToken) =>
+        string user, string role, CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthUserGrantRoleRequest { User = user, Role = role },
             isRead: false,
@@ -779,7 +847,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <param name="role">The role name.</param>
     /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthUserRevokeRoleResponse> RevokeRoleAsync(
-        string user, string role, CancellationToken cancellationToken) =>
+        string user, string role, CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthUserRevokeRoleRequest { Name = user, Role = role },
             isRead: false,
@@ -789,7 +857,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <summary>Adds a role without any permissions.</summary>
     /// <param name="role">The role name. It must not be empty.</param>
     /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
-    public Task<AuthRoleAddResponse> AddRoleAsync(string role, CancellationToken cancellationToken) =>
+    public Task<AuthRoleAddResponse> AddRoleAsync(string role, CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthRoleAddRequest { Name = role },
             isRead: false,
@@ -799,7 +867,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <summary>Deletes a role and revokes it from all users.</summary>
     /// <param name="role">The role name.</param>
     /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
-    public Task<AuthRoleDeleteResponse> DeleteRoleAsync(string role, CancellationToken cancellationToken) =>
+    public Task<AuthRoleDeleteResponse> DeleteRoleAsync(string role, CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthRoleDeleteRequest { Role = role },
             isRead: false,
@@ -809,7 +877,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <summary>Gets the permissions of a role.</summary>
     /// <param name="role">The role name.</param>
     /// <param name="cancellationToken">A token that cancels the call.</param>
-    public Task<AuthRoleGetResponse> GetRoleAsync(string role, CancellationToken cancellationToken) =>
+    public Task<AuthRoleGetResponse> GetRoleAsync(string role, CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthRoleGetRequest { Role = role },
             isRead: true,
@@ -817,7 +885,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
             cancellationToken);
 
     /// <summary>Lists the names of all roles.</summary>
-    public Task<AuthRoleListResponse> ListRolesAsync(CancellationToken cancellationToken) =>
+    public Task<AuthRoleListResponse> ListRolesAsync(CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthRoleListRequest(),
             isRead: true,
@@ -832,7 +900,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <param name="range">The keys that the permission applies to.</param>
     /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthRoleGrantPermissionResponse> GrantPermissionAsync(
-        string role, Permission.Types.Type type, KeySelector range, CancellationToken cancellationToken) =>
+        string role, Permission.Types.Type type, KeySelector range, CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthRoleGrantPermissionRequest
             {
@@ -848,7 +916,7 @@ public sealed class VigilClient : IAsyncDisposable, IDisposable
     /// <param name="range">The range of keys. It must exactly match the range that was granted.</param>
     /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthRoleRevokePermissionResponse> RevokePermissionAsync(
-        string role, KeySelector range, CancellationToken cancellationToken) =>
+        string role, KeySelector range, CancellationToken cancellationToken = default) =>
         SendAsync(
             new AuthRoleRevokePermissionRequest { Role = role, Key = range.Key, RangeEnd = range.RangeEnd },
             isRead: false,

@@ -112,7 +112,7 @@ public sealed record VigilClientOptions
     internal Action<Api.RangeRequest>? OnWatchRead { get; init; }
 
     /// <summary>
-    /// The time after which the client reads the start revision of a watch that the server has not created; null to
+    /// The time after which the client reads the start revision of a watch that is not being enumerated; null to
     /// read the revision only before a later call.
     /// </summary>
     internal TimeSpan? WatchStartDelay { get; init; }

@@ -28,6 +28,7 @@ internal sealed class WatchFeed(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var pending = options.Start;
+        pending?.IsEnumerated = true;
         if (options.CreatedNotify)
         {
             // From here on, the consumer orders its calls itself, by waiting for the confirmation.

@@ -18,6 +18,11 @@ internal sealed class WatchStarts(Requests requests, TimeProvider time, TimeSpan
     private readonly LinkedList<Start> _pending = [];
     private ITimer? _timer;
 
+    /// <summary>Whether watches start before a request. Other requests might have to work without a leader.</summary>
+    public static bool MustPrecede<TRequest>(TRequest request) => request
+        is PutRequest or DeleteRangeRequest or TxnRequest or LeaseRevokeRequest or CompactionRequest
+        or RangeRequest { Serializable: false };
+
     /// <summary>Adds a pending watch.</summary>
     public Start Add()
     {
@@ -34,16 +39,21 @@ internal sealed class WatchStarts(Requests requests, TimeProvider time, TimeSpan
         return start;
     }
 
-    /// <summary>Resolves the pending watches. After a failure, they remain pending for the next call.</summary>
-    public void ResolveInBackground()
+    /// <summary>Resolves the watches that nobody enumerates. After a failure, they remain pending.</summary>
+    private void ResolveInBackground()
     {
+        Start[] unread;
         lock (_gate)
         {
             _timer?.Dispose();
             _timer = null;
+            unread = [.. _pending.Where(static start => !start.IsEnumerated)];
         }
 
-        Abandonable.Leave(ResolveAsync(retriesForever: false, CancellationToken.None));
+        if (unread.Length > 0)
+        {
+            Abandonable.Leave(ReadRevisionAsync(unread, retriesForever: false, CancellationToken.None));
+        }
     }
 
     /// <summary>Gives each pending watch its start. Completes synchronously if no watch is pending.</summary>
@@ -66,8 +76,7 @@ internal sealed class WatchStarts(Requests requests, TimeProvider time, TimeSpan
 
     private async Task ReadRevisionAsync(Start[] starts, bool retriesForever, CancellationToken cancellationToken)
     {
-        // Like the creation of a watch, an empty transaction returns the member's revision and needs no leader. It
-        // needs no permission either, so one request serves all watches.
+        // An empty transaction needs no permission and has no namespace, so one request serves all watches.
         var read = retriesForever
             ? requests.RepeatAsync(new TxnRequest(), Send, cancellationToken)
             : requests.SendAsync(new TxnRequest(), isRead: true, Send, cancellationToken);
@@ -76,7 +85,7 @@ internal sealed class WatchStarts(Requests requests, TimeProvider time, TimeSpan
             var response = await read;
             Array.ForEach(starts, start => start.Resolve(response.Header, rejection: null));
         }
-        catch (RpcException e) when (IsPermanent(e))
+        catch (RpcException e) when (!IsTemporary(e))
         {
             // The watches fail, because they would otherwise block all calls.
             Array.ForEach(starts, start => start.Resolve(header: null, e));
@@ -86,12 +95,10 @@ internal sealed class WatchStarts(Requests requests, TimeProvider time, TimeSpan
             endpoint.Kv.TxnAsync(request, options);
     }
 
-    private static bool IsPermanent(RpcException failure)
-    {
-        var isInterrupted = failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded
-            or StatusCode.Cancelled or StatusCode.Internal or StatusCode.Aborted;
-        return Refusals.IsFromLearner(failure) || !(isInterrupted || Refusals.IsOverload(failure));
-    }
+    private static bool IsTemporary(RpcException failure) =>
+        Refusals.IsOverload(failure)
+        || failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Cancelled
+            or StatusCode.Internal or StatusCode.Aborted;
 
     /// <summary>The start of one watch. After disposal, the watch is not pending.</summary>
     internal sealed class Start : IDisposable
@@ -104,6 +111,12 @@ internal sealed class WatchStarts(Requests requests, TimeProvider time, TimeSpan
 
         public LinkedListNode<Start> Node { get; }
 
+        public bool IsEnumerated
+        {
+            get => Volatile.Read(ref field);
+            set => Volatile.Write(ref field, value);
+        }
+
         /// <summary>Ends the pending state, when the watch has received a revision itself.</summary>
         /// <returns>The header after which the watch must start, or null if no call has overtaken the watch.</returns>
         /// <exception cref="RpcException">The server rejected the read of its revision.</exception>
@@ -111,6 +124,24 @@ internal sealed class WatchStarts(Requests requests, TimeProvider time, TimeSpan
         {
             Dispose();
             return _rejection is null ? _header?.Clone() : throw new RpcException(_rejection.Status);
+        }
+
+        /// <summary>Returns the start, and reads it first if the watch is pending.</summary>
+        public async Task<ResponseHeader?> ReadAsync(CancellationToken cancellationToken)
+        {
+            IsEnumerated = true;
+            bool isPending;
+            lock (_owner._gate)
+            {
+                isPending = Node.List is not null;
+            }
+
+            if (isPending)
+            {
+                await _owner.ReadRevisionAsync([this], retriesForever: true, cancellationToken);
+            }
+
+            return Take();
         }
 
         /// <summary>Only the first call has an effect, so the fields can be read without the lock afterward.</summary>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
+using System.Text.Json.Serialization;
 
 namespace Vigil.Core;
 
@@ -10,6 +11,7 @@ namespace Vigil.Core;
 /// The default value is the empty byte string. As in etcd, byte strings are compared by content, as unsigned bytes and
 /// independently of any text encoding.
 /// </remarks>
+[JsonConverter(typeof(BytesJsonConverter))]
 public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
 {
     private readonly byte[]? _array;
@@ -62,6 +64,27 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
 
     /// <summary>Converts <paramref name="text"/> to a byte string by encoding it as UTF-8.</summary>
     public static implicit operator Bytes(string text) => Utf8(text);
+
+    /// <summary>Converts an array or a span to a byte string by copying it.</summary>
+    /// <remarks>
+    /// Arrays convert through this operator, because an operator for arrays would make the literal
+    /// <see langword="null"/> ambiguous.
+    /// </remarks>
+    /// <exception cref="ArgumentNullException">
+    /// The array is <see langword="null"/>, or the span is the default span, which represents such an array.
+    /// </exception>
+    public static implicit operator Bytes(Span<byte> content) => content == Span<byte>.Empty
+        ? throw new ArgumentNullException(nameof(content), "The array is null. Use Bytes.Empty for an empty value.")
+        : Copy(content);
+
+    /// <summary>Converts a read-only span, such as a UTF-8 literal, to a byte string by copying it.</summary>
+    public static implicit operator Bytes(ReadOnlySpan<byte> content) => Copy(content);
+
+    /// <summary>Converts a memory region to a byte string by copying it.</summary>
+    public static implicit operator Bytes(ReadOnlyMemory<byte> content) => Copy(content.Span);
+
+    /// <summary>Converts a writable memory region to a byte string by copying it.</summary>
+    public static implicit operator Bytes(Memory<byte> content) => Copy(content.Span);
 
     /// <summary>The next byte string in order: this one followed by a zero byte.</summary>
     internal Bytes Successor() => Wrap([.. Span, 0]);

@@ -18,6 +18,14 @@ public sealed class Event
     private readonly long _mainRevision;
     private readonly int _subRevision;
 
+    /// <summary>Initializes a new instance of the <see cref="Event"/> class.</summary>
+    /// <param name="kv">The key-value pair after the change.</param>
+    /// <param name="prevKv">The key-value pair before the change, or <see langword="null"/>.</param>
+    /// <param name="revision">The position of the change, at the modification revision of the pair.</param>
+    public Event(KeyValue kv, KeyValue? prevKv, Revision revision)
+        : this(kv ?? throw new ArgumentNullException(nameof(kv)), prevKv, revision.Sub) =>
+        ArgumentOutOfRangeException.ThrowIfNotEqual(revision.Main, kv.ModRevision);
+
     /// <param name="kv">The key after the change.</param>
     /// <param name="prevKv">The pair before it.</param>
     /// <param name="sub">The place among the changes of its revision.</param>

@@ -29,6 +29,22 @@ public readonly record struct KeyRange(Bytes Key, Bytes End)
     /// <summary>Converts a string to a range that contains only that key, like <see cref="Exact"/>.</summary>
     public static implicit operator KeyRange(string key) => Exact(key);
 
+    /// <summary>Converts a byte string to a range that contains only that key.</summary>
+    public static implicit operator KeyRange(Bytes key) => Exact(key);
+
+    /// <summary>Converts a copy of an array or a span to a range that contains only that key.</summary>
+    /// <exception cref="ArgumentNullException">The array is <see langword="null"/>.</exception>
+    public static implicit operator KeyRange(Span<byte> key) => Exact(key);
+
+    /// <summary>Converts a copy of a read-only span to a range that contains only that key.</summary>
+    public static implicit operator KeyRange(ReadOnlySpan<byte> key) => Exact(key);
+
+    /// <summary>Converts a copy of a memory region to a range that contains only that key.</summary>
+    public static implicit operator KeyRange(ReadOnlyMemory<byte> key) => Exact(key);
+
+    /// <summary>Converts a copy of a writable memory region to a range that contains only that key.</summary>
+    public static implicit operator KeyRange(Memory<byte> key) => Exact(key);
+
     /// <summary>Creates a range that contains a single key.</summary>
     public static KeyRange Exact(Bytes key) => new(key, default);
 

@@ -6,7 +6,10 @@ namespace Vigil.Core;
 /// </remarks>
 public sealed class KeyValue
 {
-    internal KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease)
+    /// <summary>
+    /// Initializes a new instance of the <see cref="KeyValue"/> class with the values of its properties.
+    /// </summary>
+    public KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease)
     {
         Key = key;
         Value = value;

@@ -35,6 +35,17 @@ internal readonly struct CallerContext : IDisposable
         return new CallerContext(current);
     }
 
+    /// <summary>Converts the result of a task without resuming on the caller's context.</summary>
+    public static Task<TResult> SelectAsync<T, TResult>(Task<T> task, Func<T, TResult> select)
+    {
+        using (Leave())
+        {
+            return AwaitAsync(task, select);
+        }
+
+        static async Task<TResult> AwaitAsync(Task<T> task, Func<T, TResult> select) => select(await task);
+    }
+
     /// <summary>Restores the caller's context.</summary>
     public void Dispose()
     {

@@ -16,9 +16,11 @@ namespace Vigil.Core;
 public sealed record Compare(KeyRange Range, CompareTarget Target, CompareResult Result)
 {
     /// <summary>Gets the operand for the numeric targets: the version, the revisions and the lease ID.</summary>
+    /// <remarks>Leave it at 0 for <see cref="CompareTarget.Value"/>, which compares bytes and not numbers.</remarks>
     public long Number { get; init; }
 
     /// <summary>Gets the operand for <see cref="CompareTarget.Value"/>.</summary>
+    /// <remarks>Leave it empty for the numeric targets.</remarks>
     public Bytes Value { get; init; }
 
     /// <summary>Formats the comparison for a log, with control characters escaped.</summary>

@@ -1,9 +1,17 @@
+using System.Text.Json.Serialization;
+
 namespace Vigil.Core;
 
 /// <summary>Represents the result of an <see cref="Op"/>.</summary>
 /// <param name="Revision">
 /// The revision that the operation created, or the store's revision at that time if the operation changed nothing.
 /// </param>
+[JsonDerivedType(typeof(PutResult), "Put")]
+[JsonDerivedType(typeof(DeleteRangeResult), "DeleteRange")]
+[JsonDerivedType(typeof(RangeResult), "Range")]
+[JsonDerivedType(typeof(TxnResult), "Txn")]
+[JsonDerivedType(typeof(CompactResult), "Compact")]
+[JsonDerivedType(typeof(HashResult), "Hash")]
 public abstract record OpResult(long Revision);
 
 /// <summary>Represents the result of a put.</summary>

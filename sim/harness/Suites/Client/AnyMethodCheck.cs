@@ -83,6 +83,8 @@ internal sealed class AnyMethodCheck(SimProcess process, VigilClientOptions opti
         return type == typeof(string) ? (text, [bytes])
             : type == typeof(IEnumerable<string>) ? (new[] { text, "z" }, [bytes, end])
             : type == typeof(ReadOnlyMemory<byte>) ? (bytes.Memory, [bytes])
+            : type == typeof(byte[]) ? (bytes.ToByteArray(), [bytes])
+            : type == typeof(ByteString) ? (bytes, [bytes])
             : type == typeof(KeySelector) ? (new KeySelector(bytes, end), [bytes, end])
             : type == typeof(TimeSpan) ? (TimeSpan.FromSeconds(7), [7L])
             : type == typeof(long) ? (7L, [7L])
