@@ -27,6 +27,18 @@ internal static class RequestCheck
         ? throw new ArgumentException("A key must not be empty. Use KeyRange.All to select all keys.", name)
         : key;
 
+    /// <summary>Checks that a watch has a start and can deliver events.</summary>
+    public static void CheckWatch(StoreWatchOptions options, string name)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentOutOfRangeException.ThrowIfNegative(options.StartRevision);
+        ValidKey(options.Range.Key, name);
+        if (options.Range.IsEmpty)
+        {
+            throw new ArgumentException($"The range {options.Range} is empty: its end must be above its key.", name);
+        }
+    }
+
     private static long Measure(Op op, string name) => op switch
     {
         PutOp put => (long)ValidKey(put.Key, name).Length + put.Value.Length,
@@ -36,8 +48,25 @@ internal static class RequestCheck
     };
 
     private static long Measure(TxnOp txn, string name) =>
-        txn.Compares.Sum(compare => Measure(compare.Range, name) + compare.Value.Length)
+        txn.Compares.Sum(compare => Measure(compare, name))
         + txn.Success.Concat(txn.Failure).Sum(op => Measure(op, name));
+
+    private static long Measure(Compare compare, string name)
+    {
+        var problem = compare switch
+        {
+            _ when !Enum.IsDefined(compare.Target) || !Enum.IsDefined(compare.Result) =>
+                "has an undefined target or operator. Use a defined CompareTarget and CompareResult",
+            { Target: CompareTarget.Value, Number: not 0 } =>
+                "sets Number, which the target Value ignores. Set Value, which is compared byte by byte",
+            { Target: not CompareTarget.Value, Value.IsEmpty: false } =>
+                $"sets Value, which the target {compare.Target} ignores. Set Number instead",
+            _ => null,
+        };
+        return problem is null
+            ? Measure(compare.Range, name) + compare.Value.Length
+            : throw new ArgumentException($"The comparison of {compare.Range} {problem}.", name);
+    }
 
     private static long Measure(KeyRange range, string name) =>
         (long)ValidKey(range.Key, name).Length + range.End.Length;

@@ -5,7 +5,7 @@ using Vigil.Storage;
 namespace Vigil.Embedded;
 
 /// <summary>A watch with a fixed start. Each enumeration has its own stream, which it closes when it ends.</summary>
-internal sealed class StoreWatch
+internal sealed class StoreWatch : IStoreWatch
 {
     private readonly StoreEngine _engine;
     private readonly StoreWatchOptions _options;
@@ -17,13 +17,7 @@ internal sealed class StoreWatch
     /// <param name="name">The name of the caller's parameter, for exceptions.</param>
     public StoreWatch(StoreEngine engine, StoreWatchOptions options, string name)
     {
-        ArgumentNullException.ThrowIfNull(options);
-        ArgumentOutOfRangeException.ThrowIfNegative(options.StartRevision);
-        RequestCheck.ValidKey(options.Range.Key, name);
-        if (options.Range.IsEmpty)
-        {
-            throw new ArgumentException($"The range {options.Range} is empty: its end must be above its key.", name);
-        }
+        RequestCheck.CheckWatch(options, name);
 
         (_engine, _options) = (engine, options);
         _start = options.StartRevision > 0 ? options.StartRevision : engine.Store.CurrentRevision + 1;
@@ -80,9 +74,35 @@ internal sealed class StoreWatch
         }
     }
 
+    /// <summary>Delivers single events until the watch has passed a revision that the store has reached.</summary>
+    public async IAsyncEnumerable<Event> ReadThroughAsync(
+        long last, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var stream = Open(_start, requestsProgress: true);
+        WatchResponse response;
+        do
+        {
+            if (!TryBorrow(stream, out response, cancellationToken))
+            {
+                await stream.WaitToReadAsync(cancellationToken);
+            }
+
+            foreach (var change in response.Events.ToArray())
+            {
+                if (change.Kv.ModRevision > last)
+                {
+                    yield break;
+                }
+
+                yield return change;
+            }
+        }
+        while (response.Kind != WatchResponseKind.Progress);
+    }
+
     private RangeResult ReadSnapshot(WatchableStore store) => store.Range(new RangeOp(_options.Range)).Value;
 
-    private WatchStream Open(long start)
+    private WatchStream Open(long start, bool requestsProgress = false)
     {
         try
         {
@@ -95,6 +115,11 @@ internal sealed class StoreWatch
                 NoPut = _options.NoPut,
                 NoDelete = _options.NoDelete,
             });
+            if (requestsProgress)
+            {
+                stream.RequestProgress();
+            }
+
             return stream;
         }
         catch (ObjectDisposedException)

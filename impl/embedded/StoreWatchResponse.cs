@@ -6,6 +6,19 @@ namespace Vigil.Embedded;
 /// <remarks>A response is immutable, so you can keep it.</remarks>
 public sealed class StoreWatchResponse
 {
+    /// <summary>Initializes a new instance of the <see cref="StoreWatchResponse"/> class.</summary>
+    /// <exception cref="ArgumentException">The response has both events and a snapshot, or neither.</exception>
+    public StoreWatchResponse(IReadOnlyList<Event> events, RangeResult? snapshot)
+    {
+        ArgumentNullException.ThrowIfNull(events);
+        if ((events.Count == 0) == (snapshot is null))
+        {
+            throw new ArgumentException("A response must have either events or a snapshot.", nameof(events));
+        }
+
+        (Events, Snapshot) = ([.. events], snapshot);
+    }
+
     internal StoreWatchResponse(Event[] events) => Events = events;
 
     internal StoreWatchResponse(RangeResult snapshot) => (Events, Snapshot) = ([], snapshot);

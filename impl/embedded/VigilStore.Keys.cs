@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Vigil.Core;
+using Vigil.Seams;
 using static Vigil.Embedded.RequestCheck;
 
 namespace Vigil.Embedded;
@@ -11,8 +13,9 @@ public sealed partial class VigilStore
     public Task<string?> GetStringAsync(Bytes key, CancellationToken cancellationToken = default)
     {
         var request = new RangeOp(KeyRange.Exact(ValidKey(key)));
-        return _engine.ReadAsync(
-            store => store.Range(request).Value.Kvs is [var kv] ? kv.Value.ToStringUtf8() : null, cancellationToken);
+        return CallerContext.SelectAsync(
+            _backend.GetAsync(request, cancellationToken),
+            static range => range.Kvs is [var kv] ? kv.Value.ToStringUtf8() : null);
     }
 
     /// <summary>Reads the keys in a range, in key order. A string selects a single key.</summary>
@@ -23,15 +26,47 @@ public sealed partial class VigilStore
     /// Reads the keys in a range, with options such as a limit, a sort order, filters or an earlier revision.
     /// </summary>
     /// <exception cref="StoreException">The revision was compacted or is in the future.</exception>
-    public Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken = default)
+    public Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken = default) =>
+        _backend.GetAsync(Valid(request), cancellationToken);
+
+    /// <summary>Enumerates the keys in a range in key order, at the revision at which the enumeration begins.</summary>
+    /// <remarks>The scan holds one page of keys in memory at a time. You can write to the store meanwhile.</remarks>
+    /// <exception cref="StoreException">The revision was compacted during the scan.</exception>
+    public IAsyncEnumerable<KeyValue> ScanAsync(KeyRange range, CancellationToken cancellationToken = default) =>
+        ScanAsync(Valid(new RangeOp(range), nameof(range)), cancellationToken);
+
+    /// <summary>
+    /// Enumerates the keys in a range at one revision, with options such as descending order, a limit or filters.
+    /// </summary>
+    /// <remarks>The scan holds one page of keys in memory at a time. You can write to the store meanwhile.</remarks>
+    /// <exception cref="ArgumentException">The request only counts, or does not sort by key.</exception>
+    /// <exception cref="StoreException">The revision was compacted or is in the future.</exception>
+    public IAsyncEnumerable<KeyValue> ScanAsync(RangeOp request, CancellationToken cancellationToken = default)
     {
-        Valid(request);
-        return _engine.ReadAsync(store => store.Range(request).Value, cancellationToken);
+        if (Valid(request) is not { SortTarget: SortTarget.Key, CountOnly: false })
+        {
+            throw new ArgumentException(
+                "A scan enumerates pairs by key. To count or to use another SortTarget, call GetAsync.",
+                nameof(request));
+        }
+
+        return new CallerStream<KeyValue>(token => RangeScan.ReadAsync(_backend, request, token), cancellationToken);
+    }
+
+    /// <summary>Enumerates the puts and deletes of a key, oldest first, up to the start of the enumeration.</summary>
+    /// <remarks>
+    /// After a compaction, the history begins with the version that the key had at the compacted revision, if any.
+    /// </remarks>
+    /// <exception cref="StoreException">History was compacted during the enumeration.</exception>
+    public IAsyncEnumerable<Event> GetHistoryAsync(Bytes key, CancellationToken cancellationToken = default)
+    {
+        ValidKey(key);
+        return new CallerStream<Event>(token => KeyHistory.ReadAsync(_backend, key, token), cancellationToken);
     }
 
     /// <summary>Sets the value of a key. A string is stored as UTF-8.</summary>
     public Task<PutResult> PutAsync(Bytes key, Bytes value, CancellationToken cancellationToken = default) =>
-        WriteAsync<PutResult>(Valid(new PutOp(ValidKey(key), value), nameof(value)), cancellationToken);
+        _backend.PutAsync(Valid(new PutOp(ValidKey(key), value), nameof(value)), cancellationToken);
 
     /// <summary>Sets the value of a key to a string, which is stored as UTF-8.</summary>
     public Task<PutResult> PutAsync(string key, string value, CancellationToken cancellationToken = default)
@@ -42,11 +77,13 @@ public sealed partial class VigilStore
     }
 
     /// <summary>Sets the value of a key to a copy of the specified bytes.</summary>
+    [OverloadResolutionPriority(-1)] // An array converts to Bytes instead, which rejects null.
     public Task<PutResult> PutAsync(
         Bytes key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
         PutAsync(key, Bytes.Copy(value.Span), cancellationToken);
 
     /// <summary>Sets the value of a binary key. The key and the value are copied.</summary>
+    [OverloadResolutionPriority(-2)]
     public Task<PutResult> PutAsync(
         ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
         PutAsync(Bytes.Copy(key.Span), value, cancellationToken);
@@ -57,7 +94,7 @@ public sealed partial class VigilStore
     /// key does not exist or the request also provides the ignored value or lease.
     /// </exception>
     public Task<PutResult> PutAsync(PutOp request, CancellationToken cancellationToken = default) =>
-        WriteAsync<PutResult>(Valid(request), cancellationToken);
+        _backend.PutAsync(Valid(request), cancellationToken);
 
     /// <summary>Deletes the keys in a range at a single revision. A string selects a single key.</summary>
     public Task<DeleteRangeResult> DeleteAsync(KeyRange range, CancellationToken cancellationToken = default) =>
@@ -65,7 +102,7 @@ public sealed partial class VigilStore
 
     /// <summary>Deletes the keys in a range, and optionally returns the deleted key-value pairs.</summary>
     public Task<DeleteRangeResult> DeleteAsync(DeleteRangeOp request, CancellationToken cancellationToken = default) =>
-        WriteAsync<DeleteRangeResult>(Valid(request), cancellationToken);
+        _backend.DeleteAsync(Valid(request), cancellationToken);
 
     /// <summary>Sets the value of a key only if the key has an expected value. The key keeps its lease.</summary>
     /// <param name="key">The key to set.</param>
@@ -76,14 +113,21 @@ public sealed partial class VigilStore
     /// <param name="cancellationToken">A token that cancels the wait. The write may still take effect.</param>
     /// <returns><see langword="true"/> if the value was set; otherwise, <see langword="false"/>.</returns>
     public Task<bool> CompareAndSwapAsync(
-        Bytes key, string? expectedValue, Bytes value, CancellationToken cancellationToken = default)
+        Bytes key, string? expectedValue, Bytes value, CancellationToken cancellationToken = default) =>
+        CompareAndSwapAsync(
+            key, expectedValue is null ? default(Bytes?) : Bytes.Utf8(expectedValue), value, cancellationToken);
+
+    /// <inheritdoc cref="CompareAndSwapAsync(Bytes, string?, Bytes, CancellationToken)"/>
+    [OverloadResolutionPriority(-1)]
+    public Task<bool> CompareAndSwapAsync(
+        Bytes key, Bytes? expectedValue, Bytes value, CancellationToken cancellationToken = default)
     {
-        if (expectedValue is null)
+        if (expectedValue is not { } expected)
         {
             return CompareAndSwapAsync(key, expectedModRevision: 0, value, cancellationToken);
         }
 
-        var condition = Equality(key, CompareTarget.Value) with { Value = expectedValue };
+        var condition = Equality(key, CompareTarget.Value) with { Value = expected };
         return SwapAsync(condition, new PutOp(key, value) { IgnoreLease = true }, cancellationToken);
     }
 
@@ -115,29 +159,16 @@ public sealed partial class VigilStore
     /// The transaction has too many operations, could change the same key twice, or contains an operation that is
     /// rejected.
     /// </exception>
+    /// <exception cref="ArgumentException">A comparison sets an operand that its target ignores.</exception>
     public Task<TxnResult> TxnAsync(TxnOp request, CancellationToken cancellationToken = default)
     {
         CommandArguments.Check(request);
-        if (TxnCheck.Shape(Valid(request), _engine.Options.Limits.TxnOpsMax) is not StoreError.None and var error)
-        {
-            return Task.FromException<TxnResult>(new StoreException(error));
-        }
-
-        return CommandArguments.IsReadOnly(request)
-            ? _engine.ReadAsync(store => store.Txn(request).Value, cancellationToken)
-            : WriteAsync<TxnResult>(request, cancellationToken);
+        return _backend.TxnAsync(Valid(request), cancellationToken);
     }
 
     private static Compare Equality(Bytes key, CompareTarget target) =>
         new(KeyRange.Exact(ValidKey(key)), target, CompareResult.Equal);
 
-    private Task<bool> SwapAsync(Compare condition, PutOp put, CancellationToken cancellationToken)
-    {
-        var request = Valid(new TxnOp([condition], [put], []), "value");
-        return _engine.CallAsync(
-            async _ => (await WriteAsync<TxnResult>(request, cancellationToken)).Succeeded, cancellationToken);
-    }
-
-    private Task<T> WriteAsync<T>(Op request, CancellationToken cancellationToken)
-        where T : OpResult => _engine.WriteAsync<T>(new WriteCommand(request), cancellationToken);
+    private Task<bool> SwapAsync(Compare condition, PutOp put, CancellationToken cancellationToken) =>
+        _backend.SwapAsync(Valid(new TxnOp([condition], [put], []), "value"), cancellationToken);
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Vigil.Core;
 using Vigil.Seams;
 
@@ -7,8 +6,6 @@ namespace Vigil.Embedded;
 /// <content>Leases.</content>
 public sealed partial class VigilStore
 {
-    private const int RenewalsPerTimeToLive = 3;
-
     /// <summary>Grants a lease. When the lease expires, the keys that you put with its ID are deleted.</summary>
     /// <param name="timeToLive">
     /// The time to live, which must be greater than zero. It is rounded up to whole seconds, and to at least two
@@ -23,45 +20,27 @@ public sealed partial class VigilStore
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeToLive, TimeSpan.Zero);
         var seconds = (long)Math.Ceiling(timeToLive.TotalSeconds);
-        return _engine.CallAsync(
-            async member =>
-            {
-                Result<LeaseGrantResult> result;
-                do
-                {
-                    // A concurrent grant may take the same ID.
-                    var command = new GrantLeaseCommand(member.Lessor.DrawId(), seconds);
-                    result = await member.WriteAsync<LeaseGrantResult>(command, cancellationToken);
-                }
-                while (result.Error == StoreError.LeaseExists);
-
-                var lease = result.Value.Lease;
-                return lease with { RemainingSeconds = lease.Seconds };
-            },
-            cancellationToken);
+        return _backend.GrantLeaseAsync(seconds, cancellationToken);
     }
 
     /// <summary>Revokes a lease and deletes its keys at a single revision.</summary>
     /// <exception cref="StoreException">The lease does not exist.</exception>
     public Task<LeaseRevokeResult> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken = default) =>
-        _engine.WriteAsync<LeaseRevokeResult>(new RevokeLeaseCommand(leaseId), cancellationToken);
+        _backend.RevokeLeaseAsync(leaseId, cancellationToken);
 
     /// <summary>Gets a lease with its remaining time and its keys.</summary>
     /// <returns>The lease, or <see langword="null"/> if the lease does not exist.</returns>
     public Task<LeaseInfo?> GetLeaseAsync(long leaseId, CancellationToken cancellationToken = default) =>
-        _engine.CallAsync(member => ValueTask.FromResult(member.Lessor.Find(leaseId)), cancellationToken);
+        _backend.GetLeaseAsync(leaseId, cancellationToken);
 
     /// <summary>Lists the IDs of all leases.</summary>
     public Task<IReadOnlyList<long>> ListLeasesAsync(CancellationToken cancellationToken = default) =>
-        _engine.ReadAsync<IReadOnlyList<long>>(
-            static store => [.. store.ListLeases().Select(static lease => lease.Id)], cancellationToken);
+        _backend.ListLeasesAsync(cancellationToken);
 
     /// <summary>Renews a lease once, for its full time to live.</summary>
     /// <returns>The new time to live, or zero if the lease has expired or does not exist.</returns>
     public Task<TimeSpan> KeepLeaseAliveOnceAsync(long leaseId, CancellationToken cancellationToken = default) =>
-        _engine.CallAsync(
-            async member => TimeSpan.FromSeconds(await member.Cluster.KeepAliveAsync(leaseId, cancellationToken)),
-            cancellationToken);
+        _backend.KeepLeaseAliveOnceAsync(leaseId, cancellationToken);
 
     /// <summary>Renews a lease repeatedly, for as long as you enumerate the result.</summary>
     /// <returns>
@@ -71,32 +50,5 @@ public sealed partial class VigilStore
     /// <remarks>The lease is renewed whenever a third of its time to live has passed.</remarks>
     public IAsyncEnumerable<TimeSpan> KeepLeaseAliveAsync(
         long leaseId, CancellationToken cancellationToken = default) =>
-        new CallerStream<TimeSpan>(token => RenewAsync(leaseId, token), cancellationToken);
-
-    private async IAsyncEnumerable<TimeSpan> RenewAsync(
-        long leaseId, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _engine.Closed);
-        var time = _engine.Options.TimeProvider;
-        while (true)
-        {
-            var renewedAt = time.GetTimestamp();
-            var timeToLive = await KeepLeaseAliveOnceAsync(leaseId, cancellationToken);
-            yield return timeToLive;
-            if (timeToLive == TimeSpan.Zero)
-            {
-                yield break;
-            }
-
-            try
-            {
-                var pause = (timeToLive / RenewalsPerTimeToLive) - time.GetElapsedTime(renewedAt);
-                await LongTimers.DelayAsync(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, time, ending.Token);
-            }
-            catch (OperationCanceledException) when (_engine.IsClosed)
-            {
-                throw _engine.ClosedException();
-            }
-        }
-    }
+        new CallerStream<TimeSpan>(token => _backend.KeepLeaseAliveAsync(leaseId, token), cancellationToken);
 }

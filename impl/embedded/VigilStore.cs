@@ -1,10 +1,12 @@
 using Vigil.Core;
+using Vigil.Embedded.Remote;
 using Vigil.Seams;
 
 namespace Vigil.Embedded;
 
 /// <summary>
-/// Represents a key-value store that runs inside your process, with etcd's revisions, transactions, leases and watches.
+/// Represents a key-value store with etcd's revisions, transactions, leases and watches. The store runs inside your
+/// process, or on a Vigil or etcd server.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -17,18 +19,41 @@ namespace Vigil.Embedded;
 /// operations throw <see cref="IOException"/>. After disposal, all operations throw
 /// <see cref="ObjectDisposedException"/>.
 /// </para>
+/// <para>
+/// If the server of a remote store can't be reached, an operation throws <see cref="IOException"/>, and a write may
+/// still take effect. A failed login or a missing permission throws <see cref="UnauthorizedAccessException"/>.
+/// </para>
 /// </remarks>
 public sealed partial class VigilStore : IAsyncDisposable, IDisposable
 {
-    private readonly StoreEngine _engine;
+    private readonly IStoreBackend _backend;
 
-    internal VigilStore(StoreEngine engine) => _engine = engine;
+    internal VigilStore(StoreEngine engine) => _backend = new LocalBackend(engine);
+
+    private VigilStore(IStoreBackend backend) => _backend = backend;
 
     /// <summary>Gets the revision of the last write, or 1 for a new store.</summary>
-    public long CurrentRevision => _engine.Store.CurrentRevision;
+    /// <remarks>For a remote store, this is the latest revision that this object has received.</remarks>
+    public long CurrentRevision => _backend.CurrentRevision;
 
     /// <summary>Gets the lowest revision that can be read or watched, or 0 before the first compaction.</summary>
-    public long CompactRevision => _engine.Store.CompactRevision;
+    /// <remarks>A remote store knows only its own compactions, and the compactions that ended its watches.</remarks>
+    public long CompactRevision => _backend.CompactRevision;
+
+    /// <summary>Connects to Vigil or etcd through a client, with its TLS settings, login and namespace.</summary>
+    /// <param name="client">The client. Disposing the store does not dispose the client.</param>
+    /// <param name="cancellationToken">A token that cancels the operation.</param>
+    /// <exception cref="IOException">No server can be reached.</exception>
+    /// <exception cref="UnauthorizedAccessException">The login failed.</exception>
+    public static Task<VigilStore> ConnectAsync(
+        Client.VigilClient client, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(client);
+        using (CallerContext.Leave())
+        {
+            return ConnectAsync(new RemoteConnection(client, ownsClient: false), cancellationToken);
+        }
+    }
 
     /// <summary>
     /// Watches a range of keys and delivers every change after this call, one event at a time and in order.
@@ -43,7 +68,7 @@ public sealed partial class VigilStore : IAsyncDisposable, IDisposable
     /// </exception>
     public IAsyncEnumerable<Event> WatchAsync(KeyRange range, CancellationToken cancellationToken = default)
     {
-        var watch = new StoreWatch(_engine, StoreWatchOptions.For(range), nameof(range));
+        var watch = _backend.Watch(StoreWatchOptions.For(range), nameof(range));
         return new CallerStream<Event>(watch.ReadEventsAsync, cancellationToken);
     }
 
@@ -62,7 +87,7 @@ public sealed partial class VigilStore : IAsyncDisposable, IDisposable
     public IAsyncEnumerable<StoreWatchResponse> WatchAsync(
         StoreWatchOptions options, CancellationToken cancellationToken = default)
     {
-        var watch = new StoreWatch(_engine, options, nameof(options));
+        var watch = _backend.Watch(options, nameof(options));
         return new CallerStream<StoreWatchResponse>(watch.ReadResponsesAsync, cancellationToken);
     }
 
@@ -71,14 +96,7 @@ public sealed partial class VigilStore : IAsyncDisposable, IDisposable
     public Task<CompactResult> CompactAsync(long revision, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(revision);
-        return _engine.CallAsync(
-            async member =>
-            {
-                var result = await _engine.WriteAsync<CompactResult>(new CompactCommand(revision), cancellationToken);
-                member.Supervisor.Run("store.scrub", member.ScrubAsync);
-                return result;
-            },
-            cancellationToken);
+        return _backend.CompactAsync(revision, cancellationToken);
     }
 
     /// <summary>Closes the store, stops all watches and pending operations, and unlocks the data directory.</summary>
@@ -86,7 +104,23 @@ public sealed partial class VigilStore : IAsyncDisposable, IDisposable
     {
         using (CallerContext.Leave())
         {
-            return _engine.DisposeAsync();
+            return _backend.DisposeAsync();
+        }
+    }
+
+    private static async Task<VigilStore> ConnectAsync(RemoteConnection connection, CancellationToken cancellationToken)
+    {
+        var backend = new RemoteBackend(connection);
+        try
+        {
+            // Checks the connection and the login, and reads the current revision.
+            await backend.TxnAsync(new TxnOp([], [], []), cancellationToken);
+            return new VigilStore(backend);
+        }
+        catch
+        {
+            await backend.DisposeAsync();
+            throw;
         }
     }
 }

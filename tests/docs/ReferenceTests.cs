@@ -13,7 +13,7 @@ public sealed class ReferenceTests
     [InlineData("impl/core/", "impl/seams/")]
     [InlineData("impl/raft/", "impl/seams/")]
     [InlineData("impl/replica/", "impl/api/", "impl/core/", "impl/raft/", "impl/seams/", "impl/storage/")]
-    [InlineData("impl/embedded/", "impl/replica/", "impl/raft/", "impl/storage/")]
+    [InlineData("impl/embedded/", "impl/client/", "impl/replica/", "impl/raft/", "impl/storage/")]
     [InlineData("impl/client/", "impl/api/", "impl/seams/")]
     [InlineData("sim/simulation/", "impl/seams/", "sim/hooks/")]
     [InlineData("sim/adapters/", "sim/simulation/")]

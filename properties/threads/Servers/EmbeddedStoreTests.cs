@@ -24,6 +24,14 @@ public sealed class EmbeddedStoreTests
         .Operation(open => open.Store.GetStringAsync("a"))
         .CheckAsync();
 
+    [Simulated(Executions = 40)]
+    public Task Scans_and_histories_are_linearizable() => Concurrently.Test(OpenInMemory)
+        .Operation(open => open.Store.PutAsync("a"u8.ToArray(), new ArraySegment<byte>([1])), "Put")
+        .Operation(open => open.Store.PutAsync(new ArraySegment<byte>([1]), new ArraySegment<byte>([1])), "PutOther")
+        .Operation(open => open.Store.ScanAsync(KeyRange.All).ToListAsync(), "Scan")
+        .Operation(open => open.Store.GetHistoryAsync("a").Select(change => change.Kv).ToListAsync(), "History")
+        .CheckAsync();
+
     [Simulated(Executions = 100)]
     public Task Leases_are_linearizable() => Concurrently.Test(CreateWithLease)
         .Operation(store => store.GrantLeaseAsync(TimeSpan.FromHours(1)))

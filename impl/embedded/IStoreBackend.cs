@@ -1,0 +1,49 @@
+using Vigil.Core;
+
+namespace Vigil.Embedded;
+
+/// <summary>Runs the validated requests of a <see cref="VigilStore"/>, which documents the members.</summary>
+/// <remarks>The methods that return a task leave the caller's synchronization context themselves.</remarks>
+internal interface IStoreBackend : IAsyncDisposable
+{
+    long CurrentRevision { get; }
+
+    long CompactRevision { get; }
+
+    /// <summary>Throws if the token was canceled or the store has closed.</summary>
+    void ThrowIfEnded(CancellationToken cancellationToken);
+
+    Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken);
+
+    Task<PutResult> PutAsync(PutOp request, CancellationToken cancellationToken);
+
+    Task<DeleteRangeResult> DeleteAsync(DeleteRangeOp request, CancellationToken cancellationToken);
+
+    Task<TxnResult> TxnAsync(TxnOp request, CancellationToken cancellationToken);
+
+    /// <summary>Runs the transaction of a compare-and-swap, and returns whether its comparison was true.</summary>
+    Task<bool> SwapAsync(TxnOp request, CancellationToken cancellationToken);
+
+    Task<CompactResult> CompactAsync(long revision, CancellationToken cancellationToken);
+
+    /// <summary>Validates a watch and fixes its start. The name is that of the caller's parameter.</summary>
+    IStoreWatch Watch(StoreWatchOptions options, string name);
+
+    /// <summary>Reads the compacted revision, given any key that the user may read.</summary>
+    Task<long> ReadCompactRevisionAsync(Bytes key, CancellationToken cancellationToken);
+
+    /// <summary>Enumerates the changes of a key between two past revisions, inclusive.</summary>
+    IAsyncEnumerable<Event> ReadChangesAsync(Bytes key, long first, long last, CancellationToken cancellationToken);
+
+    Task<LeaseInfo> GrantLeaseAsync(long seconds, CancellationToken cancellationToken);
+
+    Task<LeaseRevokeResult> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken);
+
+    Task<LeaseInfo?> GetLeaseAsync(long leaseId, CancellationToken cancellationToken);
+
+    Task<IReadOnlyList<long>> ListLeasesAsync(CancellationToken cancellationToken);
+
+    Task<TimeSpan> KeepLeaseAliveOnceAsync(long leaseId, CancellationToken cancellationToken);
+
+    IAsyncEnumerable<TimeSpan> KeepLeaseAliveAsync(long leaseId, CancellationToken cancellationToken);
+}

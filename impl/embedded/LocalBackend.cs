@@ -1,0 +1,126 @@
+using System.Runtime.CompilerServices;
+using Vigil.Core;
+using Vigil.Seams;
+
+namespace Vigil.Embedded;
+
+/// <summary>Runs the requests of a <see cref="VigilStore"/> in this process.</summary>
+internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
+{
+    private const int RenewalsPerTimeToLive = 3;
+
+    public long CurrentRevision => engine.Store.CurrentRevision;
+
+    public long CompactRevision => engine.Store.CompactRevision;
+
+    public void ThrowIfEnded(CancellationToken cancellationToken) => engine.ThrowIfEnded(cancellationToken);
+
+    public Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken) =>
+        engine.ReadAsync(store => store.Range(request).Value, cancellationToken);
+
+    public Task<PutResult> PutAsync(PutOp request, CancellationToken cancellationToken) =>
+        WriteAsync<PutResult>(request, cancellationToken);
+
+    public Task<DeleteRangeResult> DeleteAsync(DeleteRangeOp request, CancellationToken cancellationToken) =>
+        WriteAsync<DeleteRangeResult>(request, cancellationToken);
+
+    public Task<TxnResult> TxnAsync(TxnOp request, CancellationToken cancellationToken)
+    {
+        if (TxnCheck.Shape(request, engine.Options.Limits.TxnOpsMax) is not StoreError.None and var error)
+        {
+            return Task.FromException<TxnResult>(new StoreException(error));
+        }
+
+        return CommandArguments.IsReadOnly(request)
+            ? engine.ReadAsync(store => store.Txn(request).Value, cancellationToken)
+            : WriteAsync<TxnResult>(request, cancellationToken);
+    }
+
+    public Task<bool> SwapAsync(TxnOp request, CancellationToken cancellationToken) => engine.CallAsync(
+        async _ => (await WriteAsync<TxnResult>(request, cancellationToken)).Succeeded, cancellationToken);
+
+    public Task<CompactResult> CompactAsync(long revision, CancellationToken cancellationToken) =>
+        engine.CallAsync(
+            async member =>
+            {
+                var result = await engine.WriteAsync<CompactResult>(new CompactCommand(revision), cancellationToken);
+                member.Supervisor.Run("store.scrub", member.ScrubAsync);
+                return result;
+            },
+            cancellationToken);
+
+    public IStoreWatch Watch(StoreWatchOptions options, string name) => new StoreWatch(engine, options, name);
+
+    public Task<long> ReadCompactRevisionAsync(Bytes key, CancellationToken cancellationToken) =>
+        Task.FromResult(CompactRevision);
+
+    public IAsyncEnumerable<Event> ReadChangesAsync(
+        Bytes key, long first, long last, CancellationToken cancellationToken) =>
+        new StoreWatch(engine, new() { Range = key, StartRevision = first }, nameof(key))
+            .ReadThroughAsync(last, cancellationToken);
+
+    public Task<LeaseInfo> GrantLeaseAsync(long seconds, CancellationToken cancellationToken) =>
+        engine.CallAsync(
+            async member =>
+            {
+                Result<LeaseGrantResult> result;
+                do
+                {
+                    // A concurrent grant may take the same ID.
+                    var command = new GrantLeaseCommand(member.Lessor.DrawId(), seconds);
+                    result = await member.WriteAsync<LeaseGrantResult>(command, cancellationToken);
+                }
+                while (result.Error == StoreError.LeaseExists);
+
+                var lease = result.Value.Lease;
+                return lease with { RemainingSeconds = lease.Seconds };
+            },
+            cancellationToken);
+
+    public Task<LeaseRevokeResult> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken) =>
+        engine.WriteAsync<LeaseRevokeResult>(new RevokeLeaseCommand(leaseId), cancellationToken);
+
+    public Task<LeaseInfo?> GetLeaseAsync(long leaseId, CancellationToken cancellationToken) =>
+        engine.CallAsync(member => ValueTask.FromResult(member.Lessor.Find(leaseId)), cancellationToken);
+
+    public Task<IReadOnlyList<long>> ListLeasesAsync(CancellationToken cancellationToken) =>
+        engine.ReadAsync<IReadOnlyList<long>>(
+            static store => [.. store.ListLeases().Select(static lease => lease.Id)], cancellationToken);
+
+    public Task<TimeSpan> KeepLeaseAliveOnceAsync(long leaseId, CancellationToken cancellationToken) =>
+        engine.CallAsync(
+            async member => TimeSpan.FromSeconds(await member.Cluster.KeepAliveAsync(leaseId, cancellationToken)),
+            cancellationToken);
+
+    public async IAsyncEnumerable<TimeSpan> KeepLeaseAliveAsync(
+        long leaseId, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, engine.Closed);
+        var time = engine.Options.TimeProvider;
+        while (true)
+        {
+            var renewedAt = time.GetTimestamp();
+            var timeToLive = await KeepLeaseAliveOnceAsync(leaseId, cancellationToken);
+            yield return timeToLive;
+            if (timeToLive == TimeSpan.Zero)
+            {
+                yield break;
+            }
+
+            try
+            {
+                var pause = (timeToLive / RenewalsPerTimeToLive) - time.GetElapsedTime(renewedAt);
+                await LongTimers.DelayAsync(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, time, ending.Token);
+            }
+            catch (OperationCanceledException) when (engine.IsClosed)
+            {
+                throw engine.ClosedException();
+            }
+        }
+    }
+
+    public ValueTask DisposeAsync() => engine.DisposeAsync();
+
+    private Task<T> WriteAsync<T>(Op request, CancellationToken cancellationToken)
+        where T : OpResult => engine.WriteAsync<T>(new WriteCommand(request), cancellationToken);
+}

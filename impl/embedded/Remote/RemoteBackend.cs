@@ -1,0 +1,151 @@
+using System.Runtime.CompilerServices;
+using Vigil.Client;
+using Vigil.Core;
+using Vigil.Seams;
+using Vigil.Server.Mapping;
+
+namespace Vigil.Embedded.Remote;
+
+/// <summary>Sends the requests of a <see cref="VigilStore"/> to a Vigil or etcd server.</summary>
+internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
+{
+    public long CurrentRevision => Revisions.Latest.Current;
+
+    public long CompactRevision => Revisions.Latest.Compacted;
+
+    private VigilClient Client => connection.Client;
+
+    private KnownRevisions Revisions => connection.Revisions;
+
+    public void ThrowIfEnded(CancellationToken cancellationToken) => connection.ThrowIfEnded(cancellationToken);
+
+    public Task<RangeResult> GetAsync(RangeOp request, CancellationToken cancellationToken) =>
+        connection.CallAsync(
+            async token =>
+            {
+                ThrowIfAny(TxnCheck.Range(request));
+                var response = await Client.GetAsync(request.ToRequest(), token);
+                Revisions.Observe(response.Header);
+                return response.ToResult();
+            },
+            cancellationToken);
+
+    public Task<PutResult> PutAsync(PutOp request, CancellationToken cancellationToken) =>
+        connection.CallAsync(
+            async token =>
+            {
+                var response = await Client.PutAsync(request.ToRequest(), token);
+                Revisions.Observe(response.Header);
+                return response.ToResult();
+            },
+            cancellationToken);
+
+    public Task<DeleteRangeResult> DeleteAsync(DeleteRangeOp request, CancellationToken cancellationToken) =>
+        connection.CallAsync(
+            async token =>
+            {
+                var response = await Client.DeleteAsync(request.ToRequest(), token);
+                Revisions.Observe(response.Header);
+                return response.ToResult();
+            },
+            cancellationToken);
+
+    public Task<TxnResult> TxnAsync(TxnOp request, CancellationToken cancellationToken) =>
+        connection.CallAsync(
+            async token =>
+            {
+                ThrowIfAny(TxnCheck.Shape(request, maxOps: int.MaxValue));
+                var response = await Client.TxnAsync(request.ToRequest(), token);
+                return response.ToResult(Revisions.Observe(response.Header));
+            },
+            cancellationToken);
+
+    public Task<bool> SwapAsync(TxnOp request, CancellationToken cancellationToken) =>
+        CallerContext.SelectAsync(TxnAsync(request, cancellationToken), static result => result.Succeeded);
+
+    public Task<CompactResult> CompactAsync(long revision, CancellationToken cancellationToken) =>
+        connection.CallAsync(
+            async token =>
+            {
+                var response = await Client.CompactAsync(revision, token);
+                return new CompactResult(Revisions.Observe(response.Header, compacted: revision));
+            },
+            cancellationToken);
+
+    public IStoreWatch Watch(StoreWatchOptions options, string name)
+    {
+        RequestCheck.CheckWatch(options, name);
+        return new RemoteWatch(connection, options);
+    }
+
+    public Task<long> ReadCompactRevisionAsync(Bytes key, CancellationToken cancellationToken) =>
+        connection.CallAsync(new RemoteHistory(this, key).ReadCompactRevisionAsync, cancellationToken);
+
+    public IAsyncEnumerable<Event> ReadChangesAsync(
+        Bytes key, long first, long last, CancellationToken cancellationToken) =>
+        new RemoteHistory(this, key).ReadChangesAsync(first, last, cancellationToken);
+
+    public Task<LeaseInfo> GrantLeaseAsync(long seconds, CancellationToken cancellationToken) =>
+        connection.CallAsync(
+            async token =>
+            {
+                var lease = await Client.GrantLeaseAsync(new Api.LeaseGrantRequest { TTL = seconds }, token);
+                return new LeaseInfo(lease.ID, lease.TTL) { RemainingSeconds = lease.TTL };
+            },
+            cancellationToken);
+
+    public Task<LeaseRevokeResult> RevokeLeaseAsync(long leaseId, CancellationToken cancellationToken) =>
+        connection.CallAsync(
+            async token =>
+            {
+                // The response to a revocation does not have the number of keys.
+                var lease = await Client.GetLeaseAsync(leaseId, withKeys: true, token);
+                var response = await Client.RevokeLeaseAsync(leaseId, token);
+                return new LeaseRevokeResult(Revisions.Observe(response.Header), lease.Keys.Count);
+            },
+            cancellationToken);
+
+    public Task<LeaseInfo?> GetLeaseAsync(long leaseId, CancellationToken cancellationToken) =>
+        connection.CallAsync(
+            async token =>
+            {
+                var lease = await Client.GetLeaseAsync(leaseId, withKeys: true, token);
+                return lease.GrantedTTL == 0 ? null : new LeaseInfo(leaseId, lease.GrantedTTL)
+                {
+                    RemainingSeconds = Math.Max(-1, lease.TTL),
+                    Keys = [.. lease.Keys.Select(WireBytes.ToStore).Order()],
+                };
+            },
+            cancellationToken);
+
+    public Task<IReadOnlyList<long>> ListLeasesAsync(CancellationToken cancellationToken) =>
+        connection.CallAsync<IReadOnlyList<long>>(
+            async token => [.. (await Client.ListLeasesAsync(token)).Leases.Select(static lease => lease.ID).Order()],
+            cancellationToken);
+
+    public Task<TimeSpan> KeepLeaseAliveOnceAsync(long leaseId, CancellationToken cancellationToken) =>
+        connection.CallAsync(
+            async token => TimeSpan.FromSeconds((await Client.KeepLeaseAliveOnceAsync(leaseId, token)).TTL),
+            cancellationToken);
+
+    public async IAsyncEnumerable<TimeSpan> KeepLeaseAliveAsync(
+        long leaseId, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var renewals = connection.StreamAsync(token => Client.KeepLeaseAliveAsync(leaseId, token), cancellationToken);
+        await foreach (var renewal in renewals)
+        {
+            yield return TimeSpan.FromSeconds(renewal.TTL);
+        }
+    }
+
+    public ValueTask DisposeAsync() => connection.DisposeAsync();
+
+    /// <summary>Rejects a request before it is sent, because older etcd versions don't check sort options.</summary>
+    private static void ThrowIfAny(StoreError error)
+    {
+        if (error != StoreError.None)
+        {
+            throw new StoreException(error);
+        }
+    }
+}

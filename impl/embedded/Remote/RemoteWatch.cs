@@ -1,0 +1,83 @@
+using System.Runtime.CompilerServices;
+using Vigil.Client;
+using Vigil.Core;
+using Vigil.Server.Mapping;
+
+namespace Vigil.Embedded.Remote;
+
+/// <summary>A watch on a server. Each enumeration is a watch of the client, which resumes after a failure.</summary>
+internal sealed class RemoteWatch : IStoreWatch
+{
+    private readonly RemoteConnection _connection;
+    private readonly StoreWatchOptions _options;
+
+    /// <summary>Null unless the watch starts after the current revision.</summary>
+    private readonly WatchStarts.Start? _start;
+
+    public RemoteWatch(RemoteConnection connection, StoreWatchOptions options)
+    {
+        (_connection, _options) = (connection, options);
+        _start = options is { StartRevision: 0, SnapshotFirst: false } ? connection.Client.WatchStarts.Add() : null;
+    }
+
+    public async IAsyncEnumerable<Event> ReadEventsAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var response in ReadResponsesAsync(cancellationToken))
+        {
+            foreach (var change in response.Events)
+            {
+                _connection.ThrowIfEnded(cancellationToken);
+                yield return change;
+            }
+        }
+    }
+
+    public IAsyncEnumerable<StoreWatchResponse> ReadResponsesAsync(CancellationToken cancellationToken) =>
+        _connection.StreamAsync(FollowAsync, cancellationToken);
+
+    private async IAsyncEnumerable<StoreWatchResponse> FollowAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var start = _start is null ? null : await _start.ReadAsync(cancellationToken);
+        var options = new ClientWatchOptions
+        {
+            Key = _options.Range.Key.ToWire(),
+            RangeEnd = _options.Range.End.ToWire(),
+            StartRevision = start is null ? _options.StartRevision : start.Revision + 1,
+            Origin = start is null ? default : StoreMark.Of(start),
+            SnapshotFirst = _options.SnapshotFirst,
+            Resync = _options.Resync,
+            PrevKv = _options.PrevKv,
+            NoPut = _options.NoPut,
+            NoDelete = _options.NoDelete,
+            Fragment = true,
+
+            // A partitioned member would otherwise keep the watch open without events.
+            RequireLeader = true,
+        };
+        await using var responses =
+            _connection.Client.WatchAsync(options, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        while (await MoveNextAsync(responses))
+        {
+            var response = responses.Current;
+            _connection.Revisions.Observe(response.Header);
+            if (response.Snapshot is not null || response.Events.Count > 0)
+            {
+                yield return response.ToResult();
+            }
+        }
+    }
+
+    private async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<Api.WatchResponse> responses)
+    {
+        try
+        {
+            return await responses.MoveNextAsync();
+        }
+        catch (Client.WatchCompactedException e)
+        {
+            _connection.Revisions.Observe(e.Response.Header, e is StoreResetException ? 0 : e.CompactRevision);
+            throw new WatchCompactedException(_options.Range, e.CompactRevision, e);
+        }
+    }
+}

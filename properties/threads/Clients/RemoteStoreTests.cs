@@ -1,0 +1,55 @@
+using Vigil.Client;
+using Vigil.Embedded;
+using Vigil.Seams.Hosting;
+
+namespace Vigil.Properties.Threads.Clients;
+
+/// <summary>The watches of a store on a client start before its later calls.</summary>
+[SharesWorker]
+public sealed class RemoteStoreTests
+{
+    [Simulated(Executions = 50)]
+    public Task A_watch_delivers_a_later_write() => Concurrently.Test(() => new Connected())
+        .Operation(connected => connected.WatchAndPutAsync())
+        .Operation(connected => connected.Clock.Advance(seconds: 1)).OnThread(1)
+        .Operation(connected => VigilStore.ConnectAsync(connected.Client)).OnThread(2)
+        .Operation(_ => Assert.ThrowsAsync<UriFormatException>(() => VigilStore.ConnectAsync(":")), "Malformed")
+        .WithMaxCalls(before: 0, perThread: 1, after: 0)
+        .CheckInvariantAsync(connected => Assert.Equal(connected.Member.Store.CurrentRevision, connected.Revision));
+
+    private sealed class Connected : IDisposable
+    {
+        private readonly VigilStore _store;
+
+        public Connected()
+        {
+            var options = new VigilClientOptions { WatchStartDelay = TimeSpan.FromSeconds(1) };
+            Client = new VigilClient([Member.Channel], options, Clock, new OsEntropy());
+            _store = VigilStore.ConnectAsync(Client).Result;
+            _ = _store.WatchAsync("unread");
+        }
+
+        public ConnectedMember Member { get; } = new();
+
+        public SteppedClock Clock { get; } = new();
+
+        public VigilClient Client { get; }
+
+        public long Revision => _store.CurrentRevision;
+
+        public async Task WatchAndPutAsync()
+        {
+            var before = Revision;
+            var first = _store.WatchAsync("a").FirstAsync();
+            var put = await _store.PutAsync("a", "x");
+            Assert.InRange((await first).Kv.ModRevision, before + 1, put.Revision);
+        }
+
+        public void Dispose()
+        {
+            _store.Dispose();
+            Client.Dispose();
+            Member.Dispose();
+        }
+    }
+}

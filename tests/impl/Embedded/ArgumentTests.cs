@@ -1,0 +1,45 @@
+using Vigil.Core;
+using Vigil.Embedded;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Embedded;
+
+/// <summary>Keys and values can be text, arrays, spans, memory regions or <see cref="Bytes"/>.</summary>
+public sealed class ArgumentTests : IDisposable
+{
+    private readonly VigilStore _store = VigilStore.CreateInMemory();
+
+    public void Dispose() => _store.Dispose();
+
+    [Fact]
+    public void Every_form_converts_to_a_copy()
+    {
+        var array = "k"u8.ToArray();
+        ReadOnlyMemory<byte> memory = array;
+        Bytes[] values = ["k", array, "k"u8, array.AsSpan(), memory, array.AsMemory()];
+        KeyRange[] ranges = ["k", array, "k"u8, array.AsSpan(), memory, array.AsMemory(), values[0]];
+        Bytes[] empty = [Array.Empty<byte>(), ""u8, Bytes.Empty.Span, Bytes.Empty.Memory, default];
+        Array.Clear(array);
+
+        Assert.All(values, value => Assert.Equal("k", value.ToString()));
+        Assert.All(ranges, range => Assert.Equal(KeyRange.Exact("k"), range));
+        Assert.All(empty, value => Assert.True(value.IsEmpty));
+    }
+
+    [Fact]
+    public async Task Null_is_rejected()
+    {
+        byte[] missing = null!;
+        Func<Task>[] calls =
+        [
+            () => _store.PutAsync("k", missing), () => _store.PutAsync(new byte[1], missing),
+            () => _store.PutAsync(new byte[1].AsMemory(), missing), () => _store.PutAsync(new PutOp("k", missing)),
+            () => _store.CompareAndSwapAsync("k", 0, missing), () => _store.CompareAndSwapAsync("k", missing, "v"),
+            () => _store.DeleteAsync(KeyRange.Prefix(missing)), () => _store.GetAsync(missing),
+            () => _store.PutAsync("k", null!), () => _store.PutAsync(new PutOp("k", null!)),
+            () => _store.GetStringAsync(null!), () => _store.CompareAndSwapAsync("k", null, null!),
+        ];
+
+        await Assert.AllAsync(calls, Assert.ThrowsAsync<ArgumentNullException>);
+    }
+}

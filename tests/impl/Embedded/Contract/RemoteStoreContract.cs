@@ -1,0 +1,75 @@
+using Vigil.Client.Hosting;
+using Vigil.Core;
+using Vigil.Embedded;
+using Xunit;
+
+namespace Vigil.Tests.Impl.Embedded.Contract;
+
+/// <summary>Adds what only a store on a server has: limits, users, namespaces and outages.</summary>
+public abstract class RemoteStoreContract : StoreContract
+{
+    private IAsyncDisposable? _server;
+    private string _url = "";
+
+    public override async Task DisposeAsync()
+    {
+        await base.DisposeAsync();
+        await StopServerAsync();
+    }
+
+    [Fact(Timeout = TimeoutMilliseconds)]
+    public async Task A_store_has_the_login_and_the_namespace_of_its_client()
+    {
+        await using var admin = VigilChannel.Connect(_url);
+        foreach (var name in new[] { "root", "app" })
+        {
+            await admin.AddUserAsync(name, "secret");
+            await admin.AddRoleAsync(name);
+            await admin.GrantRoleAsync(name, name);
+        }
+
+        await admin.GrantPermissionAsync("app", Api.Permission.Types.Type.Readwrite, "app/k");
+        await admin.EnableAuthAsync();
+        await using var client = VigilChannel.Connect([_url], new() { User = "app", Password = "secret" }, new());
+        await using (var store = await VigilStore.ConnectAsync(client.WithNamespace("app/")))
+        {
+            var (forbidden, changes) = (store.WatchAsync("other"), store.WatchAsync("k"));
+            await store.PutAsync("k", "1");
+            await store.DeleteAsync("k");
+
+            Assert.Equal("Put 1, Delete", await DescribeAsync(changes.Take(2)));
+            Assert.Equal("Put 1, Delete", await DescribeAsync(store.GetHistoryAsync("k")));
+            await Assert.ThrowsAsync<UnauthorizedAccessException>(() => forbidden.FirstAsync().AsTask());
+            await Assert.ThrowsAsync<UnauthorizedAccessException>(() => store.GetAsync(KeyRange.All));
+            await Assert.ThrowsAsync<UnauthorizedAccessException>(() => Store.GetAsync("app/k"));
+        }
+
+        Assert.True(await client.CompareAndSwapAsync("app/k", null, "1"));
+        Assert.False(await client.CompareAndSwapAsync("app/k", null, "x"));
+        Assert.True(await client.CompareAndSwapAsync("app/k", "1", "2"));
+        Assert.False(await client.CompareAndSwapAsync("app/k", "1", "x"));
+        Assert.Equal("2", await client.GetStringAsync("app/k"));
+    }
+
+    [Fact(Timeout = TimeoutMilliseconds)]
+    public async Task A_limit_or_an_outage_of_the_server_throws_a_documented_exception()
+    {
+        await Assert.ThrowsAsync<ArgumentException>(() => Store.PutAsync("k", new byte[1_700_000]));
+        await Assert.ThrowsAsync<ArgumentException>(() => Store.PutAsync("k", new byte[5_000_000]));
+
+        await StopServerAsync();
+
+        await Assert.ThrowsAsync<IOException>(() => Store.PutAsync("k", "v"));
+        await Assert.ThrowsAsync<IOException>(() => VigilStore.ConnectAsync(_url));
+    }
+
+    protected abstract Task<(IAsyncDisposable Server, string Url)> StartServerAsync();
+
+    protected override async Task<VigilStore> OpenAsync()
+    {
+        (_server, _url) = await StartServerAsync();
+        return await VigilStore.ConnectAsync(_url);
+    }
+
+    private ValueTask StopServerAsync() => Interlocked.Exchange(ref _server, null)?.DisposeAsync() ?? default;
+}
