@@ -45,7 +45,7 @@ internal sealed class ConnectedMember : IDisposable
     }
 
     /// <summary>Fires the backoff timer at once, so that the client has reconnected when all threads wait.</summary>
-    private sealed class NoBackoff : TimeProvider
+    internal sealed class NoBackoff : TimeProvider
     {
         public static readonly TimeSpan Skipped = TimeSpan.FromMilliseconds(1);
 

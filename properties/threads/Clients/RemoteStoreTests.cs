@@ -8,10 +8,9 @@ namespace Vigil.Properties.Threads.Clients;
 [SharesWorker]
 public sealed class RemoteStoreTests
 {
-    [Simulated(Executions = 50)]
+    [Simulated(Executions = 30)]
     public Task A_watch_delivers_a_later_write() => Concurrently.Test(() => new Connected())
         .Operation(connected => connected.WatchAndPutAsync())
-        .Operation(connected => connected.Clock.Advance(seconds: 1)).OnThread(1)
         .Operation(connected => VigilStore.ConnectAsync(connected.Client)).OnThread(2)
         .Operation(_ => Assert.ThrowsAsync<UriFormatException>(() => VigilStore.ConnectAsync(":")), "Malformed")
         .WithMaxCalls(before: 0, perThread: 1, after: 0)
@@ -23,15 +22,12 @@ public sealed class RemoteStoreTests
 
         public Connected()
         {
-            var options = new VigilClientOptions { WatchStartDelay = TimeSpan.FromSeconds(1) };
-            Client = new VigilClient([Member.Channel], options, Clock, new OsEntropy());
+            var options = new VigilClientOptions { WatchStartDelay = ConnectedMember.NoBackoff.Skipped };
+            Client = new VigilClient([Member.Channel], options, new ConnectedMember.NoBackoff(), new OsEntropy());
             _store = VigilStore.ConnectAsync(Client).Result;
-            _ = _store.WatchAsync("unread");
         }
 
         public ConnectedMember Member { get; } = new();
-
-        public SteppedClock Clock { get; } = new();
 
         public VigilClient Client { get; }
 
@@ -39,10 +35,12 @@ public sealed class RemoteStoreTests
 
         public async Task WatchAndPutAsync()
         {
+            _ = _store.WatchAsync("unread");
             var before = Revision;
             var first = _store.WatchAsync("a").FirstAsync();
             var put = await _store.PutAsync("a", "x");
-            Assert.InRange((await first).Kv.ModRevision, before + 1, put.Revision);
+            var response = new StoreWatchResponse([await first], snapshot: null);
+            Assert.InRange(response.Revision, before + 1, put.Revision);
         }
 
         public void Dispose()

@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text.Json;
 using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Properties.Threads.Stores;
@@ -32,6 +34,11 @@ public sealed class EmbeddedStoreTests
         .Operation(open => open.Store.GetHistoryAsync("a").Select(change => change.Kv).ToListAsync(), "History")
         .CheckAsync();
 
+    [Simulated(Executions = 5)]
+    public Task Threads_can_share_a_JSON_converter() => Concurrently.Test(() => new BytesJsonConverter())
+        .Operation(Keys, (converter, key) => CopyThroughJson(converter, key), "Copy")
+        .CheckAsync();
+
     [Simulated(Executions = 100)]
     public Task Leases_are_linearizable() => Concurrently.Test(CreateWithLease)
         .Operation(store => store.GrantLeaseAsync(TimeSpan.FromHours(1)))
@@ -39,6 +46,7 @@ public sealed class EmbeddedStoreTests
         .Operation(store => store.PutAsync(new PutOp("a", "x") { Lease = Lease }))
         .Operation(async store => (await store.GetLeaseAsync(Lease))?.Keys, "GetLease")
         .Operation(store => store.KeepLeaseAliveAsync(Lease).FirstAsync())
+        .Operation(store => store.KeepLeaseAliveOnceAsync(Lease))
         .Operation(store => store.ListLeasesAsync())
         .Finally(store => store.GetAsync(KeyRange.All))
         .CheckAsync();
@@ -78,6 +86,21 @@ public sealed class EmbeddedStoreTests
         .Operation(Revisions, (open, at) => open.Store.GetAsync(new RangeOp(KeyRange.All) { Revision = at }))
         .Operation(Gen.Choose(2, 4), (open, revision) => open.Store.CompactAsync(revision))
         .Finally(open => open.Store.GetAsync(KeyRange.All));
+
+    private static Bytes CopyThroughJson(BytesJsonConverter converter, Bytes key)
+    {
+        var json = new ArrayBufferWriter<byte>();
+        using (var writer = new Utf8JsonWriter(json))
+        {
+            writer.WriteStartObject();
+            converter.WriteAsPropertyName(writer, key, options: null!);
+            converter.Write(writer, key, options: null!);
+        }
+
+        var reader = new Utf8JsonReader(json.WrittenSpan);
+        Assert.True(reader.Read() && reader.Read());
+        return converter.ReadAsPropertyName(ref reader, typeof(Bytes), options: null!);
+    }
 
     private static OpenStore OpenInMemory() => new(WithKey(VigilStore.CreateInMemory(Options)), Folder: null);
 
