@@ -9,6 +9,7 @@ namespace Vigil.Tests.Etcd;
 public sealed class RemoteStoreProperties
 {
     [EtcdProperty(Executions = 30)]
+    [Trait("Category", "Slow")]
     public async Task A_copy_follows_the_store(SimEtcd etcd, [Keys("c/")] EtcdScript script)
     {
         var copy = new Dictionary<string, string>();
