@@ -34,7 +34,7 @@ internal static class RemoteRequests
         SortTarget = (Api.RangeRequest.Types.SortTarget)op.SortTarget,
 
         // Without an explicit order, etcd applies the limit before it sorts.
-        SortOrder = op is { IsSorted: true, SortOrder: SortOrder.None }
+        SortOrder = op is { SortTarget: not SortTarget.Key, SortOrder: SortOrder.None }
             ? Api.RangeRequest.Types.SortOrder.Ascend
             : (Api.RangeRequest.Types.SortOrder)op.SortOrder,
     };
