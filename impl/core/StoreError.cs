@@ -44,6 +44,12 @@ public enum StoreError
 
     /// <summary>The requested revision has not been written yet.</summary>
     FutureRevision,
+
+    /// <summary>The request adds data, and the store has too little memory or disk space left.</summary>
+    NoSpace,
+
+    /// <summary>The request writes, and the store was opened as read-only.</summary>
+    ReadOnly,
 }
 
 /// <summary>Represents the outcome of a request: either its result or the reason why it was rejected.</summary>
@@ -88,7 +94,13 @@ public sealed class StoreException : InvalidOperationException
     /// <paramref name="error"/>.
     /// </summary>
     public StoreException(StoreError error)
-        : base($"The store rejected the request: {error}. {Explain(error)}")
+        : this(error, Explain(error))
+    {
+    }
+
+    /// <summary>Creates the exception with a specific cause and remedy.</summary>
+    internal StoreException(StoreError error, string explanation)
+        : base($"The store rejected the request: {error}. {explanation}")
     {
         Error = error;
     }
@@ -110,6 +122,8 @@ public sealed class StoreException : InvalidOperationException
         StoreError.InvalidSortOption => "Use a defined SortOrder and SortTarget.",
         StoreError.Compacted => "The revision was compacted. Use a later revision.",
         StoreError.FutureRevision => "The revision is above the current revision of the store.",
+        StoreError.NoSpace => "The store is full. Delete keys, and then compact the history.",
+        StoreError.ReadOnly => "To write, open the store without the ReadOnly option.",
         _ => "The result has no value.",
     };
 }

@@ -15,4 +15,7 @@ internal sealed record StoreEnvironment(TimeProvider Time, IEntropy Entropy, ISp
 
     /// <summary>The sizes of the WAL's files.</summary>
     public StorageOptions Storage { get; init; } = new();
+
+    /// <summary>The memory that the process may use, in bytes; null for no limit.</summary>
+    public long? HeapBytes { get; init; }
 }

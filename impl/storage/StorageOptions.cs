@@ -23,6 +23,9 @@ internal sealed record StorageOptions
     /// </summary>
     public Func<long, ISnapshotStateReader>? StateReader { get; init; }
 
+    /// <summary>Reads the free and the total bytes of the disk; null to leave its space unmanaged.</summary>
+    public Func<(long Free, long Total)>? ReadDisk { get; init; }
+
     /// <summary>The sizes at which files are processed in parts.</summary>
     internal StorageScale Scale { get; init; } = StorageScale.Default;
 }

@@ -14,4 +14,20 @@ public sealed class EmbeddedProperties
     [Trait("Category", "Long")]
     public void The_embedded_store_matches_the_model_in_a_long_search() =>
         SuiteCatalog.Embedded.Check(10_000);
+
+    [Fact]
+    public void A_full_store_reopens_and_recovers() => SuiteCatalog.Embedded.Check(20, "Full");
+
+    [Fact]
+    public void Retention_bounds_history_and_disk_use() => SuiteCatalog.Embedded.Check(20, "Retention");
+
+    [Fact]
+    public void A_store_that_manages_its_space_matches_the_model() => SuiteCatalog.Embedded.Check(50, "Upkeep");
+
+    [Theory]
+    [Trait("Category", "Long")]
+    [InlineData("Full")]
+    [InlineData("Retention")]
+    [InlineData("Upkeep")]
+    public void The_scope_passes_a_long_search(string scope) => SuiteCatalog.Embedded.Check(3_000, scope);
 }

@@ -38,6 +38,8 @@ internal static class StoreErrors
         StoreError.InvalidSortOption => EtcdErrors.InvalidSortOption,
         StoreError.Compacted => EtcdErrors.Compacted,
         StoreError.FutureRevision => EtcdErrors.FutureRev,
+        StoreError.NoSpace => EtcdErrors.NoSpace,
+        StoreError.ReadOnly => EtcdErrors.NotCapable,
         StoreError.None => throw Invariant.Unreachable("`None` is not an error."),
         _ => throw Invariant.Unreachable("The error of the store has no status."),
     };

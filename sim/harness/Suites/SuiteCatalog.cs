@@ -157,12 +157,19 @@ internal static class SuiteCatalog
     };
 
     /// <summary>The embedded store, in memory and on a disk with crashes.</summary>
-    public static TestSuite Embedded { get; } = new("Embedded", EmbeddedTest.RunAsync, [Documented])
+    public static TestSuite Embedded { get; } = new(
+        "Embedded", EmbeddedTest.RunAsync, [Documented, LongLivedStore.Reopens, RetentionTest.Bounded])
     {
         GuidedShare = 40,
         Executions = 500,
         Cost = 1,
         IsSequential = true,
+        Variants = new Dictionary<string, Func<SimWorld, Task>>
+        {
+            ["Full"] = static world => new FullStoreTest(world).RunAsync(),
+            ["Retention"] = static world => new RetentionTest(world).RunAsync(),
+            ["Upkeep"] = EmbeddedTest.RunWithUpkeepAsync,
+        },
     };
 
     /// <summary>Consumers whose member stays partitioned, or whose store is reset.</summary>

@@ -27,7 +27,13 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
     public DiskImage Disk { get; } = new(Name);
 
     /// <summary>The application's options, apart from the clock and the limits.</summary>
-    public VigilStoreOptions Options { get; init; } = new();
+    public VigilStoreOptions Options { get; set; } = new();
+
+    /// <summary>The limits that the next process can measure; null for none.</summary>
+    public MachineLimits? Limits { get; set; }
+
+    /// <summary>The store's thresholds; null for the thresholds of the world.</summary>
+    public StoreScale? Scale { get; init; }
 
     public bool IsDurable => world.Embedding == Embedding.Durable;
 
@@ -102,12 +108,14 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
     private async Task<StoreEngine> OpenAsync(SimProcess process)
     {
         var plan = ClusterPlan.Of(world, mutants: default, Failed, fail);
-        var options = VigilStoreOptions.Checked(Options with { TimeProvider = process.Clock, Limits = plan.Store });
+        var limits = plan.Store with { Scale = Scale ?? plan.Store.Scale };
+        var options = VigilStoreOptions.Checked(Options with { TimeProvider = process.Clock, Limits = limits });
         var environment = new StoreEnvironment(process.Clock, process, process)
         {
             Node = plan.Node with { CorruptCheckInterval = TimeSpan.Zero },
             Storage = plan.Storage,
         };
+        environment = Limits?.Apply(environment, Disk) ?? environment;
         return IsDurable
             ? await StoreEngine.OpenAsync(new SimDisk(process, Disk), options, environment, CancellationToken.None)
             : StoreEngine.CreateInMemory(options, environment);

@@ -12,17 +12,22 @@ internal static class EmbeddedTest
     private static readonly WorkloadScope Scope = new() { Added = AdditionShares.Dense };
 
     /// <summary>Runs one execution.</summary>
-    public static async Task RunAsync(SimWorld world)
+    public static Task RunAsync(SimWorld world) => RunAsync(world, limits: null);
+
+    /// <summary>Runs one execution with a store that manages its memory and its disk space.</summary>
+    public static Task RunWithUpkeepAsync(SimWorld world) => RunAsync(world, MachineLimits.Large);
+
+    private static async Task RunAsync(SimWorld world, MachineLimits? limits)
     {
         var random = new WorkloadRandom(world.Scheduler.Choices);
         var embedding = random.Chance("durable", 70) ? Embedding.Durable : Embedding.InMemory;
         if (random.Chance("api", 25))
         {
-            await new EmbeddedApiTest(world, random, embedding).RunAsync();
+            await new EmbeddedApiTest(world, random, embedding).RunAsync(limits);
             return;
         }
 
-        var execution = new EmbeddedExecution(world, Generate(world, random, embedding), world.Network.Log);
+        var execution = new EmbeddedExecution(world, Generate(world, random, embedding), world.Network.Log, limits);
         await execution.RunAsync();
         if (execution.Check(broken: null) is { Violations: [var first, ..] } report)
         {

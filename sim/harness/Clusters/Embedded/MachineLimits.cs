@@ -1,0 +1,32 @@
+using Vigil.Core;
+using Vigil.Embedded;
+using Vigil.Sim.Engine.Disk;
+
+namespace Vigil.Sim.Harness.Clusters.Embedded;
+
+/// <summary>The memory and the disk of an application, with the store's sizes at 1/256 of production.</summary>
+/// <param name="HeapBytes">The memory that the process may use.</param>
+/// <param name="DiskBytes">The size of the disk, including the files of other programs.</param>
+internal sealed record MachineLimits(long HeapBytes, long DiskBytes)
+{
+    /// <summary>The bytes that stand for one MiB.</summary>
+    public const int Unit = 4096;
+
+    /// <summary>Limits that no workload reaches.</summary>
+    public static MachineLimits Large { get; } = new(1 << 30, 1 << 30);
+
+    public static StoreScale Scale { get; } =
+        new() { SegmentBytes = 32 * Unit, ChunkBytes = Unit, GarbageBytes = Unit, MergedBytes = 8 * Unit };
+
+    /// <summary>Lets the store measure the limits, as it does in production.</summary>
+    public StoreEnvironment Apply(StoreEnvironment environment, DiskImage disk) => environment with
+    {
+        HeapBytes = HeapBytes,
+        Storage = environment.Storage with
+        {
+            SegmentBytes = 64 * Unit,
+            FillBytes = Unit,
+            ReadDisk = () => (Math.Max(0, (disk.Faults.CapacityBytes ?? DiskBytes) - disk.UsedBytes), DiskBytes),
+        },
+    };
+}
