@@ -26,6 +26,8 @@ internal interface IStoreBackend : IAsyncDisposable
 
     Task<CompactResult> CompactAsync(long revision, CancellationToken cancellationToken);
 
+    Task DefragmentAsync(CancellationToken cancellationToken);
+
     /// <summary>Validates a watch and fixes its start. The name is that of the caller's parameter.</summary>
     IStoreWatch Watch(StoreWatchOptions options, string name);
 

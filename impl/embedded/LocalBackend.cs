@@ -9,6 +9,8 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
 {
     private const int RenewalsPerTimeToLive = 3;
 
+    public StoreEngine Engine => engine;
+
     public long CurrentRevision => engine.Store.CurrentRevision;
 
     public long CompactRevision => engine.Store.CompactRevision;
@@ -40,14 +42,13 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
         async _ => (await WriteAsync<TxnResult>(request, cancellationToken)).Succeeded, cancellationToken);
 
     public Task<CompactResult> CompactAsync(long revision, CancellationToken cancellationToken) =>
-        engine.CallAsync(
-            async member =>
-            {
-                var result = await engine.WriteAsync<CompactResult>(new CompactCommand(revision), cancellationToken);
-                member.Supervisor.Run("store.scrub", member.ScrubAsync);
-                return result;
-            },
-            cancellationToken);
+        engine.CallAsync(_ => engine.CompactAsync(revision, cancellationToken), cancellationToken);
+
+    public Task DefragmentAsync(CancellationToken cancellationToken) => engine.CallAsync(
+        async _ => await engine.TryDefragmentAsync(cancellationToken)
+            ? this
+            : throw new StoreException(StoreError.NoSpace, "The disk is too full to rewrite a file. Free some space."),
+        cancellationToken);
 
     public IStoreWatch Watch(StoreWatchOptions options, string name) => new StoreWatch(engine, options, name);
 
@@ -63,17 +64,19 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
         engine.CallAsync(
             async member =>
             {
-                Result<LeaseGrantResult> result;
-                do
+                while (true)
                 {
-                    // A concurrent grant may take the same ID.
-                    var command = new GrantLeaseCommand(member.Lessor.DrawId(), seconds);
-                    result = await member.WriteAsync<LeaseGrantResult>(command, cancellationToken);
+                    try
+                    {
+                        var command = new GrantLeaseCommand(member.Lessor.DrawId(), seconds);
+                        var lease = (await engine.WriteAsync<LeaseGrantResult>(command, cancellationToken)).Lease;
+                        return lease with { RemainingSeconds = lease.Seconds };
+                    }
+                    catch (StoreException e) when (e.Error == StoreError.LeaseExists)
+                    {
+                        // A concurrent grant has taken the same ID.
+                    }
                 }
-                while (result.Error == StoreError.LeaseExists);
-
-                var lease = result.Value.Lease;
-                return lease with { RemainingSeconds = lease.Seconds };
             },
             cancellationToken);
 
@@ -89,7 +92,11 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
 
     public Task<TimeSpan> KeepLeaseAliveOnceAsync(long leaseId, CancellationToken cancellationToken) =>
         engine.CallAsync(
-            async member => TimeSpan.FromSeconds(await member.Cluster.KeepAliveAsync(leaseId, cancellationToken)),
+            async member =>
+            {
+                engine.ThrowIfReadOnly();
+                return TimeSpan.FromSeconds(await member.Cluster.KeepAliveAsync(leaseId, cancellationToken));
+            },
             cancellationToken);
 
     public async IAsyncEnumerable<TimeSpan> KeepLeaseAliveAsync(

@@ -12,17 +12,24 @@ namespace Vigil.Embedded;
 internal static class StandaloneLog
 {
     /// <summary>The defaults of <c>vigil serve</c>. Nothing listens at the URL.</summary>
-    private static readonly Founding Founding = new("etcd-cluster", [new("default", ["http://127.0.0.1:2380"])]);
+    public static readonly Founding Founding = new("etcd-cluster", [new("default", ["http://127.0.0.1:2380"])]);
+
+    /// <summary>The identity of a new store.</summary>
+    public static StorageIdentity Identity => new(Founding.ClusterId, Founding.IdOf(Founding.Founders[0]));
 
     /// <summary>Opens the WAL, or creates it on an empty disk.</summary>
     /// <exception cref="StorageException">The disk is in use, damaged, or belongs to a larger cluster.</exception>
     public static async Task<MemberLog> OpenAsync(IDisk disk, StoreEnvironment environment)
     {
-        var options = environment.Storage with { StateReader = MemberSnapshotReader.Create };
+        var options = environment.Storage with
+        {
+            StateReader = MemberSnapshotReader.Create,
+            SkipsCoveredEntries = true,
+        };
         var (storage, recovered) = await LogOpener.IdentityAsync(disk) is { } identity
             ? await LogOpener.OpenAsync(disk, identity, options)
             : await CreateAsync(disk, options);
-        if (!new LoggedMembers(recovered).Current.Keys.SequenceEqual([storage.Identity.MemberId]))
+        if (!IsAlone(recovered, storage.Identity))
         {
             storage.Dispose();
             throw NotAlone(disk);
@@ -30,8 +37,17 @@ internal static class StandaloneLog
 
         // Callers in this process hold their requests in memory anyway, so rejecting a burst would save nothing.
         var node = environment.Node with { IsStandalone = true, MaxProposals = int.MaxValue };
+        if (storage.Space is not null)
+        {
+            node = node with { KeepEntries = 0, MinSnapshotBytes = environment.StepBytes };
+        }
+
         return new MemberLog(storage, recovered, new NoPeers(), node);
     }
+
+    /// <summary>Whether the directory's owner is the only member of its cluster.</summary>
+    public static bool IsAlone(Recovered recovered, StorageIdentity identity) =>
+        new LoggedMembers(recovered).Current.Keys.SequenceEqual([identity.MemberId]);
 
     /// <summary>Creates the exception for the directory of a larger cluster.</summary>
     public static StorageException NotAlone(IDisk disk) => new(
@@ -40,9 +56,8 @@ internal static class StandaloneLog
 
     private static async Task<(LogStore, Recovered)> CreateAsync(IDisk disk, StorageOptions options)
     {
-        var identity = new StorageIdentity(Founding.ClusterId, Founding.IdOf(Founding.Founders[0]));
         var (hardState, snapshot) = Founding.Begin();
-        var storage = await LogOpener.CreateAsync(disk, identity, hardState, snapshot, options);
+        var storage = await LogOpener.CreateAsync(disk, Identity, hardState, snapshot, options);
         return (storage, new Recovered(hardState, snapshot, [], CutBytes: 0));
     }
 

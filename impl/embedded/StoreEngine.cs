@@ -4,6 +4,7 @@ using Vigil.Core;
 using Vigil.Seams;
 using Vigil.Server;
 using Vigil.Server.Auth;
+using Vigil.Server.Memory;
 using Vigil.Storage;
 
 namespace Vigil.Embedded;
@@ -14,10 +15,15 @@ internal sealed class StoreEngine : IAsyncDisposable
     private readonly string _name;
     private readonly Replica _replica;
     private readonly AutoCompactor? _memoryCompactor;
+    private readonly StoreUpkeep? _upkeep;
     private readonly CancellationTokenSource _closed = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _disposed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _running = Task.CompletedTask;
+    private ReadOnlyLog? _readOnlyLog;
+
+    /// <summary>Whether a durable store has finished opening.</summary>
+    private bool _isOpen;
     private volatile Exception? _failure;
     private volatile bool _isDisposing;
 
@@ -27,12 +33,14 @@ internal sealed class StoreEngine : IAsyncDisposable
         var seams = new MemberSeams(environment.Time, environment.Entropy, environment.Spawner, (_, e) => Fail(e))
         {
             RetentionTime = options.TimeProvider,
+            Memory = new MemoryAccount(new MemoryPlan(environment.HeapBytes ?? long.MaxValue), environment.Time),
         };
         var ids = log?.Storage.Identity ?? new StorageIdentity(1, 1);
         var compaction = options.CreateCompactionPolicy();
 
         // The WAL must replay with any limit, so requests are checked before they get to the store.
-        Store = new WatchableStore(options.Limits with { TxnOpsMax = int.MaxValue });
+        var scale = FitScale(options.Limits.Scale, log?.Storage.Space, seams.Memory.Plan);
+        Store = new WatchableStore(options.Limits with { TxnOpsMax = int.MaxValue, Scale = scale });
         _replica = new Replica(
             seams,
             new ServerIdentity(ids.ClusterId, ids.MemberId),
@@ -41,6 +49,9 @@ internal sealed class StoreEngine : IAsyncDisposable
             log is null ? null : compaction,
             log,
             CallerOptions.Default);
+        _upkeep = environment.HeapBytes is { } heapBytes
+            ? new StoreUpkeep(_replica, options, heapBytes, environment.StepBytes)
+            : null;
 
         // It compacts inside the timer's callback, so a test sees the effect as soon as it has advanced its clock.
         if (log is null && compaction is not null)
@@ -63,6 +74,11 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     public static StoreEngine CreateInMemory(VigilStoreOptions options, StoreEnvironment environment)
     {
+        if (options.ReadOnly)
+        {
+            throw new ArgumentException("ReadOnly requires a data directory. Use OpenAsync.", nameof(options));
+        }
+
         var engine = new StoreEngine("memory", log: null, options, environment);
         engine._replica.Begin();
         return engine;
@@ -89,6 +105,72 @@ internal sealed class StoreEngine : IAsyncDisposable
             await (engine?.DisposeAsync() ?? ValueTask.CompletedTask);
             log.Storage.Dispose();
             throw;
+        }
+    }
+
+    /// <summary>Opens a store that does no background work and rejects writes. It disposes the log.</summary>
+    public static async Task<StoreEngine> OpenReadOnlyAsync(
+        ReadOnlyLog log, VigilStoreOptions options, StoreEnvironment environment, CancellationToken cancellationToken)
+    {
+        options = options with { RetainFor = null, RetainRevisions = null };
+        var engine = new StoreEngine(log.Name, log: null, options, environment) { _readOnlyLog = log };
+        try
+        {
+            await log.LoadAsync(engine.Member, environment.Time, engine.Fail, cancellationToken);
+            return engine;
+        }
+        catch
+        {
+            await engine.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Compacts history, and frees its space.</summary>
+    public async ValueTask<CompactResult> CompactAsync(long revision, CancellationToken cancellationToken)
+    {
+        var sizeBefore = Store.SizeBytes;
+        var result = await WriteAsync<CompactResult>(new CompactCommand(revision), cancellationToken);
+        if (_upkeep is not null && Store.IsLogged)
+        {
+            await _upkeep.FreeCompactedAsync(sizeBefore, cancellationToken);
+        }
+        else
+        {
+            Member.Supervisor.Run("store.scrub", Member.ScrubAsync);
+        }
+
+        return result;
+    }
+
+    /// <summary>Removes all compacted values from the disk, and returns whether there was space to do so.</summary>
+    public async ValueTask<bool> TryDefragmentAsync(CancellationToken cancellationToken)
+    {
+        ThrowIfReadOnly();
+        await Member.ScrubAsync();
+        return _replica.Node is not { } node || await node.DefragmentAsync(cancellationToken);
+    }
+
+    /// <summary>Copies the store to an empty disk, and returns the revision of the copy.</summary>
+    public async Task<long> BackupAsync(IDisk target, CancellationToken cancellationToken)
+    {
+        ThrowIfEnded(cancellationToken);
+        try
+        {
+            return await StoreBackup.WriteAsync(Member, target, cancellationToken);
+        }
+        catch (StorageException) when (IsClosed)
+        {
+            throw ClosedException();
+        }
+    }
+
+    /// <exception cref="StoreException">The store is read-only.</exception>
+    public void ThrowIfReadOnly()
+    {
+        if (Options.ReadOnly)
+        {
+            throw new StoreException(StoreError.ReadOnly);
         }
     }
 
@@ -150,14 +232,29 @@ internal sealed class StoreEngine : IAsyncDisposable
         where T : class
     {
         ThrowIfEnded(cancellationToken);
+        ThrowIfReadOnly();
+        var (growth, isReserved) = (Growth.Of(command, Store), false);
         try
         {
+            if (_upkeep is not null && growth.Items > 0)
+            {
+                await _upkeep.ReserveAsync(growth, cancellationToken);
+                isReserved = true;
+            }
+
             return (await Member.Cluster.ProposeAsync(command, AuthInfo.Root, cancellationToken)).Read().As<T>().Value;
         }
         catch (Exception e) when (IsCausedByStop(e))
         {
             await _running;
             throw ClosedException();
+        }
+        finally
+        {
+            if (isReserved)
+            {
+                _upkeep?.Release(growth);
+            }
         }
     }
 
@@ -180,6 +277,18 @@ internal sealed class StoreEngine : IAsyncDisposable
     private static bool IsCausedByStop(Exception failure) =>
         failure is StorageException || (failure is RpcException error && EtcdErrors.Stopped.Is(error));
 
+    /// <summary>Limits segments to a size that can be rewritten when the memory or the disk is nearly full.</summary>
+    private static StoreScale FitScale(StoreScale scale, DiskSpace? disk, MemoryPlan memory)
+    {
+        var maxBytes = 2 * Math.Min(memory.BacklogBytes, disk?.StepBytes ?? long.MaxValue);
+        return scale with
+        {
+            SegmentBytes = (int)Math.Min(scale.SegmentBytes, maxBytes),
+            MergedBytes = (int)Math.Min(scale.MergedBytes, maxBytes / 2),
+            GarbageBytes = (int)Math.Min(scale.GarbageBytes, maxBytes / 8),
+        };
+    }
+
     private async Task ReplayAsync(ISpawner spawner, CancellationToken cancellationToken)
     {
         var replayed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -188,10 +297,12 @@ internal sealed class StoreEngine : IAsyncDisposable
         ThrowIfEnded(cancellationToken);
     }
 
-    /// <summary>Waits until the member has elected itself, which lease operations require.</summary>
+    /// <summary>Waits until the member has elected itself, which leases and retention require.</summary>
     private async ValueTask<StoreEngine> LeadAsync(CancellationToken cancellationToken)
     {
         await Member.Cluster.ConfirmReadAsync(cancellationToken);
+        await (_upkeep?.OpenAsync(cancellationToken) ?? Task.CompletedTask);
+        _isOpen = true;
         return this;
     }
 
@@ -216,10 +327,16 @@ internal sealed class StoreEngine : IAsyncDisposable
         {
             // Saves the remaining time of the leases.
             await (_replica.Node?.HandOverAsync(CancellationToken.None) ?? default);
+            await (_isOpen && _failure is null && _upkeep is not null ? _upkeep.CloseAsync() : Task.CompletedTask);
         }
         catch (RpcException e) when (IsCausedByStop(e))
         {
             // The node has failed. At the next start, the leases continue from their last checkpoint.
+        }
+        catch (IOException e)
+        {
+            // Only the ages of the last revisions are lost. The next start records them.
+            Fail(e);
         }
         finally
         {
@@ -227,6 +344,7 @@ internal sealed class StoreEngine : IAsyncDisposable
             await _running;
             _memoryCompactor?.Dispose();
             _replica.Dispose();
+            _readOnlyLog?.Dispose();
             _disposed.SetResult();
         }
     }

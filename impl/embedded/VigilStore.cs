@@ -91,14 +91,6 @@ public sealed partial class VigilStore : IAsyncDisposable, IDisposable
         return new CallerStream<StoreWatchResponse>(watch.ReadResponsesAsync, cancellationToken);
     }
 
-    /// <summary>Discards the history before a revision. The current keys and values are not affected.</summary>
-    /// <exception cref="StoreException">The revision is already compacted or is in the future.</exception>
-    public Task<CompactResult> CompactAsync(long revision, CancellationToken cancellationToken = default)
-    {
-        ArgumentOutOfRangeException.ThrowIfNegative(revision);
-        return _backend.CompactAsync(revision, cancellationToken);
-    }
-
     /// <summary>Closes the store, stops all watches and pending operations, and unlocks the data directory.</summary>
     public ValueTask DisposeAsync()
     {

@@ -12,17 +12,25 @@ public sealed record VigilStoreOptions
 
     /// <summary>Gets how long the store retains history before it compacts the history automatically.</summary>
     /// <remarks>
-    /// The time must be at least one second, and it passes only while the store is open. You cannot set both this
-    /// property and <see cref="RetainRevisions"/>. If you set neither, the store keeps all history.
+    /// The time must be at least one second, and it also passes while the store is closed. You cannot set both
+    /// this property and <see cref="RetainRevisions"/>. If you set neither, the store keeps all history.
     /// </remarks>
     public TimeSpan? RetainFor { get; init; }
 
     /// <summary>Gets the number of revisions that automatic compaction retains.</summary>
     /// <remarks>
-    /// The number must be at least 1. The store compacts older history when it is opened, and then every five minutes.
-    /// You cannot set both this property and <see cref="RetainFor"/>.
+    /// The number must be at least 1. The store compacts older history when it is opened or closed, after about
+    /// each MiB that it writes, and every five minutes. You cannot set both this property and
+    /// <see cref="RetainFor"/>.
     /// </remarks>
     public long? RetainRevisions { get; init; }
+
+    /// <summary>Gets a value that indicates whether an existing store is opened without writing to it.</summary>
+    /// <remarks>
+    /// Writes throw a <see cref="StoreException"/> with <see cref="StoreError.ReadOnly"/>. The store deletes no keys of
+    /// expired leases and compacts no history. Several read-only stores can share a directory, but not with a writer.
+    /// </remarks>
+    public bool ReadOnly { get; init; }
 
     /// <summary>Gets the limits for transactions and watch buffers.</summary>
     public StoreOptions Limits { get; init; } = new();

@@ -14,8 +14,9 @@ internal sealed class AtomicFileWriter(IDisk disk, StorageOptions options)
     public async ValueTask WriteAsync(string name, params IEnumerable<ReadOnlyMemory<byte>> parts)
     {
         var temporary = FileNames.Temporary(name, Interlocked.Increment(ref _number));
-        using (var file = await disk.OpenAsync(temporary, create: true))
+        try
         {
+            using var file = await disk.OpenAsync(temporary, create: true);
             var (offset, synced) = (0L, 0L);
             foreach (var part in parts)
             {
@@ -29,6 +30,11 @@ internal sealed class AtomicFileWriter(IDisk disk, StorageOptions options)
             }
 
             await SyncAsync(file);
+        }
+        catch (IOException e) when (options.Survives(e))
+        {
+            await disk.DeleteAsync(temporary);
+            throw;
         }
 
         await disk.RenameAsync(temporary, name);

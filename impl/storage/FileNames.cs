@@ -8,6 +8,12 @@ internal static class FileNames
     /// <summary>The file with the identity of the store's owner.</summary>
     public const string Identity = "meta";
 
+    /// <summary>The file of zeros that <see cref="DiskSpace"/> deletes when the disk is full.</summary>
+    public const string Reserve = "vigil.reserve";
+
+    /// <summary>The file of <see cref="RevisionTimesFile"/>.</summary>
+    public const string RevisionTimes = "vigil.times";
+
     private const string LogEnd = ".wal";
     private const string SnapshotEnd = ".snap";
     private const string ValuesEnd = ".val";
@@ -55,7 +61,8 @@ internal static class FileNames
     public static bool IsOurs(string name) => IsWhole(name) || IsTemporary(name);
 
     private static bool IsWhole(string name) =>
-        name == Identity || (ReadSegment(name) ?? ReadValues(name)) is not null || ReadSnapshot(name) is not null;
+        name is Identity or Reserve or RevisionTimes
+        || (ReadSegment(name) ?? ReadValues(name)) is not null || ReadSnapshot(name) is not null;
 
     private static long? ReadNumbered(string name, string end) =>
         name.Length == Digits + end.Length && name.EndsWith(end, StringComparison.Ordinal)

@@ -32,6 +32,7 @@ internal sealed class LogAppender : IDisposable
         _disk = disk;
         _identity = identity;
         _options = options;
+        SegmentBytes = options.SegmentBytes;
         _atomicWriter = atomicWriter;
         _guard = guard;
         _segments = [.. found.Segments];
@@ -47,7 +48,32 @@ internal sealed class LogAppender : IDisposable
     /// </summary>
     public long AppendedBytes => Interlocked.Read(ref _appended);
 
+    /// <inheritdoc cref="LogStore.Space"/>
+    public DiskSpace? Space { get; init; }
+
+    /// <summary>The size at which a segment is closed. It never exceeds the configured size.</summary>
+    public long SegmentBytes
+    {
+        get;
+        set => field = Math.Min(value, _options.SegmentBytes);
+    }
+
+    /// <summary>The size of the batches in all segments, which the next start has to read.</summary>
+    public long TotalBytes => _segments.SkipLast(1).Sum(static segment => segment.Bytes) + _writer.Offset;
+
     public void Dispose() => _writer.Dispose();
+
+    /// <summary>Frees the zeros after the end of the WAL, if the disk is full.</summary>
+    public async ValueTask TrimIfFullAsync()
+    {
+        if (Space is { } space && space.FreeBytes < space.ReserveBytes)
+        {
+            _batch.Reset();
+            _batch.Add(_hardState);
+            await _writer.TrimAsync(_batch, space);
+            _batch.Reset();
+        }
+    }
 
     /// <summary>
     /// Appends atomically: after a crash, either all of it exists or nothing. Only very large appends are split into
@@ -66,11 +92,12 @@ internal sealed class LogAppender : IDisposable
         try
         {
             Invariant.Holds(entries.Count == 0 || entries[0].Index <= _last + 1, "The entry leaves a gap in the WAL.");
-            if (_writer.Offset >= _options.SegmentBytes)
+            if (_writer.Offset >= SegmentBytes && Space is not { UsableBytes: < 0 })
             {
                 await RollAsync();
             }
 
+            var wasFilling = _writer.IsFilling;
             var added = 0;
             if (hardState is { } state)
             {
@@ -103,6 +130,11 @@ internal sealed class LogAppender : IDisposable
             {
                 await _writer.SyncAsync();
             }
+
+            if (wasFilling && !_writer.IsFilling)
+            {
+                await TrimIfFullAsync();
+            }
         }
         catch (IOException e)
         {
@@ -125,6 +157,11 @@ internal sealed class LogAppender : IDisposable
     /// <exception cref="IOException">The disk failed, now or earlier.</exception>
     public async ValueTask CutAsync()
     {
+        if (Space is not null && _writer.IsEmpty)
+        {
+            return;
+        }
+
         _guard.Begin();
         try
         {
@@ -171,7 +208,8 @@ internal sealed class LogAppender : IDisposable
     public string[] TakeSegmentsBefore(long limit) =>
         TakeSegments(Math.Max(0, _segments.FindLastIndex(segment => segment.FirstIndex <= limit)));
 
-    private async ValueTask WriteBatchAsync() => Interlocked.Add(ref _appended, await _writer.WriteAsync(_batch));
+    private async ValueTask WriteBatchAsync() =>
+        Interlocked.Add(ref _appended, await _writer.WriteAsync(_batch, Space));
 
     /// <summary>
     /// Continues in a new segment. The old one is synced first, so an invalid batch in any segment but the last is
@@ -194,10 +232,26 @@ internal sealed class LogAppender : IDisposable
 
     private async ValueTask BeginSegmentAsync(SegmentHeader header)
     {
-        var next = await SegmentWriter.CreateAsync(_disk, _atomicWriter, header, _options);
+        var next = await CreateSegmentAsync(header);
+        _segments[^1] = _segments[^1] with { Bytes = _writer.Offset };
         _writer.Dispose();
         _writer = next;
         _segments.Add(new SegmentPlace(header.Sequence, header.FirstIndex));
+    }
+
+    private async ValueTask<SegmentWriter> CreateSegmentAsync(SegmentHeader header)
+    {
+        var fillBytes = Space is { IsLow: true } ? 0 : _options.FillBytes;
+        var options = _options with { SegmentBytes = SegmentBytes, FillBytes = fillBytes };
+        try
+        {
+            return await SegmentWriter.CreateAsync(_disk, _atomicWriter, header, options);
+        }
+        catch (IOException e) when (Space is not null && DiskSpace.IsFull(e))
+        {
+            await Space.ReleaseAsync();
+            return await SegmentWriter.CreateAsync(_disk, _atomicWriter, header, options with { FillBytes = 0 });
+        }
     }
 
     private string[] TakeSegments(int count)

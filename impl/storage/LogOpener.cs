@@ -1,5 +1,6 @@
 using Vigil.Raft;
 using Vigil.Seams;
+using Vigil.Seams.Hosting;
 
 namespace Vigil.Storage;
 
@@ -23,7 +24,7 @@ internal static class LogOpener
             return await IdentityFile.ReadAsync(disk);
         }
 
-        if (names.FirstOrDefault(name => !FileNames.IsOurs(name)) is { } foreign)
+        if (names.FirstOrDefault(name => !FileNames.IsOurs(name) && !FileDisk.IsIncidental(name)) is { } foreign)
         {
             throw Refusals.Foreign(disk, foreign);
         }
@@ -144,14 +145,14 @@ internal static class LogOpener
     private static async ValueTask<(LogStore Store, Recovered Recovered)> OpenLockedAsync(
         IDisk disk, StorageIdentity identity, StorageOptions options, IDisposable held)
     {
-        var recovery = new LogRecovery(disk, identity, options);
-        var recovered = await recovery.ReadAsync();
+        var (recovery, recovered) = await LogRecovery.StartAsync(disk, identity, options);
         var atomicWriter = new AtomicFileWriter(disk, options);
         var writer = await recovery.RepairAsync(atomicWriter);
         var store = new LogStore(disk, identity, options, held, atomicWriter, recovery, writer);
         try
         {
             await store.Values.OpenAsync(recovery.Values);
+            await store.PrepareSpaceAsync();
             return (store, recovered);
         }
         catch
@@ -180,7 +181,7 @@ internal static class LogOpener
 
     private static async ValueTask ClearAsync(IDisk disk)
     {
-        foreach (var name in await disk.ListAsync())
+        foreach (var name in (await disk.ListAsync()).Where(FileNames.IsOurs))
         {
             await disk.DeleteAsync(name);
         }

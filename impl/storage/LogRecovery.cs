@@ -31,6 +31,22 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
     /// <summary>The log; available after <see cref="ReadAsync"/>.</summary>
     public LogTail Tail => _tail ?? throw Invariant.Unreachable("The WAL was not read yet.");
 
+    /// <summary>Creates a recovery, and calls <see cref="ReadAsync"/>.</summary>
+    public static async ValueTask<(LogRecovery, Recovered)> StartAsync(
+        IDisk disk, StorageIdentity identity, StorageOptions options)
+    {
+        try
+        {
+            var recovery = new LogRecovery(disk, identity, options);
+            return (recovery, await recovery.ReadAsync());
+        }
+        catch (StorageException) when (options.SkipsCoveredEntries)
+        {
+            // If the latest snapshot is unusable, an older snapshot and the skipped entries may replace it.
+            return await StartAsync(disk, identity, options with { SkipsCoveredEntries = false });
+        }
+    }
+
     /// <summary>Reads and validates everything, without changing anything.</summary>
     /// <exception cref="StorageException">The data can't be used.</exception>
     public async ValueTask<Recovered> ReadAsync()
@@ -102,8 +118,10 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
         }
 
         var at = _last.HasUnfinished ? _last.End : file.Length;
-        foreach (var zeros in SegmentWriter.ZerosOf(
-            Math.Max(file.Length, fill.LengthAt(_last.End)) - at, options.Scale))
+
+        // The disk may be full. The next append adds the missing zeros if it can.
+        var length = options.ReadDisk is null ? Math.Max(file.Length, fill.LengthAt(_last.End)) : file.Length;
+        foreach (var zeros in SegmentWriter.ZerosOf(length - at, options.Scale))
         {
             await file.WriteAsync(at, zeros);
             at += zeros.Length;
@@ -130,12 +148,15 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
         }
     }
 
+    private static long LatestSnapshotIn(IEnumerable<string> names) =>
+        names.Max(static name => FileNames.ReadSnapshot(name)?.Index) ?? 0;
+
     private async ValueTask ReadLogAsync(IReadOnlyList<string> names)
     {
         var sequences = names.Select(FileNames.ReadSegment).OfType<long>().Order().ToArray();
         var headers = await ReadHeadersAsync(sequences);
         _leftovers.AddRange(sequences.Where(sequence => sequence < headers[0].Sequence).Select(FileNames.Segment));
-        _tail = new LogTail(headers[0]);
+        _tail = new LogTail(headers[0]) { Covered = options.SkipsCoveredEntries ? LatestSnapshotIn(names) : 0 };
         (uint Sum, long Batch)? before = null;
         for (var i = 0; i < headers.Count; i++)
         {
@@ -163,7 +184,7 @@ internal sealed class LogRecovery(IDisk disk, StorageIdentity identity, StorageO
             _last = (
                 header, reader.Offset, reader.Length, hasUnfinished, reader.SyncedTo, reader.NextBatch, reader.LastSum);
             before = (reader.LastSum, reader.NextBatch);
-            _segments.Add(new SegmentPlace(header.Sequence, header.FirstIndex));
+            _segments.Add(new SegmentPlace(header.Sequence, header.FirstIndex, reader.Offset));
         }
     }
 

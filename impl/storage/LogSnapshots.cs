@@ -99,6 +99,7 @@ internal sealed class LogSnapshots(
             }
 
             await DeleteAsync(snapshots);
+            await (log.Space?.RestoreAsync() ?? ValueTask.CompletedTask);
         }
         catch (IOException e)
         {
@@ -127,7 +128,7 @@ internal sealed class LogSnapshots(
         {
             await SnapshotFile.WriteAsync(atomicWriter, clusterId, snapshot);
         }
-        catch (IOException e)
+        catch (IOException e) when (log.Space is null || !DiskSpace.IsFull(e))
         {
             throw guard.Fail($"writing the snapshot at {snapshot.Index}", e);
         }

@@ -35,8 +35,10 @@ internal sealed class LogStore : IDisposable
         _lock = held;
         Identity = identity;
         Values = new ValueFiles(disk, atomicWriter);
+        RevisionTimes = new RevisionTimesFile(disk, atomicWriter);
+        Space = options.ReadDisk is { } read ? new DiskSpace(disk, atomicWriter, options, read) : null;
         var guard = new WriteGuard(disk);
-        _log = new LogAppender(disk, identity, options, atomicWriter, guard, found, writer);
+        _log = new LogAppender(disk, identity, options, atomicWriter, guard, found, writer) { Space = Space };
         _snapshots = new LogSnapshots(disk, identity.ClusterId, atomicWriter, guard, _log, found.Snapshots, Values);
     }
 
@@ -48,6 +50,30 @@ internal sealed class LogStore : IDisposable
 
     /// <inheritdoc cref="LogSnapshots.BytesSinceSnapshot"/>
     public long BytesSinceSnapshot => _snapshots.BytesSinceSnapshot;
+
+    /// <summary>The ages of revisions, for retention across restarts.</summary>
+    public RevisionTimesFile RevisionTimes { get; }
+
+    /// <summary>The space of the disk; null without <see cref="StorageOptions.ReadDisk"/>.</summary>
+    public DiskSpace? Space { get; }
+
+    /// <inheritdoc cref="LogAppender.TotalBytes"/>
+    public long LogBytes => _log.TotalBytes;
+
+    /// <summary>Sets the size at which WAL segments are closed. Call it between appends.</summary>
+    public void LimitSegments(long bytes) => _log.SegmentBytes = bytes;
+
+    /// <summary>Adapts a store that was just opened to the size and the free space of its disk.</summary>
+    public async ValueTask PrepareSpaceAsync()
+    {
+        if (Space is { } space)
+        {
+            LimitSegments(space.StepBytes);
+            await space.OpenAsync();
+            await _log.TrimIfFullAsync();
+            await space.RestoreAsync();
+        }
+    }
 
     /// <inheritdoc cref="LogAppender.AppendAsync"/>
     public ValueTask AppendAsync(HardState? hardState, IReadOnlyList<Entry> entries, bool sync) =>

@@ -16,6 +16,9 @@ internal sealed class LogTail
 
     public IReadOnlyList<Entry> Entries => _entries;
 
+    /// <summary>The index up to which entries are discarded, because a snapshot covers them.</summary>
+    public long Covered { get; init; }
+
     public HardState HardState { get; private set; }
 
     /// <summary>The index of the first entry, or of the next one if there are none.</summary>
@@ -59,6 +62,13 @@ internal sealed class LogTail
         if (entry.Index > Last + 1 || entry.Index < 1)
         {
             return false;
+        }
+
+        if (entry.Index <= Covered)
+        {
+            _entries.Clear();
+            (First, PreviousTerm) = (entry.Index + 1, entry.Term);
+            return true;
         }
 
         if (entry.Index < First)

@@ -15,6 +15,8 @@ namespace Vigil.Storage;
 /// <param name="MaxLength">The size at which a segment is closed; it is never filled beyond it.</param>
 internal readonly record struct SegmentFill(int Bytes, long MaxLength)
 {
+    private int Half => Math.Max(SegmentHeader.SectorBytes, Bytes / 2);
+
     /// <summary>The minimum length of the file when the log's end is at an offset.</summary>
     public long LengthAt(long offset)
     {
@@ -23,7 +25,11 @@ internal readonly record struct SegmentFill(int Bytes, long MaxLength)
             return 0;
         }
 
-        var half = Math.Max(SegmentHeader.SectorBytes, Bytes / 2);
-        return Math.Min(((offset + half - 1) / half * half) + half, MaxLength);
+        return Math.Min(((offset + Half - 1) / Half * Half) + Half, MaxLength);
     }
+
+    /// <summary>The highest offset up to <paramref name="offset"/> for which a file is long enough.</summary>
+    public long Limit(long offset, long length) => LengthAt(offset) <= length
+        ? offset
+        : Math.Max(SegmentHeader.SectorBytes, ((length / Half) - 1) * Half);
 }

@@ -5,4 +5,5 @@ namespace Vigil.Storage;
 /// <param name="FirstIndex">
 /// The index of the next entry when the segment was created. Older segments have no valid entries from this index on.
 /// </param>
-internal readonly record struct SegmentPlace(long Sequence, long FirstIndex);
+/// <param name="Bytes">The size of its batches, once a later segment exists.</param>
+internal readonly record struct SegmentPlace(long Sequence, long FirstIndex, long Bytes = 0);

@@ -15,6 +15,9 @@ internal sealed class SegmentWriter : IDisposable
     /// <summary>The length of the file. There are only zeros after <see cref="Offset"/>.</summary>
     private long _end;
 
+    /// <summary>The length that the file is certain to have after a crash.</summary>
+    private long _durableEnd;
+
     /// <summary>Continues an existing segment.</summary>
     /// <param name="file">The segment's file; the writer disposes it.</param>
     /// <param name="header">The segment's header.</param>
@@ -28,7 +31,7 @@ internal sealed class SegmentWriter : IDisposable
         _file = file;
         _options = options;
         _fill = header.Fill;
-        _end = file.Length;
+        _durableEnd = _end = file.Length;
         _seed = header.Sum;
         Name = FileNames.Segment(header.Sequence);
         Sequence = header.Sequence;
@@ -49,6 +52,12 @@ internal sealed class SegmentWriter : IDisposable
 
     public uint LastSum { get; private set; }
 
+    /// <summary>Whether zeros are written ahead of the batches. It ends when the disk is full.</summary>
+    public bool IsFilling { get; private set; } = true;
+
+    /// <summary>Whether the segment has no batches.</summary>
+    public bool IsEmpty => Offset == SegmentHeader.SectorBytes;
+
     /// <summary>Creates an empty segment, which is durable when this returns.</summary>
     public static async ValueTask<SegmentWriter> CreateAsync(
         IDisk disk, AtomicFileWriter atomicWriter, SegmentHeader header, StorageOptions options)
@@ -65,10 +74,21 @@ internal sealed class SegmentWriter : IDisposable
 
     /// <summary>Writes a batch with a single call to the disk. It is durable after <see cref="SyncAsync"/>.</summary>
     /// <returns>The size of the batch in bytes.</returns>
-    public async ValueTask<int> WriteAsync(BatchWriter batch)
+    public async ValueTask<int> WriteAsync(BatchWriter batch, DiskSpace? space)
     {
-        var bytes = batch.Close(NextBatch, Offset, SyncedTo, LastSum, _seed, out var sum);
-        await _file.WriteAsync(Offset, bytes);
+        // Recovery takes the file for truncated if it lacks the zeros after the offset that a batch calls durable.
+        var syncedTo = _fill.Limit(SyncedTo, _durableEnd);
+        var bytes = batch.Close(NextBatch, Offset, syncedTo, LastSum, _seed, out var sum);
+        try
+        {
+            await _file.WriteAsync(Offset, bytes);
+        }
+        catch (IOException e) when (space is not null && DiskSpace.IsFull(e))
+        {
+            await space.ReleaseAsync();
+            await _file.WriteAsync(Offset, bytes);
+        }
+
         Offset += bytes.Length;
         NextBatch++;
         LastSum = sum;
@@ -89,6 +109,24 @@ internal sealed class SegmentWriter : IDisposable
         await _file.SyncAsync();
 
         SyncedTo = to;
+        _durableEnd = _end;
+    }
+
+    /// <summary>Stops filling, and returns most of the zeros to a full disk.</summary>
+    /// <param name="batch">Any batch. It is written first, so that recovery accepts the shorter file.</param>
+    /// <param name="space">The disk's space.</param>
+    public async ValueTask TrimAsync(BatchWriter batch, DiskSpace space)
+    {
+        IsFilling = false;
+        var length = Math.Max(_fill.LengthAt(SegmentHeader.SectorBytes), Offset + (2 * space.MarginBytes));
+        if (length < _file.Length)
+        {
+            _durableEnd = Math.Min(_durableEnd, length);
+            await WriteAsync(batch, space);
+            await SyncAsync();
+            await _file.TruncateAsync(length);
+            _durableEnd = _end = length;
+        }
     }
 
     public void Dispose() => _file.Dispose();
@@ -107,10 +145,17 @@ internal sealed class SegmentWriter : IDisposable
     private async ValueTask FillAsync()
     {
         _end = Math.Max(_end, Offset);
-        foreach (var zeros in ZerosOf(_fill.LengthAt(Offset) - _end, _options.Scale))
+        try
         {
-            await _file.WriteAsync(_end, zeros);
-            _end += zeros.Length;
+            foreach (var zeros in ZerosOf(IsFilling ? _fill.LengthAt(Offset) - _end : 0, _options.Scale))
+            {
+                await _file.WriteAsync(_end, zeros);
+                _end += zeros.Length;
+            }
+        }
+        catch (IOException e) when (_options.Survives(e))
+        {
+            IsFilling = false;
         }
     }
 }

@@ -9,6 +9,9 @@ namespace Vigil.Storage;
 /// </summary>
 internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : IDisposable
 {
+    /// <summary>The calls of <see cref="TakeUnused"/> after which a file without readers is returned.</summary>
+    public const int DeletionSteps = 3;
+
     /// <summary>Guards the fields below; no other lock is taken while it is held.</summary>
     private readonly object _gate = new();
     private readonly SortedDictionary<long, ValueFile> _files = [];
@@ -37,6 +40,9 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
             }
         }
     }
+
+    /// <summary>Whether files from <see cref="TakeUnused"/> are still on the disk.</summary>
+    public bool IsDeleting => Volatile.Read(ref _closed) > 0;
 
     /// <summary>Whether a file up to a number is still on the disk, though the manifest does not name it.</summary>
     public bool HasUnused(Manifest latest, long last)
@@ -94,7 +100,10 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
     /// <remarks>The caller holds a pin until a manifest that names them is the latest, or will never be.</remarks>
     /// <exception cref="IOException">The disk failed.</exception>
     /// <exception cref="OperationCanceledException">The member is stopping.</exception>
-    public async ValueTask FlushAsync(params IEnumerable<ValueSegment> segments)
+    public ValueTask FlushAsync(params IEnumerable<ValueSegment> segments) => FlushAsync(segments, reports: true);
+
+    /// <summary>Flushes segments, and chooses whether a failure is also reported to <see cref="OnFailure"/>.</summary>
+    public async ValueTask FlushAsync(IEnumerable<ValueSegment> segments, bool reports)
     {
         foreach (var segment in segments)
         {
@@ -104,7 +113,7 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
                 await atomicWriter.WriteAsync(FileNames.Values(number), Checksum.Append(segment.Parts));
                 segment.Attach(await OpenAsync(number));
             }
-            catch (IOException e)
+            catch (IOException e) when (reports)
             {
                 OnFailure?.Invoke(e);
                 throw;

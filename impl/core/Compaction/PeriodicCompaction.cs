@@ -42,6 +42,9 @@ public sealed class PeriodicCompaction : ICompactionPolicy
     /// <inheritdoc/>
     public TimeSpan Interval { get; }
 
+    /// <summary>How long history is retained.</summary>
+    internal TimeSpan Period => _period;
+
     /// <inheritdoc/>
     public long? Decide(TimeSpan now, long revision)
     {

@@ -33,12 +33,28 @@ internal sealed class SegmentMaintenance(
         }
     }
 
-    /// <inheritdoc cref="ValueSegments.MarkGarbage"/>
-    public void MarkGarbage()
+    /// <summary>Marks the segments with any garbage, or only the wasteful segments.</summary>
+    public void MarkGarbage(bool onlyWasteful = false)
     {
         using (storeLock.Enter())
         {
-            mvcc.Keyspace.Segments.MarkGarbage();
+            if (onlyWasteful)
+            {
+                mvcc.Keyspace.Segments.MarkWasteful();
+            }
+            else
+            {
+                mvcc.Keyspace.Segments.MarkGarbage();
+            }
+        }
+    }
+
+    /// <summary>Measures the store, in time proportional to the number of segments.</summary>
+    public StoreFootprint Measure()
+    {
+        using (storeLock.Enter())
+        {
+            return StoreFootprint.Of(mvcc.Keyspace);
         }
     }
 
@@ -74,14 +90,21 @@ internal sealed class SegmentMaintenance(
     /// store's lock, and holds it briefly.
     /// </summary>
     /// <param name="maxBytes">The bytes of moved versions after which no further segment is begun.</param>
+    /// <param name="roomBytes">The most bytes that may be added to the next flush.</param>
     /// <returns>The bytes that were moved so far, after each step.</returns>
     /// <exception cref="InsufficientMemoryException">A step could not read. The store is not affected.</exception>
-    public IEnumerable<long> Compact(long maxBytes)
+    public IEnumerable<long> Compact(long maxBytes, long roomBytes = long.MaxValue)
     {
         using var pin = pins.Take();
         var (reader, moved) = (new ValueReader(), 0L);
         while (moved < Math.Max(maxBytes, scale.MergedBytes) && FindCompactable() is { } segment)
         {
+            roomBytes -= segment.RewrittenBytes;
+            if (roomBytes < 0)
+            {
+                yield break;
+            }
+
             using var entries = segment.ReadIndex().GetEnumerator();
             for (var hasMore = true; hasMore;)
             {

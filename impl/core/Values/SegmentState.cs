@@ -9,6 +9,9 @@ namespace Vigil.Core;
 /// <param name="DeadBytes">The bytes of those versions.</param>
 internal sealed record SegmentState(ValueSegment Segment, BitArray Dead, long DeadBytes)
 {
+    /// <summary>The bytes that compacting the segment adds to the next flush.</summary>
+    public long RewrittenBytes => Segment.IsInMemory ? 0 : Segment.Bytes - DeadBytes;
+
     /// <summary>Reads the versions that were needed.</summary>
     public IEnumerable<IndexEntry> ReadIndex()
     {

@@ -23,6 +23,9 @@ internal sealed class ValueSegments(StoreScale scale)
     /// <summary>Whether a segment that <see cref="MarkGarbage"/> has marked is left.</summary>
     public bool HasMarked => _wasteful.Exists(static segment => segment.IsMarked);
 
+    /// <summary>The bytes of the versions that are still needed.</summary>
+    public long LiveBytes => _all.Sum(static segment => segment.Bytes - segment.DeadBytes);
+
     /// <summary>Makes every segment wasteful that has any garbage.</summary>
     public void MarkGarbage()
     {
@@ -33,6 +36,9 @@ internal sealed class ValueSegments(StoreScale scale)
             Review(segment, wasWasteful);
         }
     }
+
+    /// <summary>Marks the segments that are wasteful now.</summary>
+    public void MarkWasteful() => _wasteful.ForEach(static segment => segment.IsMarked = true);
 
     /// <summary>The bytes of the segments in memory, and of those in files.</summary>
     public (long InMemory, long InFiles) CountBytes() => (

@@ -40,6 +40,28 @@ public sealed partial class VigilStore
         }
     }
 
+    /// <summary>Copies the store, with its history and leases, while it serves other requests.</summary>
+    /// <param name="directory">
+    /// A new or empty directory. It becomes a data directory that
+    /// <see cref="OpenAsync(string, CancellationToken)"/> can open.
+    /// </param>
+    /// <param name="cancellationToken">A token that cancels the operation.</param>
+    /// <returns>The revision of the copy, which includes all writes that completed before this call.</returns>
+    /// <remarks>If the operation fails or is canceled, delete the directory.</remarks>
+    /// <exception cref="Storage.StorageException">The directory is not empty.</exception>
+    /// <exception cref="IOException">The directory cannot be created or written.</exception>
+    /// <exception cref="NotSupportedException">The store is on a server.</exception>
+    public Task<long> BackupAsync(string directory, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(directory);
+        using (CallerContext.Leave())
+        {
+            return _backend is LocalBackend local
+                ? RealEnvironment.BackupAsync(local.Engine, directory, cancellationToken)
+                : throw new NotSupportedException("The store is on a server. Back it up with `vigil snapshot save`.");
+        }
+    }
+
     /// <summary>Closes the store like <see cref="DisposeAsync"/>, but blocks the calling thread.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 }

@@ -72,6 +72,9 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
             },
             cancellationToken);
 
+    public Task DefragmentAsync(CancellationToken cancellationToken) =>
+        connection.CallAsync(Client.DefragmentAsync, cancellationToken);
+
     public IStoreWatch Watch(StoreWatchOptions options, string name)
     {
         RequestCheck.CheckWatch(options, name);

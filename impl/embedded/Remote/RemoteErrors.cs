@@ -21,6 +21,7 @@ internal static class RemoteErrors
         (EtcdErrors.InvalidSortOption, StoreError.InvalidSortOption),
         (EtcdErrors.Compacted, StoreError.Compacted),
         (EtcdErrors.FutureRev, StoreError.FutureRevision),
+        (EtcdErrors.NoSpace, StoreError.NoSpace),
     ];
 
     private static readonly EtcdError[] Denials =

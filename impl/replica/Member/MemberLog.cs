@@ -21,6 +21,9 @@ internal sealed record MemberLog(LogStore Storage, Recovered Recovered, IPeerCon
     /// <summary>Reads the free and the total bytes of the member's disk; null if they are unknown.</summary>
     public Func<(long Free, long Total)>? ReadDisk { get; init; }
 
+    /// <inheritdoc cref="Upkeep.MemberUpkeep.CompactsAtStart"/>
+    public bool CompactsAtStart { get; init; }
+
     /// <summary>The secret that the members share; null for none.</summary>
     public PeerSecret? Secret { get; init; }
 

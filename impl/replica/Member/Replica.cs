@@ -68,7 +68,7 @@ internal class Replica : IDisposable
                 OnFault = seams.OnFault,
             },
             log.Recovered,
-            log.Node.Within(seams.Memory.Plan)));
+            log.Node.Within(seams.Memory.Plan).Within(log.Storage.Space)));
         _supervisor = new Supervisor(seams.Spawner, seams.OnFault);
         ICluster cluster = Node is null ? new MemoryCluster(store, lessor, identity, alarms, auth) : Node;
         Tokens = options.CreateTokens?.Invoke(auth, cluster) ?? new SimpleTokenProvider(auth, cluster, seams.Entropy);
@@ -82,14 +82,25 @@ internal class Replica : IDisposable
         var corruption = Peers is not null && log is { Node.ComparesData: true }
             ? new CorruptionCheck(Peers.Node, Peers.Connector, seams.Time, EndAsCorrupt)
             : null;
-        _upkeep = new MemberUpkeep(Member, compaction, corruption, seams.Time, seams.RetentionTime, _supervisor)
+        Member.Space.Disk = log?.Storage.Space;
+        Compactor = compaction is null ? null : new Compactor(Member, compaction, seams.RetentionTime)
+        {
+            Ages = log is not null && compaction is PeriodicCompaction { Period: var period }
+                ? new RevisionAges(log.Storage.RevisionTimes, period, seams.RetentionTime)
+                : null,
+        };
+        _upkeep = new MemberUpkeep(Member, Compactor, corruption, seams.Time, seams.RetentionTime, _supervisor)
         {
             ReadDisk = log?.ReadDisk,
+            CompactsAtStart = log is { CompactsAtStart: true },
         };
     }
 
     /// <summary>The state that the services share.</summary>
     public LocalMember Member { get; }
+
+    /// <summary>Compacts history automatically; null without a policy.</summary>
+    public Compactor? Compactor { get; }
 
     /// <summary>Issues and verifies the tokens of users.</summary>
     public ITokenProvider Tokens { get; }

@@ -113,7 +113,7 @@ internal sealed class ClusterNode : ICluster
             Snapshots = _snapshots,
             Backlog = new LogBacklog(_raft, _snapshots, pacing, parts.Memory.Plan.BacklogBytes),
             Pacing = pacing,
-            Defragmenter = new Defragmenter(_raft, _machine, parts.Storage, _snapshots),
+            Defragmenter = new Defragmenter(_raft, _machine, parts.Storage, _snapshots, _mailbox.Wake),
             Leadership = _leadership,
             Reconfig = new ReconfigChecks(_raft, options),
             AbsentAlarms = new AbsentMemberAlarms(
@@ -334,8 +334,16 @@ internal sealed class ClusterNode : ICluster
     /// <summary>Removes the values that were scrubbed from all files. Takes as long as writing them again.</summary>
     /// <param name="cancellationToken">Stops waiting; the work goes on.</param>
     /// <exception cref="Grpc.Core.RpcException">This member has stopped.</exception>
-    internal async ValueTask DefragmentAsync(CancellationToken cancellationToken) => await _waiters.WaitAsync(
-        new DefragmentCall(), TimeSpan.FromDays(1), call => _mailbox.Add((INodeMail)call), cancellationToken);
+    /// <returns>False if the disk has too little space for the work.</returns>
+    internal async ValueTask<bool> DefragmentAsync(CancellationToken cancellationToken) =>
+        await RequestAsync(new DefragmentCall(), cancellationToken);
+
+    /// <summary>Frees the disk space that is cheap to free. See <see cref="DefragmentCall"/>.</summary>
+    internal ValueTask<bool> ReclaimAsync(long toleratedLogBytes, CancellationToken cancellationToken) =>
+        RequestAsync(new DefragmentCall { ToleratedLogBytes = toleratedLogBytes }, cancellationToken);
+
+    private ValueTask<bool> RequestAsync(DefragmentCall request, CancellationToken cancellationToken) =>
+        _waiters.WaitAsync(request, TimeSpan.FromDays(1), call => _mailbox.Add((INodeMail)call), cancellationToken);
 
     /// <summary>
     /// Opens a link to a member that has sent messages, even if this member's log does not list it yet.

@@ -88,7 +88,14 @@ internal sealed class LeaseRenewal(long[] ids) : Waiter<(long[] Seconds, List<Ap
 internal sealed class CheckpointRequest : Waiter<bool>, INodeMail;
 
 /// <summary>Requests a defragmentation; answered when no file has a value that was compacted before.</summary>
-internal sealed class DefragmentCall : Waiter<bool>, INodeMail;
+/// <remarks>The answer is false if the disk has too little space for the work.</remarks>
+internal sealed class DefragmentCall : Waiter<bool>, INodeMail
+{
+    /// <summary>
+    /// If set, only cheap space is freed: wasteful segments, files without readers, and a WAL above this size.
+    /// </summary>
+    public long? ToleratedLogBytes { get; init; }
+}
 
 /// <summary>The proposal of this member's attributes has ended, successfully or not.</summary>
 internal sealed record AttributesProposed : INodeMail;

@@ -1,5 +1,6 @@
 using Vigil.Raft;
 using Vigil.Server.Memory;
+using Vigil.Storage;
 
 namespace Vigil.Server.Node;
 
@@ -109,11 +110,22 @@ internal sealed record NodeOptions
     /// <summary>The newest log format version that this build supports; tests set others.</summary>
     internal int Version { get; init; } = Versions.Known;
 
+    /// <summary>The bytes of WAL or of values after which a small store takes a snapshot.</summary>
+    /// <remarks>The WAL then grows with the store, up to <see cref="SnapshotAfterBytes"/>. Null to disable.</remarks>
+    public long? MinSnapshotBytes { get; init; }
+
     /// <summary>Lowers the limits on the entries in memory to what fits.</summary>
     public NodeOptions Within(MemoryPlan memory) => this with
     {
         SnapshotAfterBytes = Math.Min(SnapshotAfterBytes, memory.BacklogBytes),
         KeepBytes = Math.Min(KeepBytes, memory.BacklogBytes),
         MaxCatchUpBytes = Math.Min(MaxCatchUpBytes, memory.CatchUpBytes),
+    };
+
+    /// <summary>Lowers the limits on the WAL to what suits a disk.</summary>
+    public NodeOptions Within(DiskSpace? disk) => disk is null ? this : this with
+    {
+        SnapshotAfterBytes = Math.Min(SnapshotAfterBytes, disk.StepBytes),
+        KeepBytes = Math.Min(KeepBytes, disk.StepBytes),
     };
 }

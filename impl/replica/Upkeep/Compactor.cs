@@ -11,22 +11,79 @@ namespace Vigil.Server.Upkeep;
 /// </remarks>
 internal sealed class Compactor(LocalMember member, ICompactionPolicy policy, TimeProvider time)
 {
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+
     private readonly long _start = time.GetTimestamp();
+
+    /// <summary>The latest evaluation. Each evaluation waits for its predecessor.</summary>
+    private Task _latest = Task.CompletedTask;
+
+    /// <summary>The ages of the revisions of earlier runs; null if they are not recorded.</summary>
+    public RevisionAges? Ages { get; init; }
 
     /// <summary>Runs until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken ending)
     {
         while (true)
         {
-            await LookAsync(ending);
+            await EvaluateAsync(isStart: false, ending);
             await LongTimers.DelayAsync(policy.Interval, time, ending);
         }
+    }
+
+    /// <summary>Applies the policy as soon as the member has a leader and has replayed its WAL.</summary>
+    public async Task CatchUpAsync(CancellationToken ending)
+    {
+        while (true)
+        {
+            try
+            {
+                await member.Cluster.ConfirmReadAsync(ending);
+                await EvaluateAsync(isStart: true, ending);
+                return;
+            }
+            catch (RpcException)
+            {
+                await LongTimers.DelayAsync(RetryPause, time, ending);
+            }
+        }
+    }
+
+    /// <summary>Applies the policy now. Any thread may call this method.</summary>
+    /// <param name="isStart">Whether the member has just replayed its WAL.</param>
+    /// <param name="ending">Stops waiting for the compaction.</param>
+    public async Task EvaluateAsync(bool isStart, CancellationToken ending)
+    {
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await Interlocked.Exchange(ref _latest, ended.Task);
+        try
+        {
+            if (Ages is { } ages)
+            {
+                await (isStart ? ages.LoadAsync(member.Store.CurrentRevision) : ValueTask.CompletedTask);
+                await ages.RecordAsync(member.Store.CurrentRevision);
+            }
+
+            await LookAsync(ending);
+        }
+        finally
+        {
+            ended.SetResult();
+        }
+    }
+
+    private long? Decide(TimeSpan now)
+    {
+        var decided = policy.Decide(now, member.Store.CurrentRevision);
+        return Ages?.FindExpired() is { } expired && expired > Math.Max(decided ?? 0, member.Store.CompactRevision)
+            ? expired
+            : decided;
     }
 
     private async Task LookAsync(CancellationToken ending)
     {
         var now = time.GetElapsedTime(_start);
-        if (policy.Decide(now, member.Store.CurrentRevision) is not { } revision
+        if (Decide(now) is not { } revision
             || member.Cluster.Status.Leader != member.Identity.MemberId)
         {
             return;

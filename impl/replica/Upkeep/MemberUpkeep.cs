@@ -7,7 +7,7 @@ namespace Vigil.Server.Upkeep;
 /// <remarks>In a durable member, the node expires the leases, and compactions go through the log.</remarks>
 internal sealed class MemberUpkeep(
     LocalMember member,
-    ICompactionPolicy? compaction,
+    Compactor? compactor,
     CorruptionCheck? corruption,
     TimeProvider time,
     TimeProvider retentionTime,
@@ -21,6 +21,9 @@ internal sealed class MemberUpkeep(
 
     /// <inheritdoc cref="MemberLog.ReadDisk"/>
     public Func<(long Free, long Total)>? ReadDisk { get; init; }
+
+    /// <summary>Whether history is compacted after the replay, without waiting for the policy's interval.</summary>
+    public bool CompactsAtStart { get; init; }
 
     public void Begin()
     {
@@ -38,9 +41,13 @@ internal sealed class MemberUpkeep(
             Keep("member.space", ending => member.Space.RunAsync(readDisk, time, ending));
         }
 
-        if (compaction is not null)
+        if (compactor is not null)
         {
-            Keep("member.compact", new Compactor(member, compaction, retentionTime).RunAsync);
+            Keep("member.compact", compactor.RunAsync);
+            if (CompactsAtStart)
+            {
+                Keep("member.retain", compactor.CatchUpAsync);
+            }
         }
 
         if (corruption is not null)

@@ -1,6 +1,8 @@
 using Grpc.Core;
 using Vigil.Api;
+using Vigil.Core;
 using Vigil.Seams;
+using Vigil.Storage;
 
 namespace Vigil.Server.Upkeep;
 
@@ -41,6 +43,12 @@ internal sealed class SpaceCheck(LocalMember member)
     private volatile bool _isDiskFull;
     private volatile bool _isDiskLow;
 
+    /// <summary>The bytes that may be admitted before the disk is measured again.</summary>
+    private long _unmeasuredBytes;
+
+    /// <summary>The member's disk; null if its space is not managed. Set before the member runs.</summary>
+    public DiskSpace? Disk { get; set; }
+
     /// <summary>Called before this member proposes to disarm its alarm. For the simulation.</summary>
     public Action? OnRoom { get; set; }
 
@@ -58,6 +66,13 @@ internal sealed class SpaceCheck(LocalMember member)
     /// <summary>Whether a write fits. If it does not, the alarm is raised.</summary>
     public bool TryAdmit(long bytes)
     {
+        // Fast writers can fill a small disk between two periodic measurements.
+        if (Disk is { } disk && Interlocked.Add(ref _unmeasuredBytes, -bytes) < 0)
+        {
+            Interlocked.Exchange(ref _unmeasuredBytes, disk.ReserveBytes / 4);
+            NoteDisk(disk.FreeBytes - (2 * bytes), disk.TotalBytes);
+        }
+
         if (!_isDiskFull && Fits(bytes, tenths: 10))
         {
             return true;
@@ -77,8 +92,7 @@ internal sealed class SpaceCheck(LocalMember member)
         {
             await LongTimers.DelayAsync(Interval, time, ending);
             var (free, total) = readDisk();
-            var reserve = Math.Min(ReserveBytes, total / 4);
-            (_isDiskFull, _isDiskLow) = (free < reserve, free < 2 * reserve);
+            NoteDisk(free, total);
             if (_isDiskFull)
             {
                 // A follower's disk fills without any write of its own clients.
@@ -122,6 +136,21 @@ internal sealed class SpaceCheck(LocalMember member)
         }
     }
 
+    /// <summary>The free bytes that a store needs to delete all keys, save a snapshot and rewrite a segment.</summary>
+    public static long RecoveryBytes(StoreFootprint store, DiskSpace disk, StoreScale scale)
+    {
+        var segmentBytes = Math.Min(store.FileBytes, Math.Min(scale.SegmentBytes, 2 * disk.StepBytes));
+        return store.SnapshotBytes + store.TombstoneBytes + segmentBytes + (2 * disk.ReserveBytes);
+    }
+
+    private void NoteDisk(long free, long total)
+    {
+        var reserve = Math.Min(ReserveBytes, total / 4);
+        var recovery = Disk is { } disk ? RecoveryBytes(member.Store.Segments.Measure(), disk, member.Store.Scale) : 0;
+        var needed = Math.Max(reserve, recovery);
+        (_isDiskFull, _isDiskLow) = (free < needed, free < needed + reserve);
+    }
+
     private void Raise(long bytes)
     {
         lock (_gate)
@@ -156,6 +185,22 @@ internal sealed class SpaceCheck(LocalMember member)
         var (quota, budget) = (member.Limits.QuotaBytes, member.Limits.MemoryBudgetBytes);
         var left = Math.Max(budget - OwnBytes, budget / 3);
         return (quota <= 0 || member.Store.SizeBytes + bytes <= quota - (quota / 10 * (10 - tenths)))
-            && (budget <= 0 || MemoryPerByte * (MemoryBytes + bytes) <= left / 10 * tenths);
+            && (budget <= 0 || FitsInMemory(bytes, maxBytes: left / 10 * tenths / MemoryPerByte));
+    }
+
+    /// <remarks>
+    /// Tombstones at the compacted revision stay until a later revision is compacted, which takes another write. They
+    /// count half, or a store whose keys were all deleted at once would stay full forever.
+    /// </remarks>
+    private bool FitsInMemory(long bytes, long maxBytes)
+    {
+        var excess = MemoryBytes + bytes - maxBytes;
+        if (excess <= 0)
+        {
+            return true;
+        }
+
+        var store = member.Store.Segments.Measure();
+        return excess <= (store.Keys - store.LiveKeys) * IndexEntry.OverheadBytes / 2;
     }
 }

@@ -106,9 +106,46 @@ public sealed class FileDisk : IDisk
         }
     });
 
+    /// <summary>Locks the directory against writers, without writing. Returns false if a writer has it.</summary>
+    /// <param name="held">The lock; null if there is no lock file, as in a copy that was never opened.</param>
+    internal bool TryLockShared(out IDisposable? held)
+    {
+        var path = Path.Combine(_path, LockFile);
+        held = null;
+        try
+        {
+            if (File.Exists(path))
+            {
+                var file = Refused(() => File.OpenHandle(path));
+                LockTrouble = FileLock.Take(file, path, isShared: true);
+                held = file;
+            }
+
+            return true;
+        }
+        catch (IOException e) when (FileLock.IsHeld(e))
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The bytes that this user may still write to a directory's file system, and its size.</summary>
+    /// <remarks>Network shares on Windows and some FUSE file systems report no size. They count as empty.</remarks>
+    internal static (long Free, long Total) SpaceOf(string path) => Refused(() =>
+    {
+        const long Unknown = 1L << 60;
+        var drive = path.StartsWith(@"\\", StringComparison.Ordinal) ? null : new DriveInfo(path);
+        return drive is { TotalSize: > 0 and var total } ? (drive.AvailableFreeSpace, total) : (Unknown, Unknown);
+    });
+
+    /// <summary>Whether tools or operating systems put this name into directories that count as empty.</summary>
+    internal static bool IsIncidental(string name) => name.StartsWith('.')
+        || name is LostAndFound or "Thumbs.db" or "desktop.ini" or "System Volume Information" or "$RECYCLE.BIN";
+
     /// <summary>The name of a subdirectory, which no store creates; null if there is none.</summary>
     internal static string? FindForeignDirectory(string path) =>
-        Directory.EnumerateDirectories(path).Select(Path.GetFileName).FirstOrDefault(name => name != LostAndFound);
+        Directory.EnumerateDirectories(path).Select(static child => Path.GetFileName(child))
+            .FirstOrDefault(static name => !IsIncidental(name));
 
     internal static async ValueTask RunAsync(Action action) => await BlockingCalls.RunAsync(() => Refused(action));
 

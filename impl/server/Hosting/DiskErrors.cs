@@ -1,3 +1,5 @@
+using Vigil.Storage;
+
 namespace Vigil.Server.Hosting;
 
 /// <summary>Explains a disk failure in one line, with the directory, the cause and a remedy.</summary>
@@ -5,23 +7,10 @@ internal static class DiskErrors
 {
     private const string Kept = "Nothing that was acknowledged is lost";
 
-    /// <summary>EIO, ENFILE, EMFILE and ENOSPC.</summary>
+    /// <summary>EIO, ENFILE and EMFILE.</summary>
     private const int DeviceFailed = 5;
     private const int TooManyFilesOfAll = 23;
     private const int TooManyFiles = 24;
-    private const int Full = 28;
-
-    /// <summary>EDQUOT for an exceeded user quota, whose number differs between Linux and macOS.</summary>
-    private const int OverQuotaOnLinux = 122;
-    private const int OverQuotaOnMac = 69;
-
-    /// <summary>The HRESULTs of ERROR_DISK_FULL and ERROR_HANDLE_DISK_FULL.</summary>
-    private const int FullOnWindows = unchecked((int)0x80070070);
-    private const int HandleFullOnWindows = unchecked((int)0x80070027);
-
-    private static readonly int[] FullErrors =
-        OperatingSystem.IsWindows() ? [FullOnWindows, HandleFullOnWindows]
-        : [Full, OperatingSystem.IsMacOS() ? OverQuotaOnMac : OverQuotaOnLinux];
 
     /// <summary>Explains a failure.</summary>
     /// <param name="directory">The member's data directory.</param>
@@ -30,7 +19,7 @@ internal static class DiskErrors
     {
         var cause = CausesOf(failure).Last().Message.TrimEnd('.');
         var (problem, remedy) =
-            Has(failure, FullErrors) ? ($"the disk of --data-dir {directory} is full", "free some disk space")
+            DiskSpace.IsFull(failure) ? ($"the disk of --data-dir {directory} is full", "free some disk space")
             : Has(failure, TooManyFiles) ? (
                 $"--data-dir {directory} can't be written: this process has reached its limit on open files, which"
                 + " connections count towards",
@@ -52,7 +41,7 @@ internal static class DiskErrors
     /// many files are open.
     /// </summary>
     public static bool IsUnrelatedToPath(Exception failure) =>
-        Has(failure, [.. FullErrors, DeviceFailed, TooManyFiles, TooManyFilesOfAll]);
+        DiskSpace.IsFull(failure) || Has(failure, DeviceFailed, TooManyFiles, TooManyFilesOfAll);
 
     private static bool Has(Exception failure, params int[] errors) =>
         CausesOf(failure).Any(cause => cause is IOException && errors.Contains(cause.HResult));

@@ -1,5 +1,6 @@
 using Vigil.Raft;
 using Vigil.Seams;
+using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting.Tls;
 using Vigil.Server.Node;
 using Vigil.Server.Node.Machine;
@@ -83,6 +84,7 @@ internal sealed class DurableMember : IDisposable
         try
         {
             var found = await MemberDirectory.IdentityAsync(disk);
+            var storageOptions = new StorageOptions { ReadDisk = () => FileDisk.SpaceOf(disk.Name) };
             Recovered recovered;
             IReadOnlyList<Api.Member> knownPeers = [];
             IReadOnlyList<ulong> forcedOut = [];
@@ -104,7 +106,7 @@ internal sealed class DurableMember : IDisposable
             if (found is { } identity)
             {
                 (storage, recovered) = await LogOpener.OpenAsync(
-                    disk, identity, new StorageOptions { StateReader = MemberSnapshotReader.Create });
+                    disk, identity, storageOptions with { StateReader = MemberSnapshotReader.Create });
                 MemberDirectory.CheckName(disk, identity, recovered, options.Name);
                 if (options.Cluster.ForceNewCluster)
                 {
@@ -128,7 +130,7 @@ internal sealed class DurableMember : IDisposable
                 var first = await firstStart.DecideAsync(isNew, cancellationToken);
                 (identity, knownPeers, isClusterNew) = (first.Identity, first.KnownPeers, first.IsClusterNew);
                 storage = await LogOpener.CreateAsync(
-                    disk, identity, first.HardState, first.Snapshot, new StorageOptions());
+                    disk, identity, first.HardState, first.Snapshot, storageOptions);
                 recovered = new Recovered(first.HardState, first.Snapshot, [], 0);
             }
 
@@ -136,7 +138,8 @@ internal sealed class DurableMember : IDisposable
             {
                 KnownPeers = knownPeers,
                 IsClusterNew = isClusterNew,
-                ReadDisk = () => MemberDirectory.SpaceOf(disk),
+                ReadDisk = storageOptions.ReadDisk,
+                CompactsAtStart = true,
                 Secret = secret,
                 OnRefused = onRefused,
                 OnForged = onForged,

@@ -51,13 +51,6 @@ internal static class MemberDirectory
         ? [$"{trouble}. Nothing prevents a second process from using this --data-dir, which would destroy the data"]
         : [];
 
-    /// <summary>The bytes that this user may still write to the directory's file system, and its size.</summary>
-    public static (long Free, long Total) SpaceOf(IDisk disk)
-    {
-        var drive = new DriveInfo(disk.Name);
-        return (drive.AvailableFreeSpace, drive.TotalSize);
-    }
-
     /// <summary>The ids of the member that the directory belongs to; null if it is empty.</summary>
     /// <exception cref="StartException">The directory contains other data.</exception>
     /// <exception cref="StorageException">The data is damaged.</exception>

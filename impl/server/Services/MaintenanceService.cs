@@ -88,9 +88,9 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
     {
         await _member.AdmitAsync(context, may => may.Admin());
         await _member.ScrubAsync();
-        if (_member.Cluster is ClusterNode node)
+        if (_member.Cluster is ClusterNode node && !await node.DefragmentAsync(context.CancellationToken))
         {
-            await node.DefragmentAsync(context.CancellationToken);
+            throw EtcdErrors.NoSpace.ToException();
         }
 
         // No header, as in etcd.

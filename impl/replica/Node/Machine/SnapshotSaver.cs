@@ -23,8 +23,18 @@ internal sealed class SnapshotSaver(
     Supervisor supervisor,
     TimeProvider time)
 {
+    /// <summary>How many snapshots in a row may run out of space that the disk reported as free.</summary>
+    private const int MaxPostponements = 10;
+
     /// <summary>The size of the latest snapshot without its files of values, in bytes.</summary>
     private long _bytes;
+
+    /// <summary>The bytes of WAL or of values between two snapshots.</summary>
+    private long _intervalBytes = options.SnapshotAfterBytes;
+
+    /// <summary>Keeps the files of a snapshot that ran out of space, until the next snapshot names them.</summary>
+    private IDisposable? _postponedPin;
+    private int _postponements;
 
     /// <summary>Whether the next snapshot is due in any case, and need not wait for segments to be compacted.</summary>
     private bool _isPrepared;
@@ -57,12 +67,19 @@ internal sealed class SnapshotSaver(
         get
         {
             var (appended, hasGarbage) = machine.Store.Segments.Backlog;
-            var bytes = Math.Max(storage.BytesSinceSnapshot, appended);
-            var entries = machine.Applied - (Latest?.Index ?? 0);
-            return hasGarbage || (entries > 0 && bytes >= _bytes
-                && (bytes >= options.SnapshotAfterBytes || entries >= options.SnapshotAfterEntries));
+            return hasGarbage || HasGrown(appended);
         }
     }
+
+    /// <summary>Whether a snapshot or a compaction of segments is due, but does not fit on the disk.</summary>
+    public bool IsOutOfSpace { get; private set; }
+
+    /// <summary>The disk space that would be left after a snapshot; negative if the snapshot does not fit.</summary>
+    public long RoomBytes =>
+        storage.Space is { } space ? space.UsableBytes - machine.Store.Segments.Measure().SnapshotBytes : long.MaxValue;
+
+    /// <summary>Whether the latest snapshot names a file that the store does not need any more.</summary>
+    public bool HasDroppedFiles => Manifest.Bytes > machine.Store.Segments.CountBytes().InFiles;
 
     /// <summary>The bytes of values that were applied since the last snapshot began.</summary>
     public long NewValueBytes => machine.Store.Segments.Backlog.AppendedBytes;
@@ -88,7 +105,15 @@ internal sealed class SnapshotSaver(
     }
 
     /// <summary>A snapshot has become the latest one.</summary>
-    public void Installed(Snapshot snapshot) => (Latest, _bytes) = (snapshot, snapshot.Length);
+    public void Installed(Snapshot snapshot)
+    {
+        (Latest, _bytes) = (snapshot, snapshot.Length);
+        if (options.MinSnapshotBytes is { } minBytes)
+        {
+            _intervalBytes = Math.Min(Math.Max(machine.Store.SizeBytes, minBytes), options.SnapshotAfterBytes);
+            storage.LimitSegments(_intervalBytes / 2);
+        }
+    }
 
     /// <summary>Starts the next step of a snapshot if one is due.</summary>
     /// <remarks>The state is marked between two entries, so that the snapshot has exactly one index.</remarks>
@@ -99,9 +124,20 @@ internal sealed class SnapshotSaver(
             return;
         }
 
-        if (!_isPrepared && machine.Store.Segments.FindCompactable() is not null)
+        var room = RoomBytes;
+        var compactable = _isPrepared && room >= 0 ? null : machine.Store.Segments.FindCompactable();
+        if (compactable is not null && compactable.RewrittenBytes <= Math.Max(0, room))
         {
-            Begin("node.segments", CompactSegmentsAsync);
+            // Beyond the first segment, half of the room is left to the writes that arrive meanwhile.
+            IsOutOfSpace = false;
+            Begin("node.segments", () => CompactSegmentsAsync(Math.Max(compactable.RewrittenBytes, room / 2)));
+            return;
+        }
+
+        var isFutile = compactable is not null && !(HasDroppedFiles || HasGrown(NewValueBytes) || IsCopyMarkOutdated);
+        IsOutOfSpace = room < 0 || isFutile;
+        if (IsOutOfSpace)
+        {
             return;
         }
 
@@ -119,7 +155,7 @@ internal sealed class SnapshotSaver(
     }
 
     /// <summary>Makes a snapshot due, before which no log is kept on the disk. None may be under way.</summary>
-    public void SaveAndCut() => (_isPrepared, CutsLog) = (true, true);
+    public void SaveAndCut() => (_isPrepared, CutsLog, IsOutOfSpace) = (true, true, false);
 
     /// <summary>The segments were compacted for the next snapshot.</summary>
     public void Prepared() => (IsSaving, _isPrepared) = (false, true);
@@ -128,7 +164,11 @@ internal sealed class SnapshotSaver(
     public void Ended(SnapshotSaved mail)
     {
         using var pin = mail.Pin;
-        var cutsLog = CutsLog;
+        using var postponedPin = _postponedPin;
+        (_postponedPin, _postponements) = (null, 0);
+
+        // A segment that is kept for lagging followers must not keep the NOSPACE alarm raised.
+        var cutsLog = CutsLog || (storage.Space is { } space && space.FreeBytes < 4 * storage.LogBytes);
         (IsSaving, CutsLog) = (false, false);
         Interlocked.Increment(ref _saved);
 
@@ -148,7 +188,23 @@ internal sealed class SnapshotSaver(
     }
 
     /// <summary>The log and the snapshots before the latest one were deleted.</summary>
-    public void Compacted() => IsSaving = false;
+    public void Compacted()
+    {
+        IsSaving = false;
+        if (storage.Space is not null)
+        {
+            DeleteUnpinned();
+        }
+    }
+
+    /// <summary>Takes files without readers through all steps of their deletion, without waiting for ticks.</summary>
+    public void DeleteUnpinned()
+    {
+        for (var step = 0; step < ValueFiles.DeletionSteps; step++)
+        {
+            DeleteUnused();
+        }
+    }
 
     /// <summary>Starts to delete the files of values that nobody needs.</summary>
     /// <remarks>Values that watchers need are loaded first, so that a stalled watcher never keeps a file.</remarks>
@@ -169,7 +225,25 @@ internal sealed class SnapshotSaver(
 
         if (storage.Values.TakeUnused(Manifest, machine.Store.Pins) is [_, ..] unused)
         {
-            supervisor.Run("node.delete", () => storage.Values.DeleteAsync(unused));
+            supervisor.Run("node.delete", () => DeleteAsync(unused));
+        }
+    }
+
+    private bool HasGrown(long valueBytes)
+    {
+        var bytes = Math.Max(storage.BytesSinceSnapshot, valueBytes);
+        var entries = machine.Applied - (Latest?.Index ?? 0);
+        return entries > 0 && bytes >= _bytes && (bytes >= _intervalBytes || entries >= options.SnapshotAfterEntries);
+    }
+
+    private Task DeleteAsync(IEnumerable<string> names)
+    {
+        return storage.Space is null ? storage.Values.DeleteAsync(names) : DeleteAndWakeAsync();
+
+        async Task DeleteAndWakeAsync()
+        {
+            await storage.Values.DeleteAsync(names);
+            mailbox.Wake();
         }
     }
 
@@ -213,12 +287,12 @@ internal sealed class SnapshotSaver(
     }
 
     /// <remarks>It moves as much as may be written between two snapshots, so it keeps up with the writes.</remarks>
-    private async Task<INodeMail> CompactSegmentsAsync()
+    private async Task<INodeMail> CompactSegmentsAsync(long roomBytes)
     {
         var pacer = new Pacer(time);
         try
         {
-            foreach (var _ in machine.Store.Segments.Compact(options.SnapshotAfterBytes))
+            foreach (var _ in machine.Store.Segments.Compact(options.SnapshotAfterBytes, roomBytes))
             {
                 await pacer.NextAsync();
             }
@@ -235,9 +309,28 @@ internal sealed class SnapshotSaver(
     private async Task<INodeMail> SaveAsync(Snapshot snapshot, IDisposable pin)
     {
         List<ValueSegment> unflushed = [.. MemberSnapshot.Of(snapshot).Store.Unflushed];
-        await storage.Values.FlushAsync(unflushed);
-        await storage.SaveSnapshotAsync(snapshot);
-        return new SnapshotSaved(snapshot, snapshot.Length + unflushed.Sum(static segment => segment.Bytes), pin);
+        var valueBytes = unflushed.Sum(static segment => segment.Bytes);
+        try
+        {
+            await (storage.Space?.MakeRoomAsync(valueBytes + snapshot.Length) ?? ValueTask.CompletedTask);
+            await storage.Values.FlushAsync(unflushed, reports: storage.Space is null);
+            await storage.SaveSnapshotAsync(snapshot);
+            return new SnapshotSaved(snapshot, snapshot.Length + valueBytes, pin);
+        }
+        catch (IOException e) when (DiskSpace.IsFull(e) && storage.Space is { } space)
+        {
+            // A disk with a quota may report space that it does not give. Further attempts would never end.
+            if (++_postponements > MaxPostponements)
+            {
+                throw;
+            }
+
+            // Another writer has taken the space. The WAL has everything, so the snapshot stays due until it fits.
+            using var redundantPin = _postponedPin is null ? null : pin;
+            _postponedPin ??= pin;
+            await space.ReleaseAsync();
+            return new SegmentsCompacted();
+        }
     }
 
     /// <summary>The first entry to keep after a snapshot at <paramref name="index"/>.</summary>

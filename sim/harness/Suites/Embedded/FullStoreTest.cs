@@ -32,7 +32,10 @@ internal sealed class FullStoreTest
     private EmbeddedApp App => _store.App;
 
     /// <summary>The least memory that the store takes. The simulation can't measure the heap.</summary>
-    private long MemoryBytes => (App.Member.Store.IndexBytes / 3) + App.Member.Store.Segments.CountBytes().InMemory;
+    private long MemoryBytes => IndexBytes + App.Member.Store.Segments.CountBytes().InMemory;
+
+    /// <summary>Each retained revision has at least one version, and each key too. A version takes 70 bytes.</summary>
+    private long IndexBytes => 70 * Math.Max(App.Stats.Keys, App.Stats.Revision - App.Stats.CompactRevision);
 
     /// <summary>Runs one execution.</summary>
     public async Task RunAsync()
@@ -70,8 +73,9 @@ internal sealed class FullStoreTest
         _world.Log(EmbeddedApp.Name, $"puts values of {valueBytes} bytes, {writers} at a time");
         while (!(await Task.WhenAll(Enumerable.Range(0, writers).Select(_ => PutAsync()))).Contains(false))
         {
-            var indexBytes = App.IsDurable ? App.Member.Store.IndexBytes / 3 : MemoryBytes;
+            var indexBytes = App.IsDurable ? IndexBytes : MemoryBytes;
             Require(indexBytes <= _limits.HeapBytes, $"The store needs {indexBytes} bytes of memory.");
+            await _world.Delay(TimeSpan.FromMilliseconds(1));
         }
 
         var isUsed = App.Disk.UsedBytes > _limits.DiskBytes / 4 || App.Stats.SizeBytes > _limits.HeapBytes / 5;

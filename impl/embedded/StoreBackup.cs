@@ -1,0 +1,49 @@
+using Vigil.Core;
+using Vigil.Raft;
+using Vigil.Seams;
+using Vigil.Server;
+using Vigil.Storage;
+
+namespace Vigil.Embedded;
+
+/// <summary>Copies a running store into a new data directory, one segment at a time.</summary>
+internal static class StoreBackup
+{
+    /// <summary>A file that keeps an interrupted backup from being opened as an empty store.</summary>
+    private const string Marker = "incomplete-backup";
+
+    /// <summary>Writes the current state, which is durable when this method returns.</summary>
+    /// <returns>The revision of the copy.</returns>
+    public static async ValueTask<long> WriteAsync(
+        LocalMember member, IDisk target, CancellationToken cancellationToken)
+    {
+        using var pin = member.Store.Pins.Take();
+        var (auth, source) = (member.Auth.Keep(), member.Store.Checkpoint());
+        var options = new StorageOptions { FillBytes = 0 };
+        using var storage = await LogOpener.CreateAsync(target, StandaloneLog.Identity, BeginAsync, options);
+        await target.DeleteAsync(Marker);
+        return source.Metadata.Revision;
+
+        async ValueTask<(HardState, Snapshot?)> BeginAsync(ValueFiles files)
+        {
+            (await target.OpenAsync(Marker, create: true)).Dispose();
+            await target.SyncAsync();
+            var scale = member.Store.Scale;
+            var segmentBytes = (int)Math.Min(scale.SegmentBytes, member.Memory.Plan.BacklogBytes);
+            var (import, reader) = (new SnapshotImport(scale with { SegmentBytes = segmentBytes }), new ValueReader());
+            foreach (var entry in source.Segments.SelectMany(static segment => segment.ReadIndex()))
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                import.Add(new Event(reader.Read(entry), prevKv: null, entry.Version.Sub));
+                if (import.Full.TryDequeue(out var full))
+                {
+                    await files.FlushAsync(full);
+                }
+            }
+
+            var copy = import.End(source.Metadata);
+            await files.FlushAsync(copy.Unflushed);
+            return StandaloneLog.Founding.Begin(copy, auth);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+using Vigil.Core;
+using Vigil.Server;
+using Vigil.Server.Upkeep;
+
+namespace Vigil.Embedded;
+
+/// <summary>Applies retention and frees space when a store opens, grows, compacts, fills and closes.</summary>
+/// <remarks>A program may end before any timer fires, or fill its memory between two timers. Thread-safe.</remarks>
+internal sealed class StoreUpkeep
+{
+    private readonly Replica _replica;
+    private readonly StoreCapacity _capacity;
+    private readonly Compactor? _compactor;
+    private readonly bool _retainsRevisions;
+
+    /// <summary>The bytes of history or of WAL from which it is worth freeing them.</summary>
+    private readonly long _stepBytes;
+
+    /// <summary>The bytes that were written since retention was last requested.</summary>
+    private long _grownBytes;
+    private bool _isRetaining;
+
+    /// <summary>The attempt to make room that all waiting writes share; null if none is running.</summary>
+    private Task? _makingRoom;
+
+    public StoreUpkeep(Replica replica, VigilStoreOptions options, long heapBytes, long stepBytes)
+    {
+        (_replica, _stepBytes) = (replica, stepBytes);
+        _capacity = new StoreCapacity(Member.Store, heapBytes, Member.Space.Disk);
+        _retainsRevisions = options.RetainRevisions is not null;
+        _compactor = replica.Compactor ?? (options.RetainRevisions is { } revisions
+            ? new Compactor(Member, new RevisionCompaction(revisions), options.TimeProvider)
+            : null);
+    }
+
+    private LocalMember Member => _replica.Member;
+
+    /// <summary>The size of a WAL that is cheaper to replay than to replace with a snapshot.</summary>
+    private long SmallLogBytes => _stepBytes / 4;
+
+    /// <summary>Catches up on the work that a killed process, or the time since the last run, has left.</summary>
+    public async Task OpenAsync(CancellationToken cancellationToken)
+    {
+        await (_compactor?.EvaluateAsync(isStart: true, cancellationToken) ?? Task.CompletedTask);
+        await ReclaimAsync(_stepBytes, cancellationToken);
+    }
+
+    /// <summary>Leaves little garbage on the disk, and little WAL to replay.</summary>
+    public async Task CloseAsync()
+    {
+        await (_compactor?.EvaluateAsync(isStart: false, CancellationToken.None) ?? Task.CompletedTask);
+        await ReclaimAsync(SmallLogBytes, CancellationToken.None);
+    }
+
+    /// <summary>Frees compacted history. If the store has shrunk much, also frees its disk space at once.</summary>
+    public async Task FreeCompactedAsync(long sizeBefore, CancellationToken cancellationToken)
+    {
+        await Member.ScrubAsync();
+        if (sizeBefore - Member.Store.SizeBytes >= Math.Max(_stepBytes, sizeBefore / 8))
+        {
+            await ReclaimAsync(SmallLogBytes, cancellationToken);
+        }
+    }
+
+    /// <summary>Reserves space until <see cref="Release"/>. Completes at once unless the store is full.</summary>
+    /// <exception cref="StoreException">There is no space, even after garbage was freed.</exception>
+    public ValueTask ReserveAsync(Growth growth, CancellationToken cancellationToken) =>
+        _capacity.TryReserve(growth) is null ? ValueTask.CompletedTask : RetryAsync(growth, cancellationToken);
+
+    /// <summary>Ends a reservation, and applies retention if enough has been written.</summary>
+    public void Release(Growth growth)
+    {
+        _capacity.Release(growth);
+        if (_retainsRevisions && Interlocked.Add(ref _grownBytes, growth.DiskBytes) >= _stepBytes
+            && !Interlocked.Exchange(ref _isRetaining, true))
+        {
+            Member.Supervisor.Run("store.retain", KeepUpAsync);
+        }
+    }
+
+    private async Task KeepUpAsync()
+    {
+        do
+        {
+            Interlocked.Exchange(ref _grownBytes, 0);
+            await RetainRevisionsAsync();
+            Interlocked.Exchange(ref _isRetaining, false);
+        }
+        while (Interlocked.Read(ref _grownBytes) >= _stepBytes && !Interlocked.Exchange(ref _isRetaining, true));
+    }
+
+    private Task RetainRevisionsAsync() => _retainsRevisions && _compactor is not null
+        ? _compactor.EvaluateAsync(isStart: false, CancellationToken.None)
+        : Task.CompletedTask;
+
+    private async ValueTask RetryAsync(Growth growth, CancellationToken cancellationToken)
+    {
+        // A shared attempt may have begun before the caller's compaction, so a second attempt follows it.
+        for (var attempt = 1; ; attempt++)
+        {
+            await MakeRoomAsync(cancellationToken);
+            if (_capacity.TryReserve(growth) is not { } rejection)
+            {
+                return;
+            }
+
+            if (attempt == 2)
+            {
+                throw rejection;
+            }
+        }
+    }
+
+    private async Task MakeRoomAsync(CancellationToken cancellationToken)
+    {
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (Interlocked.CompareExchange(ref _makingRoom, ended.Task, null) is { } running)
+        {
+            await running.WaitAsync(cancellationToken);
+            return;
+        }
+
+        try
+        {
+            await RetainRevisionsAsync();
+            await ReclaimAsync(SmallLogBytes, cancellationToken);
+        }
+        finally
+        {
+            Volatile.Write(ref _makingRoom, null);
+            ended.SetResult();
+        }
+    }
+
+    private async Task ReclaimAsync(long toleratedLogBytes, CancellationToken cancellationToken)
+    {
+        await Member.ScrubAsync();
+        if (_replica.Node is { } node)
+        {
+            await node.ReclaimAsync(toleratedLogBytes, cancellationToken);
+        }
+    }
+}

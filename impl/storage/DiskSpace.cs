@@ -1,0 +1,86 @@
+using Vigil.Seams;
+
+namespace Vigil.Storage;
+
+/// <summary>Measures a store's disk, and keeps a reserve file that it deletes when the disk is full.</summary>
+/// <remarks>The store can then log deletes, even if another program has taken the last free byte.</remarks>
+internal sealed class DiskSpace(
+    IDisk disk, AtomicFileWriter atomicWriter, StorageOptions options, Func<(long Free, long Total)> read)
+{
+    /// <summary>ERROR_DISK_FULL and ERROR_HANDLE_DISK_FULL on Windows; ENOSPC and EDQUOT elsewhere.</summary>
+    private static readonly int[] FullErrors = OperatingSystem.IsWindows()
+        ? [unchecked((int)0x80070070), unchecked((int)0x80070027)]
+        : [28, OperatingSystem.IsMacOS() ? 69 : 122];
+
+    private volatile Reserve _reserve;
+
+    private enum Reserve
+    {
+        Absent,
+        Changing,
+        Held,
+    }
+
+    /// <summary>The size of the disk when the store was opened.</summary>
+    public long TotalBytes { get; } = read().Total;
+
+    public long FreeBytes => read().Free;
+
+    /// <summary>The free bytes if the reserve file is deleted, without <see cref="MarginBytes"/>.</summary>
+    public long UsableBytes => FreeBytes + (_reserve == Reserve.Held ? ReserveBytes : 0) - MarginBytes;
+
+    /// <summary>The largest WAL segment or snapshot interval that suits the disk.</summary>
+    public long StepBytes => Math.Max(MarginBytes, TotalBytes / 32);
+
+    /// <summary>The size of the reserve file.</summary>
+    public long ReserveBytes => Math.Max(4 * MarginBytes, Math.Min(options.FillBytes, 2 * StepBytes));
+
+    /// <summary>Room for file headers, a few WAL batches, and rounding to blocks.</summary>
+    public long MarginBytes => Math.Max(4 * SegmentHeader.SectorBytes, options.FillBytes / 32);
+
+    /// <summary>Whether space is too scarce to spend on prefilled WAL segments.</summary>
+    public bool IsLow => FreeBytes < 4 * ReserveBytes;
+
+    /// <summary>Whether a failure, or one of its causes, is a full disk or an exceeded quota.</summary>
+    public static bool IsFull(Exception? failure) => failure is not null
+        && ((failure is IOException && FullErrors.Contains(failure.HResult)) || IsFull(failure.InnerException));
+
+    /// <summary>Finds the reserve file of an earlier process.</summary>
+    public async ValueTask OpenAsync() =>
+        _reserve = (await disk.ListAsync()).Contains(FileNames.Reserve) ? Reserve.Held : Reserve.Absent;
+
+    /// <summary>Deletes the reserve file if a write of this size needs its space.</summary>
+    public ValueTask MakeRoomAsync(long bytes) =>
+        FreeBytes < bytes + MarginBytes ? ReleaseAsync() : ValueTask.CompletedTask;
+
+    /// <summary>Deletes the reserve file, if it exists.</summary>
+    public async ValueTask ReleaseAsync()
+    {
+        if (Interlocked.CompareExchange(ref _reserve, Reserve.Changing, Reserve.Held) == Reserve.Held)
+        {
+            await disk.DeleteAsync(FileNames.Reserve);
+            await atomicWriter.SyncNamesAsync();
+            _reserve = Reserve.Absent;
+        }
+    }
+
+    /// <summary>Writes the reserve file, if it is missing and there is space.</summary>
+    public async ValueTask RestoreAsync()
+    {
+        if (FreeBytes < 2 * ReserveBytes
+            || Interlocked.CompareExchange(ref _reserve, Reserve.Changing, Reserve.Absent) != Reserve.Absent)
+        {
+            return;
+        }
+
+        try
+        {
+            await atomicWriter.WriteAsync(FileNames.Reserve, SegmentWriter.ZerosOf(ReserveBytes, options.Scale));
+            _reserve = Reserve.Held;
+        }
+        catch (IOException e) when (IsFull(e))
+        {
+            _reserve = Reserve.Absent;
+        }
+    }
+}
