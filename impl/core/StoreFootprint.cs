@@ -15,13 +15,16 @@ internal readonly record struct StoreFootprint(
     public const int EntryBytes = 44;
 
     /// <summary>The memory of a version in the index, besides its key.</summary>
-    public const int VersionMemoryBytes = 100;
+    private const int VersionMemoryBytes = 90;
 
-    /// <summary>The memory that deleting a key takes, besides its segment entry: a version and an event.</summary>
-    public const int DeleteMemoryBytes = VersionMemoryBytes + 160;
+    /// <summary>The memory of a tombstone's version and event, besides its key and its segment entry.</summary>
+    private const int TombstoneMemoryBytes = 260;
 
     /// <summary>The bytes that deleting all keys would append to the segments.</summary>
-    public long TombstoneBytes => LiveKeys * (EntryBytes + (KeyBytes / Math.Max(1, Keys)) + 1);
+    public long TombstoneBytes => LiveKeys * (EntryBytes + AverageKeyBytes);
+
+    /// <summary>The memory that a delete takes for each key, until it has been applied and flushed.</summary>
+    public long DeleteMemoryBytes => TombstoneMemoryBytes + EntryBytes + (2 * AverageKeyBytes);
 
     /// <summary>The memory of the index and the leases.</summary>
     public long IndexMemoryBytes => (Versions * VersionMemoryBytes) + KeyBytes + (Leases * MvccStore.LeaseBytes);
@@ -29,20 +32,14 @@ internal readonly record struct StoreFootprint(
     /// <summary>The most bytes that the next snapshot writes: segments, a bit for each slot, and leases.</summary>
     public long SnapshotBytes => UnflushedBytes + ((UnflushedBytes + FileBytes) / EntryBytes / 8) + (Leases * 64);
 
-    /// <summary>Estimates the amounts. The caller holds the store's lock.</summary>
+    private long AverageKeyBytes => Keys == 0 ? 0 : (KeyBytes + Keys - 1) / Keys;
+
+    /// <summary>Measures a store. The caller holds the store's lock.</summary>
     public static StoreFootprint Of(Keyspace keyspace)
     {
-        var (keys, leases) = (keyspace.Keys.Count, keyspace.Leases.Count);
-        var leaseBytes = leases * MvccStore.LeaseBytes;
-
-        // Both sizes include all keys and values, so they differ by a fixed amount for each version.
-        var overheadBytes = keyspace.SizeBytes - leaseBytes - keyspace.Segments.LiveBytes;
-        var versions = Math.Max(keys, overheadBytes / (IndexEntry.OverheadBytes - EntryBytes));
-        var keyBytesOfVersions = keyspace.IndexBytes - leaseBytes - (versions * IndexEntry.OverheadBytes);
-
-        // Keys with few versions may be longer than the average.
-        var keyBytes = Math.Min(keyBytesOfVersions, 4L * keys * (keyBytesOfVersions / Math.Max(1, versions)));
+        var (keys, table) = (keyspace.Keys, keyspace.Keys.Table);
         var (inMemory, inFiles) = keyspace.Segments.CountBytes();
-        return new(versions, keys, keyspace.Keys.CountLive(KeyRange.All), keyBytes, leases, inMemory, inFiles);
+        var live = keys.CountLive(KeyRange.All);
+        return new(table.Versions.Count, keys.Count, live, table.KeyBytes, keyspace.Leases.Count, inMemory, inFiles);
     }
 }

@@ -46,7 +46,7 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
 
     public Task DefragmentAsync(CancellationToken cancellationToken) => engine.CallAsync(
         async _ => await engine.TryDefragmentAsync(cancellationToken)
-            ? this
+            ? true
             : throw new StoreException(StoreError.NoSpace, "The disk is too full to rewrite a file. Free some space."),
         cancellationToken);
 

@@ -58,13 +58,40 @@ internal sealed class StoreCapacity(WatchableStore store, long heapBytes, DiskSp
         }
     }
 
+    /// <summary>Rejects a delete that would exhaust the memory, now and at every replay of the WAL.</summary>
+    /// <remarks>This affects only a store that was filled with more memory than this process has.</remarks>
+    /// <exception cref="StoreException">The request deletes too many keys.</exception>
+    public void CheckDeletes(Op request)
+    {
+        if (CountRangeDeletes(request) is > 0 and var keys)
+        {
+            var now = store.Segments.Measure();
+            var maxKeys = Math.Max(heapBytes / 32, (heapBytes / 8 * 7) - now.IndexMemoryBytes) / now.DeleteMemoryBytes;
+            if (Math.Min(keys, now.LiveKeys) > maxKeys)
+            {
+                throw new StoreException(
+                    StoreError.NoSpace,
+                    $"There is too little memory to delete {keys} keys at once. Delete at most {maxKeys} keys, call"
+                    + " CompactAsync, and repeat.");
+            }
+        }
+    }
+
+    private long CountRangeDeletes(Op op) => op switch
+    {
+        DeleteRangeOp { Range.IsSingle: false } delete =>
+            store.Range(new RangeOp(delete.Range) { CountOnly = true }).Value.Count,
+        TxnOp txn => Math.Max(txn.Success.Sum(CountRangeDeletes), txn.Failure.Sum(CountRangeDeletes)),
+        _ => 0,
+    };
+
     private static string Format(long bytes) => FormattableString.Invariant($"{bytes / 1048576.0:0.#} MiB");
 
     private string? FindShortage(Growth growth)
     {
         var now = store.Segments.Measure();
         var grown = growth.AddTo(now);
-        var deleteBytes = (grown.LiveKeys * StoreFootprint.DeleteMemoryBytes) + grown.TombstoneBytes;
+        var deleteBytes = grown.LiveKeys * grown.DeleteMemoryBytes;
         var memoryBytes = grown.IndexMemoryBytes + deleteBytes + (store.IsLogged ? 0 : grown.UnflushedBytes);
         if (memoryBytes > MaxMemoryBytes)
         {

@@ -233,6 +233,11 @@ internal sealed class StoreEngine : IAsyncDisposable
     {
         ThrowIfEnded(cancellationToken);
         ThrowIfReadOnly();
+        if (command is WriteCommand write)
+        {
+            _upkeep?.CheckDeletes(write.Op);
+        }
+
         var (growth, isReserved) = (Growth.Of(command, Store), false);
         try
         {

@@ -67,6 +67,9 @@ internal sealed class StoreUpkeep
     public ValueTask ReserveAsync(Growth growth, CancellationToken cancellationToken) =>
         _capacity.TryReserve(growth) is null ? ValueTask.CompletedTask : RetryAsync(growth, cancellationToken);
 
+    /// <inheritdoc cref="StoreCapacity.CheckDeletes"/>
+    public void CheckDeletes(Op request) => _capacity.CheckDeletes(request);
+
     /// <summary>Ends a reservation, and applies retention if enough has been written.</summary>
     public void Release(Growth growth)
     {

@@ -11,6 +11,9 @@ internal sealed class KeyTable(StoreScale scale)
     public VersionTable Versions { get; } = new(scale.PageBits);
 
     /// <summary>Gets the key with an ID.</summary>
+    /// <summary>The total length of all keys.</summary>
+    public long KeyBytes { get; private set; }
+
     public KeyIndex this[int id] => new(this, id);
 
     public bool Contains(int id) => _pages.IsAllocated(id);
@@ -21,12 +24,14 @@ internal sealed class KeyTable(StoreScale scale)
     {
         var id = _pages.Allocate();
         _pages.PageOf(id).Keys.Append(_pages.SlotOf(id), key);
+        KeyBytes += key.Length;
         return this[id];
     }
 
     /// <summary>Removes a key that has no versions.</summary>
     public void Remove(int id)
     {
+        KeyBytes -= KeyOf(id).Length;
         _pages.PageOf(id).Keys.RemoveFirst(_pages.SlotOf(id), KeyOf(id).Length);
         _pages.Free(id);
     }

@@ -16,6 +16,9 @@ internal sealed class VersionTable(int pageBits)
     /// <summary>The segment of the last added version, which usually gets the next version too.</summary>
     private int _lastSegment;
 
+    /// <summary>The number of versions. Takes time proportional to the number of segments.</summary>
+    public long Count => _segments.Sum(static use => (long)use.Versions);
+
     public KeyVersion this[int id]
     {
         get

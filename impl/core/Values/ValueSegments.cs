@@ -23,9 +23,6 @@ internal sealed class ValueSegments(StoreScale scale)
     /// <summary>Whether a segment that <see cref="MarkGarbage"/> has marked is left.</summary>
     public bool HasMarked => _wasteful.Exists(static segment => segment.IsMarked);
 
-    /// <summary>The bytes of the versions that are still needed.</summary>
-    public long LiveBytes => _all.Sum(static segment => segment.Bytes - segment.DeadBytes);
-
     /// <summary>Makes every segment wasteful that has any garbage.</summary>
     public void MarkGarbage()
     {

@@ -62,6 +62,17 @@ public sealed class EmbeddedStoreTests
         .WithMaxCalls(before: 1, perThread: 2, after: 1)
         .CheckAsync();
 
+    /// <summary>The heap has room for small values only, and every put triggers retention.</summary>
+    [Simulated(Executions = 60)]
+    public Task A_full_store_rejects_only_what_does_not_fit() => Concurrently.Test(CreateNearlyFull)
+        .Operation(store => store.PutAsync("a", "x"))
+        .Operation(store => store.PutAsync("a", new byte[20_000]), "PutLarge")
+        .Operation(store => store.DefragmentAsync())
+        .Operation(store => store.BackupAsync("unused", new CancellationToken(canceled: true)), "Backup")
+        .Finally(store => store.GetStringAsync("a"))
+        .WithMaxCalls(before: 0, perThread: 2, after: 0)
+        .CheckAsync();
+
     [Simulated(Executions = 40)]
     [Trait("Category", "Slow")]
     [Trait("Category", "Linux")]
@@ -108,6 +119,16 @@ public sealed class EmbeddedStoreTests
     {
         store.PutAsync("a", "x").Wait();
         return store;
+    }
+
+    private static VigilStore CreateNearlyFull()
+    {
+        var environment = new StoreEnvironment(TimeProvider.System, new ConstantEntropy(), new PoolSpawner())
+        {
+            HeapBytes = 20_000,
+            Node = new NodeOptions { SnapshotAfterBytes = 1 },
+        };
+        return new VigilStore(StoreEngine.CreateInMemory(Options with { RetainRevisions = 1 }, environment));
     }
 
     private static VigilStore CreateWithLease()

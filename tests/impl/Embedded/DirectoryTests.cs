@@ -24,9 +24,12 @@ public sealed class DirectoryTests : IDisposable
     {
         var zip = Path.Combine(Repository.Root, "tests", "impl", "Released", release, "data.zip");
         await ZipFile.ExtractToDirectoryAsync(zip, _folder.Path);
-        await using var store = await VigilStore.OpenAsync(_folder.Path);
-        Assert.Equal((48, 10), (store.CurrentRevision, store.CompactRevision));
-        Assert.Equal("value", await store.GetStringAsync("leased"));
+        foreach (var isReadOnly in (bool[])[true, false])
+        {
+            await using var store = await VigilStore.OpenAsync(_folder.Path, new() { ReadOnly = isReadOnly });
+            Assert.Equal((48, 10), (store.CurrentRevision, store.CompactRevision));
+            Assert.Equal("value", await store.GetStringAsync("leased"));
+        }
     }
 
     [Fact]

@@ -94,6 +94,11 @@ public sealed class SpaceTests
             Assert.InRange(store?.IndexBytes ?? 0, 27_000, 30_000);
             Assert.InRange(store?.SizeBytes ?? 0, 270_000, 330_000);
 
+            // Each key leaves a tombstone at the compacted revision.
+            await stage.FreeAsync("key");
+            await stage.SleepAsync(30);
+            await stage.PutAsync("again", 1000);
+
             // The check of the quota knows nothing of a budget.
             stage.Failures.RemoveAll(
                 static failure => failure.Message.StartsWith("QuotaKept", StringComparison.Ordinal));

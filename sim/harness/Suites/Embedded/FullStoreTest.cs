@@ -44,6 +44,7 @@ internal sealed class FullStoreTest
         [
             () => _store.RunAsync(FillAsync),
             () => _store.RunAsync(DeleteSomeAsync),
+            () => _store.RunAsync(store => _store.BackUpAsync(() => CompactAsync(store))),
             ShareDiskAsync,
         ];
         await _store.RunAsync(FillAsync);
@@ -114,6 +115,7 @@ internal sealed class FullStoreTest
     private async Task RecoverAsync(VigilStore store)
     {
         await CompactAsync(store);
+        await (_random.Chance("defragments", 20) ? store.DefragmentAsync() : Task.CompletedTask);
         Require(await _store.TryPutAsync(store, "k", 100), "A put is rejected after all keys were compacted.");
     }
 

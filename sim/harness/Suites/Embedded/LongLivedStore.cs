@@ -1,5 +1,6 @@
 using Vigil.Core;
 using Vigil.Embedded;
+using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Harness.Clusters.Embedded;
 using Vigil.Sim.Harness.Workloads;
@@ -27,6 +28,11 @@ internal sealed class LongLivedStore(SimWorld world, WorkloadRandom random, Embe
     /// <summary>Runs one process, which ends with a disposal, a kill or a power cut.</summary>
     public async Task RunAsync(Func<VigilStore, Task> use)
     {
+        if (App is { IsDurable: true, Store: not null } && random.Chance("read-only", 15))
+        {
+            await CheckReadOnlyAsync(App.Disk);
+        }
+
         if (App.IsDurable && random.Chance("killed while opening", 15))
         {
             _ = App.StartAsync(static _ => { });
@@ -82,6 +88,34 @@ internal sealed class LongLivedStore(SimWorld world, WorkloadRandom random, Embe
         {
             _model.Remove(key);
         }
+    }
+
+    /// <summary>Takes a backup while history is compacted. The backup must survive a power cut.</summary>
+    public async Task BackUpAsync(Func<Task> compact)
+    {
+        var target = new DiskImage("backup");
+        var backup = StoreBackup.WriteAsync(App.Member, new SimDisk(App.Process, target), default).AsTask();
+        await Task.WhenAll(backup, compact());
+        target.Crash(world.Scheduler.Choices);
+        await CheckReadOnlyAsync(target);
+    }
+
+    private Task CheckReadOnlyAsync(DiskImage disk)
+    {
+        var reader = world.Scheduler.NewProcess("reader");
+        return reader.Spawn("read", async () =>
+        {
+            var (writes, log) = (disk.Calls, new ReadOnlyLog(new SimDisk(reader, disk), held: null));
+            var environment = new StoreEnvironment(reader.Clock, reader, reader);
+            var options = App.Options with { ReadOnly = true, TimeProvider = reader.Clock };
+            var store = new VigilStore(await StoreEngine.OpenReadOnlyAsync(log, options, environment, default));
+            await CheckContentsAsync(store);
+            await store.DisposeAsync();
+            if (disk.Calls != writes)
+            {
+                world.Fail(Reopens, "A read-only store has written to its disk.");
+            }
+        });
     }
 
     private async Task UseAsync(VigilStore store, Func<VigilStore, Task> use)
