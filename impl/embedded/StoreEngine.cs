@@ -332,7 +332,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         {
             // Saves the remaining time of the leases.
             await (_replica.Node?.HandOverAsync(CancellationToken.None) ?? default);
-            await (_isOpen && _failure is null && _upkeep is not null ? _upkeep.CloseAsync() : Task.CompletedTask);
+            await (_failure is null && _isOpen && _upkeep is not null ? _upkeep.CloseAsync() : Task.CompletedTask);
         }
         catch (RpcException e) when (IsCausedByStop(e))
         {

@@ -16,9 +16,8 @@ internal sealed class StoreUpkeep
     /// <summary>The bytes of history or of WAL from which it is worth freeing them.</summary>
     private readonly long _stepBytes;
 
-    /// <summary>The bytes that were written since retention was last requested.</summary>
+    /// <summary>The bytes that retention has not seen. It runs while they amount to a step.</summary>
     private long _grownBytes;
-    private bool _isRetaining;
 
     /// <summary>The attempt to make room that all waiting writes share; null if none is running.</summary>
     private Task? _makingRoom;
@@ -74,22 +73,20 @@ internal sealed class StoreUpkeep
     public void Release(Growth growth)
     {
         _capacity.Release(growth);
-        if (_retainsRevisions && Interlocked.Add(ref _grownBytes, growth.DiskBytes) >= _stepBytes
-            && !Interlocked.Exchange(ref _isRetaining, true))
+        var grownBytes = _retainsRevisions ? Interlocked.Add(ref _grownBytes, growth.DiskBytes) : 0;
+        if (grownBytes >= _stepBytes && grownBytes - growth.DiskBytes < _stepBytes)
         {
-            Member.Supervisor.Run("store.retain", KeepUpAsync);
+            Member.Supervisor.Run("store.retain", () => KeepUpAsync(grownBytes));
         }
     }
 
-    private async Task KeepUpAsync()
+    private async Task KeepUpAsync(long grownBytes)
     {
-        do
+        while (grownBytes >= _stepBytes)
         {
-            Interlocked.Exchange(ref _grownBytes, 0);
             await RetainRevisionsAsync();
-            Interlocked.Exchange(ref _isRetaining, false);
+            grownBytes = Interlocked.Add(ref _grownBytes, -grownBytes);
         }
-        while (Interlocked.Read(ref _grownBytes) >= _stepBytes && !Interlocked.Exchange(ref _isRetaining, true));
     }
 
     private Task RetainRevisionsAsync() => _retainsRevisions && _compactor is not null
