@@ -16,7 +16,7 @@ internal static class RangeScan
     {
         var remaining = request.Limit > 0 ? request.Limit : long.MaxValue;
 
-        // The pages have no filters, because a store visits the whole range for each filtered read.
+        // The pages have no filters, because etcd visits the whole range for each filtered read.
         var next = new RangeOp(request.Range)
         {
             Revision = request.Revision,

@@ -44,7 +44,8 @@ internal static class RequestCheck
         PutOp put => (long)ValidKey(put.Key, name).Length + put.Value.Length,
         DeleteRangeOp delete => Measure(delete.Range, name),
         RangeOp read => Measure(read.Range, name),
-        _ => Measure((TxnOp)op, name),
+        TxnOp txn => Measure(txn, name),
+        _ => throw new ArgumentException($"{op.GetType()} is not a put, a delete, a range or a transaction.", name),
     };
 
     private static long Measure(TxnOp txn, string name) =>

@@ -36,12 +36,13 @@ internal static class StandaloneLog
         }
 
         // Callers in this process hold their requests in memory anyway, so rejecting a burst would save nothing.
-        var node = environment.Node with { IsStandalone = true, MaxProposals = int.MaxValue };
-        if (storage.Space is not null)
+        var node = environment.Node with
         {
-            node = node with { KeepEntries = 0, MinSnapshotBytes = environment.StepBytes };
-        }
-
+            IsStandalone = true,
+            MaxProposals = int.MaxValue,
+            KeepEntries = 0,
+            MinSnapshotBytes = environment.StepBytes,
+        };
         return new MemberLog(storage, recovered, new NoPeers(), node);
     }
 

@@ -15,7 +15,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     private readonly string _name;
     private readonly Replica _replica;
     private readonly AutoCompactor? _memoryCompactor;
-    private readonly StoreUpkeep? _upkeep;
+    private readonly StoreUpkeep _upkeep;
     private readonly CancellationTokenSource _closed = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _disposed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -33,7 +33,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         var seams = new MemberSeams(environment.Time, environment.Entropy, environment.Spawner, (_, e) => Fail(e))
         {
             RetentionTime = options.TimeProvider,
-            Memory = new MemoryAccount(new MemoryPlan(environment.HeapBytes ?? long.MaxValue), environment.Time),
+            Memory = new MemoryAccount(new MemoryPlan(environment.HeapBytes), environment.Time),
         };
         var ids = log?.Storage.Identity ?? new StorageIdentity(1, 1);
         var compaction = options.CreateCompactionPolicy();
@@ -49,9 +49,7 @@ internal sealed class StoreEngine : IAsyncDisposable
             log is null ? null : compaction,
             log,
             CallerOptions.Default);
-        _upkeep = environment.HeapBytes is { } heapBytes
-            ? new StoreUpkeep(_replica, options, heapBytes, environment.StepBytes)
-            : null;
+        _upkeep = new StoreUpkeep(_replica, options, environment.HeapBytes, environment.StepBytes);
 
         // It compacts inside the timer's callback, so a test sees the effect as soon as it has advanced its clock.
         if (log is null && compaction is not null)
@@ -131,7 +129,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     {
         var sizeBefore = Store.SizeBytes;
         var result = await WriteAsync<CompactResult>(new CompactCommand(revision), cancellationToken);
-        if (_upkeep is not null && Store.IsLogged)
+        if (Store.IsLogged)
         {
             await _upkeep.FreeCompactedAsync(sizeBefore, cancellationToken);
         }
@@ -235,13 +233,13 @@ internal sealed class StoreEngine : IAsyncDisposable
         ThrowIfReadOnly();
         if (command is WriteCommand write)
         {
-            _upkeep?.CheckDeletes(write.Op);
+            _upkeep.CheckDeletes(write.Op);
         }
 
         var (growth, isReserved) = (Growth.Of(command, Store), false);
         try
         {
-            if (_upkeep is not null && growth.Items > 0)
+            if (growth.Items > 0)
             {
                 await _upkeep.ReserveAsync(growth, cancellationToken);
                 isReserved = true;
@@ -258,7 +256,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         {
             if (isReserved)
             {
-                _upkeep?.Release(growth);
+                _upkeep.Release(growth);
             }
         }
     }
@@ -306,7 +304,7 @@ internal sealed class StoreEngine : IAsyncDisposable
     private async ValueTask<StoreEngine> LeadAsync(CancellationToken cancellationToken)
     {
         await Member.Cluster.ConfirmReadAsync(cancellationToken);
-        await (_upkeep?.OpenAsync(cancellationToken) ?? Task.CompletedTask);
+        await _upkeep.OpenAsync(cancellationToken);
         _isOpen = true;
         return this;
     }
@@ -332,7 +330,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         {
             // Saves the remaining time of the leases.
             await (_replica.Node?.HandOverAsync(CancellationToken.None) ?? default);
-            await (_failure is null && _isOpen && _upkeep is not null ? _upkeep.CloseAsync() : Task.CompletedTask);
+            await (_failure is null && _isOpen ? _upkeep.CloseAsync() : Task.CompletedTask);
         }
         catch (RpcException e) when (IsCausedByStop(e))
         {

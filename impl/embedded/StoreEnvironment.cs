@@ -16,8 +16,8 @@ internal sealed record StoreEnvironment(TimeProvider Time, IEntropy Entropy, ISp
     /// <summary>The sizes of the WAL's files.</summary>
     public StorageOptions Storage { get; init; } = new();
 
-    /// <summary>The memory that the process may use, in bytes; null for no <see cref="StoreUpkeep"/>.</summary>
-    public long? HeapBytes { get; init; }
+    /// <summary>The memory that the process may use, in bytes.</summary>
+    public long HeapBytes { get; init; } = long.MaxValue;
 
     /// <summary>The bytes after which a small store applies retention and takes a snapshot: 1 MiB by default.</summary>
     public long StepBytes => Math.Max(1, Node.SnapshotAfterBytes / 16);

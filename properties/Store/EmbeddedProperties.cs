@@ -22,12 +22,12 @@ public sealed class EmbeddedProperties
     public void Retention_bounds_history_and_disk_use() => SuiteCatalog.Embedded.Check(20, "Retention");
 
     [Fact]
-    public void A_store_that_manages_its_space_matches_the_model() => SuiteCatalog.Embedded.Check(50, "Upkeep");
+    public void A_program_has_the_same_results_on_a_server() => SuiteCatalog.Embedded.Check(50, "Remote");
 
     [Theory]
     [Trait("Category", "Long")]
     [InlineData("Full")]
     [InlineData("Retention")]
-    [InlineData("Upkeep")]
+    [InlineData("Remote")]
     public void The_scope_passes_a_long_search(string scope) => SuiteCatalog.Embedded.Check(3_000, scope);
 }

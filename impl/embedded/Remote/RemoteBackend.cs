@@ -56,7 +56,8 @@ internal sealed class RemoteBackend(RemoteConnection connection) : IStoreBackend
             {
                 ThrowIfAny(TxnCheck.Shape(request, maxOps: int.MaxValue));
                 var response = await Client.TxnAsync(request.ToRequest(), token);
-                return response.ToResult(Revisions.Observe(response.Header));
+                Revisions.Observe(response.Header);
+                return response.ToResult();
             },
             cancellationToken);
 

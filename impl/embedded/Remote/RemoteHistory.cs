@@ -43,14 +43,15 @@ internal sealed class RemoteHistory(RemoteBackend backend, Bytes key)
 
         // The watch starts one revision early, so that it fails instead of omitting a delete that was just compacted.
         var watch = backend.Watch(new() { Range = key, StartRevision = first - 1 }, nameof(key));
-        await foreach (var change in watch.ReadEventsAsync(cancellationToken))
+        await foreach (var response in watch.ReadResponsesAsync(cancellationToken))
         {
-            if (change.Kv.ModRevision >= first)
+            var changes = response.Events.SkipWhile(change => change.Kv.ModRevision < first);
+            foreach (var change in changes.TakeWhile(change => change.Kv.ModRevision <= lastChange))
             {
                 yield return change;
             }
 
-            if (change.Kv.ModRevision >= lastChange)
+            if (response.Revision >= lastChange)
             {
                 yield break;
             }

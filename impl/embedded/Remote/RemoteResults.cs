@@ -14,10 +14,8 @@ internal static class RemoteResults
     public static RangeResult ToResult(this Api.RangeResponse range) =>
         new(range.Header.Revision, [.. range.Kvs.Select(ToPair)], range.Count, range.More);
 
-    /// <param name="txn">The response.</param>
-    /// <param name="revision">The revision of the outermost transaction. A nested response has none.</param>
-    public static TxnResult ToResult(this Api.TxnResponse txn, long revision) =>
-        new(revision, txn.Succeeded, [.. txn.Responses.Select(response => ToResult(response, revision))]);
+    public static TxnResult ToResult(this Api.TxnResponse txn) =>
+        ToResult(txn, revision: txn.Header.Revision - (HasWritten(txn) ? 1 : 0));
 
     public static StoreWatchResponse ToResult(this Api.WatchResponse response)
     {
@@ -38,11 +36,27 @@ internal static class RemoteResults
         { ResponsePut: { } put } => put.ToResult(),
         { ResponseDeleteRange: { } delete } => delete.ToResult(),
         { ResponseRange: { } range } => range.ToResult(),
-        _ => WithLastRevision(response.ResponseTxn.ToResult(revision)),
+        _ => ToResult(response.ResponseTxn, revision),
     };
 
-    private static TxnResult WithLastRevision(TxnResult nested) =>
-        nested.Responses is [.., var last] ? nested with { Revision = last.Revision } : nested;
+    /// <summary>A nested transaction has no header, so it gets the revision of the last operation so far.</summary>
+    /// <param name="txn">The response.</param>
+    /// <param name="revision">The store's revision before the transaction.</param>
+    private static TxnResult ToResult(Api.TxnResponse txn, long revision)
+    {
+        var results = new List<OpResult>(txn.Responses.Count);
+        foreach (var response in txn.Responses)
+        {
+            results.Add(ToResult(response, revision));
+            revision = results[^1].Revision;
+        }
+
+        return new TxnResult(revision, txn.Succeeded, results);
+    }
+
+    private static bool HasWritten(Api.TxnResponse txn) => txn.Responses.Any(static response =>
+        response is { ResponsePut: not null } or { ResponseDeleteRange.Deleted: > 0 }
+        || (response.ResponseTxn is { } nested && HasWritten(nested)));
 
     private static Event ToEvent(Api.Event change, int sub) => new(change.Kv.ToPair(), change.PrevKv?.ToPair(), sub);
 

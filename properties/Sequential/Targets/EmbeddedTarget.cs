@@ -41,7 +41,12 @@ internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelH
         var environment = new StoreEnvironment(world.Clock, world.Test, world.Test)
         {
             Node = test.SnapshotAfterBytes is { } bytes ? new NodeOptions { SnapshotAfterBytes = bytes } : new(),
-            Storage = new StorageOptions { SegmentBytes = 1 << 20, FillBytes = 4_096 },
+            Storage = new StorageOptions
+            {
+                SegmentBytes = 1 << 20,
+                FillBytes = 4_096,
+                ReadDisk = static () => (Free: 1L << 40, Total: 1L << 40),
+            },
         };
         _engine = test.Target == TargetKind.EmbeddedOnDisk
             ? await StoreEngine.OpenAsync(new SimDisk(world.Test, _disk), options, environment, CancellationToken.None)

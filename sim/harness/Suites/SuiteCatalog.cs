@@ -168,7 +168,7 @@ internal static class SuiteCatalog
         {
             ["Full"] = static world => new FullStoreTest(world).RunAsync(),
             ["Retention"] = static world => new RetentionTest(world).RunAsync(),
-            ["Upkeep"] = EmbeddedTest.RunWithUpkeepAsync,
+            ["Remote"] = RemoteStoreTest.RunAsync,
         },
     };
 

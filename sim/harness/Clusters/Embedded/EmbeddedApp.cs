@@ -29,11 +29,14 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
     /// <summary>The application's options, apart from the clock and the limits.</summary>
     public VigilStoreOptions Options { get; set; } = new();
 
-    /// <summary>The limits that the next process can measure; null for none.</summary>
-    public MachineLimits? Limits { get; set; }
+    /// <summary>The limits that the next process can measure.</summary>
+    public MachineLimits Limits { get; set; } = MachineLimits.Large;
 
     /// <summary>The store's thresholds; null for the thresholds of the world.</summary>
     public StoreScale? Scale { get; init; }
+
+    /// <summary>The sizes of the WAL's files; null for the sizes of the world.</summary>
+    public StorageOptions? Storage { get; init; }
 
     public bool IsDurable => world.Embedding == Embedding.Durable;
 
@@ -113,9 +116,9 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
         var environment = new StoreEnvironment(process.Clock, process, process)
         {
             Node = plan.Node with { CorruptCheckInterval = TimeSpan.Zero },
-            Storage = plan.Storage,
+            Storage = Storage ?? plan.Storage,
         };
-        environment = Limits?.Apply(environment, Disk) ?? environment;
+        environment = Limits.Apply(environment, Disk);
         return IsDurable
             ? await StoreEngine.OpenAsync(new SimDisk(process, Disk), options, environment, CancellationToken.None)
             : StoreEngine.CreateInMemory(options, environment);

@@ -41,13 +41,12 @@ internal sealed class EmbeddedExecution
     /// <param name="world">The simulated world.</param>
     /// <param name="workload">A workload with an <see cref="WorldOptions.Embedding"/>.</param>
     /// <param name="log">Receives the position of each record and the watchers' state changes; null for none.</param>
-    /// <param name="limits">The limits that the store can measure; null for none.</param>
-    public EmbeddedExecution(SimWorld world, Workload workload, MessageLog? log, MachineLimits? limits = null)
+    public EmbeddedExecution(SimWorld world, Workload workload, MessageLog? log)
     {
         (_world, _workload) = (world, workload);
         _history = new HistoryRecorder(world.Clock) { OnRecorded = log is null ? null : log.Recorded };
         _watchers = log is null ? null : WatcherTrace.Of(log);
-        _app = new EmbeddedApp(world.Scheduler, workload.World, Fail) { Limits = limits };
+        _app = new EmbeddedApp(world.Scheduler, workload.World, Fail);
 
         // The last caller has no script. It makes the final read.
         _callers =

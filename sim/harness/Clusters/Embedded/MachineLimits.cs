@@ -24,8 +24,6 @@ internal sealed record MachineLimits(long HeapBytes, long DiskBytes)
         HeapBytes = HeapBytes,
         Storage = environment.Storage with
         {
-            SegmentBytes = 64 * Unit,
-            FillBytes = Unit,
             ReadDisk = () => (Math.Max(0, (disk.Faults.CapacityBytes ?? DiskBytes) - disk.UsedBytes), DiskBytes),
         },
     };

@@ -24,7 +24,7 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
     private readonly SortedDictionary<string, (string Text, long Revision)> _model = new(StringComparer.Ordinal);
 
     /// <summary>Runs one execution.</summary>
-    public async Task RunAsync(MachineLimits? limits)
+    public async Task RunAsync()
     {
         VigilStoreOptions[] retentions =
             [new(), new() { RetainFor = RetainedTime }, new() { RetainRevisions = RetainedRevisions }];
@@ -34,7 +34,6 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
             (law, message) => world.Fail(law.Name, message))
         {
             Options = random.OneOf("retention", retentions),
-            Limits = limits,
         };
         for (var lives = app.IsDurable ? 2 : 1; lives > 0; lives--)
         {

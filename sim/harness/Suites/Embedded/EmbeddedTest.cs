@@ -6,28 +6,31 @@ using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Harness.Suites.Embedded;
 
-/// <summary>Runs a workload of the server's generator on an embedded store, or <see cref="EmbeddedApiTest"/>.</summary>
+/// <summary>Runs a workload of the server's generator on an embedded store, or another test of this folder.</summary>
 internal static class EmbeddedTest
 {
     private static readonly WorkloadScope Scope = new() { Added = AdditionShares.Dense };
 
     /// <summary>Runs one execution.</summary>
-    public static Task RunAsync(SimWorld world) => RunAsync(world, limits: null);
+    public static Task RunAsync(SimWorld world) => world.Choose("test", 20) switch
+    {
+        < 17 => RunWorkloadAsync(world),
+        17 => RemoteStoreTest.RunAsync(world),
+        18 => new RetentionTest(world).RunAsync(),
+        _ => new FullStoreTest(world).RunAsync(),
+    };
 
-    /// <summary>Runs one execution with a store that manages its memory and its disk space.</summary>
-    public static Task RunWithUpkeepAsync(SimWorld world) => RunAsync(world, MachineLimits.Large);
-
-    private static async Task RunAsync(SimWorld world, MachineLimits? limits)
+    private static async Task RunWorkloadAsync(SimWorld world)
     {
         var random = new WorkloadRandom(world.Scheduler.Choices);
         var embedding = random.Chance("durable", 70) ? Embedding.Durable : Embedding.InMemory;
         if (random.Chance("api", 25))
         {
-            await new EmbeddedApiTest(world, random, embedding).RunAsync(limits);
+            await new EmbeddedApiTest(world, random, embedding).RunAsync();
             return;
         }
 
-        var execution = new EmbeddedExecution(world, Generate(world, random, embedding), world.Network.Log, limits);
+        var execution = new EmbeddedExecution(world, Generate(world, random, embedding), world.Network.Log);
         await execution.RunAsync();
         if (execution.Check(broken: null) is { Violations: [var first, ..] } report)
         {

@@ -23,6 +23,7 @@ internal sealed class LongLivedStore(SimWorld world, WorkloadRandom random, Embe
         (law, message) => world.Fail(law.Name, message))
     {
         Scale = MachineLimits.Scale,
+        Storage = new() { SegmentBytes = 64 * MachineLimits.Unit, FillBytes = MachineLimits.Unit },
     };
 
     /// <summary>Runs one process, which ends with a disposal, a kill or a power cut.</summary>

@@ -33,7 +33,6 @@ internal sealed class RetentionTest
         var embedding = _random.Chance("in memory", 10) ? Embedding.InMemory : Embedding.Durable;
         _store = new LongLivedStore(world, _random, embedding);
         _valueBytes = _random.OneOf("value bytes", [1000, 10]);
-        App.Limits = MachineLimits.Large;
         App.Options = App.IsDurable && _random.Chance("by time", 50)
             ? new VigilStoreOptions { RetainFor = Period }
             : new VigilStoreOptions { RetainRevisions = _random.OneOf("revisions", [1, 10]) };

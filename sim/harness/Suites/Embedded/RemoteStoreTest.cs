@@ -1,0 +1,192 @@
+using System.Text.Json;
+using Vigil.Client;
+using Vigil.Core;
+using Vigil.Embedded;
+using Vigil.Server;
+using Vigil.Server.Mapping;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters.Servers;
+using Vigil.Sim.Harness.Suites.Requests;
+using Vigil.Sim.Harness.Workloads;
+using Vigil.Sim.Testing;
+using KeyRange = Vigil.Core.KeyRange;
+
+namespace Vigil.Sim.Harness.Suites.Embedded;
+
+/// <summary>A generated program has the same results and exceptions on an embedded store and on a server.</summary>
+internal sealed class RemoteStoreTest
+{
+    private readonly SimWorld _world;
+    private readonly WorkloadRandom _random;
+    private readonly SchemaRandom _schema;
+    private readonly VigilStore _local;
+    private readonly VigilStore _remote;
+
+    private RemoteStoreTest(SimWorld world, VigilStore local, VigilStore remote)
+    {
+        (_world, _local, _remote) = (world, local, remote);
+        _random = new WorkloadRandom(world.Scheduler.Choices);
+        _schema = new SchemaRandom(_random, () => local.CurrentRevision) { Variations = _random };
+    }
+
+    /// <summary>Runs one execution.</summary>
+    public static async Task RunAsync(SimWorld world)
+    {
+        var server = new ServerHost(
+            world.Scheduler,
+            world.Network,
+            new WatchableStore(),
+            (task, failure) => world.Threw("the server", task, failure),
+            new ServerLimits(),
+            (law, message) => world.Fail(law.Name, message));
+        var app = world.Test;
+        var options = new VigilClientOptions { MergeWatches = world.Choose("merges", 2) == 1 };
+        var connection = world.Network.Connect(app, server.Names.Single());
+        await using var client = new VigilClient([connection], options, app.Clock, app, app);
+        await using var remote = await VigilStore.ConnectAsync(client);
+        await using var local = new VigilStore(
+            StoreEngine.CreateInMemory(new() { TimeProvider = app.Clock }, new StoreEnvironment(app.Clock, app, app)));
+        await new RemoteStoreTest(world, local, remote).RunAsync();
+    }
+
+    /// <summary>Describes a result as JSON. The result is also read back, which must not change it.</summary>
+    private async Task<string> DescribeAsync<T>(Func<Task<T>> call)
+    {
+        try
+        {
+            var json = JsonSerializer.Serialize(await call());
+            var copy = JsonSerializer.Deserialize<T>(json);
+            Expect("a result that was read from JSON", json, JsonSerializer.Serialize(copy));
+            return json;
+        }
+        catch (Exception e) when (e is StoreException or ArgumentException or Vigil.Embedded.WatchCompactedException)
+        {
+            return $"{e.GetType().Name}: {e.Message}";
+        }
+    }
+
+    private async Task RunAsync()
+    {
+        Func<Task>[] actions =
+        [
+            PutAsync, PutAsync, PutAsync, TxnAsync, TxnAsync, DeleteAsync, ReadAsync, ReadAsync, ReadHistoryAsync,
+            WatchAsync, LeaseAsync, CompactAsync,
+        ];
+        foreach (var _ in _world.Repeat("call", _random.OneOf("calls", [10, 40])))
+        {
+            await _random.OneOf("call", actions)();
+        }
+
+        Expect("CurrentRevision", _local.CurrentRevision, _remote.CurrentRevision);
+        Expect("CompactRevision", _local.CompactRevision, _remote.CompactRevision);
+    }
+
+    private async Task PutAsync()
+    {
+        var put = _schema.Draw<Api.PutRequest>().ToOp();
+        await CompareAsync($"{put}", store => store.PutAsync(put));
+    }
+
+    private async Task DeleteAsync()
+    {
+        var delete = _schema.Draw<Api.DeleteRangeRequest>().ToOp();
+        await CompareAsync($"{delete}", store => store.DeleteAsync(delete));
+    }
+
+    private async Task TxnAsync()
+    {
+        var request = _schema.Draw<Api.TxnRequest>();
+        await CompareAsync($"{request}", store => store.TxnAsync(request.ToOp()));
+    }
+
+    private async Task ReadAsync()
+    {
+        var read = _schema.Draw<Api.RangeRequest>().ToOp();
+        await CompareAsync($"{read}", store => store.GetAsync(read));
+        var scanned = await CompareAsync("its scan", store => store.ScanAsync(read).ToListAsync().AsTask());
+        if (read is { SortTarget: SortTarget.Key, CountOnly: false })
+        {
+            Expect("a scan", await DescribeAsync(async () => (await _local.GetAsync(read)).Kvs), scanned);
+        }
+    }
+
+    private async Task ReadHistoryAsync()
+    {
+        var key = _schema.Draw<Api.PutRequest>().Key.ToStore();
+        await CompareAsync($"the history of {key.ToEscapedString()}", async store =>
+        {
+            var versions = await store.GetHistoryAsync(key).Select(static change => change.Kv).ToListAsync();
+
+            // The library guide states this difference: no read can show that such a key has existed.
+            while (versions is [.., { Version: 1 } created, { IsTombstone: true } deleted]
+                && created.ModRevision == deleted.ModRevision)
+            {
+                versions.RemoveRange(versions.Count - 2, 2);
+            }
+
+            return versions;
+        });
+    }
+
+    /// <summary>Starts a watch, then writes, and only then reads the watch.</summary>
+    private async Task WatchAsync()
+    {
+        var options = StoreWatchOptions.For(KeyRange.All) with
+        {
+            StartRevision = _random.OneOf("start", [0, 1, _local.CurrentRevision]),
+            Resync = _random.Chance("resync", 30),
+            PrevKv = _random.Chance("previous", 50),
+        };
+        await CompareAsync($"{options}", async store =>
+        {
+            var responses = store.WatchAsync(options);
+            await store.CompareAndSwapAsync("watched", await store.GetStringAsync("watched"), "again");
+            var first = await responses.FirstAsync();
+            return new StoreWatchResponse([.. first.Events.Take(1)], first.Snapshot);
+        });
+    }
+
+    private async Task LeaseAsync() => await CompareAsync("a lease", async store =>
+    {
+        var id = (await store.GrantLeaseAsync(TimeSpan.FromHours(1))).Id;
+        await store.PutAsync(new PutOp("leased", "") { Lease = id });
+        return new
+        {
+            IsListed = (await store.ListLeasesAsync()).Contains(id),
+            (await store.GetLeaseAsync(id))?.Keys,
+            Renewed = await store.KeepLeaseAliveAsync(id).FirstAsync(),
+            Revoked = await store.RevokeLeaseAsync(id),
+            Late = await store.KeepLeaseAliveOnceAsync(id),
+            Missing = await store.GetLeaseAsync(id),
+
+            // Each store draws its own lease IDs, so later reads must not find them in history.
+            Compacted = await store.CompactAsync(store.CurrentRevision),
+        };
+    });
+
+    private async Task CompactAsync()
+    {
+        var revision = _schema.Draw<Api.CompactionRequest>().Revision;
+        await CompareAsync($"a compaction at {revision}", async store =>
+        {
+            await store.DefragmentAsync();
+            return await store.CompactAsync(revision);
+        });
+    }
+
+    private async Task<string> CompareAsync<T>(string subject, Func<VigilStore, Task<T>> call)
+    {
+        _world.Log("program", subject);
+        var expected = await DescribeAsync(() => call(_local));
+        Expect($"{subject} on the server", expected, await DescribeAsync(() => call(_remote)));
+        return expected;
+    }
+
+    private void Expect<T>(string subject, T expected, T actual)
+    {
+        if (!EqualityComparer<T>.Default.Equals(expected, actual))
+        {
+            _world.Fail(Law.Compatible.Name, $"Expected {expected} for {subject}, but got {actual}.");
+        }
+    }
+}
