@@ -6,6 +6,7 @@ namespace Vigil.Core;
 /// <remarks>Not thread-safe. Outside the store's lock, hold a pin: see <see cref="ReadPins"/>.</remarks>
 internal sealed class ValueReader
 {
+    private const int MinWindowBytes = 4 << 10;
     private const int MaxWindowBytes = 64 << 10;
 
     /// <summary>The segment of the last value that came from a file, and where that value ended.</summary>
@@ -81,7 +82,8 @@ internal sealed class ValueReader
                 return;
             }
 
-            ReadAhead(segment, offset, Math.Min(MaxWindowBytes, 4 * Math.Max(stored.Length, _window.Length)));
+            var wanted = Math.Max(4 * stored.Length, 2 * _window.Length);
+            ReadAhead(segment, offset, Math.Clamp(wanted, MinWindowBytes, MaxWindowBytes));
         }
 
         _window.AsSpan((int)(offset - _windowed.From), stored.Length).CopyTo(stored);
