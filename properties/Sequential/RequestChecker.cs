@@ -36,6 +36,8 @@ internal sealed class RequestChecker(Target target, ModelHistory model)
         {
             throw new BrokenException($"{request} {DescribeDifference(expected, actual)}.");
         }
+
+        await target.AfterRequestAsync();
     }
 
     /// <summary>Grants a lease, and returns the ID that the target reports.</summary>

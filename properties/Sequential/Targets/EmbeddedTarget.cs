@@ -90,7 +90,9 @@ internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelH
         if (test.Target == TargetKind.EmbeddedOnDisk)
         {
             await Api.DisposeAsync();
+            await CheckReadOnlyAsync();
             await OpenAsync();
+            FollowRetention();
         }
 
         await DisconnectAsync();
@@ -108,10 +110,40 @@ internal sealed class EmbeddedTarget(SimWorld world, SequentialCase test, ModelH
         }
     }
 
-    /// <summary>Also applies an automatic compaction to the model, if the retention options permit it.</summary>
+    /// <summary>Waits for the compaction that a write may start.</summary>
+    public override async Task AfterRequestAsync()
+    {
+        if (test.RetainRevisions is not null)
+        {
+            await world.Delay(TimeSpan.FromMilliseconds(1));
+            FollowRetention();
+        }
+    }
+
     public override void AfterStep()
     {
         base.AfterStep();
+        FollowRetention();
+    }
+
+    /// <summary>Opens the closed store as read-only. It must have the model's keys and history.</summary>
+    private async Task CheckReadOnlyAsync()
+    {
+        var options = _engine.Options with { ReadOnly = true };
+        usedOptions.Add(options);
+        var log = new ReadOnlyLog(new SimDisk(world.Test, _disk), held: null);
+        var environment = new StoreEnvironment(world.Clock, world.Test, world.Test);
+        _engine = await StoreEngine.OpenReadOnlyAsync(log, options, environment, CancellationToken.None);
+        await using var store = Api = new VigilStore(_engine);
+        FollowRetention();
+        var (requests, all) = (new RequestChecker(this, model), new RangeRequest(Model.KeyRange.All));
+        await requests.SendAsync(all);
+        await requests.SendAsync(all with { Revision = model.State.CompactRevision });
+    }
+
+    /// <summary>Applies an automatic compaction to the model, if the retention options permit it.</summary>
+    private void FollowRetention()
+    {
         var (actual, expected) = (Api.CompactRevision, model.State.CompactRevision);
         var permitted = test.RetainFor is { } period
             ? _revisions.FindLast(sample => sample.Time <= _clock.GetUtcNow() - period).Revision

@@ -56,6 +56,9 @@ internal abstract class Target
     /// <inheritdoc cref="Step.Wait"/>
     public abstract Task WaitAsync(int seconds);
 
+    /// <summary>Called when both the target and the model have executed a request.</summary>
+    public virtual Task AfterRequestAsync() => Task.CompletedTask;
+
     /// <summary>Checks the store between two steps.</summary>
     public virtual void AfterStep() => BufferCheck.Check(Store, [.. Store.Streams], Fail);
 }
