@@ -17,6 +17,9 @@ namespace Vigil.Server;
 /// </remarks>
 internal sealed class CallAdmission(LocalMember member) : Interceptor
 {
+    /// <summary>Called with a unary request just before its service gets it. Only the simulator sets it.</summary>
+    public Action<object>? OnAdmitted { get; set; }
+
     /// <inheritdoc/>
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
@@ -25,6 +28,7 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         await CatchUpIfJoiningAsync(context);
         try
         {
+            OnAdmitted?.Invoke(request);
             return await continuation(request, context);
         }
         catch (Exception e) when (RefusalFor(e) is { } refusal)

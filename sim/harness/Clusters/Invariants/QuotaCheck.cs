@@ -9,7 +9,7 @@ namespace Vigil.Sim.Harness.Clusters.Invariants;
 
 /// <summary>
 /// An independent implementation of etcd's admission rules: each response is checked against the alarms and the size
-/// that the member had when the request arrived.
+/// that the member had when the request reached its service.
 /// </summary>
 /// <remarks>This is exact, because a request is admitted in the same step in which its handler is called.</remarks>
 internal sealed class QuotaCheck(
@@ -21,6 +21,19 @@ internal sealed class QuotaCheck(
 
     /// <summary>The cost of a lease. It is higher than in etcd, which does not store leases with the keys.</summary>
     private const long LeaseBytes = 320;
+
+    /// <summary>The rejection that each open request must get; null for none.</summary>
+    private readonly Dictionary<object, Api.EtcdError?> _expected = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>A request reaches its service. A joining member may have held the request since it arrived.</summary>
+    public void OnAdmitted(object request)
+    {
+        if (CostOf(request) is { } bytes)
+        {
+            Observe();
+            _expected[request] = Expect(bytes);
+        }
+    }
 
     /// <summary>See <see cref="Engine.Network.SimServer.OnCalled"/>.</summary>
     public Action<object>? OnCalled(string method, object request)
@@ -36,9 +49,10 @@ internal sealed class QuotaCheck(
             return null;
         }
 
-        var expected = Expect(bytes);
+        _expected[request] = Expect(bytes);
         return answer =>
         {
+            _expected.Remove(request, out var expected);
             var refused = answer is RpcException refusal ? Which(refusal) : null;
             if (refused != expected && (refused is not null || answer is not RpcException))
             {

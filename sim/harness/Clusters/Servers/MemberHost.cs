@@ -429,6 +429,7 @@ internal sealed class MemberHost
                 Name, Identity.MemberId, member.Store, member.Alarms, _plan.Limits.QuotaBytes,
                 () => node.Counted.Applied, _plan.Alarms, _plan.OnBroken);
             member.Space.OnRoom = quota.OnRoom;
+            assembly.Services.Admission.OnAdmitted = quota.OnAdmitted;
             node.AbsentAlarms.OnDisarming = (type, absent) => _plan.Alarms.MayBeDisarmed((type, absent));
             var answers = new AnswerCheck(Name, member, _plan.Written, _plan.AddedAfter, _plan.OnBroken);
             var files = new DefragmentCheck(member, Disk, _plan.Puts, _plan.OnBroken);
