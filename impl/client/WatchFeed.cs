@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Grpc.Core;
 using Vigil.Api;
 
 namespace Vigil.Client;
@@ -148,9 +149,16 @@ internal sealed class WatchFeed(
         var range = await read(request, cancellationToken);
         if (options.Start?.Take() is { } start)
         {
-            // A later call has overtaken the read.
-            range = await read(new RangeRequest(request) { Revision = start.Revision }, cancellationToken);
-            range.Header = start;
+            try
+            {
+                // A later call has overtaken the read.
+                range = await read(new RangeRequest(request) { Revision = start.Revision }, cancellationToken);
+                range.Header = start;
+            }
+            catch (RpcException e) when (EtcdErrors.Compacted.Is(e) || EtcdErrors.FutureRev.Is(e))
+            {
+                // That revision is gone, so the watch begins with the pair that is the newest now.
+            }
         }
 
         var response = new WatchResponse { Header = range.Header };
