@@ -3,10 +3,7 @@ using System.Text.Json.Serialization;
 namespace Vigil.Core;
 
 /// <summary>Represents a request to the store, or an operation in a transaction.</summary>
-[JsonDerivedType(typeof(PutOp), "Put")]
-[JsonDerivedType(typeof(DeleteRangeOp), "DeleteRange")]
-[JsonDerivedType(typeof(RangeOp), "Range")]
-[JsonDerivedType(typeof(TxnOp), "Txn")]
+[JsonConverter(typeof(OpJsonConverter<Op>))]
 public abstract record Op;
 
 /// <summary>Represents an operation that sets the value of a key.</summary>

@@ -6,12 +6,7 @@ namespace Vigil.Core;
 /// <param name="Revision">
 /// The revision that the operation created, or the store's revision at that time if the operation changed nothing.
 /// </param>
-[JsonDerivedType(typeof(PutResult), "Put")]
-[JsonDerivedType(typeof(DeleteRangeResult), "DeleteRange")]
-[JsonDerivedType(typeof(RangeResult), "Range")]
-[JsonDerivedType(typeof(TxnResult), "Txn")]
-[JsonDerivedType(typeof(CompactResult), "Compact")]
-[JsonDerivedType(typeof(HashResult), "Hash")]
+[JsonConverter(typeof(OpJsonConverter<OpResult>))]
 public abstract record OpResult(long Revision);
 
 /// <summary>Represents the result of a put.</summary>

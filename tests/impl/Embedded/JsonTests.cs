@@ -60,6 +60,12 @@ public sealed partial class JsonTests
         T Copy<T>(T value) => JsonSerializer.Deserialize<T>(JsonSerializer.Serialize(value, options), options)!;
     }
 
+    [JsonSerializable(typeof(PutOp))]
+    [JsonSerializable(typeof(PutResult))]
+    [JsonSerializable(typeof(DeleteRangeOp))]
+    [JsonSerializable(typeof(DeleteRangeResult))]
+    [JsonSerializable(typeof(RangeOp))]
+    [JsonSerializable(typeof(RangeResult))]
     [JsonSerializable(typeof(TxnOp))]
     [JsonSerializable(typeof(TxnResult))]
     [JsonSerializable(typeof(StoreWatchResponse))]

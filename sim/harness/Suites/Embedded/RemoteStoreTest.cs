@@ -4,6 +4,7 @@ using Vigil.Core;
 using Vigil.Embedded;
 using Vigil.Server;
 using Vigil.Server.Mapping;
+using Vigil.Sim.Harness.Checks;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Suites.Requests;
@@ -96,7 +97,7 @@ internal sealed class RemoteStoreTest
     private async Task TxnAsync()
     {
         var request = _schema.Draw<Api.TxnRequest>();
-        await CompareAsync($"{request}", store => store.TxnAsync(request.ToOp()));
+        await CompareAsync(request.ToText(), store => store.TxnAsync(request.ToOp()));
     }
 
     private async Task ReadAsync()
