@@ -34,9 +34,9 @@ internal sealed class LogStore : IDisposable
     {
         _lock = held;
         Identity = identity;
-        Values = new ValueFiles(disk, atomicWriter);
         RevisionTimes = new RevisionTimesFile(disk, atomicWriter);
         Space = options.ReadDisk is { } read ? new DiskSpace(disk, atomicWriter, options, read) : null;
+        Values = new ValueFiles(disk, atomicWriter) { Space = Space };
         var guard = new WriteGuard(disk);
         _log = new LogAppender(disk, identity, options, atomicWriter, guard, found, writer) { Space = Space };
         _snapshots = new LogSnapshots(disk, identity.ClusterId, atomicWriter, guard, _log, found.Snapshots, Values);

@@ -41,6 +41,9 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
         }
     }
 
+    /// <summary>The disk whose reserve is restored when files are deleted; null for none.</summary>
+    public DiskSpace? Space { get; init; }
+
     /// <summary>Whether files from <see cref="TakeUnused"/> are still on the disk.</summary>
     public bool IsDeleting => Volatile.Read(ref _closed) > 0;
 
@@ -173,6 +176,8 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
                     _closed--;
                 }
             }
+
+            await (Space?.RestoreAsync() ?? ValueTask.CompletedTask);
         }
         catch (IOException e) when (OnFailure is { } report)
         {
