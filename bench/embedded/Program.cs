@@ -11,13 +11,14 @@ var adapters = new Dictionary<string, Func<string, Task<IStore>>>
 };
 
 // A child process runs one phase. It skips the parser, which would add to the memory that it measures.
-if (args is [("load" or "write" or "read") and var phase, var name, var path, var count, var shufflesAll])
+if (args is [("load" or "write" or "open" or "read") and var phase, var name, var path, var count, var shufflesAll])
 {
     var workload = new Workload(() => adapters[name](path), int.Parse(count, CultureInfo.InvariantCulture));
     await (phase switch
     {
         "load" => workload.LoadAsync(bool.Parse(shufflesAll)),
         "write" => workload.WriteAsync(),
+        "open" => workload.OpenAsync(),
         _ => workload.ReadAsync(),
     });
     return 0;

@@ -40,6 +40,7 @@ internal sealed class Rounds(string[] stores, string[] arguments)
             await RunPhaseAsync("write", store, root.CreateSubdirectory("empty"));
             await RunPhaseAsync("load", store, loaded);
             _figures.Add(("Disk space, MB", store, loaded.GetFiles().Sum(file => file.Length) / 1e6));
+            await RunPhaseAsync("open", store, loaded);
             await RunPhaseAsync("read", store, loaded);
         }
         finally

@@ -51,6 +51,9 @@ internal sealed class Workload(Func<Task<IStore>> open, int keys)
         }
     }
 
+    /// <summary>Opens the loaded store without measuring. RocksDB replays its WAL only at this first start.</summary>
+    public async Task OpenAsync() => (await open()).Dispose();
+
     /// <summary>Opens and reads the loaded store.</summary>
     public async Task ReadAsync()
     {
