@@ -39,6 +39,11 @@ public sealed class EmbeddedStoreTests
         .Operation(Keys, (converter, key) => CopyThroughJson(converter, key), "Copy")
         .CheckAsync();
 
+    [Simulated(Executions = 5)]
+    public Task Threads_can_convert_results_to_JSON() => Concurrently.Test(() => CopyThroughJson(new CompactResult(1)))
+        .Operation(result => CopyThroughJson(result), "Copy")
+        .CheckAsync();
+
     [Simulated(Executions = 100)]
     public Task Leases_are_linearizable() => Concurrently.Test(CreateWithLease)
         .Operation(store => store.GrantLeaseAsync(TimeSpan.FromHours(1)))
@@ -97,6 +102,9 @@ public sealed class EmbeddedStoreTests
         .Operation(Revisions, (open, at) => open.Store.GetAsync(new RangeOp(KeyRange.All) { Revision = at }))
         .Operation(Gen.Choose(2, 4), (open, revision) => open.Store.CompactAsync(revision))
         .Finally(open => open.Store.GetAsync(KeyRange.All));
+
+    private static OpResult CopyThroughJson(OpResult result) =>
+        JsonSerializer.Deserialize<OpResult>(JsonSerializer.Serialize(result))!;
 
     private static Bytes CopyThroughJson(BytesJsonConverter converter, Bytes key)
     {
