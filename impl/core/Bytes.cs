@@ -17,7 +17,15 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     private readonly byte[]? _array;
     private readonly int _offset;
 
-    private Bytes(byte[] array, int offset, int length) => (_array, _offset, Length) = (array, offset, length);
+    /// <summary>Initializes a new instance of the <see cref="Bytes"/> struct with a copy of an array.</summary>
+    public Bytes(byte[] array) => this = Copy(array ?? throw new ArgumentNullException(nameof(array)));
+
+    /// <summary>Initializes a new instance of the <see cref="Bytes"/> struct with a copy of part of an array.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The part is not within the array.</exception>
+    public Bytes(byte[] array, int start, int length) =>
+        this = Copy((array ?? throw new ArgumentNullException(nameof(array))).AsSpan(start, length));
+
+    private Bytes(int offset, int length, byte[] shared) => (_array, _offset, Length) = (shared, offset, length);
 
     /// <summary>Gets the empty byte string.</summary>
     public static Bytes Empty => default;
@@ -39,7 +47,7 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     public static Bytes Wrap(byte[] array)
     {
         ArgumentNullException.ThrowIfNull(array);
-        return new(array, 0, array.Length);
+        return Slice(array, 0, array.Length);
     }
 
     /// <summary>Creates a byte string from a copy of <paramref name="content"/>.</summary>
@@ -50,10 +58,10 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     /// </summary>
     /// <remarks>A small part would otherwise keep a large array alive.</remarks>
     internal static Bytes Part(byte[] array, int offset, int length) =>
-        2L * length > array.Length ? new(array, offset, length) : Copy(array.AsSpan(offset, length));
+        2L * length > array.Length ? Slice(array, offset, length) : Copy(array.AsSpan(offset, length));
 
     /// <summary>References a part of an array that is no longer modified, and keeps all of it alive.</summary>
-    internal static Bytes Slice(byte[] array, int offset, int length) => new(array, offset, length);
+    internal static Bytes Slice(byte[] array, int offset, int length) => new(offset, length, array);
 
     /// <summary>Creates a byte string by encoding <paramref name="text"/> as UTF-8.</summary>
     public static Bytes Utf8(string text)

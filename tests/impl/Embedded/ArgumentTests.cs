@@ -27,6 +27,20 @@ public sealed class ArgumentTests : IDisposable
     }
 
     [Fact]
+    public async Task Calls_that_were_written_for_memory_regions_keep_their_meaning()
+    {
+        var (key, buffer) = ("k"u8.ToArray(), "value"u8.ToArray());
+
+        await _store.PutAsync(key, new(buffer, 1, 2));
+        await _store.PutAsync(buffer.AsMemory(), new(key));
+        Array.Clear(buffer);
+
+        Assert.Equal("al", await _store.GetStringAsync("k"));
+        Assert.Equal("k", await _store.GetStringAsync("value"));
+        Assert.Equal(nameof(ReadOnlyMemory<>), Overloads.Choose(key));
+    }
+
+    [Fact]
     public async Task Null_is_rejected()
     {
         byte[] missing = null!;
@@ -41,5 +55,12 @@ public sealed class ArgumentTests : IDisposable
         ];
 
         await Assert.AllAsync(calls, Assert.ThrowsAsync<ArgumentNullException>);
+    }
+
+    private static class Overloads
+    {
+        public static string Choose(Bytes _) => nameof(Bytes);
+
+        public static string Choose(ReadOnlyMemory<byte> _) => nameof(ReadOnlyMemory<>);
     }
 }
