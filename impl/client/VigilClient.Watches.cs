@@ -1,0 +1,96 @@
+using Grpc.Core;
+using Vigil.Api;
+using Vigil.Client.Merging;
+
+namespace Vigil.Client;
+
+/// <content>Watches.</content>
+public sealed partial class VigilClient
+{
+    /// <summary>Watches a key or a range of keys for changes.</summary>
+    /// <remarks>
+    /// <para>
+    /// The watch delivers each change once and in order. The changes of one revision always arrive in the same
+    /// response.
+    /// </para>
+    /// <para>
+    /// A watch from the current revision starts before the later writes and linearizable reads of this client and its
+    /// namespaces, even if you enumerate the watch after those calls. A watch that you never enumerate opens no stream.
+    /// </para>
+    /// <para>
+    /// When the stream to the server fails, the watch resumes transparently on the next server, after the last
+    /// delivered event. The client reads responses from the server only as fast as you consume them.
+    /// </para>
+    /// </remarks>
+    /// <param name="options">The keys to watch, the start revision and other options.</param>
+    /// <param name="cancellationToken">
+    /// A token that stops the watch. The enumeration then throws an <see cref="OperationCanceledException"/>.
+    /// </param>
+    /// <returns>An endless sequence of responses.</returns>
+    /// <exception cref="WatchCompactedException">The watch needs history that was compacted.</exception>
+    /// <exception cref="StoreResetException">The store lost its data, or was restored from a backup.</exception>
+    /// <exception cref="WatchCanceledException">
+    /// The server rejected or canceled the watch for another reason.
+    /// </exception>
+    /// <exception cref="RpcException">
+    /// The server can't serve watches, the user lacks permission, or a response is too large.
+    /// </exception>
+    public IAsyncEnumerable<WatchResponse> WatchAsync(
+        ClientWatchOptions options, CancellationToken cancellationToken = default) =>
+        Watch(options, cancellationToken);
+
+    /// <summary>Creates a watch and returns a handle that can also request progress notifications.</summary>
+    /// <remarks>
+    /// The watch behaves as described for <see cref="WatchAsync(ClientWatchOptions, CancellationToken)"/>.
+    /// </remarks>
+    /// <exception cref="ArgumentException">The options contradict each other.</exception>
+    public WatchHandle Watch(ClientWatchOptions options, CancellationToken cancellationToken = default) =>
+        Watch(options, observer: null, cancellationToken);
+
+    internal bool IsMerging => _hub is not null;
+
+    /// <summary>
+    /// How often a watch joined a shared server watch, and how often a consumer was too slow to stay on one.
+    /// </summary>
+    internal (long Joined, long Full) Shared => _hub?.Totals ?? default;
+
+    /// <summary>The number of server watches that can currently be shared.</summary>
+    internal int SharedWatches => _hub?.Count ?? 0;
+
+    /// <summary>Like the public overload, with an observer of reconnects.</summary>
+    internal WatchHandle Watch(
+        ClientWatchOptions options, IWatchObserver? observer, CancellationToken cancellationToken)
+    {
+        options.Check();
+        var startsNow = options.FromLastRevision || options is { StartRevision: 0, SnapshotFirst: false };
+        var feed = new WatchFeed(
+            startsNow ? options with { Start = WatchStarts.Add() } : options,
+            (watch, start) => _hub is null
+                ? Open(watch, start, observer)
+                : new MergedWatcher(
+                    watch, start, _hub, (own, from) => Open(own, from, observer), ReadAsync, ReadAnywayAsync),
+            ReadAsync,
+            ReadAnywayAsync);
+        return new WatchHandle(feed, cancellationToken);
+    }
+
+    private ClientWatcher Open(ClientWatchOptions options, long startRevision, IWatchObserver? observer)
+    {
+        var streams = new WatchStreams(_endpoints, _options, _headers, _time, _backoff);
+        return new ClientWatcher(options, startRevision, streams, _options, ReadAnywayAsync, observer);
+    }
+
+    private static AsyncUnaryCall<RangeResponse> SendRange(Endpoint endpoint, RangeRequest range, CallOptions call) =>
+        endpoint.Kv.RangeAsync(range, call);
+
+    /// <summary>Sends a watch's read, which fails if no server responds in time.</summary>
+    private Task<RangeResponse> ReadAsync(RangeRequest request, CancellationToken cancellationToken) =>
+        _watchRequests.SendAsync(request, isRead: true, SendRange, cancellationToken);
+
+    /// <summary>Sends a watch's read, which is retried for as long as no server can be reached.</summary>
+    private Task<RangeResponse> ReadAnywayAsync(RangeRequest request, CancellationToken cancellationToken)
+    {
+        _options.OnWatchRead?.Invoke(request);
+        return _watchRequests.RepeatAsync(request, SendRange, cancellationToken);
+    }
+}
