@@ -18,6 +18,32 @@ public sealed class UncheckedHistoryTests
     }
 
     [Fact]
+    public void A_later_version_decides_among_many_unknown_writes()
+    {
+        const int AppliedPuts = 12;
+        var key = Blob.Utf8("z");
+        var recorder = new HistoryRecorder(TimeProvider.System);
+        var state = State.Initial;
+        for (var number = 0; number < AppliedPuts; number++)
+        {
+            foreach (var lost in "abcdef")
+            {
+                recorder.Invoke(0, new PutRequest(Blob.Utf8($"{lost}"), Blob.Utf8($"{number}")));
+            }
+
+            var applied = recorder.Invoke(0, new PutRequest(key, Blob.Utf8($"{number}")));
+            state = state.Step(applied.Request).Next;
+        }
+
+        var read = recorder.Invoke(1, new RangeRequest(KeyRange.Of(key)));
+        recorder.Return(read, Outcome.Ok(state.Step(read.Request).Response));
+
+        var oracle = new HistoryOracle(new OracleOptions { MaxSearchSteps = 1_000 });
+        var verdict = oracle.Judge(recorder.Finish(state.Revision, converged: true));
+        Assert.Equal((true, false, AppliedPuts), (verdict.Holds, verdict.IsUndecided, verdict.AppliedUnknownWrites));
+    }
+
+    [Fact]
     public void An_undecided_verdict_is_reported()
     {
         var verdict = new HistoryOracle().Judge(new ScriptedHistory().Finish()) with { IsUndecided = true };

@@ -75,6 +75,26 @@ internal sealed class Fillers
     /// </summary>
     public IReadOnlyCollection<Blob>? CreatedAt(long revision) => _traces.CreatedAt(revision);
 
+    /// <summary>Finds a pair that was observed later, and that no further writes can produce from a state.</summary>
+    /// <remarks>Each put adds 1 to the version, and a revision has at most one put of a key.</remarks>
+    public KeyValue? FindUnreachable(State state)
+    {
+        foreach (var key in _keys)
+        {
+            if (_keyTraces[key].NextUpdate(state.Revision) is { } later && !CanReach(state.Get(key), later))
+            {
+                return later;
+            }
+        }
+
+        return null;
+
+        bool CanReach(KeyValue? live, KeyValue later) =>
+            live?.CreateRevision == later.CreateRevision
+            && live.Version < later.Version
+            && later.Version - live.Version <= later.ModRevision - state.Revision;
+    }
+
     /// <summary>The component of a key; −1 when no unknown write touches it.</summary>
     public int ComponentOf(Blob key) => _components.Of(key);
 

@@ -1,3 +1,5 @@
+using Vigil.Model;
+
 namespace Vigil.Sim.Harness.Checks.Oracle;
 
 /// <summary>
@@ -9,6 +11,7 @@ internal sealed class KeyTrace
     private readonly List<(long After, long Until)> _quiet = [];
     private readonly List<long> _absences = [];
     private readonly List<long> _writes = [];
+    private readonly SortedList<long, KeyValue> _updates = [];
     private int[] _openUpTo = [];
 
     /// <summary>Records that nothing changed in (<paramref name="after"/>, <paramref name="until"/>].</summary>
@@ -19,6 +22,9 @@ internal sealed class KeyTrace
 
     /// <summary>Records that a known operation may have written the key at <paramref name="revision"/>.</summary>
     public void AddWrite(long revision) => _writes.Add(revision);
+
+    /// <summary>Records an observed pair that replaced an earlier version of the key.</summary>
+    public void AddUpdate(KeyValue pair) => _updates.TryAdd(pair.ModRevision, pair);
 
     /// <summary>Completes the trace, after which it can be queried.</summary>
     /// <param name="openUpTo">For each revision, the number of revisions up to it whose writer is unknown.</param>
@@ -82,7 +88,16 @@ internal sealed class KeyTrace
         return deadline == long.MaxValue || Open(revision, deadline) > 0;
     }
 
-    private static long FirstFrom(List<long> sorted, long revision)
+    /// <summary>
+    /// The next observed pair after <paramref name="revision"/>, if it shows that the key exists at that revision;
+    /// otherwise null.
+    /// </summary>
+    public KeyValue? NextUpdate(long revision) =>
+        _updates.TryGetValue(FirstFrom(_updates.Keys, revision + 1), out var next) && next.CreateRevision <= revision
+            ? next
+            : null;
+
+    private static long FirstFrom(IList<long> sorted, long revision)
     {
         var low = 0;
         var high = sorted.Count;

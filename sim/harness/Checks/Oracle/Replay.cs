@@ -179,7 +179,7 @@ internal sealed class Replay
                 _writers[_revision] = operation;
                 _state = result.Next;
                 _changes[_revision] = result.Changes;
-                if (CheckState() is not { } failure)
+                if ((CheckState() ?? CheckLaterPairs(fillers)) is not { } failure)
                 {
                     _guesses.Push(guess);
                     return null;
@@ -281,6 +281,18 @@ internal sealed class Replay
         }
 
         return true;
+    }
+
+    /// <summary>Rejects a guess that would fail anyway, but only after a search of the holes that follow.</summary>
+    private ReplayFailure? CheckLaterPairs(Fillers fillers)
+    {
+        if (fillers.FindUnreachable(_state) is not { } pair)
+        {
+            return null;
+        }
+
+        var reason = $"{pair} was observed, but the writes up to revision {_revision} can't lead to that version.";
+        return new ReplayFailure { Revision = _revision, Reason = reason, Keys = [pair.Key] };
     }
 
     /// <summary>Checks everything that was observed at the current revision, except its write.</summary>

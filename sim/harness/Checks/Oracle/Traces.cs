@@ -186,6 +186,11 @@ internal sealed class Traces
     private void AddPair(KeyValue kv)
     {
         AddCreation(kv);
+        if (!kv.IsTombstone && kv.CreateRevision < kv.ModRevision && _keys.TryGetValue(kv.Key, out var trace))
+        {
+            trace.AddUpdate(kv);
+        }
+
         if (!IsRevision(kv.ModRevision) || _sweep.WriteAt[kv.ModRevision] >= 0)
         {
             return;
