@@ -17,6 +17,8 @@ namespace Vigil.Properties.Support;
 /// <param name="Schedules">The number of schedules.</param>
 internal sealed record Case(Workload Workload, Strategy Strategy, ulong Seed, int Schedules)
 {
+    private const int ShrinkRetries = 3;
+
     /// <summary>Seeds of schedules, evenly from 0 to 2^31 - 1.</summary>
     public static Gen<ulong> Seeds { get; } = Gen.Choose(0, int.MaxValue).Select(static seed => (ulong)seed);
 
@@ -32,8 +34,20 @@ internal sealed record Case(Workload Workload, Strategy Strategy, ulong Seed, in
         Seeds.Select(seed => generator(new ChoiceStream(new RandomWalk(seed))));
 
     /// <summary>The same case with fewer or simpler steps, faults and settings.</summary>
-    public static IEnumerable<Case> Shrink(Case larger) =>
-        WorkloadShrinks.Of(larger.Workload).Select(workload => larger with { Workload = workload });
+    /// <remarks>
+    /// Removing a step changes the schedule that a seed produces. Shorter cases are therefore retried with the next
+    /// seeds.
+    /// </remarks>
+    public static IEnumerable<Case> Shrink(Case larger)
+    {
+        var simpler = WorkloadShrinks.Of(larger.Workload).Select(workload => larger with { Workload = workload });
+        var reseeded =
+            from retry in Enumerable.Range(1, ShrinkRetries)
+            from test in simpler
+            where test.Workload.Size < larger.Workload.Size
+            select test with { Seed = test.Seed + (ulong)(retry * test.Schedules) };
+        return simpler.Concat(reseeded);
+    }
 
     /// <summary>Simulates the workload under each schedule.</summary>
     public Executions Run()
