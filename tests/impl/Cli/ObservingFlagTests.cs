@@ -69,21 +69,23 @@ public sealed class ObservingFlagTests
         var url = $"http://127.0.0.1:{Ports.Next()}";
         var exports = Channel.CreateUnbounded<byte[]>();
         await using var collector = await CollectAsync(url, exports.Writer);
-        await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions
-            {
-                ListenClientUrls = ["http://127.0.0.1:0"],
-                Logging = logging => logging.SetMinimumLevel(level).AddProvider(log),
-            },
-            timeout.Token);
+        var options = new VigilServerOptions
+        {
+            ListenClientUrls = ["http://127.0.0.1:0"],
+            Logging = logging => logging.SetMinimumLevel(level).AddProvider(log),
+        };
         using (new TraceExport(new Uri(url), "etcd-of-a-test", "one", TraceExport.Million).Begin())
         {
+            // A span ends after its response is sent, so the host must stop before the exporter is flushed.
+            await using var host = await VigilHost.StartAsync(options, timeout.Token);
             await using var client = VigilChannel.Connect(host.Urls[0]);
             await client.PutAsync("greeting", "hello", timeout.Token);
         }
 
-        // Disposing the exporter has flushed it.
-        var export = System.Text.Encoding.Latin1.GetString(await exports.Reader.ReadAsync(timeout.Token));
+        // The exporter also sends the spans of other tests in this process, so any batch can contain the put.
+        exports.Writer.Complete();
+        var batches = await exports.Reader.ReadAllAsync(timeout.Token).ToListAsync(timeout.Token);
+        var export = string.Concat(batches.Select(System.Text.Encoding.Latin1.GetString));
         Assert.Contains("etcd-of-a-test", export, StringComparison.Ordinal);
         Assert.Contains("etcdserverpb.KV/Put", export, StringComparison.Ordinal);
         Assert.DoesNotContain("greeting", export, StringComparison.Ordinal);
