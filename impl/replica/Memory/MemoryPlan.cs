@@ -16,7 +16,10 @@ internal sealed record MemoryPlan(long HeapBytes)
     public long RequestBytes => HeapBytes / 16;
 
     /// <summary>The unread bytes that the transport may buffer for each request; at most Kestrel's default.</summary>
-    public int WindowBytes => (int)Math.Clamp(HeapBytes / 2048, 64 << 10, 768 << 10);
+    public int WindowBytes { get; init; } = (int)Math.Clamp(HeapBytes / 2048, 64 << 10, 768 << 10);
+
+    /// <summary>The window that the requests of a connection share.</summary>
+    public int ConnectionWindowBytes => (MaxWaitingRequests + 8) * WindowBytes;
 
     /// <summary>The number of requests that may wait, each with a full window.</summary>
     public int MaxWaitingRequests => (int)Math.Clamp(HeapBytes / 8 / WindowBytes, 8, 2048);

@@ -183,7 +183,7 @@ public sealed class VigilHost : IAsyncDisposable
         // Requests that wait for memory must neither take much of it, nor block the other streams of their connection.
         var memory = kestrel.ApplicationServices.GetRequiredService<MemoryPlan>();
         kestrel.Limits.Http2.InitialStreamWindowSize = memory.WindowBytes;
-        kestrel.Limits.Http2.InitialConnectionWindowSize = (memory.MaxWaitingRequests + 8) * memory.WindowBytes;
+        kestrel.Limits.Http2.InitialConnectionWindowSize = memory.ConnectionWindowBytes;
 
         // Raft's streams and watches may be idle for a long time and then slow. Heartbeats and pings detect failures,
         // not a minimum data rate, which would end all calls of a client that reads one watch slowly.

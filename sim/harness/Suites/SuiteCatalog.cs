@@ -196,13 +196,14 @@ internal static class SuiteCatalog
         Variants = LastingFaultTest.Scenarios,
     };
 
-    /// <summary>Members with little memory, under floods of writes and with stalled clients.</summary>
+    /// <summary>Members with little memory, under floods of writes and with slow or stalled clients.</summary>
     public static TestSuite Overload { get; } = new("Overload", OverloadTest.RunAsync, [Documented])
     {
         GuidedShare = 4,
         Executions = 100,
         Cost = 4,
         IsSequential = true,
+        Variants = OverloadTest.Scenarios,
     };
 
     /// <summary>One in-memory server, with the dense workloads of the three main properties.</summary>

@@ -51,8 +51,8 @@ internal sealed record ClusterPlan(
     /// <summary>The memory of each member; null for no limit.</summary>
     public MemoryPlan? Memory { get; init; }
 
-    /// <inheritdoc cref="MemoryAccount.UsesAtMost"/>
-    public Func<long, bool> UsesAtMost { get; init; } = static _ => true;
+    /// <summary>Whether the heap has no free memory that calls could borrow.</summary>
+    public bool IsHeapFull { get; init; }
 
     /// <summary>Intercept the calls that members send to each other.</summary>
     public Interceptor[] PeerInterceptors { get; init; } = [];

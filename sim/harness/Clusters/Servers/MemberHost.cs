@@ -382,7 +382,7 @@ internal sealed class MemberHost
             process.Clock,
             (share, shortage) => Note(() => $"lacks memory for {share}: {shortage}"))
         {
-            UsesAtMost = _plan.UsesAtMost,
+            UsesAtMost = _ => !_plan.IsHeapFull,
         };
         var assembly = new MemberAssembly(
             new MemberSeams(process.Clock, _plan.LeaseIds?.Of(process) ?? process, process, _plan.OnFailure)
@@ -415,7 +415,7 @@ internal sealed class MemberHost
         var binder = _plan.UsesGateway ? new GatewayCheck(_plan.OnBroken).Before(server) : server;
         if (_plan.Memory is not null)
         {
-            binder = new InterceptedBinder(binder, new MeteredRequests(memory, _plan.OnBroken));
+            server.AdmitAsync = new MeteredRequests(memory, _plan.IsHeapFull, _plan.OnBroken).AdmitAsync;
         }
 
         assembly.Bind(_plan.MayLackMemory

@@ -1,6 +1,4 @@
-using Google.Protobuf;
 using Grpc.Core;
-using Grpc.Core.Interceptors;
 using Vigil.Server.Memory;
 using Vigil.Sim.Harness.Checks.Oracle;
 
@@ -8,31 +6,45 @@ namespace Vigil.Sim.Harness.Clusters.Servers;
 
 /// <summary>Reserves memory for each request of a client, as a host does before it reads the body.</summary>
 /// <remarks>Also checks the size of the admitted requests, independently of the account.</remarks>
-internal sealed class MeteredRequests(MemoryAccount memory, Action<Law, string> fail) : Interceptor
+/// <param name="memory">The member's memory.</param>
+/// <param name="isHeapFull">Whether the share of the requests can't borrow memory.</param>
+/// <param name="fail">Called for each violation.</param>
+internal sealed class MeteredRequests(MemoryAccount memory, bool isHeapFull, Action<Law, string> fail)
 {
     private long _admittedBytes;
 
-    /// <inheritdoc/>
-    public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
-        TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
+    /// <summary>Waits until a request may be read.</summary>
+    /// <returns>Releases the memory; null for a call of another member.</returns>
+    public async Task<IDisposable?> AdmitAsync(ServerCallContext context, int bytes)
     {
-        var isFromClient = context.Method.StartsWith("/etcdserverpb.", StringComparison.Ordinal);
-        var bytes = isFromClient ? ((IMessage)request).CalculateSize() : 0;
-        using var reservation =
-            await memory.ReserveRequestAsync(bytes, memory.TransportOf(context), context.CancellationToken);
-        _admittedBytes += bytes;
-        try
+        if (!context.Method.StartsWith("/etcdserverpb.", StringComparison.Ordinal))
         {
-            if (_admittedBytes > memory.Plan.RequestBytes)
-            {
-                fail(Law.MemoryBounded, $"Requests take {_admittedBytes} bytes, of {memory.Plan.RequestBytes}.");
-            }
-
-            return await continuation(request, context);
+            return null;
         }
-        finally
+
+        var transport = memory.TransportOf(context);
+        var reservation = await memory.ReserveRequestAsync(bytes, transport, context.CancellationToken);
+        if (reservation is null)
         {
-            _admittedBytes -= bytes;
+            return null;
+        }
+
+        _admittedBytes += bytes;
+        var maxBytes = memory.Plan.RequestBytes + (isHeapFull ? 0 : memory.Plan.HeapBytes / 2);
+        if (_admittedBytes > maxBytes)
+        {
+            fail(Law.MemoryBounded, $"Requests take {_admittedBytes} bytes, of {maxBytes}.");
+        }
+
+        return new Admission(this, reservation, bytes);
+    }
+
+    private sealed class Admission(MeteredRequests requests, IDisposable reservation, int bytes) : IDisposable
+    {
+        public void Dispose()
+        {
+            requests._admittedBytes -= bytes;
+            reservation.Dispose();
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Grpc.Core;
+using Vigil.Sim.Engine.Network.Flow;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Engine.Network;
@@ -8,10 +9,13 @@ namespace Vigil.Sim.Engine.Network;
 internal sealed class Connection
 {
     private readonly List<Exchange> _open = [];
+    private readonly FlowWindow? _requestWindow;
     private Status _broken;
 
-    public Connection(SimNetwork network, SimProcess client, SimProcess server)
+    public Connection(SimNetwork network, SimProcess client, SimProcess server, FlowControl? flow)
     {
+        Flow = flow;
+        _requestWindow = flow is null ? null : new FlowWindow(flow.ConnectionWindowBytes) { OnCredit = Resume };
         Network = network;
         Client = client;
         Server = server;
@@ -28,6 +32,9 @@ internal sealed class Connection
     public Link Up { get; }
 
     public Link Down { get; }
+
+    /// <summary>Null if the connection transfers whole messages.</summary>
+    public FlowControl? Flow { get; }
 
     public bool IsBroken { get; private set; }
 
@@ -49,6 +56,10 @@ internal sealed class Connection
 
         return exchange;
     }
+
+    /// <summary>Creates the flow of a new stream; null without flow control.</summary>
+    public StreamFlow? CreateFlow(bool isOfRequests) =>
+        Flow is null ? null : new StreamFlow(Flow, isOfRequests ? _requestWindow : null, Server.Clock);
 
     private static bool IsAnswering(SimProcess process) => process.IsAlive && !process.IsPaused;
 

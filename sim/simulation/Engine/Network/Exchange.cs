@@ -18,8 +18,10 @@ internal sealed class Exchange
         Method = method;
         Headers = headers;
         var call = connection.Network.Log?.NewCall() ?? 0;
-        Requests = new Pipe(connection.Network, connection.Up, method, connection.Server, call);
-        Responses = new Pipe(connection.Network, connection.Down, method, connection.Client, call);
+        var (network, up, down) = (connection.Network, connection.Up, connection.Down);
+        Requests = new Pipe(network, up, method, connection.Server, call, connection.CreateFlow(isOfRequests: true));
+        Responses = new Pipe(
+            network, down, method, connection.Client, call, connection.CreateFlow(isOfRequests: false));
         Requests.OnArrival = Arrived;
     }
 
@@ -32,6 +34,17 @@ internal sealed class Exchange
 
     public Pipe Responses { get; }
 
+    /// <summary>The size of the request of a call that has only one request; otherwise null.</summary>
+    public int? RequestBytes { get; private set; }
+
+    /// <summary>See <see cref="Seams.ICallTransport.StalledFor"/>.</summary>
+    public TimeSpan StalledFor => IsUploading ? Requests.Lag : Responses.Lag;
+
+    /// <summary>The bytes of a paced response that are encoded at a time; null without flow control.</summary>
+    public int? PartBytes => _connection.Flow?.SegmentBytes;
+
+    private bool IsUploading => RequestBytes is not null && Requests.HasReceiver;
+
     public string ClientName => _connection.Client.Name;
 
     public string ServerName => _connection.Server.Name;
@@ -40,6 +53,18 @@ internal sealed class Exchange
     /// Canceled when the server learns that the client canceled the call, or when the connection breaks.
     /// </summary>
     public CancellationToken ServerToken => _serverCanceled.Token;
+
+    /// <summary>Sends the request of a call that has only one request.</summary>
+    public void SendOnly(byte[] request)
+    {
+        RequestBytes = request.Length;
+        if (Requests.HasFlowControl)
+        {
+            Requests.Begin();
+        }
+
+        Requests.Put(Frame.Message(request, isLast: true));
+    }
 
     /// <summary>
     /// Cancels the call at the client. The client's end is over at once; the server learns of it when the network
@@ -63,9 +88,9 @@ internal sealed class Exchange
     }
 
     /// <summary>Ends the call at the server. Its status may still be lost on the way.</summary>
-    public void CompleteAtServer(Status status, byte[] payload)
+    public void CompleteAtServer(Status status, byte[] payload, int partBytes = 0)
     {
-        Responses.Put(Frame.Trailers(status, payload));
+        Responses.Put(Frame.Trailers(status, payload) with { PartBytes = partBytes });
         Requests.Break(new Status(StatusCode.Cancelled, "The server has ended the call."));
         _isServerDone = true;
         DisposeIfSent();
@@ -77,11 +102,18 @@ internal sealed class Exchange
     /// </summary>
     public void ResetAtServer() => CancelAtServer(new Status(StatusCode.Cancelled, "The server reset the stream."));
 
-    /// <summary>Resets the stream, as Kestrel does for an aborted request.</summary>
+    /// <summary>Resets the stream, as Kestrel does for an aborted request. An upload is rejected instead.</summary>
     public void AbortAtServer()
     {
         const string Detail = "The server aborted the call.";
-        CancelAtServer(new Status(StatusCode.Internal, Detail, new IOException(Detail)));
+        if (IsUploading)
+        {
+            Requests.Break(new Status(StatusCode.ResourceExhausted, Detail));
+        }
+        else
+        {
+            CancelAtServer(new Status(StatusCode.Internal, Detail, new IOException(Detail)));
+        }
     }
 
     /// <summary>Disposes an object of the server once the call has ended and no response is in flight.</summary>

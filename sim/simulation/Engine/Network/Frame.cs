@@ -20,6 +20,9 @@ internal enum FrameKind
 
     /// <summary>The client has canceled the call.</summary>
     Reset,
+
+    /// <summary>The beginning of the next frame, which is still being encoded. Only its size is simulated.</summary>
+    Part,
 }
 
 /// <summary>A unit of data that crosses the network as a whole.</summary>
@@ -31,7 +34,17 @@ internal readonly record struct Frame(FrameKind Kind, byte[] Payload, Status Sta
     public int SizeBytes => HeaderBytes + Payload.Length;
 
     /// <summary>What it takes of the stream's window, to which headers are not subject.</summary>
-    public int WindowBytes => Kind == FrameKind.Headers ? 0 : SizeBytes;
+    public int WindowBytes => Kind switch
+    {
+        FrameKind.Headers => 0,
+        FrameKind.Part => PartBytes,
+        _ => SizeBytes - PartBytes,
+    };
+
+    /// <summary>The size of a part. For any other frame, the total size of the parts that preceded it.</summary>
+    public int PartBytes { get; init; }
+
+    public static Frame Part(int bytes) => new(FrameKind.Part, [], default, false) { PartBytes = bytes };
 
     public static Frame Headers() => new(FrameKind.Headers, [], default, false);
 

@@ -8,6 +8,9 @@ internal sealed class Link(SimNetwork network, string from, string to)
 {
     private readonly Dictionary<string, string> _names = new(StringComparer.Ordinal);
 
+    /// <summary>The virtual time at which the segments in flight will have passed.</summary>
+    private TimeSpan _busyUntil;
+
     public LinkOptions Options => network.Options;
 
     /// <summary>The state of the link, as <see cref="Footprint.Resource"/>.</summary>
@@ -35,7 +38,8 @@ internal sealed class Link(SimNetwork network, string from, string to)
     /// <summary>The latency that is added to each message.</summary>
     public TimeSpan Extra { get; set; }
 
-    /// <summary>The bandwidth of each gRPC stream; null for no limit.</summary>
+    /// <summary>The bandwidth; null for no limit.</summary>
+    /// <remarks>Streams with flow control share it. Every other gRPC stream gets all of it.</remarks>
     public int? BytesPerSecond { get; set; }
 
     /// <summary>
@@ -55,6 +59,14 @@ internal sealed class Link(SimNetwork network, string from, string to)
     /// <summary>Returns the time that the bandwidth adds to the latency of a message.</summary>
     public TimeSpan TransferTimeOf(int bytes) =>
         BytesPerSecond is { } rate ? TimeSpan.FromMilliseconds(1000L * bytes / rate) : TimeSpan.Zero;
+
+    /// <summary>Queues a segment behind the segments of all streams, and returns the time until it has passed.</summary>
+    public TimeSpan Occupy(int bytes, TimeSpan now)
+    {
+        network.Touch(Resource);
+        _busyUntil = (_busyUntil > now ? _busyUntil : now) + TransferTimeOf(bytes);
+        return _busyUntil - now;
+    }
 
     public TimeSpan DrawLatency() =>
         Extra + Options.LatencyMin

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vigil.Seams;
+using Vigil.Sim.Engine.Network.Flow;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Engine.Network;
@@ -23,6 +24,7 @@ internal sealed class Pipe
     private readonly SimProcess _receivedBy;
     private readonly int _call;
     private readonly Lane _lane;
+    private readonly StreamFlow? _flow;
     private readonly Queue<Frame> _flying = new();
     private readonly Queue<Frame> _arrived = new();
 
@@ -36,9 +38,6 @@ internal sealed class Pipe
     private bool _hasBegun;
     private bool _isHeld;
     private int _unreadBytes;
-
-    /// <summary>The virtual time at which the sender began to wait, or at which a frame last arrived.</summary>
-    private TimeSpan _progressAt;
     private Status? _broken;
 
     /// <summary>Set when the receiver wants no more frames, which the sender does not know yet.</summary>
@@ -51,8 +50,11 @@ internal sealed class Pipe
     /// <param name="name">The method of its call.</param>
     /// <param name="receivedBy">The receiving process.</param>
     /// <param name="call">The number of its call in the log; 0 without a log.</param>
-    public Pipe(SimNetwork network, Link link, string name, SimProcess receivedBy, int call)
+    /// <param name="flow">Transfers the frames in segments; null to transfer whole frames.</param>
+    public Pipe(SimNetwork network, Link link, string name, SimProcess receivedBy, int call, StreamFlow? flow)
     {
+        _flow = flow;
+        _flow?.OnCredit = OnCredit;
         _network = network;
         _link = link;
         _name = name;
@@ -79,16 +81,20 @@ internal sealed class Pipe
     /// <inheritdoc cref="LinkOptions.WindowBytes"/>
     public int WindowBytes => _link.Options.WindowBytes;
 
-    /// <summary>Whether no frame is in flight.</summary>
-    public bool IsDrained => _flying.Count == 0;
+    /// <summary>Whether frames are transferred in segments.</summary>
+    public bool HasFlowControl => _flow is not null;
 
-    /// <summary>Called when frames have arrived or were lost.</summary>
+    /// <summary>Whether the sender holds no frame any more.</summary>
+    public bool IsDrained => _flow?.IsAccepted ?? _flying.Count == 0;
+
+    /// <summary>Called when <see cref="IsDrained"/> may have become true.</summary>
     public Action? OnDrained { get; set; }
 
-    /// <summary>How long the sender has waited for the receiver without progress; zero if it doesn't wait.</summary>
-    public TimeSpan StalledFor => IsWaiting ? _receivedBy.Scheduler.Now - _progressAt : TimeSpan.Zero;
+    /// <summary>See <see cref="TransferMeter.Lag"/>; zero without flow control.</summary>
+    public TimeSpan Lag => _flow?.Lag ?? TimeSpan.Zero;
 
-    private bool IsWaiting => _writer is not null || !IsDrained;
+    /// <summary>Whether a receiver waits for the next frame.</summary>
+    public bool HasReceiver => _receiver is not null;
 
     /// <summary>Whether it leads to the server of the call: only servers look at frames on arrival.</summary>
     private bool IsOfRequests => OnArrival is not null;
@@ -104,11 +110,17 @@ internal sealed class Pipe
     private async Task WaitAndPutAsync(Frame? last, CancellationToken cancellationToken)
     {
         Touch();
+        if (_flow is not null && _broken is null)
+        {
+            // Like a socket, the flow takes the frames first, and then makes the writer wait.
+            PutAll(last);
+            last = null;
+        }
+
         var hasWaited = false;
-        while (_broken is null && _unreadBytes >= _link.Options.WindowBytes)
+        while (_broken is null && (_flow is null ? _unreadBytes >= WindowBytes : !_flow.IsAccepted))
         {
             hasWaited = true;
-            BeginWait();
             _writer = new TaskCompletionSource();
             await WaitAsync(_writer, cancellationToken);
         }
@@ -118,6 +130,11 @@ internal sealed class Pipe
             throw WriteFailure(status, hasWaited);
         }
 
+        PutAll(last);
+    }
+
+    private void PutAll(Frame? last)
+    {
         PutUnflushed();
         if (last is { } frame)
         {
@@ -163,23 +180,23 @@ internal sealed class Pipe
             PutUnflushed();
         }
 
-        BeginWait();
+        if (frame.Kind == FrameKind.Reset && _flow is not null)
+        {
+            // A reset doesn't wait behind segments that have no credit.
+            DropFlying();
+        }
+
         _hasBegun = true;
         _unreadBytes += frame.WindowBytes;
         _flying.Enqueue(frame);
-        _network.Note(frame);
-        if (IsOfRequests)
+        _flow?.Write(frame.WindowBytes);
+        if (frame.Kind != FrameKind.Part)
         {
-            _network.Tap?.Record(_link.To, _name, this, frame);
+            Record(frame);
         }
 
-        if (_network.Log is { } log)
-        {
-            _flyingRecords?.Enqueue(log.Sent(_link.From, _link.To, _name, _call, IsOfRequests, frame));
-        }
-
-        OnSent?.Invoke(frame);
         Depart();
+        UpdateFlow();
     }
 
     /// <summary>
@@ -197,6 +214,7 @@ internal sealed class Pipe
         TellTap();
         _receiver = receiver;
         Serve();
+        UpdateFlow();
     }
 
     /// <summary>Removes a receiver that still waits. The next frame waits for another one.</summary>
@@ -292,7 +310,31 @@ internal sealed class Pipe
         woken?.TrySetResult();
     }
 
+    private void Record(Frame frame)
+    {
+        _network.Note(frame);
+        if (IsOfRequests)
+        {
+            _network.Tap?.Record(_link.To, _name, this, frame);
+        }
+
+        if (_network.Log is { } log)
+        {
+            _flyingRecords?.Enqueue(log.Sent(_link.From, _link.To, _name, _call, IsOfRequests, frame));
+        }
+
+        OnSent?.Invoke(frame);
+    }
+
     private void Lose()
+    {
+        DropFlying();
+        _timer?.Dispose();
+        UpdateFlow();
+        OnDrained?.Invoke();
+    }
+
+    private void DropFlying()
     {
         _flying.Clear();
         while (_flyingRecords?.TryDequeue(out var lost) == true)
@@ -300,8 +342,7 @@ internal sealed class Pipe
             End(lost, isLost: true);
         }
 
-        _timer?.Dispose();
-        OnDrained?.Invoke();
+        _flow?.Discard();
     }
 
     private void PutUnflushed()
@@ -311,7 +352,23 @@ internal sealed class Pipe
         frames?.ForEach(Put);
     }
 
-    private void BeginWait() => _progressAt = IsWaiting ? _progressAt : _receivedBy.Scheduler.Now;
+    /// <summary>Lets a waiting receiver read the segments of its frame, and records the client's progress.</summary>
+    private void UpdateFlow()
+    {
+        if (HasReceiver)
+        {
+            _flow?.ReadSegments();
+        }
+
+        _flow?.Meter(HasReceiver);
+    }
+
+    private void OnCredit()
+    {
+        Wake(ref _writer);
+        Depart();
+        OnDrained?.Invoke();
+    }
 
     private void Serve()
     {
@@ -324,6 +381,7 @@ internal sealed class Pipe
         if (_arrived.TryDequeue(out var frame))
         {
             _unreadBytes -= frame.WindowBytes;
+            _flow?.ReadFrame(frame.WindowBytes + frame.PartBytes);
             Wake(ref _writer);
             _served = frame;
             if (frame.IsLast)
@@ -361,8 +419,15 @@ internal sealed class Pipe
             return;
         }
 
+        var frameBytes = _flying.Peek().WindowBytes;
+        if ((_flow is null ? frameBytes : _flow.TrySend(frameBytes)) is not { } bytes)
+        {
+            return;
+        }
+
         _isArriving = true;
-        var latency = _link.DrawLatency() + _link.TransferTimeOf(_flying.Peek().WindowBytes);
+        var latency = _link.DrawLatency()
+            + (_flow is null ? _link.TransferTimeOf(bytes) : _link.Occupy(bytes, _receivedBy.Scheduler.Now));
         if (latency == TimeSpan.Zero)
         {
             Enable();
@@ -391,8 +456,21 @@ internal sealed class Pipe
             return;
         }
 
-        _progressAt = _receivedBy.Scheduler.Now;
-        var frame = _flying.Dequeue();
+        var isComplete = _flow?.Receive(_flying.Peek().WindowBytes) ?? true;
+        if (isComplete && _flying.Dequeue() is { Kind: not FrameKind.Part } frame)
+        {
+            Deliver(frame);
+        }
+        else
+        {
+            Depart();
+        }
+
+        UpdateFlow();
+    }
+
+    private void Deliver(Frame frame)
+    {
         if (_flyingRecords?.TryDequeue(out var arrived) == true)
         {
             End(arrived, isLost: !_receivedBy.IsAlive);

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
+using Vigil.Sim.Engine.Network.Flow;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Engine.Network;
@@ -76,7 +77,8 @@ internal sealed class SimNetwork
     /// <paramref name="serverName"/>.
     /// </summary>
     /// <remarks>It connects at the first call, and again at the first call after the connection broke.</remarks>
-    public Grpc.SimCallInvoker Connect(SimProcess client, string serverName) => new(this, client, serverName);
+    public Grpc.SimCallInvoker Connect(SimProcess client, string serverName, FlowControl? flow = null) =>
+        new(this, client, serverName, flow);
 
     /// <summary>
     /// Blocks or unblocks one direction. Its connections break if it stays blocked for the keep-alive timeout.
@@ -226,13 +228,13 @@ internal sealed class SimNetwork
     }
 
     /// <summary>Opens a connection. If no server listens there, it is refused, and calls on it fail at once.</summary>
-    internal Connection Open(SimProcess client, string serverName)
+    internal Connection Open(SimProcess client, string serverName, FlowControl? flow = null)
     {
         Touch(_table);
         _connections.RemoveAll(connection => connection.IsBroken);
         var isListening = _servers.TryGetValue(serverName, out var server) && server.Process.IsAlive
             && _links.GetValueOrDefault((client.Name, serverName)) is not { Refusals: > 0 };
-        var opened = new Connection(this, client, isListening && server is not null ? server.Process : _nobody);
+        var opened = new Connection(this, client, isListening && server is not null ? server.Process : _nobody, flow);
         if (!isListening)
         {
             opened.BreakRefused($"Connection refused: {serverName}.");

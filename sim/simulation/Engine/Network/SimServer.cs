@@ -49,6 +49,12 @@ internal sealed class SimServer : ServiceBinderBase
     public Func<string, object, Action<object>?>? OnCalled { get; set; }
 
     /// <summary>
+    /// Awaited with the size of the request of each unary call, before the request is read. Its result is disposed when
+    /// the handler has ended. Null for no callback.
+    /// </summary>
+    public Func<ServerCallContext, int, Task<IDisposable?>>? AdmitAsync { get; set; }
+
+    /// <summary>
     /// The unary calls in progress, with their durations so far. The conditions of <see cref="OnAnswered"/> apply.
     /// </summary>
     public IEnumerable<(string Method, TimeSpan Took)> Unanswered => _open
@@ -128,6 +134,7 @@ internal sealed class SimServer : ServiceBinderBase
         where TRequest : class
         where TResponse : class
     {
+        using var admission = AdmitAsync is null ? null : await AdmitAsync(call.Context, call.RequestBytes ?? 0);
         var request = await call.ReadOneAsync();
         var onAnswered = OnCalled?.Invoke(method, request);
         try
@@ -190,14 +197,14 @@ internal sealed class SimServer : ServiceBinderBase
         _methods.Add(method.FullName, async exchange =>
         {
             Status status;
-            byte[] payload = [];
+            var message = Frame.Message([], isLast: true);
             try
             {
                 var call = new Grpc.ServerCall<TRequest, TResponse>(method, exchange);
                 (var response, status) = await handler(call);
                 if (response is not null)
                 {
-                    payload = Grpc.Codec.Encode(method.ResponseMarshaller, response);
+                    message = await Grpc.Codec.EncodeInPartsAsync(method.ResponseMarshaller, response, exchange);
                 }
             }
             catch (RpcException refusal)
@@ -215,7 +222,7 @@ internal sealed class SimServer : ServiceBinderBase
                 OnFailure?.Invoke(method.FullName, failure);
             }
 
-            exchange.CompleteAtServer(status, payload);
+            exchange.CompleteAtServer(status, message.Payload, message.PartBytes);
         });
     }
 

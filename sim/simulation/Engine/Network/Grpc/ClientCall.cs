@@ -41,8 +41,7 @@ internal sealed class ClientCall<TRequest, TResponse>
     public IClientStreamWriter<TRequest> Writer { get; }
 
     /// <summary>Sends the request of a call that has only one.</summary>
-    public void SendOnly(TRequest request) =>
-        _exchange.Requests.Put(Frame.Message(Codec.Encode(_method.RequestMarshaller, request), isLast: true));
+    public void SendOnly(TRequest request) => _exchange.SendOnly(Codec.Encode(_method.RequestMarshaller, request));
 
     /// <summary>Reads the response of a call that has only one.</summary>
     public Task<TResponse> ReadOneAsync() => new OneMessage<TResponse>(Read).ReadAsync(_exchange.Responses);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Grpc.Core;
+using Vigil.Seams;
 
 namespace Vigil.Sim.Engine.Network.Grpc;
 
@@ -10,7 +11,41 @@ internal static class Codec
     {
         var context = new Encoding();
         marshaller.ContextualSerializer(message, context);
+        while (context.Writer?.TryStep() == true)
+        {
+            // The whole message is sent at once.
+        }
+
         return context.Payload;
+    }
+
+    /// <summary>Encodes a response, and sends its parts as fast as the client reads them.</summary>
+    /// <returns>The frame that completes the message.</returns>
+    /// <exception cref="OperationCanceledException">The call has ended, or was aborted by a failed step.</exception>
+    public static async Task<Frame> EncodeInPartsAsync<T>(Marshaller<T> marshaller, T message, Exchange exchange)
+    {
+        var context = new Encoding();
+        marshaller.ContextualSerializer(message, context);
+        var sentBytes = 0;
+        try
+        {
+            while (context.Writer is { } writer && writer.TryStep())
+            {
+                if (writer.Count - sentBytes >= exchange.PartBytes)
+                {
+                    var part = Frame.Part(writer.Count - sentBytes);
+                    sentBytes = writer.Count;
+                    await exchange.Responses.SendAsync(part, exchange.ServerToken);
+                }
+            }
+        }
+        catch (Exception e) when (e is RpcException || exchange.Responses.IsBroken)
+        {
+            exchange.AbortAtServer();
+            throw new OperationCanceledException("The response is incomplete.", e);
+        }
+
+        return Frame.Message(context.Payload, isLast: false) with { PartBytes = sentBytes };
     }
 
     public static T Decode<T>(Marshaller<T> marshaller, byte[] payload) =>
@@ -21,6 +56,8 @@ internal static class Codec
         private ExactWriter? _writer;
 
         public byte[] Payload { get; private set; } = [];
+
+        public ExactWriter? Writer => _writer;
 
         public override void SetPayloadLength(int payloadLength) => _writer = new ExactWriter(payloadLength);
 
@@ -34,14 +71,22 @@ internal static class Codec
     }
 
     /// <summary>Writes into an array of the right length, so that nothing is copied.</summary>
-    internal sealed class ExactWriter(int length) : IBufferWriter<byte>
+    internal sealed class ExactWriter(int length) : IPacedWriter
     {
+        private IEnumerator<WriteStep>? _steps;
         private int _count;
+
+        public int Count => _count;
 
         public byte[] Written { get; } = new byte[length];
 
         /// <summary>The size of the buffers that are handed out, unless the caller requests more.</summary>
         public int SegmentBytes { get; init; } = int.MaxValue;
+
+        public void WriteLater(IEnumerable<WriteStep> steps) => _steps = steps.GetEnumerator();
+
+        /// <summary>Runs the next step from <see cref="WriteLater"/>; false if the message is complete.</summary>
+        public bool TryStep() => _steps?.MoveNext() == true;
 
         public void Advance(int count) => _count += count;
 

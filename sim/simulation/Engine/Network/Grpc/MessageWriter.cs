@@ -6,8 +6,8 @@ namespace Vigil.Sim.Engine.Network.Grpc;
 /// <summary>Writes the messages of a stream, at either end. A write waits until the window has room.</summary>
 /// <param name="marshaller">Encodes the messages.</param>
 /// <param name="pipe">Carries them.</param>
-/// <param name="onCanceled">Called when a write was canceled while it waited; null for no callback.</param>
-internal sealed class MessageWriter<T>(Marshaller<T> marshaller, Pipe pipe, Action? onCanceled = null)
+/// <param name="served">The call, if the messages are responses; otherwise null.</param>
+internal sealed class MessageWriter<T>(Marshaller<T> marshaller, Pipe pipe, Exchange? served = null)
     : IServerStreamWriter<T>, IClientStreamWriter<T>
     where T : class
 {
@@ -30,7 +30,9 @@ internal sealed class MessageWriter<T>(Marshaller<T> marshaller, Pipe pipe, Acti
         _isWriting = true;
         try
         {
-            var frame = Frame.Message(Codec.Encode(marshaller, message), isLast: false);
+            var frame = served is null
+                ? Frame.Message(Codec.Encode(marshaller, message), isLast: false)
+                : await Codec.EncodeInPartsAsync(marshaller, message, served);
             if (WriteOptions?.Flags.HasFlag(WriteFlags.BufferHint) == true)
             {
                 pipe.Buffer(frame);
@@ -42,7 +44,7 @@ internal sealed class MessageWriter<T>(Marshaller<T> marshaller, Pipe pipe, Acti
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            onCanceled?.Invoke();
+            served?.ResetAtServer();
             throw;
         }
         finally

@@ -15,8 +15,7 @@ internal sealed class ServerCall<TRequest, TResponse>
         _method = method;
         _exchange = exchange;
         Reader = new RequestReader(method.RequestMarshaller, exchange.Requests);
-        Writer = new MessageWriter<TResponse>(
-            method.ResponseMarshaller, exchange.Responses, exchange.ResetAtServer);
+        Writer = new MessageWriter<TResponse>(method.ResponseMarshaller, exchange.Responses, exchange);
         Context = new SimServerCallContext(method.FullName, exchange);
     }
 
@@ -25,6 +24,9 @@ internal sealed class ServerCall<TRequest, TResponse>
     public IAsyncStreamReader<TRequest> Reader { get; }
 
     public IServerStreamWriter<TResponse> Writer { get; }
+
+    /// <inheritdoc cref="Exchange.RequestBytes"/>
+    public int? RequestBytes => _exchange.RequestBytes;
 
     /// <summary>Reads the request of a call that has only one.</summary>
     public Task<TRequest> ReadOneAsync() => new OneMessage<TRequest>(Read).ReadAsync(_exchange.Requests);

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vigil.Sim.Engine.Network.Flow;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Engine.Network.Grpc;
@@ -13,10 +14,12 @@ internal sealed class SimCallInvoker : CallInvoker
     private readonly SimNetwork _network;
     private readonly SimProcess _client;
     private readonly string _serverName;
+    private readonly FlowControl? _flow;
     private Connection? _connection;
 
-    internal SimCallInvoker(SimNetwork network, SimProcess client, string serverName)
+    internal SimCallInvoker(SimNetwork network, SimProcess client, string serverName, FlowControl? flow)
     {
+        _flow = flow;
         _network = network;
         _client = client;
         _serverName = serverName;
@@ -72,7 +75,7 @@ internal sealed class SimCallInvoker : CallInvoker
     {
         if (_connection is null or { IsBroken: true })
         {
-            _connection = _network.Open(_client, _serverName);
+            _connection = _network.Open(_client, _serverName, _flow);
         }
 
         var exchange = _connection.Open(method.FullName, options.Headers ?? Metadata.Empty);

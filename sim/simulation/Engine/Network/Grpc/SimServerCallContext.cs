@@ -12,7 +12,7 @@ internal sealed class SimServerCallContext(string method, Exchange exchange) : S
 {
     public int ResponseCopies => 2;
 
-    public TimeSpan StalledFor => exchange.Responses.StalledFor;
+    public TimeSpan StalledFor => exchange.StalledFor;
 
     public IMessageOutput Output => new MessageOutput(exchange.Responses);
 

@@ -1,0 +1,44 @@
+using Vigil.Api;
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Suites.Procedures;
+using Vigil.Sim.Testing;
+using static Vigil.Sim.Harness.Suites.Overload.SmallCluster;
+
+namespace Vigil.Sim.Harness.Suites.Overload;
+
+/// <summary>A follower behind a slow link never delays the majority, and its clients get a definite result.</summary>
+internal static class SlowFollowerScenario
+{
+    /// <summary>Runs one execution.</summary>
+    public static async Task RunAsync(SimWorld world)
+    {
+        var small = await StartAsync(world, members: 3);
+        var cluster = small.Cluster;
+        var (leader, follower) = (cluster.Elected, cluster.DrawFollower());
+        var (atLeader, atFollower) = (new KV.KVClient(cluster.To(leader)), new KV.KVClient(cluster.To(follower)));
+        var link = world.Network.LinkBetween(leader.Name, follower.Name);
+        link.BytesPerSecond = ValueBytes / 2;
+
+        // The follower lags by more than half of what the leader keeps for it.
+        var keptValues = (int)small.Plan.CatchUpBytes / ValueBytes;
+        await small.FillAsync("k", keptValues * cluster.Draw.OneOf("lag in eighths", [5, 7]) / 8);
+        using var forwarded = atFollower.PutAsync(new() { Key = Bytes("forwarded") });
+        foreach (var _ in world.Repeat("put at leader", 8))
+        {
+            await world.Delay(cluster.Options.TickInterval / 2);
+            var put = new PutRequest { Key = Bytes("small") };
+            await small.RequireServedAsync("a put at the leader", () => atLeader.PutAsync(put).ResponseAsync);
+        }
+
+        cluster.Require(forwarded.ResponseAsync.IsCompleted, Law.Served, "a forwarded put has no result yet");
+        await cluster.CallsTo(follower).RefuseAsync(_ => forwarded, EtcdErrors.RequestTooManyRequests);
+
+        link.BytesPerSecond = null;
+        await cluster.SettleAsync();
+        var found = await atFollower.RangeAsync(new() { Key = Bytes("forwarded") });
+        cluster.Require(found.Count == 0, Law.Served, "a rejected put was applied");
+        var again = new PutRequest { Key = Bytes("forwarded") };
+        await small.RequireServedAsync("a put after catching up", () => atFollower.PutAsync(again).ResponseAsync);
+        await small.RequireIdleAsync();
+    }
+}
