@@ -806,13 +806,12 @@ internal sealed class RaftNode
 
     /// <summary>Sends a follower the next entries, or a snapshot if they were compacted.</summary>
     /// <returns>Whether a message was sent.</returns>
-    private bool TrySendAppend(ulong node, Progress progress, bool evenIfEmpty)
-    {
-        if (progress.IsPaused)
-        {
-            return false;
-        }
+    private bool TrySendAppend(ulong node, Progress progress, bool evenIfEmpty) =>
+        !progress.IsPaused && TrySendNext(node, progress, evenIfEmpty);
 
+    /// <summary>Like <see cref="TrySendAppend"/>, even if the follower is paused.</summary>
+    private bool TrySendNext(ulong node, Progress progress, bool evenIfEmpty)
+    {
         var before = progress.Next - 1;
         if (_log.TermAt(before) is not { } term || progress.Next < _log.First)
         {
@@ -977,6 +976,18 @@ internal sealed class RaftNode
         if (ProgressOf(node) is { State: ProgressState.Replicate } progress)
         {
             progress.BecomeProbe();
+        }
+    }
+
+    /// <summary>Sends a follower all entries that it wasn't sent yet, even if its window is full.</summary>
+    /// <remarks>The entries then arrive even if the log is compacted. The caller must bound their size.</remarks>
+    public void SendRemaining(ulong node)
+    {
+        EnsureNoPendingReady();
+        while (ProgressOf(node) is { State: ProgressState.Replicate } progress
+            && TrySendNext(node, progress, evenIfEmpty: false))
+        {
+            // Each iteration fills one message.
         }
     }
 

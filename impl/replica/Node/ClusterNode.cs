@@ -96,7 +96,6 @@ internal sealed class ClusterNode : ICluster
         var retirement = new RemovedMemberShutdown(Id, _machine.Membership, options);
         _applier = new Applier(_raft, _machine, parts, _proposals, _links, retirement, _refusals);
         _status = ReadStatus(wasJoining: !parts.IsClusterNew);
-        var pacing = new FollowerPacing(_raft, options, parts.Time);
         _loop = new NodeLoop(options, parts.Time)
         {
             Raft = _raft,
@@ -111,8 +110,8 @@ internal sealed class ClusterNode : ICluster
             Leases = new LeaderLeases(_raft, parts.Lessor, options, _proposals, _mailbox, _supervisor),
             Checkpointer = new LeaseCheckpointer(_raft, _machine, options),
             Snapshots = _snapshots,
-            Backlog = new LogBacklog(_raft, _snapshots, pacing, parts.Memory.Plan.BacklogBytes),
-            Pacing = pacing,
+            Backlog = new LogBacklog(_raft, _snapshots, parts.Memory.Plan.BacklogBytes),
+            Forwarded = new ForwardedWrites(_raft, _machine, options, _links),
             Defragmenter = new Defragmenter(_raft, _machine, parts.Storage, _snapshots, _mailbox.Wake),
             Leadership = _leadership,
             Reconfig = new ReconfigChecks(_raft, options),

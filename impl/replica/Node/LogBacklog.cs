@@ -1,20 +1,18 @@
 using Vigil.Raft;
 using Vigil.Server.Memory;
-using Vigil.Server.Node.Leading;
 using Vigil.Server.Node.Machine;
 
 namespace Vigil.Server.Node;
 
 /// <summary>
-/// Holds new entries back while the log grows faster than it is committed, than snapshots free it, or than a waiting
-/// follower receives it. Used by the node's loop only.
+/// Holds new entries back while the log grows faster than it is committed, or than snapshots free it. Used by the
+/// node's loop only.
 /// </summary>
 /// <remarks>The entries keep their reservations, so the backpressure reaches the clients.</remarks>
 /// <param name="raft">Has the log.</param>
 /// <param name="snapshots">Frees the log.</param>
-/// <param name="pacing">Tracks the waiting followers.</param>
 /// <param name="maxBytes">See <see cref="MemoryPlan.BacklogBytes"/>.</param>
-internal sealed class LogBacklog(RaftNode raft, SnapshotSaver snapshots, FollowerPacing pacing, long maxBytes)
+internal sealed class LogBacklog(RaftNode raft, SnapshotSaver snapshots, long maxBytes)
 {
     private readonly Queue<INodeMail> _held = new();
 
@@ -69,8 +67,6 @@ internal sealed class LogBacklog(RaftNode raft, SnapshotSaver snapshots, Followe
                 _roomBytes -= raft.Log[index].Size;
             }
         }
-
-        _roomBytes = Math.Min(_roomBytes, pacing.MeasureRoom());
     }
 
     private static long BytesOf(INodeMail mail) => mail switch

@@ -60,7 +60,7 @@ internal sealed class NodeLoop
 
     public required LogBacklog Backlog { get; init; }
 
-    public required FollowerPacing Pacing { get; init; }
+    public required ForwardedWrites Forwarded { get; init; }
 
     public required Defragmenter Defragmenter { get; init; }
 
@@ -199,7 +199,7 @@ internal sealed class NodeLoop
             case PeerMessage peer: Step(peer); break;
             case PeerContact contact: Answer(contact); break;
             case PeerMet met: Links.Meet(met.Peer); break;
-            case PeerUnreachable lost: ReportUnreachable(lost.Member); break;
+            case PeerUnreachable lost: Raft.ReportUnreachable(lost.Member); break;
             case SnapshotSent sent: End(sent); break;
             case StorageFailed failed: throw failed.ToException();
             case SegmentsCompacted: Snapshots.Prepared(); break;
@@ -221,16 +221,11 @@ internal sealed class NodeLoop
 
     private void Answer(PeerContact contact)
     {
+        Proposals.Rejected(contact.RejectedWrites);
         if (Raft.ReportContact(contact.Member, contact.Term))
         {
             Links.Contact(contact.Member, contact.Term);
         }
-    }
-
-    private void ReportUnreachable(ulong member)
-    {
-        Raft.ReportUnreachable(member);
-        Pacing.Remove(member);
     }
 
     /// <remarks>A report from an earlier term is ignored: another snapshot may be on its way by now.</remarks>
@@ -267,14 +262,19 @@ internal sealed class NodeLoop
             _received.Add(pin);
         }
 
-        if (PeerAdmission.Step(mail) is { } reason)
+        if (Forwarded.Admit(mail) is not { } admitted)
+        {
+            return;
+        }
+
+        if (PeerAdmission.Step(admitted) is { } reason)
         {
             Refusals.Add(reason, isForged: true);
             mail.Stream?.Refuse(reason);
         }
-        else if (mail.Message.Kind == MessageKind.Propose)
+        else
         {
-            Pacing.Add(mail.Message.From);
+            Forwarded.SendBack(admitted.Message);
         }
     }
 

@@ -35,7 +35,11 @@ internal sealed record PeerMessage(Message Message, PeerStream? Stream, long Rev
 internal sealed record PeerMet(Api.Member Peer) : INodeMail;
 
 /// <summary>Another member is alive in a term. See <see cref="PeerLinks"/>.</summary>
-internal sealed record PeerContact(ulong Member, long Term) : INodeMail;
+internal sealed record PeerContact(ulong Member, long Term) : INodeMail
+{
+    /// <summary>The sequences of this member's proposals that the other member will never append.</summary>
+    public IReadOnlyList<ulong> RejectedWrites { get; init; } = [];
+}
 
 /// <summary>Messages to a member were lost.</summary>
 internal sealed record PeerUnreachable(ulong Member) : INodeMail;

@@ -92,6 +92,11 @@ internal sealed class PeerLink(
     /// <summary>Sends an empty batch with a term, unless a message is already waiting.</summary>
     public void Contact(long term) => _waiting.Add(new Message { Kind = Placeholder, To = 0, Term = term }, limit: 1);
 
+    /// <summary>Sends a contact that rejects a forwarded write.</summary>
+    public void RejectWrite(long term, ulong sequence) => _waiting.Add(
+        new Message { Kind = Placeholder, To = 0, Term = term, Reject = true, Context = unchecked((long)sequence) },
+        options.MaxProposals);
+
     public void Stop()
     {
         _ending.Cancel();
@@ -254,6 +259,11 @@ internal sealed class PeerLink(
             if (message.Kind == Placeholder)
             {
                 batch.ContactTerm = message.Term;
+                if (message.Reject)
+                {
+                    batch.RejectedWrites.Add(unchecked((ulong)message.Context));
+                }
+
                 continue;
             }
 

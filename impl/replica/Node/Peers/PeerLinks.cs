@@ -142,26 +142,10 @@ internal sealed class PeerLinks(
     }
 
     /// <summary>Tells a member that this member is alive in a term, ahead of the entries that wait.</summary>
-    public void Contact(ulong id, long term)
-    {
-        if (!_contactLinks.ContainsKey(id) && _links.TryGetValue(id, out var main))
-        {
-            main.ContactInvoker ??= parts.Connector.Connect(main.Member);
-            var link = new PeerLink(cluster, _self, main.Member, main.ContactInvoker, options, parts.Time)
-            {
-                Verification = machine.Verification,
-                Observer = parts.Observer,
-            };
-            _contactLinks.Add(id, new ContactLink(link));
-            supervisor.Keep("peer.contact", link.RunAfterPauseAsync, options.ElectionTimeout, parts.Time, link.Ending);
-        }
+    public void Contact(ulong id, long term) => OpenContacts(id)?.Contact(term);
 
-        if (_contactLinks.TryGetValue(id, out var contact))
-        {
-            contact.IdleTicks = 0;
-            contact.Link.Contact(term);
-        }
-    }
+    /// <summary>Tells a follower that its write is not appended, ahead of the entries that wait.</summary>
+    public void RejectWrite(ulong id, long term, ulong sequence) => OpenContacts(id)?.RejectWrite(term, sequence);
 
     /// <summary>Counts a tick, and closes the links that had no contact to send for an election timeout.</summary>
     public void CloseIdleContacts()
@@ -231,6 +215,26 @@ internal sealed class PeerLinks(
         };
         _links.Add(member.ID, link);
         supervisor.Keep("peer.send", link.RunAsync, options.ElectionTimeout, parts.Time, link.Ending);
+    }
+
+    /// <summary>Returns the link for the contacts with a member; null if the member is unknown.</summary>
+    private PeerLink? OpenContacts(ulong id)
+    {
+        if (!_contactLinks.ContainsKey(id) && _links.TryGetValue(id, out var main))
+        {
+            main.ContactInvoker ??= parts.Connector.Connect(main.Member);
+            var link = new PeerLink(cluster, _self, main.Member, main.ContactInvoker, options, parts.Time)
+            {
+                Verification = machine.Verification,
+                Observer = parts.Observer,
+            };
+            _contactLinks.Add(id, new ContactLink(link));
+            supervisor.Keep("peer.contact", link.RunAfterPauseAsync, options.ElectionTimeout, parts.Time, link.Ending);
+        }
+
+        var contact = _contactLinks.GetValueOrDefault(id);
+        contact?.IdleTicks = 0;
+        return contact?.Link;
     }
 
     private void End(PeerLink link)

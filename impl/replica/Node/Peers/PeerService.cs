@@ -41,7 +41,8 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
                 if (batch.ContactTerm != 0)
                 {
                     // The sender cancels an idle stream of contacts, which must not count as a failure.
-                    node.ReceiveContact(new PeerContact(batch.Sender.ID, batch.ContactTerm));
+                    node.ReceiveContact(
+                        new PeerContact(batch.Sender.ID, batch.ContactTerm) { RejectedWrites = batch.RejectedWrites });
                     continue;
                 }
 

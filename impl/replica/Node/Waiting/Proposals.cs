@@ -192,6 +192,18 @@ internal sealed class Proposals
         }
     }
 
+    /// <summary>Fails the proposals that the leader has rejected, because this member is too far behind.</summary>
+    public void Rejected(IReadOnlyList<ulong> sequences)
+    {
+        foreach (var sequence in sequences)
+        {
+            if (_proposed.Remove(sequence, out var pending))
+            {
+                pending.TrySetException(EtcdErrors.RequestTooManyRequests.ToException());
+            }
+        }
+    }
+
     private async ValueTask<ApplyResult> ProposeAsync(
         PendingProposal pending, TimeSpan timeout, CancellationToken cancellationToken)
     {

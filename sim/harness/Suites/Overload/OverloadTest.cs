@@ -13,6 +13,7 @@ internal static class OverloadTest
         ("SlowUploads", SlowClientScenarios.UploadAsync),
         ("OneConnection", SlowClientScenarios.ShareConnectionAsync),
         ("SlowFollower", SlowFollowerScenario.RunAsync),
+        ("FallingFollower", SlowFollowerScenario.FallBehindAsync),
         ("Shortage", ShortageScenarios.WaitForMemoryAsync),
         ("KeptFiles", ShortageScenarios.DefragmentAsync),
         ("Cancellation", CancellationScenario.RunAsync),
