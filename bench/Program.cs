@@ -13,8 +13,8 @@ switch (args)
         return await DurableCommand.RunAsync(rest);
     case ["budget", var vigil] when File.Exists(vigil):
         return await Budget.CheckAsync(Plan.Of(vigil, rounds: 1)) ? 0 : 1;
-    case ["overload", var vigil] when File.Exists(vigil):
-        return await Overload.CheckAsync(Plan.Of(vigil, rounds: 1)) ? 0 : 1;
+    case ["overload", var vigil, .. var flags] when File.Exists(vigil) && flags is [] or ["--one-connection"]:
+        return await Overload.CheckAsync(Plan.Of(vigil, rounds: 1), sharesConnection: flags is [_]) ? 0 : 1;
     case var names when names.All(Benchmarks.All.ContainsKey):
         foreach (var name in names.Length > 0 ? names : [.. Benchmarks.All.Keys])
         {
@@ -30,7 +30,7 @@ switch (args)
               versus <vigil.dll> [rounds] [part of a name]: compares reads, writes and watches with etcd
               durable <vigil.dll> [rounds] [part] [members]: compares durable members with etcd's
               budget <vigil.dll>: checks three members under --memory-budget; needs 15 GB of disk
-              overload <vigil.dll>: checks such members under 300 clients; needs 10 GB of disk
+              overload <vigil.dll> [--one-connection]: checks such members under 300 clients; needs 10 GB of disk
             """);
         return 1;
 }

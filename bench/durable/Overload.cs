@@ -23,8 +23,10 @@ internal static class Overload
     private static readonly ByteString LastKey = Key("last");
 
     /// <summary>Prints what was served and rejected, and the peak of memory.</summary>
+    /// <param name="plan">The program to run.</param>
+    /// <param name="sharesConnection">Whether all clients of a member share one HTTP/2 connection.</param>
     /// <returns>Whether the members stayed within the budget, failed no request, and delivered all events.</returns>
-    public static async Task<bool> CheckAsync(Plan plan)
+    public static async Task<bool> CheckAsync(Plan plan, bool sharesConnection)
     {
         using var cluster = Cluster.OfVigil(
             plan, members: 3, "--memory-budget", $"{BudgetBytes}", "--quota-backend-bytes", "-1");
@@ -38,13 +40,13 @@ internal static class Overload
             await kv.PutAsync(new() { Key = Key($"data/{i}"), Value = Value });
         }
 
-        Console.WriteLine("| request | served | rejected | failed | seconds | peak so far, MiB |");
-        Console.WriteLine("| --- | ---: | ---: | ---: | ---: | ---: |");
+        Console.WriteLine("| request | served | rejected | failed | seconds | seconds to catch up | peak so far, MiB |");
+        Console.WriteLine("| --- | ---: | ---: | ---: | ---: | ---: | ---: |");
         var isRight = true;
         foreach (var (name, request) in CreateRequests())
         {
-            isRight &= await FloodAsync(cluster, $"{name}, gRPC", request, isJson: false);
-            isRight &= await FloodAsync(cluster, $"{name}, JSON", request, isJson: true);
+            isRight &= await FloodAsync(cluster, $"{name}, gRPC", request, isJson: false, sharesConnection);
+            isRight &= await FloodAsync(cluster, $"{name}, JSON", request, isJson: true, sharesConnection);
         }
 
         var written = (await kv.PutAsync(new() { Key = LastKey })).Header.Revision - 1;
@@ -76,12 +78,15 @@ internal static class Overload
         static Request Put(PutRequest put) => Encode("Put", "kv/put", put);
     }
 
-    private static async Task<bool> FloodAsync(Cluster cluster, string name, Request request, bool isJson)
+    private static async Task<bool> FloodAsync(
+        Cluster cluster, string name, Request request, bool isJson, bool sharesConnection)
     {
+        // The wrapper keeps gRPC from opening a connection for each channel.
+        using var shared = sharesConnection ? new SharedHandler() : null;
         var history = new WatchCreateRequest { Key = Key("data/"), RangeEnd = Key("data0"), StartRevision = 1 };
         var watch = Encode("Watch", "watch", new WatchRequest { CreateRequest = history });
         var clients = Enumerable.Range(0, StalledReaders + Clients)
-            .Select(i => new OverloadClient(cluster.Members[i % cluster.Members.Count], isJson)).ToList();
+            .Select(i => new OverloadClient(cluster.Members[i % cluster.Members.Count], isJson, shared)).ToList();
         for (var i = 0; i < StalledReaders; i++)
         {
             clients[i].Stall(i % 10 == 0 ? Range(limit: 10) : watch);
@@ -92,6 +97,11 @@ internal static class Overload
         var seconds = Stopwatch.GetElapsedTime(begin).TotalSeconds;
         clients.ForEach(static client => client.Dispose());
 
+        // The majority doesn't wait for the slowest member, which must catch up before it can serve the next flood.
+        begin = Stopwatch.GetTimestamp();
+        await cluster.AwaitAsync();
+        var catchUp = Stopwatch.GetElapsedTime(begin).TotalSeconds;
+
         var served = errors.Count(static error => error is null);
         var failures = errors.OfType<string>()
             .Where(static error => error != EtcdErrors.RequestTooManyRequests.Message).ToList();
@@ -99,7 +109,7 @@ internal static class Overload
         var peak = cluster.Members.Max(static member => member.PeakBytes);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"| {name} | {served} | {rejected} | {failures.Count} | {seconds:0.0} | {peak >> 20} |"));
+            $"| {name} | {served} | {rejected} | {failures.Count} | {seconds:0.0} | {catchUp:0.0} | {peak >> 20} |"));
         foreach (var (error, count) in failures.CountBy(static error => error))
         {
             Console.Error.WriteLine($"FAILED {count} times: {error}");
@@ -145,5 +155,20 @@ internal static class Overload
         }
 
         return revision - 1;
+    }
+
+    private sealed class SharedHandler : HttpMessageHandler
+    {
+        private readonly HttpMessageInvoker _connections = new(new SocketsHttpHandler());
+
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken) =>
+            _connections.SendAsync(request, cancellationToken);
+
+        protected override void Dispose(bool disposing)
+        {
+            _connections.Dispose();
+            base.Dispose(disposing);
+        }
     }
 }

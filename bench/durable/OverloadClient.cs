@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
@@ -7,14 +8,17 @@ using Vigil.Api;
 
 namespace Vigil.Bench.Durable;
 
-/// <summary>A client with its own connection to one member, over gRPC or JSON.</summary>
-internal sealed class OverloadClient(Server member, bool isJson) : IDisposable
+/// <summary>A client of one member, over gRPC or JSON.</summary>
+/// <param name="member">The member.</param>
+/// <param name="isJson">Whether to use the JSON gateway.</param>
+/// <param name="shared">Has one HTTP/2 connection to each member; null if the client has its own connection.</param>
+internal sealed class OverloadClient(Server member, bool isJson, HttpMessageHandler? shared) : IDisposable
 {
     private static readonly JsonFormatter Json = new(JsonFormatter.Settings.Default.WithPreserveProtoFieldNames(true));
 
-    private readonly HttpClient _http = new();
-    private readonly GrpcChannel _channel =
-        GrpcChannel.ForAddress(member.Url, new GrpcChannelOptions { MaxReceiveMessageSize = null });
+    private readonly HttpClient _http = shared is null ? new() : new(shared, disposeHandler: false);
+    private readonly GrpcChannel _channel = GrpcChannel.ForAddress(
+        member.Url, new GrpcChannelOptions { MaxReceiveMessageSize = null, HttpHandler = shared });
 
     private IDisposable? _stalled;
 
@@ -87,6 +91,11 @@ internal sealed class OverloadClient(Server member, bool isJson) : IDisposable
     {
         using var post = new HttpRequestMessage(HttpMethod.Post, $"{member.Url}/v3/{request.Path}");
         post.Content = new ByteArrayContent(request.Text);
+        if (shared is not null)
+        {
+            (post.Version, post.VersionPolicy) = (HttpVersion.Version20, HttpVersionPolicy.RequestVersionExact);
+        }
+
         var response = await _http.SendAsync(post, HttpCompletionOption.ResponseHeadersRead);
         _stalled = response;
         return response;

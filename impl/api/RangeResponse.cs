@@ -3,6 +3,6 @@ namespace Vigil.Api;
 /// <content>The server's alternative to message objects for the pairs.</content>
 public sealed partial class RangeResponse
 {
-    /// <summary>Pairs that only the server's marshaller sends, in place of <see cref="Kvs"/>; usually null.</summary>
-    internal IEncodedFields? EncodedKvs { get; set; }
+    /// <summary>Pairs that only the server's encoders send, in place of <see cref="Kvs"/>; usually null.</summary>
+    internal IUnreadPairs? UnreadKvs { get; set; }
 }

@@ -30,6 +30,9 @@ internal sealed record StoreScale
         MergedBytes = 1,
     };
 
+    /// <summary>The bytes of a response that are encoded at a time. At least 1.</summary>
+    public int PieceBytes { get; init; } = 64 << 10;
+
     /// <summary>The number of revisions in a chunk of the index by revision. At least 1.</summary>
     public int HistoryChunk { get; init; } = 1024;
 

@@ -201,9 +201,8 @@ public sealed class WatchableStore
     /// <summary>Like the public overload, but reserves memory before it reads values.</summary>
     /// <param name="op">The request.</param>
     /// <param name="memory">Null for no limit.</param>
-    /// <param name="sink">Receives the pairs in place of the result. The sort target must be the key.</param>
     /// <exception cref="MemoryBusyException">The memory is in use.</exception>
-    internal Result<RangeResult> Range(RangeOp op, IResponseMemory? memory, IPairSink? sink = null)
+    internal Result<RangeResult> Range(RangeOp op, IResponseMemory? memory)
     {
         ArgumentNullException.ThrowIfNull(op);
         using var pin = Pins.Take();
@@ -226,8 +225,6 @@ public sealed class WatchableStore
                     }
 
                     found = begun.Value;
-                    found.Sink = sink;
-                    sink?.Reset();
                     size.Reset();
                 }
 
@@ -238,13 +235,7 @@ public sealed class WatchableStore
         }
 
         var result = found.Arrange(values, size);
-        if (size.IsBusy)
-        {
-            sink?.Reset();
-            throw new MemoryBusyException();
-        }
-
-        return result;
+        return size.IsBusy ? throw new MemoryBusyException() : result;
     }
 
     /// <summary>Compacts history, so that revisions before <paramref name="revision"/> can no longer be read.</summary>

@@ -4,10 +4,10 @@ namespace Vigil.Seams;
 /// <remarks>Any thread may use <see cref="StalledFor"/> and <see cref="Abort"/>.</remarks>
 internal interface ICallTransport
 {
-    /// <summary>How many times its size a response takes until it is sent; at most 4.</summary>
-    int ResponseCopies { get; }
+    /// <summary>Whether responses are serialized to an <see cref="IPacedWriter"/>.</summary>
+    bool IsPaced { get; }
 
-    /// <summary>How long the call has waited for its client without progress; zero if it doesn't wait.</summary>
+    /// <inheritdoc cref="TransferMeter.Lag"/>
     TimeSpan StalledFor { get; }
 
     /// <summary>The response stream; null if the responses are not sent as Protocol Buffers.</summary>

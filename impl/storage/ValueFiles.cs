@@ -139,7 +139,7 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
     {
         var (oldest, next) = pins.Numbers;
         var named = latest.Segments.Select(static state => state.Segment.Number).ToHashSet();
-        var (kept, unused) = (pins.FindKeptFiles(), new List<ValueFile>());
+        var (kept, unused, obsolete) = (pins.FindKeptFiles(), new List<ValueFile>(), new HashSet<long>());
         lock (_gate)
         {
             foreach (var file in _files.Values.Where(file => !named.Contains(file.Number)))
@@ -152,12 +152,17 @@ internal sealed class ValueFiles(IDisk disk, AtomicFileWriter atomicWriter) : ID
                 {
                     unused.Add(file);
                 }
+                else if (kept.Contains(file.Number))
+                {
+                    obsolete.Add(file.Number);
+                }
             }
 
             unused.ForEach(file => _files.Remove(file.Number));
             _closed += unused.Count;
         }
 
+        pins.ReportObsolete(obsolete);
         unused.ForEach(static file => file.Dispose());
         return [.. unused.Select(static file => file.Name)];
     }

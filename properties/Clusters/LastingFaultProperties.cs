@@ -1,5 +1,6 @@
 using Vigil.Properties.Support;
 using Vigil.Sim.Harness.Suites;
+using Vigil.Sim.Harness.Suites.Overload;
 using Xunit;
 
 namespace Vigil.Properties.Clusters;
@@ -12,9 +13,17 @@ public sealed class LastingFaultProperties
     public void Failover_repair_and_containment_do_not_wait_for_a_fault_to_heal() =>
         SuiteCatalog.LastingFaults.Check(executions: 25);
 
+    public static TheoryData<string> Overloads => [.. SuiteCatalog.Overload.Scopes];
+
+    [Theory]
+    [MemberData(nameof(Overloads))]
+    [Trait("Category", "Slow")]
+    public void A_healthy_client_is_served_in_time(string scope) => SuiteCatalog.Overload.Check(executions: 15, scope);
+
     [Fact]
     [Trait("Category", "Slow")]
-    public void A_client_that_reads_is_served_under_overload() => SuiteCatalog.Overload.Check(executions: 15);
+    public void No_call_leaks_wherever_it_is_canceled() => Assert.All(CancellationScenario.Methods, method =>
+        (SuiteCatalog.Overload with { Test = world => CancellationScenario.RunAsync(world, method) }).Check(2));
 
     [Fact]
     [Trait("Category", "Long")]
@@ -22,5 +31,5 @@ public sealed class LastingFaultProperties
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Overload_in_a_long_search() => SuiteCatalog.Overload.Check(executions: 400);
+    public void Overload_in_a_long_search() => SuiteCatalog.Overload.Check(executions: 1_000);
 }

@@ -14,6 +14,12 @@ internal sealed class AnswerSize(StoreOptions options, IResponseMemory? memory)
     /// <summary>The bytes that the answer may still take.</summary>
     public long RoomBytes => options.AnswerBytesMax - _bytes;
 
+    /// <inheritdoc cref="StoreScale.PieceBytes"/>
+    public int PieceBytes => options.Scale.PieceBytes;
+
+    /// <inheritdoc cref="IResponseMemory.CanPin"/>
+    public bool CanPin => memory?.CanPin == true;
+
     /// <summary>Checks that there is room for memory that is only needed for a moment.</summary>
     /// <exception cref="InsufficientMemoryException">There is none.</exception>
     public void Check(long bytes)
@@ -33,6 +39,15 @@ internal sealed class AnswerSize(StoreOptions options, IResponseMemory? memory)
         Check(bytes);
         _bytes += bytes;
         IsBusy |= memory?.TryReserve(bytes) == false;
+        return !IsBusy;
+    }
+
+    /// <summary>Like the other overload, for a part whose values are read while they are sent.</summary>
+    public bool TryAdd(long bytes, PinnedPairs pairs)
+    {
+        Check(bytes);
+        _bytes += bytes;
+        IsBusy |= memory?.TryPin(pairs) != true;
         return !IsBusy;
     }
 

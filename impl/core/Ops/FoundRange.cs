@@ -32,9 +32,6 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
     /// <summary>The keys to visit after the limit, before counting them by the index would have been faster.</summary>
     public long Beyond { get; set; }
 
-    /// <summary>Receives the pairs in place of the result. The sort target must be the key.</summary>
-    public IPairSink? Sink { get; set; }
-
     /// <summary>Whether the search runs from the last key to the first key.</summary>
     public bool IsBackward => _sorter is null && op.SortOrder == SortOrder.Descend && !op.Range.IsSingle;
 
@@ -45,7 +42,7 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
     public bool IsPastLimit => _matches > Keep;
 
     /// <summary>Whether <see cref="EndStep"/> empties <see cref="Entries"/>.</summary>
-    public bool IsStreamed => Sink is not null || _sorter is not null;
+    public bool IsStreamed => _sorter is not null;
 
     /// <summary>Counts the next key of the range, and collects its version if the result may need it.</summary>
     public void Add(in IndexEntry entry)
@@ -57,20 +54,12 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
         }
     }
 
-    /// <summary>Passes the versions of a step to the sorter or the sink. Call it outside the store's lock.</summary>
+    /// <summary>Passes the versions of a step to the sorter. Call it outside the store's lock.</summary>
     public void EndStep(ValueReader reader, AnswerSize size)
     {
-        _sorter?.Add(CollectionsMarshal.AsSpan(Entries), reader, size);
-        if (Sink is not null && size.TryAdd(BytesOf(Entries)))
+        if (_sorter is not null)
         {
-            foreach (ref var entry in CollectionsMarshal.AsSpan(Entries))
-            {
-                Sink.Add(new PairView(entry, op.KeysOnly ? default : reader.Borrow(entry).Span));
-            }
-        }
-
-        if (IsStreamed)
-        {
+            _sorter.Add(CollectionsMarshal.AsSpan(Entries), reader, size);
             Entries.Clear();
         }
     }
@@ -78,23 +67,39 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
     /// <summary>Copies a search that has not begun, so that it can be repeated.</summary>
     public FoundRange Copy() => new(op, now, before) { Beyond = Beyond };
 
-    /// <summary>Reads the values of the result, after the last step. Must be called only once.</summary>
+    /// <summary>Reads or pins the values of the result, after the last step. Must be called only once.</summary>
     /// <exception cref="InsufficientMemoryException">They don't fit into <paramref name="size"/>.</exception>
-    public RangeResult Arrange(ValueReader reader, AnswerSize size)
+    public RangeResult Arrange(ValueReader reader, AnswerSize size, bool mayPin = true)
     {
         var entries = _sorter?.Sort() ?? Entries;
-        var uncounted = Math.Max(0, BytesOf(entries) - (_sorter?.CountedBytes ?? 0));
-        entries = size.TryAdd(uncounted) ? entries : [];
-        var kvs = new List<KeyValue>(entries.Count);
-        foreach (ref var entry in CollectionsMarshal.AsSpan(entries))
+        var bytes = BytesOf(entries);
+        var uncounted = Math.Max(0, bytes - (_sorter?.CountedBytes ?? 0));
+        IReadOnlyList<KeyValue> kvs;
+        if (mayPin && (entries.Count > 1 || bytes > size.PieceBytes) && size.CanPin)
         {
-            kvs.Add(op.KeysOnly ? entry.With(default) : reader.Read(entry));
+            var pinned = new PinnedPairs(entries, op.KeysOnly, reader, size.PieceBytes);
+            kvs = size.TryAdd(uncounted, pinned) ? pinned : [];
+        }
+        else
+        {
+            kvs = Read(size.TryAdd(uncounted) ? entries : [], reader);
         }
 
         return new RangeResult(now, kvs, Count, More: !op.CountOnly && op.Limit > 0 && _matches > op.Limit);
     }
 
     private static bool IsBound(long max) => max != 0;
+
+    private List<KeyValue> Read(List<IndexEntry> entries, ValueReader reader)
+    {
+        var kvs = new List<KeyValue>(entries.Count);
+        foreach (ref var entry in CollectionsMarshal.AsSpan(entries))
+        {
+            kvs.Add(op.KeysOnly ? entry.With(default) : reader.Read(entry));
+        }
+
+        return kvs;
+    }
 
     private bool PassesFilters(in KeyVersion version) =>
         version.ModRevision >= op.MinModRevision

@@ -88,7 +88,7 @@ internal sealed class UnreadAnswer : IDisposable
             found.EndStep(values, size);
         }
 
-        var range = found.Arrange(values, size);
+        var range = found.Arrange(values, size, mayPin: write is not PutResult);
         return write switch
         {
             PutResult put => put with { PrevKv = range.Kvs is [var previous] ? previous : null },

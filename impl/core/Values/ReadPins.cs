@@ -9,7 +9,7 @@ internal sealed class ReadPins
     /// <summary>Guards the fields below; no other lock is taken while it is held.</summary>
     private readonly object _gate = new();
     private readonly LinkedList<long> _held = [];
-    private readonly LinkedList<HashSet<ValueSegment>> _kept = [];
+    private readonly LinkedList<Keeper> _kept = [];
     private long _taken;
 
     /// <summary>The number of the oldest pin that is held, and that of the next one to be taken.</summary>
@@ -36,12 +36,23 @@ internal sealed class ReadPins
 
     /// <summary>Keeps only the files of some versions, for a reader that takes long. Dispose the result once.</summary>
     /// <remarks>Call it while the pin with which they were found is held.</remarks>
-    public IDisposable Keep(IEnumerable<IndexEntry> entries)
+    /// <param name="entries">The versions.</param>
+    /// <param name="onObsolete">Called repeatedly while a file stays only for such readers; null for none.</param>
+    public IDisposable Keep(IEnumerable<IndexEntry> entries, Action? onObsolete = null)
     {
-        var segments = entries.Select(static entry => entry.Version.Segment).ToHashSet();
+        var segments = new HashSet<ValueSegment>();
+        ValueSegment? previous = null;
+        foreach (var entry in entries)
+        {
+            if (entry.Version.Segment != previous)
+            {
+                segments.Add(previous = entry.Version.Segment);
+            }
+        }
+
         lock (_gate)
         {
-            return new Pin<HashSet<ValueSegment>>(this, _kept.AddLast(segments));
+            return new Pin<Keeper>(this, _kept.AddLast(new Keeper(segments, onObsolete)));
         }
     }
 
@@ -50,9 +61,34 @@ internal sealed class ReadPins
     {
         lock (_gate)
         {
-            return [.. _kept.SelectMany(static segments => segments).Select(static segment => segment.Number)];
+            return [.. _kept.SelectMany(static keeper => keeper.Segments).Select(static segment => segment.Number)];
         }
     }
+
+    /// <summary>The memory of the segments that only <see cref="Keep"/> keeps alive.</summary>
+    public long CountKeptGarbage()
+    {
+        lock (_gate)
+        {
+            var segments = _kept.SelectMany(static keeper => keeper.Segments);
+            return segments.Where(static one => one is { IsInMemory: true, IsDead: true }).Distinct()
+                .Sum(static one => one.Bytes);
+        }
+    }
+
+    /// <summary>Notifies the readers that keep some files from being deleted.</summary>
+    public void ReportObsolete(IReadOnlySet<long> files)
+    {
+        List<Keeper> keepers;
+        lock (_gate)
+        {
+            keepers = [.. _kept.Where(keeper => keeper.Segments.Any(segment => files.Contains(segment.Number)))];
+        }
+
+        keepers.ForEach(static keeper => keeper.OnObsolete?.Invoke());
+    }
+
+    private sealed record Keeper(HashSet<ValueSegment> Segments, Action? OnObsolete);
 
     private sealed class Pin<T>(ReadPins pins, LinkedListNode<T> node) : IDisposable
     {

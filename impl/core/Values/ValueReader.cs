@@ -43,13 +43,48 @@ internal sealed class ValueReader
             return inMemory;
         }
 
-        var bytes = ValueSegment.StoredBytes(entry.Version.Length);
-        _borrowed = bytes > _borrowed.Length ? GC.AllocateUninitializedArray<byte>(bytes) : _borrowed;
-        return ReadInto(_borrowed, entry);
+        return ReadInto(GetBorrowed(ValueSegment.StoredBytes(entry.Version.Length)), entry);
+    }
+
+    /// <summary>Reads a value in pieces, each of which is only valid until the next read.</summary>
+    /// <remarks>The checksum is verified before the last piece is returned.</remarks>
+    public IEnumerable<Bytes> BorrowPieces(IndexEntry entry, int pieceBytes)
+    {
+        var version = entry.Version;
+        var sum = ValueSegment.SumOf(version.Revision, []);
+        var done = 0;
+        while (done < version.Length)
+        {
+            var length = Math.Min(pieceBytes, version.Length - done);
+            var isLast = done + length == version.Length;
+            var buffer = GetBorrowed(ValueSegment.StoredBytes(length));
+            Fill(version.Segment, version.Offset + done, buffer.AsSpan(0, ValueSegment.StoredBytes(length)));
+            sum = StoreHash.Add(sum, buffer.AsSpan(0, length));
+            if (isLast)
+            {
+                CheckSum(entry, sum, buffer.AsSpan(length));
+            }
+
+            done += length;
+            yield return Bytes.Slice(buffer, 0, length);
+        }
     }
 
     /// <summary>Returns the last value of <see cref="Borrow"/> in a form that stays valid.</summary>
     public Bytes Retain(Bytes value) => value.Span.Overlaps(_borrowed) ? Bytes.Copy(value.Span) : value;
+
+    private static void CheckSum(in IndexEntry entry, uint actual, ReadOnlySpan<byte> stored)
+    {
+        if (actual != BinaryPrimitives.ReadUInt32LittleEndian(stored))
+        {
+            var version = entry.Version;
+            throw version.Segment.Damaged(
+                version.Offset, $"the checksum of the value of revision {version.Revision} is wrong", entry.Key);
+        }
+    }
+
+    private byte[] GetBorrowed(int bytes) =>
+        _borrowed = bytes > _borrowed.Length ? GC.AllocateUninitializedArray<byte>(bytes) : _borrowed;
 
     private Bytes ReadInto(byte[] buffer, in IndexEntry entry)
     {
@@ -57,9 +92,8 @@ internal sealed class ValueReader
         var stored = buffer.AsSpan(0, ValueSegment.StoredBytes(version.Length));
         var value = Bytes.Slice(buffer, 0, version.Length);
         Fill(version.Segment, version.Offset, stored);
-        var sum = BinaryPrimitives.ReadUInt32LittleEndian(stored[version.Length..]);
-        return sum == ValueSegment.SumOf(version.Revision, value.Span) ? value : throw version.Segment.Damaged(
-            version.Offset, $"the checksum of the value of revision {version.Revision} is wrong", entry.Key);
+        CheckSum(entry, ValueSegment.SumOf(version.Revision, value.Span), stored[version.Length..]);
+        return value;
     }
 
     private void Fill(ValueSegment segment, long offset, Span<byte> stored)

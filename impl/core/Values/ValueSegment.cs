@@ -25,6 +25,7 @@ internal sealed class ValueSegment
     private const int EntryBytes = 44;
 
     private volatile Buffers? _memory;
+    private volatile bool _isDead;
 
     /// <summary>Creates an empty segment in memory.</summary>
     public ValueSegment(int chunkBytes) => _memory = new Buffers(new(chunkBytes), new(chunkBytes));
@@ -55,6 +56,9 @@ internal sealed class ValueSegment
 
     /// <summary>Whether it must be compacted, however little of it is garbage.</summary>
     public bool IsMarked { get; set; }
+
+    /// <summary>Whether the segment is sealed, and none of its versions is needed. Any thread may read it.</summary>
+    public bool IsDead => _isDead;
 
     public bool IsInMemory => _memory is not null;
 
@@ -110,7 +114,7 @@ internal sealed class ValueSegment
         return version;
     }
 
-    public void Seal() => (IsSealed, Dead.Length) = (true, Count);
+    public void Seal() => (IsSealed, Dead.Length, _isDead) = (true, Count, DeadBytes == Bytes);
 
     /// <summary>Marks a version of this segment as no longer needed.</summary>
     public void Free(in IndexEntry entry)
@@ -118,6 +122,7 @@ internal sealed class ValueSegment
         Invariant.Holds(!Dead[entry.Version.Slot], "The version was freed already.");
         Dead[entry.Version.Slot] = true;
         DeadBytes += (long)EntryBytes + entry.Key.Length + StoredBytes(entry.Version.Length);
+        _isDead = IsSealed && DeadBytes == Bytes;
     }
 
     /// <summary>Copies which versions are still needed.</summary>

@@ -65,11 +65,7 @@ internal static class WireBinding
 
         void Write(TResponse message, SerializationContext context)
         {
-            if (message is RangeResponse { EncodedKvs: { } pairs } range)
-            {
-                WriteRange(range, pairs, context);
-            }
-            else
+            if (!PacedEncoder.TrySerialize((IMessage)message, context))
             {
                 method.ResponseMarshaller.ContextualSerializer(message, context);
             }
@@ -92,17 +88,6 @@ internal static class WireBinding
                 throw new RpcException(OutOfMemory);
             }
         }
-    }
-
-    /// <summary>Writes the fields in the order of their numbers, as the generated code does.</summary>
-    private static void WriteRange(RangeResponse range, IEncodedFields pairs, SerializationContext context)
-    {
-        context.SetPayloadLength(checked(range.CalculateSize() + pairs.Length));
-        var output = context.GetBufferWriter();
-        new RangeResponse { Header = range.Header }.WriteTo(output);
-        pairs.MoveTo(output);
-        new RangeResponse { More = range.More, Count = range.Count }.WriteTo(output);
-        context.Complete();
     }
 
     /// <summary>Binds methods so that they reject malformed messages.</summary>

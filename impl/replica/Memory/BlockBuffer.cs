@@ -1,17 +1,38 @@
 using System.Buffers;
+using Vigil.Seams;
 
 namespace Vigil.Server.Memory;
 
 /// <summary>A queue of bytes in pooled blocks. Not thread-safe.</summary>
 /// <remarks>If it is abandoned before it is empty, the garbage collector frees its blocks.</remarks>
-internal sealed class BlockBuffer(BlockPool pool) : IBufferWriter<byte>
+internal sealed class BlockBuffer(BlockPool pool) : IPacedWriter
 {
     private readonly Queue<(byte[] Block, int Count)> _full = new();
     private byte[] _current = [];
     private int _written;
+    private IEnumerator<WriteStep>? _steps;
 
     /// <summary>The bytes that were written and not moved.</summary>
     public long Length { get; private set; }
+
+    /// <summary>Whether steps from <see cref="WriteLater"/> have yet to run.</summary>
+    public bool HasSteps => _steps is not null;
+
+    /// <inheritdoc/>
+    public void WriteLater(IEnumerable<WriteStep> steps) => _steps = steps.GetEnumerator();
+
+    /// <summary>Runs steps until a block is full or the last step has run.</summary>
+    public void Fill()
+    {
+        while (Length < BlockPool.BlockBytes && _steps is not null)
+        {
+            if (!_steps.MoveNext())
+            {
+                _steps.Dispose();
+                _steps = null;
+            }
+        }
+    }
 
     /// <inheritdoc/>
     public void Advance(int count)
@@ -27,16 +48,22 @@ internal sealed class BlockBuffer(BlockPool pool) : IBufferWriter<byte>
     public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     /// <summary>Moves the oldest block's bytes to another writer. The buffer must not be empty.</summary>
-    public void MoveBlockTo(IBufferWriter<byte> target)
+    /// <returns>The number of those bytes.</returns>
+    public int MoveBlockTo(IBufferWriter<byte> target)
     {
-        CloseBlock();
+        if (_full.Count == 0)
+        {
+            CloseBlock();
+        }
+
         var (block, count) = _full.Dequeue();
         Length -= count;
         target.Write(block.AsSpan(0, count));
         pool.Return(block);
+        return count;
     }
 
-    /// <summary>Moves all bytes to another writer.</summary>
+    /// <summary>Moves all bytes that were written so far to another writer.</summary>
     public void MoveTo(IBufferWriter<byte> target)
     {
         while (Length > 0)

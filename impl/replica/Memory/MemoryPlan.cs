@@ -9,20 +9,32 @@ namespace Vigil.Server.Memory;
 /// <param name="HeapBytes">The memory that the process may use.</param>
 internal sealed record MemoryPlan(long HeapBytes)
 {
+    /// <summary>The windows of a connection for the streams that don't wait.</summary>
+    private const int SpareWindows = 8;
+
+    /// <summary>Less than half of the largest window that HTTP/2 allows.</summary>
+    private const long MaxWaitingBytes = 1000L << 20;
+
     /// <summary>A plan under which nothing has to wait.</summary>
     public static MemoryPlan Unlimited { get; } = new(long.MaxValue);
 
     /// <summary>The share of requests, from before their bodies are read until their calls end.</summary>
-    public long RequestBytes => HeapBytes / 16;
+    public long RequestBytes => HeapBytes / 32;
 
     /// <summary>The unread bytes that the transport may buffer for each request; at most Kestrel's default.</summary>
     public int WindowBytes { get; init; } = (int)Math.Clamp(HeapBytes / 2048, 64 << 10, 768 << 10);
 
     /// <summary>The window that the requests of a connection share.</summary>
-    public int ConnectionWindowBytes => (MaxWaitingRequests + 8) * WindowBytes;
+    /// <remarks>
+    /// Kestrel returns credit only after half of this window has been read. Waiting requests must therefore hold less
+    /// than half of it, or they would block the uploads that they wait for.
+    /// </remarks>
+    public int ConnectionWindowBytes =>
+        (int)Math.Min(int.MaxValue, 2L * (MaxWaitingRequests + SpareWindows) * WindowBytes);
 
     /// <summary>The number of requests that may wait, each with a full window.</summary>
-    public int MaxWaitingRequests => (int)Math.Clamp(HeapBytes / 8 / WindowBytes, 8, 2048);
+    public int MaxWaitingRequests =>
+        (int)Math.Clamp(Math.Min(HeapBytes / 8, MaxWaitingBytes) / WindowBytes, 1, 2048);
 
     /// <summary>The share of the writes that this member has proposed and not applied.</summary>
     public long ProposalBytes => HeapBytes / 64;
@@ -51,6 +63,9 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The share of larger responses. It is separate, so that they don't delay the other responses.</summary>
     public long LargeResponseBytes => HeapBytes / 16;
 
+    /// <summary>The compacted values that responses may keep in memory before new responses pay for theirs.</summary>
+    public long KeptGarbageBytes => HeapBytes / 64;
+
     /// <summary>The size of the unused blocks that are kept for responses.</summary>
     public long PooledBytes => Math.Min(64 << 20, HeapBytes / 32);
 
@@ -63,7 +78,7 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>Lowers the limits of a store to what fits.</summary>
     public StoreOptions Limit(StoreOptions store) => store with
     {
-        AnswerBytesMax = HeapBytes / 3,
+        AnswerBytesMax = Math.Min(HeapBytes / 3, int.MaxValue),
         BatchBytesMax = HeapBytes / 1024,
         BufferBytesMax = (int)Math.Min(store.BufferBytesMax, HeapBytes / 64),
         BuffersBytesMax = Math.Min(store.BuffersBytesMax, HeapBytes / 8),

@@ -6,17 +6,18 @@ namespace Vigil.Server.Memory;
 
 /// <summary>A part of a member's memory, which calls reserve before they allocate. Thread-safe.</summary>
 /// <remarks>
-/// Waiting calls are served by self-clocked fair queueing: small reservations overtake large reservations, but can't
-/// starve them. A reservation above the capacity is granted when it is alone. While calls wait, the holders that have
-/// been stalled longest are aborted.
+/// A share that is full borrows free memory. Otherwise calls wait, and are served by self-clocked fair queueing: small
+/// reservations overtake large reservations, but can't starve them. A reservation above the capacity is always granted
+/// when it is alone. While calls wait, the holders that have been stalled longest are aborted.
 /// </remarks>
 /// <param name="capacity">The size of the share in bytes.</param>
 /// <param name="time">The clock; only monotonic time matters.</param>
 /// <param name="report">Called for each rejected or aborted call.</param>
-internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Shortage> report)
+/// <param name="free">The memory to borrow from; null for none.</param>
+internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Shortage> report, FreeMemory? free = null)
 {
-    /// <summary>The time without progress after which a call may be aborted.</summary>
-    public static readonly TimeSpan StallTime = TimeSpan.FromSeconds(2);
+    /// <summary>The <see cref="ICallTransport.StalledFor"/> from which a call may be aborted.</summary>
+    public static readonly TimeSpan StallTime = TimeSpan.FromSeconds(10);
 
     /// <summary>The time after which a waiting call is rejected.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
@@ -24,7 +25,7 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>A longer time between two checks means that the member itself was paused.</summary>
-    private static readonly TimeSpan PauseTime = StallTime / 2;
+    private static readonly TimeSpan PauseTime = TimeSpan.FromSeconds(1);
 
     /// <summary>Guards the fields below; no other lock of the member is taken while it is held.</summary>
     private readonly object _gate = new();
@@ -36,13 +37,13 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
     private long _virtualTime;
     private long _arrivals;
 
-    /// <summary>Looks for stalled holders; null while no call waits.</summary>
+    /// <summary>Looks for free memory and stalled holders; null while no call waits.</summary>
     private ITimer? _timer;
     private long _checkedAt;
     private long? _resumedAt;
 
-    /// <summary>The number of calls that may wait.</summary>
-    public int MaxWaiting { get; init; } = int.MaxValue;
+    /// <summary>The number of calls that may wait. Set it before the first call.</summary>
+    public int MaxWaiting { get; set; } = int.MaxValue;
 
     /// <summary>The reserved bytes.</summary>
     public long UsedBytes
@@ -60,7 +61,7 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
     /// <param name="bytes">The amount.</param>
     /// <param name="holder">The call, if its client can delay the release; otherwise null.</param>
     /// <returns>Releases the memory; null if nothing was reserved.</returns>
-    public IDisposable? TryReserve(long bytes, ICallTransport? holder)
+    public Reservation? TryReserve(long bytes, ICallTransport? holder)
     {
         lock (_gate)
         {
@@ -70,12 +71,12 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
 
     /// <summary>Like <see cref="TryReserve"/>, but waits for the memory.</summary>
     /// <exception cref="RpcException">Too many calls wait, or the wait took <see cref="MaxWait"/>.</exception>
-    public ValueTask<IDisposable> ReserveAsync(
+    public ValueTask<Reservation> ReserveAsync(
         long bytes, ICallTransport? holder, CancellationToken cancellationToken) =>
         ReserveAsync(bytes, holder, MaxWait, cancellationToken);
 
     /// <summary>Like the other overload, with another limit on the wait.</summary>
-    public async ValueTask<IDisposable> ReserveAsync(
+    public async ValueTask<Reservation> ReserveAsync(
         long bytes, ICallTransport? holder, TimeSpan maxWait, CancellationToken cancellationToken)
     {
         if (TryReserve(bytes, holder) is { } immediate)
@@ -115,12 +116,22 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
         return EtcdErrors.RequestTooManyRequests.ToException();
     }
 
-    private bool Fits(long bytes) => _usedBytes == 0 || bytes <= capacity - _usedBytes;
+    private bool Fits(long bytes) =>
+        _usedBytes == 0 || bytes <= capacity - _usedBytes || free?.CanLend(LoanFor(bytes)) == true;
+
+    /// <summary>The change of the share's loan if its reserved bytes change by an amount.</summary>
+    private long LoanFor(long bytes) => Math.Max(capacity, _usedBytes + bytes) - Math.Max(capacity, _usedBytes);
+
+    private void AddUsed(long bytes)
+    {
+        free?.Lend(LoanFor(bytes));
+        _usedBytes += bytes;
+    }
 
     private Reservation Grant(Reservation reservation)
     {
         reservation.Place = _holders.AddLast(reservation);
-        _usedBytes += reservation.Bytes;
+        AddUsed(reservation.Bytes);
         reservation.Granted?.TrySetResult();
         return reservation;
     }
@@ -139,7 +150,7 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
             if (_timer is null)
             {
                 _checkedAt = time.GetTimestamp();
-                _timer = time.CreateTimer(_ => AbortStalled(), null, CheckInterval, CheckInterval);
+                _timer = time.CreateTimer(_ => Relieve(), null, CheckInterval, CheckInterval);
             }
 
             GrantWaiting();
@@ -154,10 +165,21 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
             if (reservation.Place is { List: not null } place)
             {
                 _holders.Remove(place);
-                _usedBytes -= reservation.Bytes;
+                AddUsed(-reservation.Bytes);
             }
 
             _waiting.Remove(reservation.Tag);
+            GrantWaiting();
+        }
+    }
+
+    private void Halve(Reservation reservation)
+    {
+        lock (_gate)
+        {
+            var freed = reservation.Place is { List: not null } ? reservation.Bytes / 2 : 0;
+            reservation.Bytes -= freed;
+            AddUsed(-freed);
             GrantWaiting();
         }
     }
@@ -181,12 +203,26 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
         _timer = null;
     }
 
-    private void AbortStalled()
+    /// <summary>Looks for memory for waiting calls, first in the heap and then among the stalled holders.</summary>
+    private void Relieve()
     {
+        if (free is not null && FindNextLoan() is { } loan)
+        {
+            free.PrepareLoan(loan);
+        }
+
         foreach (var holder in TakeStalled())
         {
             report(Shortage.Aborted);
             holder.Abort();
+        }
+    }
+
+    private long? FindNextLoan()
+    {
+        lock (_gate)
+        {
+            return _waiting.Count > 0 ? LoanFor(_waiting.First().Value.Bytes) : null;
         }
     }
 
@@ -195,10 +231,13 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
     {
         lock (_gate)
         {
+            GrantWaiting();
+
             // After a pause of the member, all clients look stalled until the member has served their connections.
             var needed = HasJustResumed() ? 0 : _waiting.Values.Sum(static waiting => waiting.Bytes);
             var live = _holders.Where(static held => !held.IsAborted).ToList();
-            var missing = needed == 0 ? 0 : needed + live.Sum(static held => held.Bytes) - capacity;
+            var available = Math.Max(capacity, _usedBytes) - live.Sum(static held => held.Bytes);
+            var missing = needed - available;
             var stalled = new List<ICallTransport>();
             foreach (var held in live.OrderByDescending(static held => held.Holder?.StalledFor))
             {
@@ -223,10 +262,10 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
         return _resumedAt is { } resumedAt && time.GetElapsedTime(resumedAt, now) < PauseTime;
     }
 
-    /// <summary>Guarded by the lock of its share.</summary>
-    private sealed class Reservation(MemoryShare share, long bytes, ICallTransport? holder) : IDisposable
+    /// <summary>Memory that a call holds or waits for. Its properties are guarded by the lock of its share.</summary>
+    internal sealed class Reservation(MemoryShare share, long bytes, ICallTransport? holder) : IDisposable
     {
-        public long Bytes => bytes;
+        public long Bytes { get; set; } = bytes;
 
         public ICallTransport? Holder => holder;
 
@@ -237,6 +276,9 @@ internal sealed class MemoryShare(long capacity, TimeProvider time, Action<Short
         public LinkedListNode<Reservation>? Place { get; set; }
 
         public bool IsAborted { get; set; }
+
+        /// <summary>Releases half of the memory.</summary>
+        public void Halve() => share.Halve(this);
 
         public void Dispose() => share.Release(this);
     }

@@ -9,52 +9,57 @@ namespace Vigil.Server.Memory;
 /// <remarks>A call never waits while it holds memory for responses, so calls can't deadlock each other.</remarks>
 internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext context) : IResponseMemory, IDisposable
 {
+    /// <summary>How many times their size pairs take if they aren't pinned: the pairs, and their encoding.</summary>
+    private const int Copies = 2;
+
     /// <summary>How often the heap is measured for a response that exceeds its share.</summary>
     private const int HeapChecks = 5;
 
-    private List<IDisposable>? _reservations;
+    private List<MemoryShare.Reservation>? _reservations;
+    private List<IDisposable>? _keptFiles;
     private ICallTransport? _transport;
 
-    /// <summary>The size of the responses that the reservations cover.</summary>
-    private long _coveredBytes;
+    /// <summary>The memory that was requested since the last release, and the memory that is reserved.</summary>
+    private long _requestedCost, _reservedCost;
 
     /// <summary>The time after which a wait for memory fails.</summary>
     public TimeSpan MaxWait { get; init; } = MemoryShare.MaxWait;
 
+    /// <summary>The pins of the store; null if responses need message objects for their pairs.</summary>
+    public ReadPins? Pins { get; init; }
+
     /// <inheritdoc cref="ICallTransport.Output"/>
     public IMessageOutput? Output => IsMetered ? account.TransportOf(context)?.Output : null;
 
-    /// <summary>The size of the responses that were requested since the last release.</summary>
-    public long RequestedBytes { get; private set; }
+    /// <summary>The size of the pairs that were requested since the last release.</summary>
+    public long RequestedBytes => _requestedCost / Copies;
 
     /// <summary>Whether a reservation has failed, so that the caller must call <see cref="WaitAsync"/>.</summary>
     public bool IsBusy { get; private set; }
 
+    /// <inheritdoc/>
+    public bool CanPin => Pins is not null && FindTransport() is { IsPaced: true };
+
     /// <remarks>Locks and elections read single keys through the KV service, in calls that may never end.</remarks>
     private bool IsMetered => context.Method.StartsWith("/etcdserverpb.", StringComparison.Ordinal);
 
+    private long SmallCost => Copies * account.Plan.SmallResponseBytes;
+
     /// <inheritdoc/>
-    public bool TryReserve(long bytes)
+    public bool TryReserve(long bytes) => TryCover(Copies * bytes);
+
+    /// <inheritdoc/>
+    public bool TryPin(PinnedPairs pairs)
     {
-        RequestedBytes += bytes;
-        var isCovered = RequestedBytes <= Math.Max(_coveredBytes, account.Plan.SmallResponseBytes);
-        if (IsBusy || isCovered || FindTransport() is not { } transport)
+        // Values in the store's memory cost nothing, unless earlier responses already keep much compacted memory.
+        var paysForValues = pairs.SharedBytes > SmallCost && Pins?.CountKeptGarbage() > account.Plan.KeptGarbageBytes;
+        if (!TryCover(pairs.OwnBytes + (paysForValues ? pairs.SharedBytes : 0)) || Pins is null)
         {
-            return !IsBusy;
+            return false;
         }
 
-        // A stream adds many small responses between two flushes.
-        var covered = RequestedBytes + account.Plan.SmallResponseBytes;
-        var cost = transport.ResponseCopies * covered;
-        if (cost <= account.Plan.LargeResponseBytes
-            && ShareFor(cost).TryReserve(transport.ResponseCopies * (covered - _coveredBytes), transport) is { } added)
-        {
-            Keep(added, covered);
-            return true;
-        }
-
-        IsBusy = true;
-        return false;
+        (_keptFiles ??= []).Add(pairs.Keep(Pins, AbortIfStalled));
+        return true;
     }
 
     /// <summary>Waits for the memory that was requested. The next calls of <see cref="TryReserve"/> use it.</summary>
@@ -63,30 +68,25 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
         var transport = _transport ?? throw Invariant.Unreachable("No reservation has failed.");
-        var needed = transport.ResponseCopies * RequestedBytes;
+        var needed = _requestedCost;
+        Release();
 
         // The response may grow during the wait.
-        var covered = RequestedBytes + (RequestedBytes / 8);
-        var cost = transport.ResponseCopies * covered;
-        Release();
-
-        // An eighth of the heap stays free for writes.
-        var leftForOthers = account.Plan.HeapBytes - (account.Plan.HeapBytes / 8) - needed;
-        if (leftForOthers > 0)
+        var cost = needed + (needed / 8);
+        Keep(await ShareFor(cost).ReserveAsync(cost, transport, MaxWait, cancellationToken), cost);
+        if (needed > account.Plan.LargeResponseBytes && !await WaitForHeapAsync(needed, cancellationToken))
         {
-            Keep(await ShareFor(cost).ReserveAsync(cost, transport, MaxWait, cancellationToken), covered);
-            if (needed <= account.Plan.LargeResponseBytes || await ShrinksToAsync(leftForOthers, cancellationToken))
-            {
-                return;
-            }
+            Release();
+            account.LargeResponses.Report(Shortage.Rejected);
+            throw new InsufficientMemoryException(
+                $"the response needs {needed} bytes until it is sent, and not enough memory is free; request fewer keys"
+                + " at a time");
         }
-
-        Release();
-        account.LargeResponses.Report(Shortage.Rejected);
-        throw new InsufficientMemoryException(
-            $"the response needs {needed} bytes until it is sent, and not enough memory is free; request fewer keys at"
-            + " a time");
     }
+
+    /// <summary>Releases half of the memory, because either the pairs or their encoding are no longer needed.</summary>
+    /// <remarks>Nothing more may be reserved before the next release.</remarks>
+    public void KeepOneCopy() => _reservations?.ForEach(static reservation => reservation.Halve());
 
     /// <summary>Reads the pairs of a command's result, and waits for memory if necessary.</summary>
     /// <exception cref="RpcException">The pairs don't fit. The status says if the command has written.</exception>
@@ -114,9 +114,9 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
     {
         _reservations?.ForEach(static reservation => reservation.Dispose());
         _reservations?.Clear();
-        _coveredBytes = 0;
-        RequestedBytes = 0;
-        IsBusy = false;
+        _keptFiles?.ForEach(static files => files.Dispose());
+        _keptFiles?.Clear();
+        (_requestedCost, _reservedCost, IsBusy) = (0, 0, false);
     }
 
     /// <inheritdoc/>
@@ -125,6 +125,38 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
     /// <remarks>Callers take <see cref="StatusCode.ResourceExhausted"/> to mean that nothing was written.</remarks>
     private static RpcException LostResponse(string cause) =>
         new(new Status(StatusCode.Unknown, WireBinding.OutOfMemoryFor(cause).Detail));
+
+    private bool TryCover(long cost)
+    {
+        _requestedCost += cost;
+        var isCovered = _requestedCost <= Math.Max(_reservedCost, SmallCost);
+        if (IsBusy || isCovered || FindTransport() is not { } transport)
+        {
+            return !IsBusy;
+        }
+
+        // A stream adds many small responses between two flushes.
+        var total = _requestedCost + SmallCost;
+        if (total <= account.Plan.LargeResponseBytes
+            && ShareFor(total).TryReserve(total - _reservedCost, transport) is { } added)
+        {
+            Keep(added, total);
+            return true;
+        }
+
+        IsBusy = true;
+        return false;
+    }
+
+    /// <summary>A stalled client must not keep the disk space of compacted values. Any thread may call this.</summary>
+    private void AbortIfStalled()
+    {
+        if (_transport is { } transport && transport.StalledFor >= MemoryShare.StallTime)
+        {
+            account.Responses.Report(Shortage.Aborted);
+            transport.Abort();
+        }
+    }
 
     private async Task WaitOrDiscardAsync(CommandResult result)
     {
@@ -144,9 +176,9 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
         }
     }
 
-    private async Task<bool> ShrinksToAsync(long heapBytes, CancellationToken cancellationToken)
+    private async Task<bool> WaitForHeapAsync(long bytes, CancellationToken cancellationToken)
     {
-        for (var check = 1; !account.UsesAtMost(heapBytes); check++)
+        for (var check = 1; account.Free?.HasRoomFor(bytes) == false; check++)
         {
             if (check == HeapChecks)
             {
@@ -159,10 +191,10 @@ internal sealed class ResponseMemory(MemoryAccount account, ServerCallContext co
         return true;
     }
 
-    private void Keep(IDisposable reservation, long coveredBytes)
+    private void Keep(MemoryShare.Reservation reservation, long totalCost)
     {
         (_reservations ??= []).Add(reservation);
-        _coveredBytes = coveredBytes;
+        _reservedCost = totalCost;
     }
 
     private MemoryShare ShareFor(long cost) =>

@@ -6,7 +6,7 @@ internal enum Shortage
     /// <summary>A call was rejected.</summary>
     Rejected,
 
-    /// <summary>A call whose client made no progress was ended.</summary>
+    /// <summary>A call whose client was stalled was ended.</summary>
     Aborted,
 
     /// <summary>A message from another member was dropped.</summary>

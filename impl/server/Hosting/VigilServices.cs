@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -32,7 +33,8 @@ public static class VigilServices
     /// <para>
     /// Map the services with <see cref="VigilEndpoints.MapVigil"/>, and configure Kestrel to listen for HTTP/2. Your
     /// host decides where Kestrel listens. <see cref="VigilServerOptions.ListenClientUrls"/> determines only the URLs
-    /// that the member advertises.
+    /// that the member advertises. The member adjusts Kestrel's HTTP/2 windows to its memory. A stream window that you
+    /// have set stays unchanged.
     /// </para>
     /// <para>
     /// If the host has already registered a <see cref="TimeProvider"/>, an <see cref="IEntropy"/> or an
@@ -67,6 +69,7 @@ public static class VigilServices
         services.AddSingleton<OutOfMemoryCalls>();
         services.AddSingleton<MemoryReporter>();
         services.AddSingleton(static _ => new MemoryPlan(MemoryTrouble.Available));
+        services.AddOptions<KestrelServerOptions>().PostConfigure<MemoryAccount>(SetWindows);
         services.AddSingleton(CreateMemoryAccount);
         services.AddSingleton<MeteredCalls>();
         services.AddSingleton<OpenStreams>();
@@ -106,15 +109,28 @@ public static class VigilServices
         return services;
     }
 
+    /// <summary>Keeps waiting requests from taking much memory, and from blocking their connection.</summary>
+    private static void SetWindows(KestrelServerOptions kestrel, MemoryAccount memory)
+    {
+        var http2 = kestrel.Limits.Http2;
+        if (http2.InitialStreamWindowSize == new Http2Limits().InitialStreamWindowSize)
+        {
+            http2.InitialStreamWindowSize = memory.Plan.WindowBytes;
+        }
+
+        var plan = memory.Plan with { WindowBytes = http2.InitialStreamWindowSize };
+        http2.InitialConnectionWindowSize = Math.Max(http2.InitialConnectionWindowSize, plan.ConnectionWindowBytes);
+        memory.Requests.MaxWaiting = plan.MaxWaitingRequests;
+    }
+
     private static MemoryAccount CreateMemoryAccount(IServiceProvider services)
     {
         var time = services.GetRequiredService<TimeProvider>();
         var reporter = services.GetRequiredService<MemoryReporter>();
-        return new MemoryAccount(services.GetRequiredService<MemoryPlan>(), time, reporter.Report)
+        return new MemoryAccount(services.GetRequiredService<MemoryPlan>(), time, reporter.Report, new LiveHeap(time))
         {
             TransportOf = static call =>
                 (call is HttpCall json ? json.Http : call.GetHttpContext()).Features.Get<HttpTransport>(),
-            UsesAtMost = new LiveHeap(time).IsAtMost,
         };
     }
 

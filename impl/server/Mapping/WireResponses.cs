@@ -1,3 +1,4 @@
+using Google.Protobuf.Collections;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Seams;
@@ -16,23 +17,14 @@ internal static class WireResponses
     public static DeleteRangeResponse ToWire(this DeleteRangeResult delete, ResponseHeader header)
     {
         var response = new DeleteRangeResponse { Header = header, Deleted = delete.Deleted };
-        foreach (var kv in delete.PrevKvs)
-        {
-            response.PrevKvs.Add(kv.ToWire());
-        }
-
+        response.UnreadPrevKvs = AddPairs(delete.PrevKvs, response.PrevKvs);
         return response;
     }
 
-    public static RangeResponse ToWire(this RangeResult range, ResponseHeader header)
+    public static RangeResponse ToWire(this RangeResult range, ResponseHeader? header)
     {
         var response = new RangeResponse { Header = header, Count = range.Count, More = range.More };
-        response.Kvs.Capacity = range.Kvs.Count;
-        foreach (var kv in range.Kvs)
-        {
-            response.Kvs.Add(kv.ToWire());
-        }
-
+        response.UnreadKvs = AddPairs(range.Kvs, response.Kvs);
         return response;
     }
 
@@ -56,6 +48,24 @@ internal static class WireResponses
         Version = kv.Version,
         Lease = kv.Lease,
     };
+
+    /// <summary>Adds pairs to a field, unless they are pinned.</summary>
+    /// <returns>The pinned pairs; otherwise null.</returns>
+    private static WirePairs? AddPairs(IReadOnlyList<Core.KeyValue> pairs, RepeatedField<Api.KeyValue> field)
+    {
+        if (pairs is PinnedPairs pinned)
+        {
+            return new WirePairs(pinned);
+        }
+
+        field.Capacity = pairs.Count;
+        foreach (var kv in pairs)
+        {
+            field.Add(kv.ToWire());
+        }
+
+        return null;
+    }
 
     /// <summary>Inside a transaction, headers only contain the revision.</summary>
     private static ResponseOp ToOp(OpResult result)

@@ -37,15 +37,9 @@ internal sealed class KvService : KV.KVBase
             await _member.Cluster.ConfirmReadAsync(context.CancellationToken);
         }
 
-        var memory = new ResponseMemory(_member.Memory, context);
-        var isList = !op.Range.IsSingle && !op.IsSorted && !op.IsFiltered;
-        var pairs = isList && _member.EncodesResponses && memory.Output is not null
-            ? new EncodedPairs(_member.Memory.Blocks)
-            : null;
-        var range = (await ReadAsync(op, () => _store.Range(op, memory, pairs), memory, context)).ValueOrThrow();
-        var response = range.ToWire(_member.Header(range.Revision));
-        response.EncodedKvs = pairs;
-        return response;
+        var memory = CreateMemory(context);
+        var range = (await ReadAsync(op, () => _store.Range(op, memory), memory, context)).ValueOrThrow();
+        return range.ToWire(_member.Header(range.Revision));
     }
 
     /// <inheritdoc/>
@@ -59,7 +53,7 @@ internal sealed class KvService : KV.KVBase
         }
 
         var parts = new RangeParts(request.ToOp(), _member.Limits.RequestBytesMax);
-        var memory = new ResponseMemory(_member.Memory, context);
+        var memory = CreateMemory(context);
         while (!parts.IsOver)
         {
             var op = parts.Next;
@@ -137,9 +131,12 @@ internal sealed class KvService : KV.KVBase
         return new CompactionResponse { Header = _member.Header(compact.Revision) };
     }
 
+    private ResponseMemory CreateMemory(ServerCallContext context) =>
+        new(_member.Memory, context) { Pins = _member.EncodesResponses ? _store.Pins : null };
+
     private ValueTask<Result<TxnResult>> ReadAsync(TxnOp op, ServerCallContext context)
     {
-        var memory = new ResponseMemory(_member.Memory, context);
+        var memory = CreateMemory(context);
         return ReadAsync(op, Read, memory, context);
 
         Result<TxnResult> Read()
@@ -186,7 +183,7 @@ internal sealed class KvService : KV.KVBase
             result = await _member.ProposeAsync(new WriteCommand(op), context);
         }
 
-        return (await new ResponseMemory(memory, context).ReadAsync(result)).As<T>();
+        return (await CreateMemory(context).ReadAsync(result)).As<T>();
     }
 
     /// <summary>Checks the values that every member writes again for <c>ignore_value</c>.</summary>

@@ -38,13 +38,13 @@ internal sealed class RangeParts(RangeOp whole, int bytes)
             return (part with { Count = _first.Count }).ToWire(header(_first.Revision));
         }
 
-        var sent = new RangeResponse();
-        sent.Kvs.Add(part.Kvs.Select(kv => kv.ToWire()));
+        var sent = (part with { Count = 0, More = false }).ToWire(header: null);
+        var lastKey = part.Kvs is PinnedPairs pinned ? pinned.Entries[^1].Key : part.Kvs[^1].Key;
         Next = Next with
         {
-            Range = new KeyRange(part.Kvs[^1].Key.Successor(), whole.Range.End),
+            Range = new KeyRange(lastKey.Successor(), whole.Range.End),
             Revision = whole.Revision > 0 ? whole.Revision : _first.Revision,
-            Limit = Math.Min(_left, PairsAfter(sent.CalculateSize())),
+            Limit = Math.Min(_left, PairsAfter(PacedEncoder.SizeOf(sent))),
             SkipsCount = true,
         };
         return sent;

@@ -35,7 +35,13 @@ internal sealed class WatchSender(
             if (await WriteReadyAsync(output, ending) is { } events)
             {
                 stream.ReturnBorrowed();
-                await (output?.FlushAsync(ending) ?? default);
+                var flush = output?.FlushAsync(ending) ?? default;
+                if (!flush.IsCompleted)
+                {
+                    memory.KeepOneCopy();
+                }
+
+                await flush;
                 observer?.Sent(begin, events);
             }
             else if (memory.IsBusy)
@@ -60,6 +66,12 @@ internal sealed class WatchSender(
             ending.ThrowIfCancellationRequested();
             events += response.Events.Length;
             bytes += ResponseBytes + response.EventBytes;
+            if (output is null)
+            {
+                // JSON is encoded as fast as the client reads it.
+                memory.KeepOneCopy();
+            }
+
             if (output is null || !TryEncode(response, header, output))
             {
                 await WriteMessagesAsync(response, ending);

@@ -23,9 +23,9 @@ public sealed class HostStateTests
         .CheckAsync();
 
     [Simulated(Executions = 100)]
-    public Task The_heap_is_measured_before_it_is_compared() => Concurrently
+    public Task Collections_of_the_heap_do_not_overlap() => Concurrently
         .Test(() => new LiveHeap(new SteppedClock()))
-        .Operation(heap => Assert.False(heap.IsAtMost(1)))
+        .Operation(heap => heap.Collect())
         .WithMaxCalls(before: 0, perThread: 1, after: 0)
         .CheckAsync();
 

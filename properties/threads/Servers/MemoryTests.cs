@@ -1,3 +1,6 @@
+using Vigil.Core;
+using Vigil.Seams;
+using Vigil.Server;
 using Vigil.Server.Memory;
 
 namespace Vigil.Properties.Threads.Servers;
@@ -10,16 +13,37 @@ public sealed class MemoryTests
 
     [Simulated(Executions = 500)]
     public Task Every_reservation_is_granted_within_the_capacity_and_released() => Concurrently
-        .Test(() => new MemoryShare(Capacity, TimeProvider.System, static _ => { }))
+        .Test(() => new MemoryShare(Capacity, TimeProvider.System, static _ => { }, new(new FullHeap(), heapBytes: 8)))
         .Operation(Gen.Choose(1, Capacity), (share, bytes) => UseAsync(share, bytes), "Use")
         .Operation(Gen.Choose(1, Capacity), (share, bytes) => GiveUpAsync(share, bytes), "GiveUp")
         .Operation(share => share.TryReserve(bytes: 2, holder: null)?.Dispose(), "TryUse")
+        .Operation(share => HalveAndRelease(share.TryReserve(bytes: 2, holder: null)), "Halve")
         .CheckInvariantAsync(share => share.UsedBytes == 0);
+
+    [Simulated(Executions = 200)]
+    public Task A_transfer_meter_is_linearizable() => Concurrently.Test(() => new TransferMeter(TimeProvider.System))
+        .Operation(Gen.Elements(false, true), (meter, isWaiting) => meter.Record(bytes: 1, isWaiting), "Record")
+        .Operation(meter => meter.Lag >= TimeSpan.Zero, "Lag")
+        .CheckAsync();
+
+    [Simulated(Executions = 200)]
+    public Task Reported_hashes_are_linearizable() => Concurrently.Test(() => new ReportedHashes())
+        .Operation(
+            Gen.Choose(1, 2),
+            (hashes, compacted) => hashes.Stabilize(2, new HashResult(2, (uint)compacted, compacted, 2)).Hash,
+            "Stabilize")
+        .CheckAsync();
 
     [Simulated(Executions = 500)]
     public Task A_block_has_one_user_at_a_time() => Concurrently.Test(() => new BlockPool(2 * BlockPool.BlockBytes))
         .Operation(Gen.Choose(1, 9), (pool, mark) => WriteAndRead(pool, (byte)mark), "WriteAndRead")
         .CheckAsync();
+
+    private static void HalveAndRelease(MemoryShare.Reservation? reservation)
+    {
+        reservation?.Halve();
+        reservation?.Dispose();
+    }
 
     private static async Task UseAsync(MemoryShare share, int bytes)
     {
@@ -43,5 +67,15 @@ public sealed class MemoryTests
         var read = block[0];
         pool.Return(block);
         return read;
+    }
+
+    private sealed class FullHeap : IHeap
+    {
+        public long UsedBytes => int.MaxValue;
+
+        public void Collect()
+        {
+            // There is no garbage.
+        }
     }
 }

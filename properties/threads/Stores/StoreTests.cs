@@ -85,6 +85,8 @@ public sealed class StoreTests
         .Operation(state => { state.Pins.Keep([]); }, "Keep")
         .Operation(Indexes, (state, index) => state.Held[index].Dispose(), "Release")
         .Operation(state => state.Pins.Numbers)
+        .Operation(state => state.Pins.ReportObsolete(new HashSet<long> { 1 }), "ReportObsolete")
+        .Operation(state => state.Pins.CountKeptGarbage())
         .Operation(state => state.Pins.FindKeptFiles())
         .CheckAsync();
 

@@ -46,7 +46,7 @@ public sealed class MemoryShareTests
     [Fact]
     public void Only_the_longest_stall_is_ended_and_only_under_pressure()
     {
-        Client[] clients = [new(TimeSpan.FromSeconds(3)), new(TimeSpan.FromSeconds(9)), new(TimeSpan.FromSeconds(1))];
+        Client[] clients = [new(TimeSpan.FromSeconds(11)), new(TimeSpan.FromSeconds(40)), new(TimeSpan.FromSeconds(9))];
         Assert.All(clients, client => Assert.NotNull(_share.TryReserve(3, client)));
         _time.Advance(TimeSpan.FromHours(1));
         Assert.Empty(_reported);
@@ -91,17 +91,47 @@ public sealed class MemoryShareTests
         Assert.Equal([Shortage.Rejected, Shortage.Rejected], _reported);
     }
 
+    [Fact]
+    public async Task A_full_share_borrows_while_most_of_the_heap_stays_free()
+    {
+        var heap = new Heap { LiveBytes = 10, GarbageBytes = 60 };
+        var share = new MemoryShare(capacity: 10, _time, _reported.Add, new FreeMemory(heap, heapBytes: 80));
+        var stalled = new Client(StalledFor: MemoryShare.StallTime);
+        using var own = share.TryReserve(10, stalled);
+        var borrowing = share.ReserveAsync(20, holder: null, CancellationToken.None).AsTask();
+        Assert.Equal(10, share.UsedBytes);
+
+        _time.Advance(TimeSpan.FromSeconds(1));
+        using var borrowed = await borrowing.WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal(0, stalled.Aborts);
+        Assert.Null(share.TryReserve(1, holder: null));
+
+        borrowed.Halve();
+        Assert.NotNull(share.TryReserve(10, holder: null));
+    }
+
     private static Task AssertRejectedAsync(Task call) =>
         ServedMember.AssertFailsAsync(StatusCode.ResourceExhausted, "etcdserver: too many requests", call);
 
-    private Task<IDisposable> ReserveAsync(long bytes) =>
+    private Task<MemoryShare.Reservation> ReserveAsync(long bytes) =>
         _share.ReserveAsync(bytes, holder: null, CancellationToken.None).AsTask().WaitAsync(TimeSpan.FromMinutes(1));
+
+    private sealed class Heap : IHeap
+    {
+        public long LiveBytes { get; init; }
+
+        public long GarbageBytes { get; set; }
+
+        public long UsedBytes => LiveBytes + GarbageBytes;
+
+        public void Collect() => GarbageBytes = 0;
+    }
 
     private sealed record Client(TimeSpan StalledFor) : ICallTransport
     {
         public int Aborts { get; private set; }
 
-        public int ResponseCopies => 1;
+        public bool IsPaced => false;
 
         public IMessageOutput? Output => null;
 

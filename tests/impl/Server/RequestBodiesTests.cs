@@ -23,14 +23,18 @@ public sealed class RequestBodiesTests
         var upload = new Pipe();
         var http = new DefaultHttpContext { Request = { ContentLength = 1 << 16 } };
         http.Features.Set<IRequestBodyPipeFeature>(new Body(upload.Reader));
-        using var transport = new HttpTransport(http, HttpTransport.GrpcCopies, memory);
+        using var transport = new HttpTransport(http, memory);
         byte[] prefixOf64KiB = [0, 0, 1, 0, 0];
         await upload.Writer.WriteAsync(prefixOf64KiB);
         var stalled = isJson ? bodies.ReceiveJsonAsync(http, transport) : bodies.ReceiveGrpcAsync(http, transport);
 
         var waiting = memory.ReserveRequestAsync(1 << 16, transport: null, CancellationToken.None);
-        time.Advance(MemoryShare.StallTime);
-        time.Advance(MemoryShare.StallTime / 2);
+
+        // A single large step would look like a pause of the member.
+        for (var second = 0; second <= MemoryShare.StallTime.TotalSeconds; second++)
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+        }
 
         await ServedMember.AssertFailsAsync(
             StatusCode.ResourceExhausted,

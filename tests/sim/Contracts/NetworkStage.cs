@@ -15,6 +15,7 @@ using Vigil.Server.Memory;
 using Vigil.Sim.Audit.Wires;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Network;
+using Vigil.Sim.Engine.Network.Flow;
 using Vigil.Sim.Engine.Scheduling;
 using Xunit;
 
@@ -82,7 +83,7 @@ internal sealed record NetworkStage(CallInvoker Client, Machine Machine, Action 
             Watch.BindService(server, service.Streams);
             network.Listen(server);
             var stage = new NetworkStage(
-                network.Connect(client, "server"),
+                network.Connect(client, "server", service.HasFlowControl ? new FlowControl() : null),
                 new Machine(client.Clock, client, client),
                 () => network.Reset("client", "server"));
             var end = client.Spawn("test", () => test(stage));
@@ -106,6 +107,9 @@ internal sealed record NetworkStage(CallInvoker Client, Machine Machine, Action 
 
         /// <summary>Serves a stream until it completes.</summary>
         public StreamHandler OnStream { get; init; } = static (_, _, _) => Task.CompletedTask;
+
+        /// <summary>Whether the simulated connection transfers segments, as a real connection always does.</summary>
+        public bool HasFlowControl { get; init; }
 
         internal ServiceCalls Calls => new(OnCall);
 

@@ -145,8 +145,65 @@ public sealed class TransportTests
             Assert.True(key == response.Kvs[0].Key);
         });
 
+    /// <summary>The transport reports progress in steps, but each step makes up for the wait before it.</summary>
+    [Theory]
+    [BothSides]
+    public Task A_client_that_reads_again_has_no_lag_left(Side side)
+    {
+        var begun = new TaskCompletionSource<ICallTransport>();
+        return RunAsync(
+            side,
+            async (requests, responses, context) =>
+            {
+                await requests.MoveNext();
+                begun.SetResult(TransportOf(context));
+                while (!context.CancellationToken.IsCancellationRequested)
+                {
+                    Encode(OutputOf(context), Large);
+                    await OutputOf(context).FlushAsync(context.CancellationToken);
+                }
+            },
+            async (call, stage) =>
+            {
+                begun = new TaskCompletionSource<ICallTransport>();
+                await call.RequestStream.CompleteAsync();
+                var (transport, pause) = (await begun.Task, TimeSpan.FromMilliseconds(200));
+                for (var round = 0; round < 2; round++)
+                {
+                    while (transport.StalledFor < pause)
+                    {
+                        await Task.Delay(pause / 10, stage.Machine.Clock);
+                    }
+
+                    while (transport.StalledFor >= pause)
+                    {
+                        await ReadIdAsync(call);
+                    }
+                }
+            });
+    }
+
+    /// <summary>Only the stream's own window may fill, so that its connection still carries other calls.</summary>
+    [Theory]
+    [BothSides]
+    public Task Requests_that_are_not_read_make_their_sender_wait(Side side)
+    {
+        var request = new WatchRequest { CreateRequest = new() { Key = ByteString.CopyFrom(new byte[900_000]) } };
+        return RunAsync(
+            side,
+            static (_, _, context) => Task.Delay(Timeout.Infinite, context.CancellationToken),
+            async (call, stage) =>
+            {
+                var write = call.RequestStream.WriteAsync(request);
+                await new KV.KVClient(stage.Client).RangeAsync(new RangeRequest());
+                Assert.False(write.IsCompleted);
+                call.Dispose();
+                await Assert.ThrowsAnyAsync<Exception>(() => write);
+            });
+    }
+
     private static Task RunAsync(Side side, NetworkStage.StreamHandler serve, Func<Call, NetworkStage, Task> test) =>
-        NetworkStage.RunAsync(side, new NetworkStage.Service { OnStream = serve }, async stage =>
+        NetworkStage.RunAsync(side, new NetworkStage.Service { OnStream = serve, HasFlowControl = true }, async stage =>
         {
             using var call = new Watch.WatchClient(stage.Client).Watch();
             await test(call, stage);

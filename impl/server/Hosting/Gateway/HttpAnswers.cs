@@ -1,38 +1,14 @@
-using System.Buffers;
 using System.Text;
-using System.Text.Json;
-using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.WebUtilities;
-using Vigil.Server.Hosting.Transport;
-using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting.Gateway;
 
-/// <summary>Writes responses of the JSON gateway in the format of etcd 3.6.</summary>
+/// <summary>Writes the errors of the JSON gateway in the format of etcd 3.6.</summary>
 /// <remarks>Errors also have the fields of etcd 3.4's, so that its clients can read them.</remarks>
 internal static class HttpAnswers
 {
-    /// <summary>Writes the response of a call.</summary>
-    public static async Task WriteAsync(HttpContext http, IMessage message)
-    {
-        var text = await EncodeAsync(http, message, JsonFormat.Write, http.RequestAborted);
-        AddMetadata(http);
-        http.Response.ContentType = "application/json";
-        http.Response.ContentLength = text.Length;
-        if (http.WebSockets.IsWebSocketRequest)
-        {
-            await SendWholeAsync(http, text, http.RequestAborted);
-        }
-        else
-        {
-            await http.Response.StartAsync(http.RequestAborted);
-            await TransportOf(http).SendAsync(text, http.Response.BodyWriter, http.RequestAborted);
-        }
-    }
-
     /// <summary>Writes the error of a call.</summary>
     public static Task WriteAsync(HttpContext http, Status refusal)
     {
@@ -63,22 +39,8 @@ internal static class HttpAnswers
         await http.Response.Body.WriteAsync(body, http.RequestAborted);
     }
 
-    /// <summary>Writes a message of a stream.</summary>
-    public static async Task WriteLineAsync(HttpContext http, IMessage message, CancellationToken cancellationToken)
-    {
-        if (!http.Response.HasStarted)
-        {
-            AddMetadata(http);
-            http.Response.ContentType = "application/json";
-        }
-
-        var line = await EncodeAsync(http, message, WriteResult, cancellationToken);
-        line.Write("\n"u8);
-        await SendWholeAsync(http, line, cancellationToken);
-    }
-
-    /// <summary>Writes the error with which a stream ends.</summary>
-    public static async Task WriteEndAsync(HttpContext http, Status refusal)
+    /// <summary>Formats the error with which a stream ends, and sets the status if the stream has not begun.</summary>
+    public static ReadOnlyMemory<byte> PrepareEnd(HttpContext http, Status refusal)
     {
         var code = HttpCodeOf(refusal.StatusCode);
         if (!http.Response.HasStarted)
@@ -87,61 +49,19 @@ internal static class HttpAnswers
             http.Response.ContentType = "application/json";
         }
 
-        await http.Response.Body.WriteAsync(
-            JsonFormat.Build(writer =>
-            {
-                writer.WriteStartObject();
-                writer.WriteStartObject("error");
-                writer.WriteNumber("code", (int)refusal.StatusCode);
-                writer.WriteString("message", refusal.Detail);
-                writer.WriteNumber("grpc_code", (int)refusal.StatusCode);
-                writer.WriteNumber("http_code", code);
-                writer.WriteString("http_status", ReasonPhrases.GetReasonPhrase(code));
-                writer.WriteEndObject();
-                writer.WriteEndObject();
-            }),
-            http.RequestAborted);
-    }
-
-    private static void WriteResult(Utf8JsonWriter writer, IMessage message)
-    {
-        writer.WriteStartObject();
-        writer.WritePropertyName("result");
-        JsonFormat.Write(writer, message);
-        writer.WriteEndObject();
-    }
-
-    /// <remarks>Many large responses at once would occupy the thread pool for an election timeout.</remarks>
-    private static async ValueTask<BlockBuffer> EncodeAsync(
-        HttpContext http, IMessage message, Action<Utf8JsonWriter, IMessage> write, CancellationToken cancellationToken)
-    {
-        var transport = TransportOf(http);
-        var isLarge = message.CalculateSize() > BlockPool.BlockBytes;
-        return isLarge && transport.EncodingWork is { } work ? await work.DoAsync(Encode, cancellationToken) : Encode();
-
-        BlockBuffer Encode()
+        return JsonFormat.Build(writer =>
         {
-            var text = transport.CreateBuffer();
-            JsonFormat.Build(text, writer => write(writer, message));
-            return text;
-        }
+            writer.WriteStartObject();
+            writer.WriteStartObject("error");
+            writer.WriteNumber("code", (int)refusal.StatusCode);
+            writer.WriteString("message", refusal.Detail);
+            writer.WriteNumber("grpc_code", (int)refusal.StatusCode);
+            writer.WriteNumber("http_code", code);
+            writer.WriteString("http_status", ReasonPhrases.GetReasonPhrase(code));
+            writer.WriteEndObject();
+            writer.WriteEndObject();
+        });
     }
-
-    /// <summary>Sends a text with one write, since clients take each HTTP chunk for one message.</summary>
-    /// <remarks>The progress of that write is unknown, so the client gets a second for every 4 MiB.</remarks>
-    private static async Task SendWholeAsync(HttpContext http, BlockBuffer text, CancellationToken cancellationToken)
-    {
-        var allowedSeconds = (int)(text.Length >> 22);
-        var whole = new ArrayBufferWriter<byte>(checked((int)text.Length));
-        text.MoveTo(whole);
-        var write = http.Response.BodyWriter.WriteAsync(whole.WrittenMemory, cancellationToken);
-        await TransportOf(http).WaitForClientAsync(write, allowedSeconds);
-    }
-
-    private static HttpTransport TransportOf(HttpContext http) => http.Features.GetRequiredFeature<HttpTransport>();
-
-    private static void AddMetadata(HttpContext http) =>
-        http.Response.Headers["Grpc-Metadata-Content-Type"] = "application/grpc";
 
     private static int HttpCodeOf(StatusCode code) => code switch
     {

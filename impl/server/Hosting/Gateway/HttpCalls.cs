@@ -33,7 +33,7 @@ internal sealed class HttpCalls(CallWatch watch, MeteredCalls metered, AuditInte
             {
                 var request = await ReadAsync<TRequest>(http, kind);
                 var call = new HttpCall(http, method.FullName);
-                await HttpAnswers.WriteAsync(http, (IMessage)await (audit is null
+                await new JsonResponse(http).SendOnlyAsync((IMessage)await (audit is null
                     ? handler(request, call)
                     : audit.UnaryServerHandler(request, call, handler)));
                 return StatusCode.OK;
@@ -51,7 +51,7 @@ internal sealed class HttpCalls(CallWatch watch, MeteredCalls metered, AuditInte
             {
                 var request = await ReadAsync<TRequest>(http, kind);
                 var stream = new JsonStream<TRequest, TResponse>(http, RequestsOf(http, kind));
-                return await StreamAsync(http, () => handler(request, stream, new HttpCall(http, method.FullName)));
+                return await stream.ServeAsync(() => handler(request, stream, new HttpCall(http, method.FullName)));
             });
         }
     }
@@ -67,7 +67,7 @@ internal sealed class HttpCalls(CallWatch watch, MeteredCalls metered, AuditInte
             {
                 var stream = new JsonStream<TRequest, TResponse>(http, RequestsOf(http, kind));
                 await stream.BeginAsync();
-                return await StreamAsync(http, () => handler(stream, stream, new HttpCall(http, method.FullName)));
+                return await stream.ServeAsync(() => handler(stream, stream, new HttpCall(http, method.FullName)));
             });
         }
     }
@@ -103,29 +103,15 @@ internal sealed class HttpCalls(CallWatch watch, MeteredCalls metered, AuditInte
             status = failure.StatusCode;
             await HttpAnswers.WriteAsync(http, failure);
         }
-        catch (Exception e) when (http.RequestAborted.IsCancellationRequested
-            && e is OperationCanceledException or IOException)
+        catch (Exception e) when (e is OperationCanceledException { InnerException: RpcException }
+            || (http.RequestAborted.IsCancellationRequested && e is OperationCanceledException or IOException))
         {
-            // The client disconnected.
+            // The client disconnected, or the call was aborted in the middle of a message.
             status = StatusCode.Cancelled;
         }
         finally
         {
             watch.End(call, status);
-        }
-    }
-
-    private static async Task<StatusCode> StreamAsync(HttpContext http, Func<Task> serve)
-    {
-        try
-        {
-            await serve();
-            return StatusCode.OK;
-        }
-        catch (RpcException refusal)
-        {
-            await HttpAnswers.WriteEndAsync(http, refusal.Status);
-            return refusal.StatusCode;
         }
     }
 

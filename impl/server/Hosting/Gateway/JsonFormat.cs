@@ -5,6 +5,9 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using Vigil.Core;
+using Vigil.Seams;
+using Vigil.Server.Mapping;
 
 namespace Vigil.Server.Hosting.Gateway;
 
@@ -15,6 +18,8 @@ namespace Vigil.Server.Hosting.Gateway;
 /// </remarks>
 internal static class JsonFormat
 {
+    private const int SegmentBytes = 3 << 10;
+
     private static readonly JsonWriterOptions Options = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
@@ -25,43 +30,114 @@ internal static class JsonFormat
     public static ReadOnlyMemory<byte> Build(Action<Utf8JsonWriter> write)
     {
         var text = new ArrayBufferWriter<byte>();
-        Build(text, write);
+        using (var writer = new Utf8JsonWriter(text, Options))
+        {
+            write(writer);
+        }
+
         return text.WrittenMemory;
     }
 
-    /// <summary>Builds a UTF-8 text in a buffer.</summary>
-    public static void Build(IBufferWriter<byte> text, Action<Utf8JsonWriter> write)
+    /// <summary>Writes a message at once.</summary>
+    public static void Write(Utf8JsonWriter writer, IMessage message) =>
+        PacedEncoder.RunAll(WriteMessage(writer, message));
+
+    /// <summary>Writes a message in steps, each of which adds a bounded part of the text to the output.</summary>
+    /// <param name="output">Receives the text.</param>
+    /// <param name="message">The message.</param>
+    /// <param name="isLine">Whether to write the message as a line of a stream.</param>
+    public static IEnumerable<WriteStep> WriteInSteps(IBufferWriter<byte> output, IMessage message, bool isLine)
     {
-        using var writer = new Utf8JsonWriter(text, Options);
-        write(writer);
+        output.Write(isLine ? "{\"result\":"u8 : []);
+        using var writer = new Utf8JsonWriter(output, Options);
+        foreach (var step in PacedEncoder.WithStatus(WriteMessage(writer, message)))
+        {
+            writer.Flush();
+            yield return step;
+        }
+
+        output.Write(isLine ? "}\n"u8 : []);
     }
 
-    /// <summary>Writes a message.</summary>
-    public static void Write(Utf8JsonWriter writer, IMessage message)
+    /// <param name="writer">Receives the text.</param>
+    /// <param name="message">The message.</param>
+    /// <param name="unread">A field that the message leaves empty, with its content; null for none.</param>
+    private static IEnumerable<WriteStep> WriteMessage(
+        Utf8JsonWriter writer, IMessage message, (object Value, int Field)? unread = null)
     {
+        unread ??= WirePairs.Of(message);
         writer.WriteStartObject();
         foreach (var field in message.Descriptor.Fields.InFieldNumberOrder())
         {
-            var value = field.Accessor.GetValue(message);
+            var value = unread?.Field == field.FieldNumber ? unread.Value.Value : field.Accessor.GetValue(message);
             if (!IsDefault(value))
             {
                 writer.WritePropertyName(field.Name);
-                Write(writer, field, value);
+                foreach (var step in WriteValue(writer, field, value))
+                {
+                    yield return step;
+                }
             }
         }
 
         writer.WriteEndObject();
+        yield return default;
     }
 
-    private static void Write(Utf8JsonWriter writer, FieldDescriptor field, object value)
+    private static IEnumerable<WriteStep> WriteValue(Utf8JsonWriter writer, FieldDescriptor field, object value) =>
+        value switch
+        {
+            IMessage message => WriteMessage(writer, message),
+            ByteString { Length: > SegmentBytes } bytes => WriteBase64(writer, [bytes.Memory]),
+            IEnumerable<ReadOnlyMemory<byte>> pieces => WriteBase64(writer, pieces),
+            WirePairs { Pairs: var pairs } =>
+                WriteArray(writer, Enumerable.Range(0, pairs.Count).Select(index => WritePair(writer, pairs, index))),
+            IList list => WriteArray(writer, list.Cast<object>().Select(item => WriteValue(writer, field, item))),
+            _ => WriteScalar(writer, field, value),
+        };
+
+    private static IEnumerable<WriteStep> WritePair(Utf8JsonWriter writer, PinnedPairs pairs, int index)
+    {
+        var entry = pairs.Entries[index];
+        var withoutValue = entry.With(default).ToWire();
+        var pieces = pairs.BorrowPieces(index).Select(static piece => piece.Memory);
+        return WriteMessage(
+            writer, withoutValue, entry.Version.Length > 0 ? (pieces, Api.KeyValue.ValueFieldNumber) : null);
+    }
+
+    private static IEnumerable<WriteStep> WriteArray(Utf8JsonWriter writer, IEnumerable<IEnumerable<WriteStep>> items)
+    {
+        writer.WriteStartArray();
+        foreach (var step in items.SelectMany(static item => item))
+        {
+            yield return step;
+        }
+
+        writer.WriteEndArray();
+    }
+
+    /// <summary>Writes in segments, so that a large value needs no contiguous buffer.</summary>
+    private static IEnumerable<WriteStep> WriteBase64(Utf8JsonWriter writer, IEnumerable<ReadOnlyMemory<byte>> pieces)
+    {
+        foreach (var piece in pieces)
+        {
+            for (var start = 0; start < piece.Length; start += SegmentBytes)
+            {
+                var segment = piece.Slice(start, Math.Min(SegmentBytes, piece.Length - start));
+                writer.WriteBase64StringSegment(segment.Span, isFinalSegment: false);
+                yield return default;
+            }
+        }
+
+        writer.WriteBase64StringSegment([], isFinalSegment: true);
+    }
+
+    private static WriteStep[] WriteScalar(Utf8JsonWriter writer, FieldDescriptor field, object value)
     {
         switch (value)
         {
-            case IMessage message:
-                Write(writer, message);
-                break;
             case ByteString bytes:
-                WriteBase64(writer, bytes.Span);
+                writer.WriteBase64StringValue(bytes.Span);
                 break;
             case string text:
                 writer.WriteStringValue(text);
@@ -81,30 +157,11 @@ internal static class JsonFormat
             case Enum:
                 writer.WriteNumberValue((int)value);
                 break;
-            case IList list:
-                writer.WriteStartArray();
-                foreach (var item in list)
-                {
-                    Write(writer, field, item);
-                }
-
-                writer.WriteEndArray();
-                break;
             default:
                 throw new NotSupportedException($"{field.FullName} has a type that etcd responses don't use.");
         }
-    }
 
-    /// <summary>Writes in segments, so that a large value needs no contiguous buffer.</summary>
-    private static void WriteBase64(Utf8JsonWriter writer, ReadOnlySpan<byte> bytes)
-    {
-        const int SegmentBytes = 3 << 10;
-        for (; bytes.Length > SegmentBytes; bytes = bytes[SegmentBytes..])
-        {
-            writer.WriteBase64StringSegment(bytes[..SegmentBytes], isFinalSegment: false);
-        }
-
-        writer.WriteBase64StringSegment(bytes, isFinalSegment: true);
+        return [];
     }
 
     private static bool IsDefault(object? value) => value switch

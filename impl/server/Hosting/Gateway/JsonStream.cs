@@ -12,6 +12,8 @@ internal sealed class JsonStream<TRequest, TResponse>(HttpContext http, JsonRequ
     where TRequest : class
     where TResponse : class
 {
+    private readonly JsonResponse _response = new(http);
+    private Task _lastWrite = Task.CompletedTask;
     private TRequest? _current;
     private bool _isFirstRead;
 
@@ -43,5 +45,27 @@ internal sealed class JsonStream<TRequest, TResponse>(HttpContext http, JsonRequ
     public Task WriteAsync(TResponse message) => WriteAsync(message, http.RequestAborted);
 
     public Task WriteAsync(TResponse message, CancellationToken cancellationToken) =>
-        HttpAnswers.WriteLineAsync(http, (IMessage)message, cancellationToken);
+        _lastWrite = _response.SendLineAsync((IMessage)message, cancellationToken);
+
+    /// <summary>Runs the service, and ends the stream with its error, if any.</summary>
+    public async Task<StatusCode> ServeAsync(Func<Task> serve)
+    {
+        Status? refusal = null;
+        try
+        {
+            await serve();
+        }
+        catch (RpcException e)
+        {
+            refusal = e.Status;
+        }
+        finally
+        {
+            // A service that has to end doesn't wait for its last write. A failed write has ended the call.
+            await _lastWrite.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await _response.EndAsync(refusal is { } error ? HttpAnswers.PrepareEnd(http, error) : default);
+        return refusal?.StatusCode ?? StatusCode.OK;
+    }
 }

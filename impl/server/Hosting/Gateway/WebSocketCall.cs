@@ -36,6 +36,7 @@ internal static class WebSocketCall
         using var closed = CancellationTokenSource.CreateLinkedTokenSource(aborted);
         var requests = new Pipe();
         var responses = WebSocketStream.Create(socket, WebSocketMessageType.Text);
+        http.Features.Set(socket);
         http.Features.Set<IRequestBodyPipeFeature>(new Body(requests.Reader));
         http.Features.Set<IHttpResponseFeature>(new HttpResponseFeature());
         http.Features.Set<IHttpResponseBodyFeature>(new StreamResponseBodyFeature(responses));

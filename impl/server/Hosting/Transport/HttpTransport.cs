@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Vigil.Seams;
 using Vigil.Server.Memory;
@@ -8,17 +9,9 @@ namespace Vigil.Server.Hosting.Transport;
 /// <summary>The transport of a call over gRPC, JSON or a WebSocket. Dispose it when the response was sent.</summary>
 internal sealed class HttpTransport : ICallTransport, IDisposable
 {
-    /// <summary>The pairs, and their encoding.</summary>
-    public const int GrpcCopies = 2;
-
-    /// <summary>The pairs, and two copies of their JSON text, which is a third longer.</summary>
-    public const int JsonCopies = 4;
-
-    private const long NotWaiting = long.MaxValue;
-
     /// <summary>Guards <see cref="_http"/> and <see cref="_upload"/>.</summary>
     private readonly object _gate = new();
-    private readonly TimeProvider _time;
+    private readonly TransferMeter _meter;
     private readonly BlockPool _blocks;
 
     /// <summary>Null after the call, because Kestrel reuses the context for another request.</summary>
@@ -27,40 +20,26 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
     /// <summary>The request body while it is received; otherwise null.</summary>
     private PipeReader? _upload;
     private List<IDisposable>? _resources;
-    private long _waitingSince = NotWaiting;
+    private IDisposable? _untilResponse;
     private volatile bool _isEnding;
 
     /// <summary>Creates the transport, and adds it to the features of a request.</summary>
-    public HttpTransport(HttpContext http, int responseCopies, MemoryAccount memory)
+    public HttpTransport(HttpContext http, MemoryAccount memory)
     {
         _http = http;
-        _time = memory.Time;
+        _meter = new TransferMeter(memory.Time);
         _blocks = memory.Blocks;
-        ResponseCopies = responseCopies;
         http.Features.Set(this);
     }
 
     /// <inheritdoc/>
-    public int ResponseCopies { get; }
+    public bool IsPaced => true;
 
     /// <inheritdoc/>
     public IMessageOutput? Output { get; set; }
 
-    /// <summary>Runs the encoding of large responses; null if their encoding is cheap.</summary>
-    public BoundedWork? EncodingWork { get; init; }
-
-    /// <summary>Whether the call has reserved memory, so that its waits have to be measured.</summary>
-    public bool HasReserved => _resources is not null;
-
     /// <inheritdoc/>
-    public TimeSpan StalledFor
-    {
-        get
-        {
-            var (since, now) = (Interlocked.Read(ref _waitingSince), _time.GetTimestamp());
-            return since < now ? _time.GetElapsedTime(since, now) : TimeSpan.Zero;
-        }
-    }
+    public TimeSpan StalledFor => _meter.Lag;
 
     /// <summary>Creates a buffer for <see cref="SendAsync"/>.</summary>
     public BlockBuffer CreateBuffer() => new(_blocks);
@@ -70,16 +49,17 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
     /// Kestrel reports no progress within a write, so a slow client of a large write would look like a stalled client.
     /// After <see cref="StopWaiting"/>, the rest is written at once, so that the last message stays whole.
     /// </remarks>
+    /// <exception cref="OperationCanceledException">The call was aborted, for example by a failed step.</exception>
     public async ValueTask<FlushResult> SendAsync(
         BlockBuffer buffer, PipeWriter body, CancellationToken cancellationToken)
     {
         FlushResult result = default;
-        while (!result.IsCompleted && buffer.Length > 0)
+        while (!result.IsCompleted && Fill(buffer))
         {
-            buffer.MoveBlockTo(body);
+            var bytes = buffer.MoveBlockTo(body);
             if (!_isEnding)
             {
-                result = await WaitForClientAsync(body.FlushAsync(cancellationToken));
+                result = await WaitForClientAsync(body.FlushAsync(cancellationToken), bytes);
             }
         }
 
@@ -91,17 +71,18 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
 
     /// <summary>Awaits a read or a write that only the client can complete.</summary>
     /// <param name="transfer">The read or the write.</param>
-    /// <param name="allowedSeconds">The time that the transfer may take before the call counts as stalled.</param>
-    public async ValueTask<T> WaitForClientAsync<T>(ValueTask<T> transfer, int allowedSeconds = 0)
+    /// <param name="bytes">The size of the write, or the size of the previous read.</param>
+    public async ValueTask<T> WaitForClientAsync<T>(ValueTask<T> transfer, long bytes)
     {
-        Interlocked.Exchange(ref _waitingSince, _time.GetTimestamp() + (allowedSeconds * _time.TimestampFrequency));
+        BeginResponding();
+        _meter.Record(bytes: 0, isWaiting: !transfer.IsCompleted);
         try
         {
             return await transfer;
         }
         finally
         {
-            Interlocked.Exchange(ref _waitingSince, NotWaiting);
+            _meter.Record(bytes, isWaiting: false);
         }
     }
 
@@ -144,14 +125,42 @@ internal sealed class HttpTransport : ICallTransport, IDisposable
     /// <inheritdoc/>
     public void DisposeWhenSent(IDisposable resource) => (_resources ??= []).Add(resource);
 
+    /// <summary>Disposes an object before the call waits for its client again, or when the call ends.</summary>
+    public void DisposeWhenResponding(IDisposable resource) => _untilResponse = resource;
+
+    /// <summary>Disposes the object from <see cref="DisposeWhenResponding"/> now.</summary>
+    public void BeginResponding() => Interlocked.Exchange(ref _untilResponse, null)?.Dispose();
+
     /// <inheritdoc/>
     public void Dispose()
     {
+        BeginResponding();
         lock (_gate)
         {
             (_http, _upload) = (null, null);
         }
 
         _resources?.ForEach(static resource => resource.Dispose());
+    }
+
+    /// <summary>Encodes the next block, and returns whether there is something to send.</summary>
+    private bool Fill(BlockBuffer buffer)
+    {
+        if (buffer.HasSteps)
+        {
+            // Kestrel discards the writes to an aborted request without an error.
+            _http?.RequestAborted.ThrowIfCancellationRequested();
+            try
+            {
+                buffer.Fill();
+            }
+            catch (RpcException failure)
+            {
+                Abort();
+                throw new OperationCanceledException("A status can't follow a part of a message.", failure);
+            }
+        }
+
+        return buffer.Length > 0;
     }
 }

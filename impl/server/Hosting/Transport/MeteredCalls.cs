@@ -7,9 +7,8 @@ using Vigil.Server.Memory;
 namespace Vigil.Server.Hosting.Transport;
 
 /// <summary>Connects the calls of a host to the member's <see cref="MemoryAccount"/>.</summary>
-internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOptions> options) : IDisposable
+internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOptions> options)
 {
-    private readonly BoundedWork _jsonWork = new();
     private readonly RequestBodies _bodies =
         new(memory, (long)options.Value.Limits.RequestBytesMax + ServerLimits.GrpcOverheadBytes);
 
@@ -18,8 +17,7 @@ internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOpt
         http => IsGrpc(http.Request) ? ServeGrpcAsync(http, serve, method) : serve(http);
 
     /// <summary>Creates the transport of a JSON call.</summary>
-    public HttpTransport BeginJson(HttpContext http) =>
-        new(http, HttpTransport.JsonCopies, memory) { EncodingWork = _jsonWork };
+    public HttpTransport BeginJson(HttpContext http) => new(http, memory);
 
     /// <summary>Receives the body of a JSON call that has one request.</summary>
     /// <exception cref="RpcException">There are too many requests.</exception>
@@ -27,12 +25,9 @@ internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOpt
     {
         if (HasOneRequest(method))
         {
-            ReleaseIfLongLived(await _bodies.ReceiveJsonAsync(http, transport), method);
+            ReleaseIfLongLived(await _bodies.ReceiveJsonAsync(http, transport), transport, method);
         }
     }
-
-    /// <inheritdoc/>
-    public void Dispose() => _jsonWork.Dispose();
 
     private static bool IsGrpc(HttpRequest request) =>
         request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase) == true;
@@ -40,24 +35,25 @@ internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOpt
     private static bool HasOneRequest(IMethod method) => method.Type is MethodType.Unary or MethodType.ServerStreaming;
 
     /// <summary>Callers that wait for a lock must not keep the requests of its owner out.</summary>
-    private static void ReleaseIfLongLived(IDisposable? reservation, IMethod method)
+    private static void ReleaseIfLongLived(IDisposable? reservation, HttpTransport transport, IMethod method)
     {
         if (reservation is not null && OpenStreams.IsOf(method.FullName))
         {
             reservation.Dispose();
+            transport.BeginResponding();
         }
     }
 
     private async Task ServeGrpcAsync(HttpContext http, RequestDelegate serve, IMethod method)
     {
-        using var transport = new HttpTransport(http, HttpTransport.GrpcCopies, memory);
+        using var transport = new HttpTransport(http, memory);
         if (HasOneRequest(method) && !await TryReceiveGrpcAsync(http, transport, method))
         {
             return;
         }
 
         var original = http.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
-        var paced = new PacedResponse(original, transport);
+        var paced = new PacedResponse(original, transport, memory.Plan.SmallResponseBytes);
         transport.Output = paced;
         http.Features.Set<IHttpResponseBodyFeature>(paced);
         try
@@ -77,6 +73,10 @@ internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOpt
         {
             // gRPC has completed the response at the call's deadline, so the rest is not sent.
         }
+        catch (OperationCanceledException) when (paced.NeedsFlush)
+        {
+            // The call was aborted while its response was sent.
+        }
         finally
         {
             http.Features.Set(original);
@@ -87,7 +87,7 @@ internal sealed class MeteredCalls(MemoryAccount memory, IOptions<VigilServerOpt
     {
         try
         {
-            ReleaseIfLongLived(await _bodies.ReceiveGrpcAsync(http, transport), method);
+            ReleaseIfLongLived(await _bodies.ReceiveGrpcAsync(http, transport), transport, method);
             return true;
         }
         catch (RpcException rejection)

@@ -10,19 +10,21 @@ namespace Vigil.Server.Hosting.Transport;
 /// <summary>A response body that sends large gRPC messages by <see cref="HttpTransport.SendAsync"/>.</summary>
 /// <param name="inner">Kestrel's response body.</param>
 /// <param name="transport">Measures the waits for the client.</param>
-internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTransport transport)
-    : PipeWriter, IHttpResponseBodyFeature, IMessageOutput
+/// <param name="smallBytes">The size up to which a response needs no reservation.</param>
+internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTransport transport, long smallBytes)
+    : PipeWriter, IHttpResponseBodyFeature, IMessageOutput, IPacedWriter
 {
     /// <summary>The bytes between two flushes that are written directly to Kestrel.</summary>
     private const int DirectBytes = BlockPool.BlockBytes;
 
     private readonly PipeWriter _body = inner.Writer;
     private BlockBuffer? _overflow;
-    private int _unflushedBytes;
+    private int _directBytes;
+    private bool _isOverflowing;
     private volatile bool _isCompleted;
 
     /// <summary>Whether there is unflushed data that Kestrel doesn't have, or for which memory is reserved.</summary>
-    public bool NeedsFlush => HasOverflow || (_unflushedBytes > 0 && transport.HasReserved);
+    public bool NeedsFlush => _isOverflowing || _directBytes > smallBytes;
 
     /// <summary>Whether the response was completed, so that nothing can be written.</summary>
     public bool IsCompleted => _isCompleted;
@@ -33,39 +35,44 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
 
     public PipeWriter Writer => this;
 
-    private bool HasOverflow => _unflushedBytes >= DirectBytes;
-
     private BlockBuffer Overflow => _overflow ??= transport.CreateBuffer();
 
     public override Memory<byte> GetMemory(int sizeHint = 0) =>
-        HasOverflow ? Overflow.GetMemory(sizeHint) : _body.GetMemory(sizeHint);
+        _isOverflowing ? Overflow.GetMemory(sizeHint) : _body.GetMemory(sizeHint);
 
     public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     public override void Advance(int bytes)
     {
-        if (HasOverflow)
+        if (_isOverflowing)
         {
             Overflow.Advance(bytes);
         }
         else
         {
             _body.Advance(bytes);
-            _unflushedBytes += bytes;
+            _directBytes += bytes;
+            _isOverflowing = _directBytes >= DirectBytes;
         }
     }
 
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
-        _unflushedBytes = 0;
-        if (_overflow is { Length: > BlockPool.BlockBytes })
+        if (_overflow is { HasSteps: true } or { Length: > BlockPool.BlockBytes })
         {
-            return transport.SendAsync(_overflow, _body, cancellationToken);
+            return SendOverflowAsync(_overflow, cancellationToken);
         }
 
+        var bytes = _directBytes + (_overflow?.Length ?? 0);
+        (_directBytes, _isOverflowing) = (0, false);
         _overflow?.MoveTo(_body);
-        var flush = _body.FlushAsync(cancellationToken);
-        return transport.HasReserved && !flush.IsCompleted ? transport.WaitForClientAsync(flush) : flush;
+        return transport.WaitForClientAsync(_body.FlushAsync(cancellationToken), bytes);
+    }
+
+    public void WriteLater(IEnumerable<WriteStep> steps)
+    {
+        _isOverflowing = true;
+        Overflow.WriteLater(steps);
     }
 
     public override void CancelPendingFlush()
@@ -75,7 +82,18 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
     }
 
     /// <summary>Passes the unflushed messages of a stream to Kestrel, without waiting for the client.</summary>
-    public void EndStream() => _overflow?.MoveTo(_body);
+    public void EndStream()
+    {
+        if (_overflow is { HasSteps: true })
+        {
+            // The call was canceled in the middle of a message.
+            transport.Abort();
+        }
+        else
+        {
+            _overflow?.MoveTo(_body);
+        }
+    }
 
     public override void Complete(Exception? exception = null) => _body.Complete(exception);
 
@@ -95,7 +113,7 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
     public IBufferWriter<byte> BeginMessage(int length)
     {
         // Kestrel takes a lock for every write, so small messages are collected first.
-        _unflushedBytes = DirectBytes;
+        _isOverflowing = true;
         var target = Overflow;
         var prefix = target.GetSpan(RequestBodies.PrefixBytes);
         prefix[0] = 0;
@@ -112,5 +130,13 @@ internal sealed class PacedResponse(IHttpResponseBodyFeature inner, HttpTranspor
             ? default
             : ending.UnsafeRegister(static body => ((PipeWriter?)body)?.CancelPendingFlush(), this);
         await flush;
+    }
+
+    private async ValueTask<FlushResult> SendOverflowAsync(BlockBuffer overflow, CancellationToken cancellationToken)
+    {
+        // The steps of the buffer write to this object, so it must overflow until they have run.
+        var result = await transport.SendAsync(overflow, _body, cancellationToken);
+        (_directBytes, _isOverflowing) = (0, false);
+        return result;
     }
 }

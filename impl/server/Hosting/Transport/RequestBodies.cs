@@ -1,13 +1,15 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Vigil.Api;
 using Vigil.Server.Memory;
 
 namespace Vigil.Server.Hosting.Transport;
 
 /// <summary>Reserves memory for the body of a request before the body is received.</summary>
-/// <remarks>Until then, flow control makes the client wait. The body stays in the reader for its parser.</remarks>
+/// <remarks>Until then, flow control makes the client wait. The parser then reads a received copy.</remarks>
 /// <param name="memory">The member's memory.</param>
 /// <param name="maxBytes">The maximum size of a request in its binary format.</param>
 internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
@@ -17,6 +19,12 @@ internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
 
     /// <summary>The highest ratio of DEFLATE.</summary>
     private const int MaxCompression = 1032;
+
+    private static readonly PipeOptions Unbounded = new(pauseWriterThreshold: 0, minimumSegmentSize: 32 << 10);
+
+    /// <summary>The share of the requests that are parsed and executed.</summary>
+    /// <remarks>No client can delay this stage, so borrowing would gain nothing.</remarks>
+    private readonly MemoryShare _parsed = new(memory.Plan.RequestBytes, memory.Time, memory.Requests.Report);
 
     /// <summary>Receives the only message of a gRPC call.</summary>
     /// <returns>Releases the memory; null for a small request, or for a request that gRPC rejects unread.</returns>
@@ -57,10 +65,10 @@ internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
     private static async ValueTask<bool> TryBufferAsync(HttpContext http, HttpTransport transport, long bytes)
     {
         var body = http.Request.BodyReader;
-        var examined = 0L;
+        var (examined, receivedLast) = (0L, 0L);
         while (true)
         {
-            var read = await transport.WaitForClientAsync(body.ReadAsync(http.RequestAborted));
+            var read = await transport.WaitForClientAsync(body.ReadAsync(http.RequestAborted), receivedLast);
             var length = read.Buffer.Length;
             if (length >= bytes || read.IsCompleted || read.IsCanceled)
             {
@@ -70,8 +78,33 @@ internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
             }
 
             body.AdvanceTo(read.Buffer.Start, read.Buffer.End);
-            examined = length;
+            (examined, receivedLast) = (length, length - examined);
         }
+    }
+
+    /// <summary>Receives a body up to its end, or until it exceeds a length, and replaces it with a copy.</summary>
+    /// <remarks>Kestrel's pool keeps the memory that it has once used, so a loan in that pool isn't repaid.</remarks>
+    private static async ValueTask CopyBodyAsync(HttpContext http, HttpTransport transport, long bytes)
+    {
+        var body = http.Request.BodyReader;
+        var copy = new Pipe(Unbounded);
+        var (received, receivedLast, hasEnded) = (0L, 0L, false);
+        while (!hasEnded && received <= bytes)
+        {
+            var read = await transport.WaitForClientAsync(body.ReadAsync(http.RequestAborted), receivedLast);
+            foreach (var segment in read.Buffer)
+            {
+                copy.Writer.Write(segment.Span);
+            }
+
+            receivedLast = read.Buffer.Length;
+            received += receivedLast;
+            hasEnded = read.IsCompleted || read.IsCanceled;
+            body.AdvanceTo(read.Buffer.End);
+        }
+
+        await copy.Writer.CompleteAsync();
+        http.Features.Set<IRequestBodyPipeFeature>(new ReceivedBody(copy.Reader));
     }
 
     private async ValueTask<IDisposable?> ReceiveAsync(
@@ -85,9 +118,17 @@ internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
 
         transport.DisposeWhenSent(reservation);
         transport.BeginUpload(http.Request.BodyReader);
-        await TryBufferAsync(http, transport, bodyBytes);
+        await CopyBodyAsync(http, transport, bodyBytes);
 
         // Unlike a reset, this status tells the client of a stalled upload that nothing was applied.
-        return transport.TryEndUpload() ? reservation : throw EtcdErrors.RequestTooManyRequests.ToException();
+        if (!transport.TryEndUpload())
+        {
+            throw EtcdErrors.RequestTooManyRequests.ToException();
+        }
+
+        transport.DisposeWhenResponding(await _parsed.ReserveAsync(requestBytes, holder: null, http.RequestAborted));
+        return reservation;
     }
+
+    private sealed record ReceivedBody(PipeReader Reader) : IRequestBodyPipeFeature;
 }

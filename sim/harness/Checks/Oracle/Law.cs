@@ -235,7 +235,7 @@ public sealed class Law
     /// <summary>Clients can't starve each other.</summary>
     public static Law Served { get; } = new(
         nameof(Served),
-        "A client that reads its responses is served, whatever other clients do, and a rejected write has no effect.");
+        "A healthy client is served in time, whatever other clients do, and a rejected write has no effect.");
 
     /// <summary>All laws.</summary>
     public static IReadOnlyList<Law> All { get; } =

@@ -377,13 +377,13 @@ internal sealed class MemberHost
         };
         var (storage, recovered, isClusterNew) = await OpenAsync(disk, process);
         recovered = _plan.Rot?.Invoke(Name, recovered) ?? recovered;
+        var heap = _plan.Memory is { } limited ? new ModeledHeap(limited.HeapBytes, _plan.IsHeapFull) : null;
         var memory = new MemoryAccount(
             _plan.Memory ?? MemoryPlan.Unlimited,
             process.Clock,
-            (share, shortage) => Note(() => $"lacks memory for {share}: {shortage}"))
-        {
-            UsesAtMost = _ => !_plan.IsHeapFull,
-        };
+            (share, shortage) => Note(() => $"lacks memory for {share}: {shortage}"),
+            heap);
+        heap?.Account = memory;
         var assembly = new MemberAssembly(
             new MemberSeams(process.Clock, _plan.LeaseIds?.Of(process) ?? process, process, _plan.OnFailure)
             {

@@ -30,7 +30,7 @@ internal sealed class MeteredRequests(MemoryAccount memory, bool isHeapFull, Act
         }
 
         _admittedBytes += bytes;
-        var maxBytes = memory.Plan.RequestBytes + (isHeapFull ? 0 : memory.Plan.HeapBytes / 2);
+        var maxBytes = memory.Plan.RequestBytes + (isHeapFull ? 0 : memory.Plan.HeapBytes * 3 / 8);
         if (_admittedBytes > maxBytes)
         {
             fail(Law.MemoryBounded, $"Requests take {_admittedBytes} bytes, of {maxBytes}.");

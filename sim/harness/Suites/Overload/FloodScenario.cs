@@ -222,6 +222,7 @@ internal sealed class FloodScenario(SmallCluster small, ModeledCluster cluster, 
         var delete = new DeleteRangeRequest { Key = Bytes("big/"), RangeEnd = Bytes("big0"), PrevKv = true };
         var end = await cluster.CallsTo(cluster.Elected).EndOfAsync(call => leader.DeleteRangeAsync(delete, call));
         var code = (end as RpcException)?.StatusCode;
-        cluster.Require(code == StatusCode.Unknown, Law.Served, $"an applied delete without a response got {code}");
+        var isServed = count < OversizedCount && (end as DeleteRangeResponse)?.PrevKvs.Count == count;
+        cluster.Require(isServed || code == StatusCode.Unknown, Law.Served, $"an applied delete got {code}");
     }
 }

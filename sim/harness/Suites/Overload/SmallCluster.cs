@@ -174,7 +174,12 @@ internal sealed class SmallCluster
     private static ClusterPlan ScaleDown(ClusterPlan plan)
     {
         var real = plan.Store.Scale;
-        var scaled = real with { SegmentBytes = real.SegmentBytes / Scale, MergedBytes = real.MergedBytes / Scale };
+        var scaled = real with
+        {
+            SegmentBytes = real.SegmentBytes / Scale,
+            MergedBytes = real.MergedBytes / Scale,
+            PieceBytes = real.PieceBytes / Scale,
+        };
         return plan with { Store = plan.Store with { Scale = scaled } };
     }
 

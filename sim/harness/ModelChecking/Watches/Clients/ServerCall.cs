@@ -17,7 +17,7 @@ internal sealed class ServerCall(int flushBytes, Action<ReadOnlyMemory<byte>>? s
     /// <summary>The requests of the call.</summary>
     public Inbox<WatchRequest> Requests { get; } = new();
 
-    int ICallTransport.ResponseCopies => 1;
+    bool ICallTransport.IsPaced => false;
 
     TimeSpan ICallTransport.StalledFor => TimeSpan.Zero;
 

@@ -10,7 +10,7 @@ namespace Vigil.Sim.Engine.Network.Grpc;
 /// </remarks>
 internal sealed class SimServerCallContext(string method, Exchange exchange) : ServerCallContext, ICallTransport
 {
-    public int ResponseCopies => 2;
+    public bool IsPaced => true;
 
     public TimeSpan StalledFor => exchange.StalledFor;
 

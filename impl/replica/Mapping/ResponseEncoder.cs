@@ -43,14 +43,25 @@ internal static class ResponseEncoder
     /// <summary>Writes a key-value pair as a field.</summary>
     public static void WritePair(ref FieldWriter writer, int field, scoped PairView pair)
     {
-        writer.BeginMessage(field, SizeOf(pair));
+        WriteBeforeValue(ref writer, field, pair, pair.Value.Length);
+        writer.WriteBytes(Api.KeyValue.ValueFieldNumber, pair.Value);
+        writer.WriteNumber(Api.KeyValue.LeaseFieldNumber, pair.Lease);
+    }
+
+    /// <summary>Begins a key-value pair as a field. Its value and its lease must follow.</summary>
+    public static void WriteBeforeValue(ref FieldWriter writer, int field, scoped PairView pair, int valueLength)
+    {
+        writer.BeginMessage(field, SizeOf(pair, valueLength));
         writer.WriteBytes(Api.KeyValue.KeyFieldNumber, pair.Key);
         writer.WriteNumber(Api.KeyValue.CreateRevisionFieldNumber, pair.CreateRevision);
         writer.WriteNumber(Api.KeyValue.ModRevisionFieldNumber, pair.ModRevision);
         writer.WriteNumber(Api.KeyValue.VersionFieldNumber, pair.Version);
-        writer.WriteBytes(Api.KeyValue.ValueFieldNumber, pair.Value);
-        writer.WriteNumber(Api.KeyValue.LeaseFieldNumber, pair.Lease);
     }
+
+    /// <summary>The size of a key-value pair whose value has a given length.</summary>
+    public static int SizeOf(in PairView pair, int valueLength) =>
+        SizeOfBytes(pair.Key.Length) + SizeOfNumber(pair.CreateRevision) + SizeOfNumber(pair.ModRevision)
+        + SizeOfNumber(pair.Version) + SizeOfBytes(valueLength) + SizeOfNumber(pair.Lease);
 
     private static void WriteHeader(ref FieldWriter writer, ResponseHeader header)
     {
@@ -69,9 +80,7 @@ internal static class ResponseEncoder
         SizeOfNumber((long)change.Type) + SizeOfMessage(SizeOf(new PairView(change.Kv)))
         + (withPrevious && change.PrevKv is { } previous ? SizeOfMessage(SizeOf(new PairView(previous))) : 0);
 
-    private static int SizeOf(in PairView pair) =>
-        SizeOfBytes(pair.Key.Length) + SizeOfNumber(pair.CreateRevision) + SizeOfNumber(pair.ModRevision)
-        + SizeOfNumber(pair.Version) + SizeOfBytes(pair.Value.Length) + SizeOfNumber(pair.Lease);
+    private static int SizeOf(in PairView pair) => SizeOf(pair, pair.Value.Length);
 
     private static long Signed(ulong number) => unchecked((long)number);
 }

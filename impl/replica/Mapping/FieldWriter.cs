@@ -8,7 +8,7 @@ namespace Vigil.Server.Mapping;
 internal ref struct FieldWriter(IBufferWriter<byte> output)
 {
     /// <summary>A tag and the longest varint.</summary>
-    private const int MaxHeadBytes = 11;
+    public const int MaxHeadBytes = 11;
     private const int LengthDelimited = 2;
 
     private Span<byte> _span;

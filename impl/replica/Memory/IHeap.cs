@@ -1,0 +1,11 @@
+namespace Vigil.Server.Memory;
+
+/// <summary>The heap of a member's process. Thread-safe.</summary>
+internal interface IHeap
+{
+    /// <summary>The bytes in use, including garbage. This property is cheap, and takes no lock.</summary>
+    long UsedBytes { get; }
+
+    /// <summary>Frees the garbage, unless that was done too recently.</summary>
+    void Collect();
+}

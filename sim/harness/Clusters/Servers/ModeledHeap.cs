@@ -1,0 +1,19 @@
+using Vigil.Server.Memory;
+
+namespace Vigil.Sim.Harness.Clusters.Servers;
+
+/// <summary>A heap that is either full, or holds an idle member and the memory that calls have reserved.</summary>
+internal sealed class ModeledHeap(long heapBytes, bool isFull) : IHeap
+{
+    /// <summary>The member's account, once it exists.</summary>
+    public MemoryAccount? Account { get; set; }
+
+    /// <inheritdoc/>
+    public long UsedBytes => isFull ? heapBytes : (heapBytes / 8) + (Account?.UsedBytes ?? 0);
+
+    /// <inheritdoc/>
+    public void Collect()
+    {
+        // The model has no garbage.
+    }
+}
