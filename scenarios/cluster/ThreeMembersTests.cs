@@ -37,6 +37,24 @@ public sealed class ThreeMembersTests
     }
 
     [Fact]
+    public async Task A_member_says_that_it_is_ready_once_it_knows_a_leader()
+    {
+        const string ReadyLine = "ready to serve client requests\n";
+        using var cluster = await TestCluster.StartAsync();
+        var (first, second) = (cluster.Members[0], cluster.Members[1]);
+        await Task.WhenAll(cluster.Members.Select(static member => member.Process.KillAsync()));
+
+        await first.StartAsync();
+        Assert.Equal(0UL, (await first.Client.GetStatusAsync(Deadline.Token)).Leader);
+        Assert.DoesNotContain(ReadyLine, first.Process.Output, StringComparison.Ordinal);
+
+        await second.StartAsync();
+        await Deadline.UntilAsync(
+            "the member is ready",
+            () => Task.FromResult(first.Process.Output.Contains(ReadyLine, StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task A_member_that_missed_compacted_entries_is_sent_a_snapshot()
     {
         using var cluster = await TestCluster.StartAsync();

@@ -111,7 +111,6 @@ internal static class EtcdFlags
         Switch("--enable-log-rotation", "logs go to stderr: rotate them where they are collected"),
         Setting("--log-rotation-config-json", "logs go to stderr: rotate them where they are collected"),
         Switch("--enable-pprof", "there is no /debug/pprof: profile a running member with dotnet-trace"),
-        Switch("--version", "use vigil version", isRefused: true),
     ];
 
     private static EtcdFlag Setting(string names, string here, string same = "") => new(names, here) { Same = same };
@@ -119,6 +118,6 @@ internal static class EtcdFlags
     private static EtcdFlag Refused(string names, string here, string same = "") =>
         new(names, here) { Same = same, IsRefused = true };
 
-    private static EtcdFlag Switch(string names, string here, string same = "false", bool isRefused = false) =>
-        new(names, here) { Same = same, IsSwitch = true, IsRefused = isRefused };
+    private static EtcdFlag Switch(string names, string here, string same = "false") =>
+        new(names, here) { Same = same, IsSwitch = true };
 }

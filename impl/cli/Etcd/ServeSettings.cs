@@ -43,7 +43,7 @@ internal sealed class ServeSettings
         var written = GoFlags.Read(words, names).ToList();
         var set = settings.ReadVariables(variables).ToList();
         var file = (written.FindLast(IsConfig) ?? set.Find(IsConfig))?.Value;
-        if (string.IsNullOrEmpty(file))
+        if (string.IsNullOrEmpty(file) || written.Exists(static given => given.Flag == "--version"))
         {
             settings.Take([.. set, .. written]);
             return settings;

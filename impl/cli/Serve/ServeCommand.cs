@@ -12,6 +12,9 @@ internal static class ServeCommand
 {
     public const string Name = "serve";
 
+    /// <summary>The text that etcd's launchers wait for.</summary>
+    private const string ReadyLine = "ready to serve client requests";
+
     public static Command Create(Terminal terminal, ClientFlags flags)
     {
         var syntax = new ServeSyntax();
@@ -33,6 +36,13 @@ internal static class ServeCommand
         command.SetAction(async (parsed, cancellationToken) =>
         {
             flags.Refuse(parsed);
+            if (syntax.ReadVersionToPrint(parsed) is { } version)
+            {
+                terminal.WriteLine($"etcd Version: {version}");
+                terminal.WriteLine($"vigil Version: {VersionCommand.Version}");
+                return ExitCodes.Success;
+            }
+
             using var stopping = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
             using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
@@ -92,7 +102,13 @@ internal static class ServeCommand
         // here would prevent systemd from starting that one.
         var systemd = new SystemdNotifier();
         systemd.Notify(ServiceState.Ready);
-        await host.WaitAsync(cancellationToken);
+        var stopped = host.WaitAsync(cancellationToken);
+        if (await host.WaitUntilReadyAsync(stopped))
+        {
+            terminal.WriteLineIfRead(ReadyLine);
+        }
+
+        await stopped;
         systemd.Notify(ServiceState.Stopping);
         return ExitCodes.Success;
     }

@@ -32,6 +32,10 @@ internal sealed class ServeSyntax
         "--etcd-version",
         "The etcd version to report to clients; it does not change the server's behavior",
         new VigilServerOptions().EtcdVersion);
+    private readonly Option<bool> _printsVersion = new("--version")
+    {
+        Description = "Print the version in etcd's format, and exit",
+    };
     private readonly Option<bool> _snapshots = new("--snapshot-etcd-format")
     {
         Description = "Send snapshots to all clients in etcd's format, for backup tools that check or restore them",
@@ -86,7 +90,7 @@ internal sealed class ServeSyntax
     private IEnumerable<Option> All =>
     [
         _urls, _advertise, _name, _version, _requestBytes, _txnOps, _quota, _budget, _watchBytes, _mode, _retention,
-        _progress, _snapshots, _cors, _logLevel, _logFormat, _config,
+        _progress, _snapshots, _cors, _logLevel, _logFormat, _config, _printsVersion,
     ];
 
     public void AddTo(Command command)
@@ -143,6 +147,10 @@ internal sealed class ServeSyntax
             AutoCompaction = ReadPolicy(parsed.GetRequiredValue(_mode), parsed.GetRequiredValue(_retention)),
         };
     }
+
+    /// <summary>The etcd version to print instead of serving; null to serve.</summary>
+    public string? ReadVersionToPrint(ParseResult parsed) =>
+        parsed.GetValue(_printsVersion) ? parsed.GetRequiredValue(_version) : null;
 
     /// <summary>The memory budget in bytes; null if none is given.</summary>
     public long? ReadBudget(ParseResult parsed) => parsed.GetValue(_budget) switch

@@ -67,6 +67,11 @@ internal sealed record ListenUrl(
     /// <summary>The host name for a self-signed certificate.</summary>
     public string Host => Address?.ToString() ?? "localhost";
 
+    /// <summary>Whether this URL has no TLS, and another URL has TLS at the same address.</summary>
+    public bool SharesPortWith(ListenUrl secure) => !IsSecure && secure.IsSecure
+        && (Port != 0 || SocketPath is not null)
+        && (Address, Port, SocketPath).Equals((secure.Address, secure.Port, secure.SocketPath));
+
     /// <summary>Adds the URL to Kestrel's endpoints.</summary>
     /// <param name="kestrel">Kestrel's options.</param>
     /// <param name="protocols">The HTTP versions to serve.</param>

@@ -55,6 +55,17 @@ internal sealed class Listeners
     /// <summary>Warnings about the given options. Usually empty.</summary>
     public IReadOnlyList<string> Warnings { get; }
 
+    /// <summary>The client URLs, except for http URLs that are served by the endpoint of an https URL.</summary>
+    private List<ListenUrl> BoundClients => [.. Clients.Where(url => !Clients.Any(url.SharesPortWith))];
+
+    /// <summary>Returns the client URLs with the ports that are in use.</summary>
+    /// <param name="addresses">The addresses of Kestrel's endpoints.</param>
+    public IReadOnlyList<string> FindClientUrls(IEnumerable<string> addresses)
+    {
+        var bound = new Queue<string>(addresses);
+        return [.. Clients.Select(url => Clients.Any(url.SharesPortWith) ? url.Url : bound.Dequeue())];
+    }
+
     /// <summary>Adds all URLs to Kestrel's endpoints.</summary>
     public void Bind(KestrelServerOptions kestrel)
     {
@@ -62,12 +73,20 @@ internal sealed class Listeners
         var time = kestrel.ApplicationServices.GetRequiredService<TimeProvider>();
         var streams = kestrel.ApplicationServices.GetRequiredService<OpenStreams>();
         var traffic = kestrel.ApplicationServices.GetRequiredService<ClientTraffic>();
-        foreach (var url in Clients)
+        foreach (var url in BoundClients)
         {
             url.Bind(kestrel, HttpProtocols.Http2, listen =>
             {
                 listen.Use(streams.Count);
-                Secure(url, listen, _clientTls);
+                if (Clients.Any(plain => plain.SharesPortWith(url)))
+                {
+                    OptionalTls.Use(listen, time, () => Secure(url, listen, _clientTls));
+                }
+                else
+                {
+                    Secure(url, listen, _clientTls);
+                }
+
                 ClientListener.Use(listen, http, time, _http.PingPauseMin, traffic);
             });
         }

@@ -24,6 +24,8 @@ namespace Vigil.Server.Hosting;
 /// </remarks>
 public sealed class VigilHost : IAsyncDisposable
 {
+    private static readonly TimeSpan ReadyPollInterval = TimeSpan.FromMilliseconds(20);
+
     private readonly WebApplication _app;
     private readonly VigilMember _member;
     private readonly TimeSpan _timeout;
@@ -34,8 +36,7 @@ public sealed class VigilHost : IAsyncDisposable
         (_app, _timeout, Warnings) = (app, timeout, listeners.Warnings);
         _member = app.Services.GetRequiredService<VigilMember>();
         var addresses = app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>();
-        string[] all = [.. addresses?.Addresses ?? []];
-        Urls = all[..listeners.Clients.Count];
+        Urls = listeners.FindClientUrls(addresses?.Addresses ?? []);
     }
 
     /// <summary>
@@ -99,6 +100,19 @@ public sealed class VigilHost : IAsyncDisposable
         {
             return UntilEndAsync(cancellationToken);
         }
+    }
+
+    /// <summary>Waits until the member has joined its cluster and knows a leader.</summary>
+    /// <param name="end">Ends the wait.</param>
+    /// <returns>False if <paramref name="end"/> has completed first.</returns>
+    internal async Task<bool> WaitUntilReadyAsync(Task end)
+    {
+        while (!end.IsCompleted && _member.Assembly.Member.Cluster.Status is { IsJoining: true } or { Leader: 0 })
+        {
+            await LongTimers.DelayAsync(ReadyPollInterval, TimeProvider.System, CancellationToken.None);
+        }
+
+        return !end.IsCompleted;
     }
 
     private async Task UntilEndAsync(CancellationToken cancellationToken)
@@ -179,11 +193,6 @@ public sealed class VigilHost : IAsyncDisposable
         kestrel.Limits.Http2.MaxStreamsPerConnection = http.StreamsPerConnectionMax;
         kestrel.Limits.MaxRequestBodySize = null;
         kestrel.AddServerHeader = false;
-
-        // Requests that wait for memory must neither take much of it, nor block the other streams of their connection.
-        var memory = kestrel.ApplicationServices.GetRequiredService<MemoryPlan>();
-        kestrel.Limits.Http2.InitialStreamWindowSize = memory.WindowBytes;
-        kestrel.Limits.Http2.InitialConnectionWindowSize = memory.ConnectionWindowBytes;
 
         // Raft's streams and watches may be idle for a long time and then slow. Heartbeats and pings detect failures,
         // not a minimum data rate, which would end all calls of a client that reads one watch slowly.

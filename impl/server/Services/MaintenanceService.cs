@@ -12,6 +12,7 @@ namespace Vigil.Server;
 internal sealed class MaintenanceService : Maintenance.MaintenanceBase
 {
     private readonly LocalMember _member;
+    private readonly ReportedHashes _hashes = new();
 
     /// <summary>Creates the service for <paramref name="member"/>.</summary>
     public MaintenanceService(LocalMember member) => _member = member;
@@ -20,7 +21,9 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
     public override async Task<StatusResponse> Status(StatusRequest request, ServerCallContext context)
     {
         await _member.AdmitAsync(context, may => may.Known());
-        var size = _member.Store.SizeBytes;
+
+        // JSON omits a size of 0, which etcd never reports.
+        var size = Math.Max(1, _member.Store.SizeBytes);
         var status = _member.Cluster.Status;
         var response = new StatusResponse
         {
@@ -50,7 +53,7 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
     public override async Task<HashKVResponse> HashKV(HashKVRequest request, ServerCallContext context)
     {
         await _member.AdmitAsync(context, may => may.Admin());
-        var hash = _member.Store.Hash(request.Revision).ValueOrThrow();
+        var hash = _hashes.Stabilize(request.Revision, _member.Store.Hash(request.Revision).ValueOrThrow());
         return new HashKVResponse
         {
             Header = _member.Header(hash.Revision),

@@ -1,10 +1,8 @@
-using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Security;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
-using Vigil.Seams;
 using Vigil.Server.Hosting.Gateway;
 using Vigil.Server.Hosting.Observing;
 
@@ -16,10 +14,7 @@ namespace Vigil.Server.Hosting.Http2;
 /// </summary>
 internal static class ClientListener
 {
-    private static ReadOnlySpan<byte> Http2 => "PRI "u8;
-
-    /// <summary>The time in which a client has to send its first bytes.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    private static readonly byte[] Http2 = "PRI "u8.ToArray();
 
     /// <summary>Adds the middleware in front of Kestrel's own HTTP/2.</summary>
     /// <param name="listen">The listener for clients.</param>
@@ -35,7 +30,7 @@ internal static class ClientListener
         ClientTraffic? traffic = null) =>
         listen.Use(next => async connection =>
         {
-            if (await IsHttp2Async(connection, time) is not { } isHttp2)
+            if (await FirstBytes.AreAsync(connection, Http2, time) is not { } isHttp2)
             {
                 return;
             }
@@ -80,39 +75,6 @@ internal static class ClientListener
         await next(connection);
         output.End();
         await close.WaitAsync(connection.ConnectionClosed);
-    }
-
-    /// <summary>Whether the client speaks HTTP/2; null if it disconnected or took too long.</summary>
-    private static async Task<bool?> IsHttp2Async(ConnectionContext connection, TimeProvider time)
-    {
-        using var timeout = LongTimers.CancelAfter(Timeout, time);
-        using var ending =
-            CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed, timeout.Token);
-        var input = connection.Transport.Input;
-        try
-        {
-            while (true)
-            {
-                var result = await input.ReadAsync(ending.Token);
-                var start = result.Buffer.Slice(0, Math.Min(Http2.Length, result.Buffer.Length)).ToArray();
-                var isLike = Http2.StartsWith(start);
-                if (start.Length == Http2.Length || !isLike)
-                {
-                    input.AdvanceTo(result.Buffer.Start);
-                    return isLike;
-                }
-
-                input.AdvanceTo(result.Buffer.Start, result.Buffer.End);
-                if (result.IsCompleted)
-                {
-                    return null;
-                }
-            }
-        }
-        catch (Exception e) when (e is OperationCanceledException or ConnectionAbortedException or IOException)
-        {
-            return null;
-        }
     }
 
     private sealed class Spoken : ITlsApplicationProtocolFeature

@@ -6,8 +6,8 @@ using Vigil.Server.Hosting.Observing;
 namespace Vigil.Server.Hosting.Pages;
 
 /// <summary>
-/// etcd's pages for operators and their probes: <c>/metrics</c>, <c>/health</c>, <c>/livez</c>, <c>/readyz</c> and
-/// <c>/version</c>. Thread-safe.
+/// etcd's pages for operators and their probes: <c>/metrics</c>, <c>/health</c>, <c>/livez</c>, <c>/readyz</c>,
+/// <c>/version</c> and <c>/debug/vars</c>. Thread-safe.
 /// </summary>
 internal sealed class OperatorPages(
     VigilMember host, MetricsPage metrics, HealthCounts health, OutOfMemoryCalls memory)
@@ -17,7 +17,7 @@ internal sealed class OperatorPages(
 
     /// <summary>Whether there is a page at a path.</summary>
     public static bool Has(string path) =>
-        path is "/metrics" or "/health" or "/version" || ChecksOf(path) is { Count: > 0 };
+        path is "/metrics" or "/health" or "/version" or "/debug/vars" || ChecksOf(path) is { Count: > 0 };
 
     /// <summary>Answers a request.</summary>
     /// <param name="method">The HTTP method. For HEAD, only the length of the body is used.</param>
@@ -42,6 +42,7 @@ internal sealed class OperatorPages(
         {
             "/metrics" => new Page(200, "text/plain; version=0.0.4", await metrics.ReadAsync(left)),
             "/version" => Page.Json(isFine: true, WriteVersions(member.Identity.EtcdVersion)),
+            "/debug/vars" => Page.Json(isFine: true, WriteVariables(member)),
             "/health" => await HealthAsync(new HealthChecks(member, memory), query, left),
             _ => await CheckAsync(new HealthChecks(member, memory), ChecksOf(path), query, left),
         };
@@ -70,6 +71,24 @@ internal sealed class OperatorPages(
     {
         var cluster = $"{Versions.ClusterOf(server)}.0";
         return JsonSerializer.Serialize(new { etcdserver = server, etcdcluster = cluster, storage = cluster });
+    }
+
+    /// <remarks>etcd also lists its command line, which may name secrets, and the statistics of Go's heap.</remarks>
+    private static string WriteVariables(LocalMember member)
+    {
+        var status = member.Cluster.Status;
+        return JsonSerializer.Serialize(new Dictionary<string, object>
+        {
+            ["file_descriptor_limit"] = Http2.OpenFiles.MaxRead() ?? 0,
+            ["raft.status"] = new
+            {
+                id = $"{member.Identity.MemberId:x}",
+                term = status.Term,
+                commit = status.Committed,
+                lead = $"{status.Leader:x}",
+                applied = status.Applied,
+            },
+        });
     }
 
     private async Task<Page> HealthAsync(
