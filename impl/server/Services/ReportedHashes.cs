@@ -10,7 +10,7 @@ namespace Vigil.Server;
 internal sealed class ReportedHashes
 {
     /// <summary>As many as etcd keeps.</summary>
-    private const int MaxCount = 10;
+    public const int MaxCount = 10;
 
     /// <summary>Guarded by itself; the latest hash is last.</summary>
     private readonly List<HashResult> _reported = [];

@@ -27,10 +27,10 @@ internal sealed class RetentionCheck
         // a pool with their own limits.
         "Mailbox._mail", "WatcherGroup._matches", "SimpleTokens", "AuthenticatedCalls._callers", "BlockPool._unused",
 
-        // Numbers that count nothing of clients: ticks, versions, background tasks, and positions in buffers.
+        // Numbers that count nothing of clients: ticks, versions, background tasks, positions, and limits.
         "RaftNode._electionElapsed", "RaftNode._electionTimeout", "RaftNode._heartbeatElapsed", "NodeLoop._newTicks",
         "Membership._version", "AtomicFileWriter._number", "LineRate._lines", "Supervisor._running", "BatchWriter",
-        "FileWindow._length", "ProofText._length",
+        "FileWindow._length", "ProofText._length", "MemoryShare.MaxWaiting",
     ];
 
     /// <summary>Not a divisor of the period of any background work.</summary>
@@ -74,6 +74,7 @@ internal sealed class RetentionCheck
         ("Senders._named" or "AuthenticatedConnector._invokers", { } node) =>
             node.Members.Count + node.Membership.Removed.Count,
         ("Lessor._deadlines" or "LeaseCheckpoints._times", _) => _server?.Member.Store.ReadStats().Leases ?? 0,
+        ("ReportedHashes._reported", _) => ReportedHashes.MaxCount,
         _ => 0,
     };
 
