@@ -65,7 +65,8 @@ internal sealed class JsonResponse(HttpContext http)
 
         if (_writesChunks)
         {
-            http.Response.BodyWriter.Write("0\r\n\r\n"u8);
+            // Kestrel flushes the last chunk only if it writes the chunks itself.
+            await SendPartAsync(_transport.CreateBuffer(), length: 0, http.RequestAborted);
         }
     }
 
