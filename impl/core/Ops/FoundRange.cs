@@ -79,6 +79,11 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
         {
             var pinned = new PinnedPairs(entries, op.KeysOnly, reader, size.PieceBytes);
             kvs = size.TryAdd(uncounted, pinned) ? pinned : [];
+            if (kvs.Count == 1)
+            {
+                // Later, damage could only reset the call. The read of one key can afford to report it as an error.
+                pinned.Verify(0);
+            }
         }
         else
         {

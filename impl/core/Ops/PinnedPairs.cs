@@ -58,6 +58,15 @@ internal sealed class PinnedPairs : IReadOnlyList<KeyValue>
     /// <inheritdoc cref="ValueReader.BorrowPieces"/>
     public IEnumerable<Bytes> BorrowPieces(int index) => _reader.BorrowPieces(_entries[index], PieceBytes);
 
+    /// <summary>Verifies the checksum of a value that is in a file, without keeping the value.</summary>
+    public void Verify(int index)
+    {
+        foreach (var _ in _entries[index].Version.Segment.IsInMemory ? [] : BorrowPieces(index))
+        {
+            // The reader throws before it returns the last piece of a damaged value.
+        }
+    }
+
     /// <summary>Keeps the files of the values. See <see cref="ReadPins.Keep"/>.</summary>
     public IDisposable Keep(ReadPins pins, Action onObsolete) => pins.Keep(_entries, onObsolete);
 
