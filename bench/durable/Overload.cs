@@ -40,7 +40,7 @@ internal static class Overload
             await kv.PutAsync(new() { Key = Key($"data/{i}"), Value = Value });
         }
 
-        Console.WriteLine("| request | served | rejected | failed | seconds | seconds to catch up | peak so far, MiB |");
+        Console.WriteLine("| request | served | rejected | failed | seconds | catch-up seconds | peak so far, MiB |");
         Console.WriteLine("| --- | ---: | ---: | ---: | ---: | ---: | ---: |");
         var isRight = true;
         foreach (var (name, request) in CreateRequests())

@@ -90,6 +90,12 @@ public sealed class StoreTests
         .Operation(state => state.Pins.FindKeptFiles())
         .CheckAsync();
 
+    [Simulated(Executions = 20)]
+    public Task Kept_garbage_is_counted_while_the_store_frees_it() => Concurrently.Test(CreateKeptVersion)
+        .Operation(state => FreeOnce(state.Entry), "Free").OnThread(1)
+        .Operation(state => state.Pins.CountKeptGarbage())
+        .CheckAsync();
+
     [Simulated(Executions = 10_000, Seed = 100_000)]
     [Trait("Category", "Long")]
     [Trait("Size", "Large")]
@@ -124,6 +130,24 @@ public sealed class StoreTests
         store.PutBoth("first");
         store.Txn(new TxnOp([], [new PutOp("a", "x"), new PutOp("b", "x") { Lease = 1 }], []));
         return store;
+    }
+
+    private static (ReadPins Pins, IndexEntry Entry) CreateKeptVersion()
+    {
+        var (pins, segment) = (new ReadPins(), new ValueSegment(chunkBytes: 64));
+        var pair = new KeyValue("a", "1", createRevision: 2, modRevision: 2, version: 1, lease: 0);
+        var entry = new IndexEntry(pair.Key, segment.Append(pair, sub: 0));
+        segment.Seal();
+        pins.Keep([entry]);
+        return (pins, entry);
+    }
+
+    private static void FreeOnce(IndexEntry entry)
+    {
+        if (!entry.Version.Segment.IsDead)
+        {
+            entry.Version.Segment.Free(entry);
+        }
     }
 
     private static (ReadPins Pins, IDisposable[] Held) CreatePins()

@@ -60,7 +60,7 @@ internal sealed class Link(SimNetwork network, string from, string to)
     public TimeSpan TransferTimeOf(int bytes) =>
         BytesPerSecond is { } rate ? TimeSpan.FromMilliseconds(1000L * bytes / rate) : TimeSpan.Zero;
 
-    /// <summary>Queues a segment behind the segments of all streams, and returns the time until it has passed.</summary>
+    /// <summary>Queues a segment behind those of all streams, and returns the time until it has passed.</summary>
     public TimeSpan Occupy(int bytes, TimeSpan now)
     {
         network.Touch(Resource);
