@@ -20,6 +20,12 @@ internal readonly record struct StoreFootprint(
     /// <summary>The memory of a tombstone's version and event, besides its key and its segment entry.</summary>
     private const int TombstoneMemoryBytes = 260;
 
+    /// <summary>The most bytes of a segment in a manifest, besides the bits for its slots.</summary>
+    private const int ManifestEntryBytes = 56;
+
+    /// <summary>The number of segments.</summary>
+    public int Segments { get; init; }
+
     /// <summary>The bytes that deleting all keys would append to the segments.</summary>
     public long TombstoneBytes => LiveKeys * (EntryBytes + AverageKeyBytes);
 
@@ -29,8 +35,12 @@ internal readonly record struct StoreFootprint(
     /// <summary>The memory of the index and the leases.</summary>
     public long IndexMemoryBytes => (Versions * VersionMemoryBytes) + KeyBytes + (Leases * MvccStore.LeaseBytes);
 
-    /// <summary>The most bytes that the next snapshot writes: segments, a bit for each slot, and leases.</summary>
-    public long SnapshotBytes => UnflushedBytes + ((UnflushedBytes + FileBytes) / EntryBytes / 8) + (Leases * 64);
+    /// <summary>The most bytes that the next snapshot writes: the segments in memory, and the manifest.</summary>
+    public long SnapshotBytes => UnflushedBytes + ManifestBytes;
+
+    /// <summary>A manifest has an entry for each segment, a bit for each slot, and the leases.</summary>
+    private long ManifestBytes =>
+        ((long)Segments * ManifestEntryBytes) + ((UnflushedBytes + FileBytes) / EntryBytes / 8) + (Leases * 64);
 
     private long AverageKeyBytes => Keys == 0 ? 0 : (KeyBytes + Keys - 1) / Keys;
 
@@ -40,6 +50,9 @@ internal readonly record struct StoreFootprint(
         var (keys, table) = (keyspace.Keys, keyspace.Keys.Table);
         var (inMemory, inFiles) = keyspace.Segments.CountBytes();
         var live = keys.CountLive(KeyRange.All);
-        return new(table.Versions.Count, keys.Count, live, table.KeyBytes, keyspace.Leases.Count, inMemory, inFiles);
+        return new(table.Versions.Count, keys.Count, live, table.KeyBytes, keyspace.Leases.Count, inMemory, inFiles)
+        {
+            Segments = keyspace.Segments.Count,
+        };
     }
 }

@@ -47,8 +47,8 @@ public sealed class ConnectionTimeoutProperties
     private static async Task RequireClosedAsync(string host, int port, byte[] sent, int seconds)
     {
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync(host, port);
         var begin = TimeProvider.System.GetTimestamp();
+        await socket.ConnectAsync(host, port);
         await socket.SendAsync(sent);
         try
         {

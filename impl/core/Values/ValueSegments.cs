@@ -14,6 +14,9 @@ internal sealed class ValueSegments(StoreScale scale)
     /// <summary>The bytes of the segments that were dropped since the last <see cref="CaptureState"/>.</summary>
     private long _droppedBytes;
 
+    /// <summary>The number of segments.</summary>
+    public int Count => _all.Count;
+
     /// <summary>The bytes that were appended since the last <see cref="CaptureState"/>.</summary>
     public long AppendedBytes { get; private set; }
 
