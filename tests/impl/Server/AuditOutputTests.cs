@@ -26,7 +26,7 @@ public sealed class AuditOutputTests : IDisposable
     {
         var file = Path.Combine(_folder.FullName, "output");
         using var server = Serve($"exec dotnet \"$0\" serve --listen-client-urls {_url} --audit-log stdout >{file}");
-        server.Await(() => File.Exists(file) && File.ReadLines(file).Count() == 2);
+        server.Await(() => File.Exists(file) && File.ReadLines(file).Count() == 3);
         await PutAsync();
         server.Signal("TERM");
         Assert.Equal(0, server.End().ExitCode);
@@ -34,6 +34,7 @@ public sealed class AuditOutputTests : IDisposable
             await File.ReadAllLinesAsync(file, _timeout.Token),
             line => Assert.StartsWith("vigil ", line, StringComparison.Ordinal),
             line => Assert.StartsWith("The data are in memory", line, StringComparison.Ordinal),
+            line => Assert.Equal("ready to serve client requests", line),
             line => Assert.Contains("KV/Put", line, StringComparison.Ordinal));
     }
 
