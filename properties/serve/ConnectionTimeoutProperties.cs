@@ -13,8 +13,8 @@ public sealed class ConnectionTimeoutProperties
     private const int TlsPort = 2380;
     private const int SharedPort = 2381;
 
-    /// <summary>Kestrel checks its timeouts once a second, and lingers before it closes.</summary>
-    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(4);
+    /// <summary>Kestrel adds up to two seconds to each timeout, and a ping has two timeouts.</summary>
+    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(5);
 
     /// <summary>The preface of HTTP/2, an empty SETTINGS frame, and the acknowledgment of the member's.</summary>
     private static readonly byte[] Http2Start =
