@@ -24,7 +24,7 @@ public sealed class ConnectionTimeoutProperties
     public async Task Silent_connections_are_closed(SimWorld world)
     {
         world.Start("usual", process => ServeAsync(process));
-        world.Start("pinging", process => ServeAsync(process, "--grpc-keepalive-interval=30s"));
+        world.Start("without-pings", process => ServeAsync(process, "--grpc-keepalive-interval=0"));
         await Task.Delay(TimeSpan.FromSeconds(5));
 
         await Task.WhenAll(
@@ -33,8 +33,8 @@ public sealed class ConnectionTimeoutProperties
             RequireClosedAsync("usual", TlsPort, sent: [], seconds: 10),
             RequireClosedAsync("usual", SharedPort, sent: [], seconds: 10),
             RequireClosedAsync("usual", SharedPort, sent: [0x16], seconds: 10),
-            RequireClosedAsync("usual", PlainPort, Http2Start, seconds: 130),
-            RequireClosedAsync("pinging", PlainPort, Http2Start, seconds: 30 + 20));
+            RequireClosedAsync("without-pings", PlainPort, Http2Start, seconds: 130),
+            RequireClosedAsync("usual", PlainPort, Http2Start, seconds: 60 + 20));
     }
 
     private static Task<int> ServeAsync(MachineProcess process, params string[] flags)

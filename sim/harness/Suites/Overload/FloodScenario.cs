@@ -199,7 +199,7 @@ internal sealed class FloodScenario(SmallCluster small, ModeledCluster cluster, 
             {
                 0 => await Kv.RangeAsync(range),
                 1 => (await Kv.TxnAsync(new() { Success = { read, read } })).Responses[1].ResponseRange,
-                _ => (await Kv.TxnAsync(new() { Success = { Put("replaced"), read } })).Responses[1].ResponseRange,
+                _ => (await WriteAsync(new() { Success = { Put("replaced"), read } })).Responses[1].ResponseRange,
             };
             var values = response.Kvs.Count(static kv => kv.Value == Value);
             cluster.Require(values == range.Limit, Law.Served, $"a read of {range.Limit} values returned {values}");
@@ -207,6 +207,21 @@ internal sealed class FloodScenario(SmallCluster small, ModeledCluster cluster, 
         catch (RpcException failure)
         {
             cluster.Fail(Law.Served, $"a client that reads got {failure.Status}");
+        }
+    }
+
+    /// <summary>A follower that is still behind may reject a write. It must serve it after catching up.</summary>
+    private async Task<TxnResponse> WriteAsync(TxnRequest write)
+    {
+        var mayBeBehind = _member != cluster.Elected && !cluster.IsLevel();
+        try
+        {
+            return await Kv.TxnAsync(write);
+        }
+        catch (RpcException rejection) when (mayBeBehind && EtcdErrors.RequestTooManyRequests.Is(rejection))
+        {
+            await cluster.SettleAsync();
+            return await Kv.TxnAsync(write);
         }
     }
 

@@ -139,7 +139,8 @@ internal sealed class ModeledCluster
 
     public void Fail(Law law, string what) => World.Fail(law.Name, what);
 
-    private bool IsLevel() => Leader is { IsPresent: true, Host.Node: { Status: var lead } leader }
+    /// <summary>Whether every running member has applied the whole log of the leader.</summary>
+    public bool IsLevel() => Leader is { IsPresent: true, Host.Node: { Status: var lead } leader }
         && Members.Contains(Leader) && lead.Applied == lead.LogEnd.Index
         && Present.TrueForAll(one => one.Host?.Node?.Status is { } status
             && (status.Leader, status.Applied) == (leader.Id, lead.Applied)
