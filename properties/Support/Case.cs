@@ -17,8 +17,6 @@ namespace Vigil.Properties.Support;
 /// <param name="Schedules">The number of schedules.</param>
 internal sealed record Case(Workload Workload, Strategy Strategy, ulong Seed, int Schedules)
 {
-    private const int ShrinkRetries = 3;
-
     /// <summary>Seeds of schedules, evenly from 0 to 2^31 - 1.</summary>
     public static Gen<ulong> Seeds { get; } = Gen.Choose(0, int.MaxValue).Select(static seed => (ulong)seed);
 
@@ -42,10 +40,9 @@ internal sealed record Case(Workload Workload, Strategy Strategy, ulong Seed, in
     {
         var simpler = WorkloadShrinks.Of(larger.Workload).Select(workload => larger with { Workload = workload });
         var reseeded =
-            from retry in Enumerable.Range(1, ShrinkRetries)
             from test in simpler
             where test.Workload.Size < larger.Workload.Size
-            select test with { Seed = test.Seed + (ulong)(retry * test.Schedules) };
+            select test with { Seed = test.Seed + (ulong)test.Schedules };
         return simpler.Concat(reseeded);
     }
 

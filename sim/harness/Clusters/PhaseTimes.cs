@@ -57,7 +57,7 @@ internal sealed record PhaseTimes(TimeSpan Healing, TimeSpan Quiet)
 
         // Doubled, because a client's clock may run slow.
         var thinks = TimeSpan.FromMilliseconds(
-            2.0 * workload.World.ThinksMs * workload.Clients.Max(client => client.Steps.Count));
+            2.0 * workload.Clients.Max(client => client.Steps.Sum(workload.World.IdleMsOf)));
         return thinks > Work ? times with { Script = Work + thinks } : times;
     }
 }

@@ -31,7 +31,8 @@ internal sealed record WorkloadParts(Func<Workload, int> Count, Func<Workload, i
 
     /// <summary>
     /// Lists simpler workloads by delta debugging (Zeller, Hildebrandt 2002): without runs of each part's items, long
-    /// runs first and later items before earlier ones; then with each step and fault simplified.
+    /// runs first and later items before earlier ones; then with sleeps instead of steps; then with each step and fault
+    /// simplified.
     /// </summary>
     /// <param name="smallest">Returns the smallest failing workload, which changes while the list is read.</param>
     public static IEnumerable<Workload> Simpler(Func<Workload> smallest)
@@ -50,7 +51,7 @@ internal sealed record WorkloadParts(Func<Workload, int> Count, Func<Workload, i
             }
         }
 
-        foreach (var place in Places(smallest()))
+        foreach (var place in Places(smallest))
         {
             Workload before;
             do
@@ -66,8 +67,15 @@ internal sealed record WorkloadParts(Func<Workload, int> Count, Func<Workload, i
     }
 
     /// <summary>The places that can be simplified; each function returns the next simpler workloads.</summary>
-    private static IEnumerable<Func<Workload, IEnumerable<Workload>>> Places(Workload workload)
+    private static IEnumerable<Func<Workload, IEnumerable<Workload>>> Places(Func<Workload> current)
     {
+        foreach (var client in Enumerable.Range(0, current().Clients.Count))
+        {
+            yield return smallest => WorkloadShrinks.WithSleep(smallest, client);
+        }
+
+        // Sleeps have changed the number of steps.
+        var workload = current();
         for (var i = 0; i < workload.Clients.Count; i++)
         {
             for (var j = 0; j < workload.Clients[i].Steps.Count; j++)

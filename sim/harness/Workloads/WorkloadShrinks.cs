@@ -23,6 +23,31 @@ public static class WorkloadShrinks
             simpler => WithSteps(workload, client, [.. steps.Take(place), simpler, .. steps.Skip(place + 1)]));
     }
 
+    /// <summary>The variants in which a client sleeps instead of taking a run of steps, longest runs first.</summary>
+    /// <remarks>
+    /// A client that thinks may take steps only to reach the time of a fault. Removing these steps would move the later
+    /// steps away from that fault. The callers of an embedded store don't sleep.
+    /// </remarks>
+    internal static IEnumerable<Workload> WithSleep(Workload workload, int client)
+    {
+        var (world, steps) = (workload.World, workload.Clients[client].Steps);
+        if (world.ThinksMs == 0 || world.Embedding != Embedding.None)
+        {
+            yield break;
+        }
+
+        for (var length = steps.Count - 1; length >= 2; length = (length + 1) / 2)
+        {
+            // The last step stays, because nothing would follow the sleep.
+            for (var start = 0; start + length < steps.Count; start++)
+            {
+                var idleMs = steps.Skip(start).Take(length).Sum(world.IdleMsOf);
+                var sleep = new SleepStep((int)(idleMs - world.ThinksMs));
+                yield return WithSteps(workload, client, [.. steps.Take(start), sleep, .. steps.Skip(start + length)]);
+            }
+        }
+    }
+
     /// <summary>The variants with one fault simplified.</summary>
     internal static IEnumerable<Workload> SimplerFault(Workload workload, int fault) =>
         Simpler(workload.Faults[fault]).Select(simpler => WithFault(workload, fault, simpler));

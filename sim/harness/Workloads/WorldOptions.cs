@@ -193,6 +193,9 @@ public sealed record WorldOptions
         QuotaBytes = QuotaBytes > 0 ? QuotaBytes : IsSmall ? 0 : new ServerLimits().QuotaBytes,
     };
 
+    /// <summary>How long a client sleeps in a step and thinks after it, in milliseconds.</summary>
+    internal long IdleMsOf(ScriptStep step) => (long)ThinksMs + (step is SleepStep sleep ? sleep.Ms : 0);
+
     internal StoreOptions ToStoreOptions() => new()
     {
         BufferEventsMax = BufferEventsMax,

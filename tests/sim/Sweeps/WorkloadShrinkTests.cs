@@ -17,6 +17,19 @@ public sealed class WorkloadShrinkTests
     }
 
     [Fact]
+    public void A_sleep_replaces_steps_and_takes_as_long()
+    {
+        var (put, get) = (new PutStep(0, false), new GetStep(0, 1, 0, 0));
+        var script = new ClientScript([put, new SleepStep(40), put, get]);
+        var workload = new Workload(new WorldOptions { ThinksMs = 100 }, [script], []);
+
+        Assert.Equal(
+            [[new SleepStep(240), get], [new SleepStep(140), put, get], [put, new SleepStep(140), get]],
+            WorkloadShrinks.WithSleep(workload, client: 0).Select(smaller => smaller.Clients[0].Steps.ToArray()));
+        Assert.Empty(WorkloadShrinks.WithSleep(workload with { World = new WorldOptions() }, client: 0));
+    }
+
+    [Fact]
     public void A_step_loses_one_option_and_keeps_the_others()
     {
         var watch = new WatchStep(2, 1, 0);
