@@ -56,7 +56,7 @@ public sealed class EmbeddedStoreTests
         .Finally(store => store.GetAsync(KeyRange.All))
         .CheckAsync();
 
-    [Simulated(Executions = 50)]
+    [Simulated(Executions = 70)]
     public Task A_call_during_disposal_completes_or_is_rejected() => Concurrently.Test(CreateWithLease)
         .Operation(store => store.Dispose())
         .Operation(store => store.PutAsync("a"u8.ToArray().AsMemory(), "x"u8.ToArray().AsMemory()), "Put").OnThread(1)

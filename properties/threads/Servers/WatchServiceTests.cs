@@ -20,7 +20,7 @@ public sealed class WatchServiceTests
         .WithMaxCalls(before: 2, perThread: 2, after: 0)
         .CheckInvariantAsync(session => session.AssertCaughtUp());
 
-    [Simulated(Executions = 40)]
+    [Simulated(Executions = 70)]
     public Task The_limit_of_streams_holds() => Concurrently.Test(CreateMemberForOneStream)
         .Operation(OpenStream)
         .Operation(member => member.Channel.Break()).OnThread(1)

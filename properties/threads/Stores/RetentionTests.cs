@@ -55,7 +55,7 @@ public sealed class RetentionTests
         .Operation(compacted => compacted.Compactor.Dispose())
         .CheckInvariantAsync(compacted => compacted.AssertCounted());
 
-    [Simulated(Executions = 60)]
+    [Simulated(Executions = 70)]
     public Task A_lease_does_not_expire_after_its_renewal() => Concurrently.Test(() => new RenewedLeases())
         .Operation(leases => leases.Renew())
         .Operation(leases => leases.GrantAgain())

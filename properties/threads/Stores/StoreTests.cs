@@ -79,7 +79,7 @@ public sealed class StoreTests
         .Operation(store => { store.Segments.CountBytes(); }, "CountBytes")
         .CheckAsync();
 
-    [Simulated(Executions = 20)]
+    [Simulated(Executions = 80)]
     public Task Read_pins_are_linearizable() => Concurrently.Test(CreatePins)
         .Operation(state => { state.Pins.Take(); }, "Take")
         .Operation(state => { state.Pins.Keep([]); }, "Keep")

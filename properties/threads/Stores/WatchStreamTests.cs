@@ -39,7 +39,7 @@ public sealed class WatchStreamTests
         .WithMaxCalls(before: 1, after: 0)
         .CheckAsync();
 
-    [Simulated(Executions = 200)]
+    [Simulated(Executions = 240)]
     public Task A_stream_is_linearizable_while_a_log_is_applied() => Concurrently.Test(() => new WatchedStore())
         .Operation(Values, (watched, value) => watched.Store.PutBoth(value)).OnThread(1)
         .Operation(Revisions, (watched, revision) => watched.Store.Compact(revision).Outcome(), "Compact").OnThread(1)
