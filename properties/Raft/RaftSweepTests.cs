@@ -13,10 +13,15 @@ public sealed class RaftSweepTests(ITestOutputHelper output)
 {
     [Theory]
     [InlineData(1, 3_000, Strategy.Random)]
-    [InlineData(3, 4_000, Strategy.Random)]
     [InlineData(5, 1_500, Strategy.Random)]
     [InlineData(3, 1_000, Strategy.Pct3)]
     [InlineData(3, 600, Strategy.Portfolio)]
+    [Trait("Category", "Long")]
+    public void Every_Raft_law_holds_in_other_sweeps(int members, int executions, Strategy strategy) =>
+        Every_Raft_law_holds(members, executions, strategy);
+
+    [Theory]
+    [InlineData(3, 4_000, Strategy.Random)]
     [Trait("Category", "Slow")]
     public void Every_Raft_law_holds(int members, int executions, Strategy strategy)
     {

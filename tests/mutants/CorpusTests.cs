@@ -23,6 +23,7 @@ public sealed class CorpusTests
 
     [Theory]
     [MemberData(nameof(Schedules))]
+    [Trait("Category", "Slow")]
     public void A_past_failure_is_still_reached_and_stays_fixed(string name) =>
         StoredScheduleTests.AssertValid(Read(name), "properties/Corpus/schedules");
 

@@ -19,6 +19,7 @@ public sealed class PageTests
         new(() => Explained.Find("ResumeFromLastDelivered", "Resumable"));
 
     [Fact]
+    [Trait("Category", "Long")]
     public void Recording_an_execution_does_not_change_it()
     {
         var recorded = Duplicate.Value.Run(keepsTrace: true);

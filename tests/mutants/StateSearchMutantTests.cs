@@ -61,7 +61,7 @@ public sealed class StateSearchMutantTests
 
     [Theory]
     [MemberData(nameof(Bugs))]
-    [Trait("Category", "Slow")]
+    [Trait("Category", "Long")]
     public void A_seeded_bug_has_a_counterexample_that_replays(string bug) =>
         AssertReplays(Find(BugsByScope.Single(scope => scope.Value.Contains(bug)).Key, bug));
 

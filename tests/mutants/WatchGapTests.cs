@@ -45,6 +45,7 @@ public sealed class WatchGapTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Deployments))]
+    [Trait("Category", "Slow")]
     public void A_gap_between_events_also_marks_the_delivery_that_skipped_it(int members, Embedding embedding)
     {
         var report = Run(CatchUpThenWrite(members, embedding, writes: 2), Bug, new MessageLog());

@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Cli;
 
 /// <summary>Every failure is reported in one line, with an exit code.</summary>
+[Trait("Category", "Slow")]
 public sealed class FailureTests : IDisposable
 {
     private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));

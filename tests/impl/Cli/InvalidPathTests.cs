@@ -4,6 +4,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Cli;
 
 /// <summary>Invalid files and directories are refused with the reason and a remedy.</summary>
+[Trait("Category", "Slow")]
 public sealed class InvalidPathTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("vigil-places-").FullName;

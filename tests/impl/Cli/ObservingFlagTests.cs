@@ -14,6 +14,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Cli;
 
 /// <summary>The flags for metrics, logs and traces, and a collector that receives the traces.</summary>
+[Trait("Category", "Slow")]
 public sealed class ObservingFlagTests
 {
     [Fact]

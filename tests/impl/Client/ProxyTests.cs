@@ -9,6 +9,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Client;
 
 /// <summary>Like etcdctl, a client ignores the proxy that its environment names.</summary>
+[Trait("Category", "Slow")]
 public sealed class ProxyTests : IDisposable
 {
     /// <summary>The first byte of a TLS connection. Source: RFC 8446, section 5.1.</summary>

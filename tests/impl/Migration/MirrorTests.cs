@@ -12,6 +12,7 @@ namespace Vigil.Tests.Impl.Migration;
 /// <summary>
 /// A mirror has the same changes as its source in the same order, whether source or destination is etcd.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class MirrorTests
 {
     private static readonly Terminal Silent = new(Stream.Null, Stream.Null, TextWriter.Null);

@@ -26,6 +26,7 @@ public sealed class DataDirectoryTests
     [Theory]
     [InlineData("51b6af34")]
     [InlineData("6c0211c8")]
+    [Trait("Category", "Slow")]
     public void A_released_directory_is_taken_over_wherever_the_first_start_is_killed(string release)
     {
         var folder = Path.Combine(Repository.Root, "tests", "impl", "Released", release);
@@ -41,6 +42,7 @@ public sealed class DataDirectoryTests
     [InlineData("6cfd5b81")]
     [InlineData("dfc5e06c")]
     [InlineData("1effb062")]
+    [Trait("Category", "Slow")]
     public void A_released_directory_with_files_of_values_opens_wherever_the_first_start_is_killed(string release)
     {
         var folder = Path.Combine(Repository.Root, "tests", "impl", "Released", release);

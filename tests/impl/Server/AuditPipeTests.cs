@@ -11,6 +11,7 @@ namespace Vigil.Tests.Impl.Server;
 
 /// <summary>An audit log that goes to a pipe whose reader is slow, or does not read.</summary>
 [Trait("Category", "Linux")]
+[Trait("Category", "Slow")]
 public sealed class AuditPipeTests : IAsyncLifetime
 {
     private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(120));

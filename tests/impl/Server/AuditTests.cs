@@ -12,6 +12,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server;
 
 /// <summary>The audit log: which user changed what.</summary>
+[Trait("Category", "Slow")]
 public sealed class AuditTests : IAsyncLifetime
 {
     private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));

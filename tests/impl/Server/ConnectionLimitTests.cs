@@ -19,6 +19,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server;
 
 /// <summary>Limits on what a connection may do before any service reads its requests.</summary>
+[Trait("Category", "Slow")]
 public sealed class ConnectionLimitTests : IAsyncLifetime
 {
     private const string Path = "/etcdserverpb.KV/Range";

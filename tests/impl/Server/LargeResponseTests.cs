@@ -16,6 +16,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server;
 
 /// <summary>Responses of many blocks arrive whole through each protocol of a real host.</summary>
+[Trait("Category", "Slow")]
 public sealed class LargeResponseTests : IAsyncLifetime
 {
     private const string RangeJson = """{"key":"aw==","range_end":"bA=="}""";

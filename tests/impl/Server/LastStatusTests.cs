@@ -34,6 +34,7 @@ public sealed class LastStatusTests : IAsyncLifetime
     [Theory]
     [InlineData(Watch)]
     [InlineData("/v3electionpb.Election/Observe")]
+    [Trait("Category", "Slow")]
     public async Task A_stream_that_is_written_to_gets_its_status_when_the_server_stops(string path)
     {
         using var raw = await FullAsync(path);

@@ -17,6 +17,7 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>
 /// Malformed messages at the client and peer ports: the sender gets an error, and the log a debug message.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class MalformedTests : IDisposable
 {
     private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));

@@ -15,6 +15,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server;
 
 /// <summary>The <c>/metrics</c> page, which etcd's alerts and dashboards must be able to read.</summary>
+[Trait("Category", "Slow")]
 public sealed partial class MetricsTests : IAsyncLifetime
 {
     /// <summary>Files with expressions over metrics.</summary>

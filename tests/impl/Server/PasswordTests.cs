@@ -9,6 +9,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server;
 
 /// <summary>Which password opens an account, for each way to set one.</summary>
+[Trait("Category", "Slow")]
 public sealed class PasswordTests : IAsyncLifetime
 {
     /// <summary>The bcrypt hash of <c>secret</c>, in Base64 as clients send it.</summary>

@@ -11,6 +11,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server;
 
 /// <summary>A streamed range equals the range at one revision, whatever is written in the meantime.</summary>
+[Trait("Category", "Slow")]
 public sealed class RangeStreamTests
 {
     private const int Pairs = 300;

@@ -13,6 +13,7 @@ namespace Vigil.Tests.Impl.Server;
 /// <summary>
 /// A durable member refuses to start with a configuration or data that can't work, and says why and what to do.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class StartTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("vigil-start-");

@@ -11,6 +11,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server;
 
 /// <summary>A put produces one distributed trace across all members.</summary>
+[Trait("Category", "Slow")]
 public sealed class TraceTests : IAsyncLifetime
 {
     private const int Members = 3;

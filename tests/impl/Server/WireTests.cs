@@ -43,6 +43,7 @@ public sealed class WireTests : IAsyncLifetime
     [InlineData("etcd_1:2379")]
     [InlineData("localhost:20550000700")]
     [InlineData("[::1]:2379")]
+    [Trait("Category", "Slow")]
     public async Task Clients_are_served_whatever_authority_they_send(string authority)
     {
         var message = new RangeRequest { Key = ByteString.CopyFromUtf8("a") }.ToByteArray();

@@ -46,6 +46,7 @@ public sealed class FileDiskTests : IDisposable
     /// once.
     /// </summary>
     [Fact]
+    [Trait("Category", "Slow")]
     public async Task A_truncated_write_is_removed()
     {
         await OnDisk.LiveAsync(new FileDisk(_path));

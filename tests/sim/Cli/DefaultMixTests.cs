@@ -28,6 +28,7 @@ public sealed class DefaultMixTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public void A_fiftieth_of_the_default_has_Coyote_a_cluster_and_many_reconnects()
     {
         var totals = new SweepResult();

@@ -61,6 +61,7 @@ public sealed class PrintedLineTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_failure_of_Raft_comes_back()
     {
         string found, bySeed;

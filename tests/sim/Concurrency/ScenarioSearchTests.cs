@@ -39,9 +39,14 @@ public sealed class ScenarioSearchTests
     }
 
     [Theory]
+    [Trait("Category", "Long")]
     [InlineData("Window_in_a_loop")]
-    [InlineData("Window_in_background_work")]
     [InlineData("Window_in_a_second_check")]
+    public Task A_single_preemption_is_found_in_other_places(string name) =>
+        A_single_preemption_is_found_among_the_pairs_and_again_from_its_seed(name);
+
+    [Theory]
+    [InlineData("Window_in_background_work")]
     public async Task A_single_preemption_is_found_among_the_pairs_and_again_from_its_seed(string name)
     {
         var (tests, test) = (await Opened.Value, $"{Tests}.PairTests.{name}");

@@ -38,6 +38,7 @@ public sealed class BlindSpotTests
     [Theory]
     [InlineData("Semaphore_that_a_cancelled_caller_keeps", FaultKinds.Cancel, "FAULT cancels the test's token 1")]
     [InlineData("Semaphore_that_is_disposed_under_a_waiter", FaultKinds.Dispose, "FAULT disposes the test's Semaphore")]
+    [Trait("Category", "Long")]
     public Task A_fault_finds_what_a_caller_may_cause(string test, FaultKinds fault, string line) =>
         FindAsync(test, $"(?s)deadlocked.*{line}", Options with { Faults = fault });
 

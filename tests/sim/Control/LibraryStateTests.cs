@@ -14,6 +14,7 @@ public sealed class LibraryStateTests
     private static readonly ScheduleOptions Options = new() { Executions = 300, ShrinkTime = TimeSpan.Zero };
 
     [Fact]
+    [Trait("Category", "Long")]
     public Task A_concurrent_dictionary_can_grow_while_it_is_copied() =>
         A_race_is_found("Sorted_concurrent_dictionary", "PAUSED before ConcurrentDictionary.CopyTo (after Count)");
 

@@ -13,6 +13,7 @@ public sealed class RaceTests
     public Task Concurrent_reads_of_a_collection_are_not_a_race() => StrictSearch.CheckAsync(Read, Options);
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Reversing_a_list_counts_as_a_write()
     {
         var failure = await Assert.ThrowsAsync<ControlledTestFailedException>(

@@ -84,6 +84,7 @@ public sealed class CoyoteSchedulingTests
 
     [Theory]
     [MemberData(nameof(Strategies))]
+    [Trait("Category", "Slow")]
     public void Coyote_reports_an_operation_for_each_process_of_a_sweep(Strategy strategy)
     {
         var options = new SweepOptions { Strategy = strategy, Executions = 2, Workload = ReconnectWorkload.Create() };

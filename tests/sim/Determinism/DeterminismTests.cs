@@ -108,6 +108,7 @@ public sealed class DeterminismTests
     }
 
     [Fact]
+    [Trait("Category", "Slow")]
     public void The_run_command_repeats_the_requested_share_of_executions()
     {
         var (code, output, _) = SimProcessRun.Run("run", "-n", "11", "--check-every", "5");

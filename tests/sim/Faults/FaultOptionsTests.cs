@@ -80,6 +80,7 @@ public sealed class FaultOptionsTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    [Trait("Category", "Slow")]
     public void The_system_survives_a_long_fault_of_each_kind(FaultKind kind)
     {
         int[] victims = kind is FaultKind.Pause or FaultKind.SlowProcess or FaultKind.ClockJump

@@ -10,6 +10,7 @@ namespace Vigil.Tests.Sim.Faults;
 /// A member that is offline while others are replaced must still know one member when it returns, as it accepts no
 /// messages from unknown senders. Like an operator, the simulation leaves that one in place.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class StrandedMemberTests
 {
     private const int Executions = 30;

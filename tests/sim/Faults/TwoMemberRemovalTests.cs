@@ -10,6 +10,7 @@ namespace Vigil.Tests.Sim.Faults;
 /// The leader of two members is removed, and its machine is switched off as soon as the removal is acknowledged: the
 /// other member must keep serving.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class TwoMemberRemovalTests
 {
     private const int Executions = 100;

@@ -6,6 +6,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Scoring;
 
 /// <summary>Patches of seeded bugs follow their lines, and a stale patch does not fail the build.</summary>
+[Trait("Category", "Slow")]
 public sealed class StalePatchTests : IDisposable
 {
     private const string Source = """

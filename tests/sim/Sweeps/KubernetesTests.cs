@@ -10,6 +10,7 @@ namespace Vigil.Tests.Sim.Sweeps;
 /// <summary>
 /// The Kubernetes manifests for sweeps, parsed with Kubernetes' own types; each pod's index selects its shard.
 /// </summary>
+[Trait("Category", "Slow")]
 public sealed class KubernetesTests
 {
     private const string Folder = "deploy/kubernetes";

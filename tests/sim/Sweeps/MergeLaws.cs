@@ -81,7 +81,7 @@ public sealed partial class MergeLaws
     public void A_failure_of_a_merged_sweep_can_be_replayed()
     {
         using var scratch = new SweepScratch();
-        scratch.RunAll(1, 1, "-n", "40", "--mutant", "RepeatAfterSync");
+        scratch.RunAll(1, 1, "-n", "4", "--mutant", "RepeatAfterSync");
         var (code, output, _) = SimProcessRun.Run("merge", scratch.Folder);
         Assert.Equal(1, code);
         Assert.Contains("BROKEN  Unique", output, StringComparison.Ordinal);

@@ -7,6 +7,7 @@ using Xunit;
 namespace Vigil.Tests.Sim.Testing;
 
 /// <summary>The page of a test's failure.</summary>
+[Trait("Category", "Slow")]
 public sealed class TestPageTests
 {
     [Fact]

@@ -16,6 +16,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server.Tls;
 
 /// <summary>Which client certificates a server accepts, over real connections.</summary>
+[Trait("Category", "Slow")]
 public sealed class ClientCertificateTests : IAsyncLifetime
 {
     private readonly TlsServer _server = new();

@@ -9,6 +9,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server.Tls;
 
 /// <summary>Members that authenticate each other by certificates, in one process, over real connections.</summary>
+[Trait("Category", "Slow")]
 public sealed class PeerCertificateTests : IAsyncLifetime
 {
     private static readonly string[] Names = ["a", "b", "c"];

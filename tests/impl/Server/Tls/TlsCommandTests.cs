@@ -6,6 +6,7 @@ using Xunit;
 namespace Vigil.Tests.Impl.Server.Tls;
 
 /// <summary>TLS on the command line: flags, output and error messages.</summary>
+[Trait("Category", "Slow")]
 public sealed class TlsCommandTests : IAsyncLifetime
 {
     private readonly TlsServer _server = new();
