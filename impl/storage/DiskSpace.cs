@@ -12,14 +12,10 @@ internal sealed class DiskSpace(
         ? [unchecked((int)0x80070070), unchecked((int)0x80070027)]
         : [28, OperatingSystem.IsMacOS() ? 69 : 122];
 
-    private volatile Reserve _reserve;
+    private volatile bool _hasReserve;
 
-    private enum Reserve
-    {
-        Absent,
-        Changing,
-        Held,
-    }
+    /// <summary>The latest deletion or creation of the reserve file. Each change waits for the previous change.</summary>
+    private Task _lastChange = Task.CompletedTask;
 
     /// <summary>The size of the disk when the store was opened.</summary>
     public long TotalBytes { get; } = read().Total;
@@ -27,7 +23,7 @@ internal sealed class DiskSpace(
     public long FreeBytes => read().Free;
 
     /// <summary>The free bytes if the reserve file is deleted, without <see cref="MarginBytes"/>.</summary>
-    public long UsableBytes => FreeBytes + (_reserve == Reserve.Held ? ReserveBytes : 0) - MarginBytes;
+    public long UsableBytes => FreeBytes + (_hasReserve ? ReserveBytes : 0) - MarginBytes;
 
     /// <summary>The largest WAL segment or snapshot interval that suits the disk.</summary>
     public long StepBytes => Math.Max(MarginBytes, TotalBytes / 32);
@@ -46,29 +42,46 @@ internal sealed class DiskSpace(
         && ((failure is IOException && FullErrors.Contains(failure.HResult)) || IsFull(failure.InnerException));
 
     /// <summary>Finds the reserve file of an earlier process.</summary>
-    public async ValueTask OpenAsync() =>
-        _reserve = (await disk.ListAsync()).Contains(FileNames.Reserve) ? Reserve.Held : Reserve.Absent;
+    public async ValueTask OpenAsync() => _hasReserve = (await disk.ListAsync()).Contains(FileNames.Reserve);
 
     /// <summary>Deletes the reserve file if a write of this size needs its space.</summary>
     public ValueTask MakeRoomAsync(long bytes) =>
         FreeBytes < bytes + MarginBytes ? ReleaseAsync() : ValueTask.CompletedTask;
 
     /// <summary>Deletes the reserve file, if it exists.</summary>
-    public async ValueTask ReleaseAsync()
+    /// <remarks>The space is free when this call completes, even if a concurrent call has begun the deletion.</remarks>
+    public ValueTask ReleaseAsync() => ChangeAsync(DeleteReserveAsync);
+
+    /// <summary>Writes the reserve file, if it is missing and there is space.</summary>
+    public ValueTask RestoreAsync() => ChangeAsync(WriteReserveAsync);
+
+    private async ValueTask ChangeAsync(Func<ValueTask> change)
     {
-        if (Interlocked.CompareExchange(ref _reserve, Reserve.Changing, Reserve.Held) == Reserve.Held)
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await Interlocked.Exchange(ref _lastChange, ended.Task);
+        try
         {
-            await disk.DeleteAsync(FileNames.Reserve);
-            await atomicWriter.SyncNamesAsync();
-            _reserve = Reserve.Absent;
+            await change();
+        }
+        finally
+        {
+            ended.SetResult();
         }
     }
 
-    /// <summary>Writes the reserve file, if it is missing and there is space.</summary>
-    public async ValueTask RestoreAsync()
+    private async ValueTask DeleteReserveAsync()
     {
-        if (FreeBytes < 2 * ReserveBytes
-            || Interlocked.CompareExchange(ref _reserve, Reserve.Changing, Reserve.Absent) != Reserve.Absent)
+        if (_hasReserve)
+        {
+            _hasReserve = false;
+            await disk.DeleteAsync(FileNames.Reserve);
+            await atomicWriter.SyncNamesAsync();
+        }
+    }
+
+    private async ValueTask WriteReserveAsync()
+    {
+        if (_hasReserve || FreeBytes < 2 * ReserveBytes)
         {
             return;
         }
@@ -76,11 +89,11 @@ internal sealed class DiskSpace(
         try
         {
             await atomicWriter.WriteAsync(FileNames.Reserve, SegmentWriter.ZerosOf(ReserveBytes, options.Scale));
-            _reserve = Reserve.Held;
+            _hasReserve = true;
         }
         catch (IOException e) when (IsFull(e))
         {
-            _reserve = Reserve.Absent;
+            // Another writer has taken the space. The next deletion of files tries again.
         }
     }
 }
