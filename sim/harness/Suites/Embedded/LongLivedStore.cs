@@ -150,6 +150,12 @@ internal sealed class LongLivedStore(SimWorld world, WorkloadRandom random, Embe
         {
             world.Log(EmbeddedApp.Name, "loses power");
             App.Crash();
+
+            // A file system doesn't give away the space of a file until its deletion is durable.
+            if (App.Disk.Faults.CapacityBytes < App.Disk.UsedBytes)
+            {
+                App.Disk.Faults = App.Disk.Faults with { CapacityBytes = App.Disk.UsedBytes };
+            }
         }
         else
         {
