@@ -123,7 +123,7 @@ internal sealed class SmallCluster
     /// <summary>Breaks the connections of all clients.</summary>
     public void Disconnect() => _routes.ForEach(route => Cluster.World.Network.Reset(route.From, route.To));
 
-    /// <summary>Puts keys with distinct values at the leader, and returns the pairs.</summary>
+    /// <summary>Puts keys with distinct values at the leader, each in time, and returns the pairs.</summary>
     public async Task<List<(string Key, string Value)>> FillAsync(string name, int keys, int valueBytes = ValueBytes)
     {
         var kv = new KV.KVClient(Cluster.To(Cluster.Elected));
@@ -132,7 +132,8 @@ internal sealed class SmallCluster
         {
             var key = $"{name}/{number:d3}";
             var value = string.Concat(Enumerable.Range(number, valueBytes))[..valueBytes];
-            await kv.PutAsync(new() { Key = Bytes(key), Value = Bytes(value) });
+            var put = new PutRequest { Key = Bytes(key), Value = Bytes(value) };
+            await RequireServedAsync("a put at the leader", () => kv.PutAsync(put).ResponseAsync);
             pairs.Add((key, value));
         }
 
