@@ -41,7 +41,7 @@ public sealed class PipelineTests(ITestOutputHelper output)
         ["Embedded"] = "StartAtEnumeration",
         ["Freshness"] = "IgnoreLowerRevision",
         ["LastingFaults"] = "ForgetWhoRaisedAlarm",
-        ["Overload"] = "AdmitAnyRequests",
+        ["Overload"] = "KeepRefusedBytes",
         ["Properties"] = "NeverFlushWatch",
     };
 
