@@ -14,7 +14,7 @@ internal sealed class DiskSpace(
 
     private volatile bool _hasReserve;
 
-    /// <summary>The latest deletion or creation of the reserve file. Each change waits for the previous change.</summary>
+    /// <summary>The latest deletion or creation of the reserve file. The next change waits for it.</summary>
     private Task _lastChange = Task.CompletedTask;
 
     /// <summary>The size of the disk when the store was opened.</summary>

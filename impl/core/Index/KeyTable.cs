@@ -10,10 +10,10 @@ internal sealed class KeyTable(StoreScale scale)
 
     public VersionTable Versions { get; } = new(scale.PageBits);
 
-    /// <summary>Gets the key with an ID.</summary>
     /// <summary>The total length of all keys.</summary>
     public long KeyBytes { get; private set; }
 
+    /// <summary>Gets the key with an ID.</summary>
     public KeyIndex this[int id] => new(this, id);
 
     public bool Contains(int id) => _pages.IsAllocated(id);
