@@ -22,9 +22,16 @@ internal sealed class ExpectedCalls(
     /// <param name="isRight">Whether the response matches etcd's; null to accept any response.</param>
     /// <returns>The response; null when there was none or it was wrong.</returns>
     public async Task<T?> AnswerAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> start, Func<T, bool>? isRight = null)
+        where T : class =>
+        CheckAnswer(await EndOfAsync(start), isRight);
+
+    /// <summary>Checks how a call that must succeed has ended.</summary>
+    /// <param name="end">The response or the exception.</param>
+    /// <param name="isRight">Whether the response matches etcd's; null to accept any response.</param>
+    /// <returns>The response; null when there was none or it was wrong.</returns>
+    public T? CheckAnswer<T>(object end, Func<T, bool>? isRight = null)
         where T : class
     {
-        var end = await EndOfAsync(start);
         if (end is T answer && isRight?.Invoke(answer) != false)
         {
             return answer;

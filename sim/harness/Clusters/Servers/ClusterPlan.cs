@@ -109,6 +109,9 @@ internal sealed record ClusterPlan(
     /// </summary>
     public const int MaxProposals = 100;
 
+    /// <summary>The bytes of entries that a member keeps with <see cref="Tuning.ShortCatchUp"/>.</summary>
+    public const long ShortKeepBytes = 100;
+
     /// <summary>A few sectors: most batches overwrite preallocated zeros, and some don't fit.</summary>
     private const int FillBytes = 4096;
 
@@ -137,7 +140,7 @@ internal sealed record ClusterPlan(
             LeaseCheckpointInterval = world.CheckpointsAllLeases ? 6 * Tick : ticks.LeaseCheckpointInterval,
             CorruptCheckInterval = world.Tuning.HasFlag(Tuning.CorruptCheck) ? 17 * Tick : ticks.CorruptCheckInterval,
             SnapshotAfterEntries = world.Tuning.HasFlag(Tuning.SnapshotCount) ? 5 : ticks.SnapshotAfterEntries,
-            KeepBytes = world.Tuning.HasFlag(Tuning.ShortCatchUp) ? 100 : ticks.KeepBytes,
+            KeepBytes = world.Tuning.HasFlag(Tuning.ShortCatchUp) ? ShortKeepBytes : ticks.KeepBytes,
             MaxCatchUpBytes = world.Tuning.HasFlag(Tuning.ShortCatchUp) ? 400 : ticks.MaxCatchUpBytes,
             MaxMessages = world.Tuning.HasFlag(Tuning.FewMessages) ? 8 : ticks.MaxMessages,
         };

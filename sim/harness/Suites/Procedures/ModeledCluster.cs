@@ -82,18 +82,28 @@ internal sealed class ModeledCluster
     public ExpectedCalls CallsTo(ModeledMember member) => new(member.Name, World.Clock, headers: null, Fail);
 
     /// <summary>Makes a call that must be refused with an error, or succeed if there is none.</summary>
+    /// <remarks>A follower that is far behind may reject a write. It must serve the write after catching up.</remarks>
     /// <returns>The response; null if there is none.</returns>
     public async Task<T?> CallAsync<T>(
         ModeledMember asked, EtcdError? refusal, Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> call)
         where T : class
     {
-        if (refusal is null)
+        var calls = CallsTo(asked);
+        if (refusal is not null)
         {
-            return await CallsTo(asked).AnswerAsync(to => call(To(asked), to));
+            await calls.RefuseAsync(to => call(To(asked), to), refusal);
+            return null;
         }
 
-        await CallsTo(asked).RefuseAsync(to => call(To(asked), to), refusal);
-        return null;
+        var mayBeRejected = MayBeFarBehind(asked);
+        var end = await calls.EndOfAsync(to => call(To(asked), to));
+        if (mayBeRejected && end is RpcException rejection && EtcdErrors.RequestTooManyRequests.Is(rejection))
+        {
+            await SettleAsync();
+            end = await calls.EndOfAsync(to => call(To(asked), to));
+        }
+
+        return calls.CheckAnswer<T>(end);
     }
 
     /// <summary>Blocks the links of the members that are absent, and opens those between the others.</summary>
@@ -146,6 +156,10 @@ internal sealed class ModeledCluster
             && (status.Leader, status.Applied) == (leader.Id, lead.Applied)
             && leader.Membership.Find(one.Id)?.ClientURLs.SequenceEqual(one.Host.Identity.ClientUrls) == true
             && leader.Membership.VersionOf(one.Id) == one.Version);
+
+    /// <summary>No procedure writes enough to leave a follower far behind at the default threshold.</summary>
+    private bool MayBeFarBehind(ModeledMember member) =>
+        Options.KeepBytes == ClusterPlan.ShortKeepBytes && member != Leader && !IsLevel();
 
     private async Task<bool> ServesAsync()
     {
