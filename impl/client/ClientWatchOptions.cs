@@ -31,7 +31,8 @@ public record ClientWatchOptions
     /// <para>
     /// The first response contains that key as a put event, without a previous key-value pair. If the range is empty or
     /// <see cref="NoPut"/> is set, the first response is a progress notification instead. The watch then delivers every
-    /// change after the revision in the header of the first response.
+    /// change after the revision in the header of the first response. If the store is compacted before you enumerate
+    /// the watch, the first response can contain a key that was changed after the watch was created.
     /// </para>
     /// <para>
     /// This option overrides <see cref="StartRevision"/> and can't be combined with <see cref="SnapshotFirst"/>. It

@@ -51,7 +51,12 @@ public sealed class WatchStartProperties
     /// <summary>One life of the application.</summary>
     private sealed class Run(SimEtcd etcd)
     {
+        private readonly long _revisionAtStart = etcd.Revision;
         private Task _reading = Task.CompletedTask;
+        private bool _isFromLast;
+
+        /// <summary>The first revision that the watch must deliver if the write is acknowledged.</summary>
+        private long _firstRequired;
 
         public List<long> Acknowledged { get; } = [];
 
@@ -73,6 +78,7 @@ public sealed class WatchStartProperties
                 CreatedNotify = Chance("confirms") && writesBeforeReading > 0,
             };
 
+            _isFromLast = options.FromLastRevision;
             _ = watcher.WatchAsync(options, default);
             var watch = watcher.WatchAsync(options, default);
             await WriteAsync(client, writesBeforeReading);
@@ -97,7 +103,8 @@ public sealed class WatchStartProperties
 
         public void AssertDelivered()
         {
-            var expected = _reading.IsFaulted ? Acknowledged.Where(Precedes) : Acknowledged;
+            var required = Acknowledged.Where(revision => revision >= _firstRequired);
+            var expected = _reading.IsFaulted ? required.Where(Precedes) : required;
             Assert.Equal(expected, Delivered.Where(Acknowledged.Contains));
             Assert.True(_reading.Exception?.InnerException is null or WatchCompactedException or RpcException);
 
@@ -123,8 +130,16 @@ public sealed class WatchStartProperties
 
         private async Task ReadAsync(IAsyncEnumerable<WatchResponse> watch)
         {
+            var mayStartLate = _isFromLast;
             await foreach (var response in watch)
             {
+                if (mayStartLate && etcd.CompactRevision > _revisionAtStart && response.Events is [var newest])
+                {
+                    // The pair that was the newest at the start is gone, so the watch begins with a later pair.
+                    _firstRequired = newest.Kv.ModRevision;
+                }
+
+                mayStartLate = false;
                 Delivered.AddRange(response.Events.Select(change => change.Kv.ModRevision));
             }
         }

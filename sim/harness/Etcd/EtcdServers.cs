@@ -32,6 +32,9 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
     /// <summary>All writes so far.</summary>
     public StoreHistory History => history;
 
+    /// <summary>The revision of the last <see cref="CompactAsync"/>, or 0.</summary>
+    public long CompactRevision { get; private set; }
+
     /// <summary>The member that is partitioned from its peers; null for none.</summary>
     public string? Isolated { get; private set; }
 
@@ -145,7 +148,8 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
     {
         // A compaction keeps the events of its own revision.
         await WriteAsync([new Model.PutRequest(EtcdScript.OtherKey, Model.Blob.Utf8("0"))]);
-        var request = new Api.CompactionRequest { Revision = history.Revision };
+        CompactRevision = history.Revision;
+        var request = new Api.CompactionRequest { Revision = CompactRevision };
         world.Log(StoreHistory.TraceName, $"{TraceLine.Fault}compacts the history before revision {request.Revision}");
         await CallAsync((leader, options) => new Api.KV.KVClient(leader).CompactAsync(request, options));
     }

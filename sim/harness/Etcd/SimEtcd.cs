@@ -200,6 +200,9 @@ public sealed class SimEtcd
     /// <summary>Gets a value indicating whether one member serves all requests.</summary>
     internal bool HasOneMember => _servers.Names.Count == 1;
 
+    /// <summary>Gets the revision of the last compaction that a fault has requested, or 0.</summary>
+    internal long CompactRevision => _servers.CompactRevision;
+
     /// <summary>Runs a script without some of the configured faults.</summary>
     internal Task RunAsync(EtcdScript? script, EtcdFaults excluded)
     {
