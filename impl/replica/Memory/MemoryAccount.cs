@@ -17,6 +17,7 @@ internal sealed class MemoryAccount
         (Plan, Time) = (plan, time);
         Free = heap is null ? null : new FreeMemory(heap, plan.HeapBytes);
         Requests = new(plan.RequestBytes, time, Report("requests"), Free) { MaxWaiting = plan.MaxWaitingRequests };
+        ParsedRequests = new(plan.RequestBytes, time, Report("requests"));
         Proposals = new(plan.ProposalBytes, time, Report("proposals"));
         PeerEntries = new(plan.PeerEntryBytes, time, Report("entries"));
         Responses = new(plan.ResponseBytes, time, Report("responses"), Free);
@@ -35,6 +36,10 @@ internal sealed class MemoryAccount
 
     public MemoryShare Requests { get; }
 
+    /// <summary>The share of the large requests that were received, and are parsed and executed.</summary>
+    /// <remarks>No client can delay this stage, so borrowing would gain nothing.</remarks>
+    public MemoryShare ParsedRequests { get; }
+
     public MemoryShare Proposals { get; }
 
     public MemoryShare PeerEntries { get; }
@@ -46,8 +51,8 @@ internal sealed class MemoryAccount
     public BlockPool Blocks { get; }
 
     /// <summary>The bytes that are reserved in all shares.</summary>
-    public long UsedBytes => Requests.UsedBytes + Proposals.UsedBytes + PeerEntries.UsedBytes + Responses.UsedBytes
-        + LargeResponses.UsedBytes;
+    public long UsedBytes => Requests.UsedBytes + ParsedRequests.UsedBytes + Proposals.UsedBytes
+        + PeerEntries.UsedBytes + Responses.UsedBytes + LargeResponses.UsedBytes;
 
     /// <summary>Finds the transport of a call; null for a call within this process.</summary>
     public Func<ServerCallContext, ICallTransport?> TransportOf { get; init; } = static call => call as ICallTransport;
@@ -59,4 +64,10 @@ internal sealed class MemoryAccount
         long bytes, ICallTransport? transport, CancellationToken cancellationToken) => bytes > Plan.SmallRequestBytes
             ? await Requests.ReserveAsync(bytes, transport, cancellationToken)
             : null;
+
+    /// <summary>Reserves memory to parse and execute a large request, after its body was received.</summary>
+    /// <returns>Releases the memory.</returns>
+    /// <exception cref="RpcException">There are too many requests.</exception>
+    public async ValueTask<IDisposable> ReserveParsedAsync(long bytes, CancellationToken cancellationToken) =>
+        await ParsedRequests.ReserveAsync(bytes, holder: null, cancellationToken);
 }

@@ -22,10 +22,6 @@ internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
 
     private static readonly PipeOptions Unbounded = new(pauseWriterThreshold: 0, minimumSegmentSize: 32 << 10);
 
-    /// <summary>The share of the requests that are parsed and executed.</summary>
-    /// <remarks>No client can delay this stage, so borrowing would gain nothing.</remarks>
-    private readonly MemoryShare _parsed = new(memory.Plan.RequestBytes, memory.Time, memory.Requests.Report);
-
     /// <summary>Receives the only message of a gRPC call.</summary>
     /// <returns>Releases the memory; null for a small request, or for a request that gRPC rejects unread.</returns>
     /// <exception cref="RpcException">There are too many requests.</exception>
@@ -126,7 +122,7 @@ internal sealed class RequestBodies(MemoryAccount memory, long maxBytes)
             throw EtcdErrors.RequestTooManyRequests.ToException();
         }
 
-        transport.DisposeWhenResponding(await _parsed.ReserveAsync(requestBytes, holder: null, http.RequestAborted));
+        transport.DisposeWhenResponding(await memory.ReserveParsedAsync(requestBytes, http.RequestAborted));
         return reservation;
     }
 

@@ -415,7 +415,8 @@ internal sealed class MemberHost
         var binder = _plan.UsesGateway ? new GatewayCheck(_plan.OnBroken).Before(server) : server;
         if (_plan.Memory is not null)
         {
-            server.AdmitAsync = new MeteredRequests(memory, _plan.IsHeapFull, _plan.OnBroken).AdmitAsync;
+            var requests = new MeteredRequests(memory, _plan.IsHeapFull, _plan.OnBroken);
+            (server.AdmitAsync, server.AdmitReceivedAsync) = (requests.AdmitAsync, requests.AdmitReceivedAsync);
         }
 
         assembly.Bind(_plan.MayLackMemory

@@ -12,6 +12,7 @@ namespace Vigil.Sim.Harness.Clusters.Servers;
 internal sealed class MeteredRequests(MemoryAccount memory, bool isHeapFull, Action<Law, string> fail)
 {
     private long _admittedBytes;
+    private long _parsedBytes;
 
     /// <summary>Waits until a request may be read.</summary>
     /// <returns>Releases the memory; null for a call of another member.</returns>
@@ -36,14 +37,28 @@ internal sealed class MeteredRequests(MemoryAccount memory, bool isHeapFull, Act
             fail(Law.MemoryBounded, $"Requests take {_admittedBytes} bytes, of {maxBytes}.");
         }
 
-        return new Admission(this, reservation, bytes);
+        return new Admission(reservation, () => _admittedBytes -= bytes);
     }
 
-    private sealed class Admission(MeteredRequests requests, IDisposable reservation, int bytes) : IDisposable
+    /// <summary>Waits until a large request that was read may be executed.</summary>
+    /// <returns>Releases the memory.</returns>
+    public async Task<IDisposable> AdmitReceivedAsync(ServerCallContext context, int bytes)
+    {
+        var reservation = await memory.ReserveParsedAsync(bytes, context.CancellationToken);
+        _parsedBytes += bytes;
+        if (_parsedBytes > memory.Plan.RequestBytes)
+        {
+            fail(Law.MemoryBounded, $"Parsed requests take {_parsedBytes} bytes, of {memory.Plan.RequestBytes}.");
+        }
+
+        return new Admission(reservation, () => _parsedBytes -= bytes);
+    }
+
+    private sealed class Admission(IDisposable reservation, Action onReleased) : IDisposable
     {
         public void Dispose()
         {
-            requests._admittedBytes -= bytes;
+            onReleased();
             reservation.Dispose();
         }
     }

@@ -54,6 +54,9 @@ internal sealed class SimServer : ServiceBinderBase
     /// </summary>
     public Func<ServerCallContext, int, Task<IDisposable?>>? AdmitAsync { get; set; }
 
+    /// <summary>Like <see cref="AdmitAsync"/>, after the request was read, if that callback had a result.</summary>
+    public Func<ServerCallContext, int, Task<IDisposable>>? AdmitReceivedAsync { get; set; }
+
     /// <summary>
     /// The unary calls in progress, with their durations so far. The conditions of <see cref="OnAnswered"/> apply.
     /// </summary>
@@ -136,6 +139,9 @@ internal sealed class SimServer : ServiceBinderBase
     {
         using var admission = AdmitAsync is null ? null : await AdmitAsync(call.Context, call.RequestBytes ?? 0);
         var request = await call.ReadOneAsync();
+        using var execution = admission is null || AdmitReceivedAsync is null
+            ? null
+            : await AdmitReceivedAsync(call.Context, call.RequestBytes ?? 0);
         var onAnswered = OnCalled?.Invoke(method, request);
         try
         {
