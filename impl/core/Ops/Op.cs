@@ -81,8 +81,6 @@ public sealed record RangeOp(KeyRange Range) : Op
     internal bool SkipsCount { get; init; }
 
     internal bool IsFiltered => (MinModRevision | MaxModRevision | MinCreateRevision | MaxCreateRevision) != 0;
-
-    internal bool IsSorted => SortTarget != SortTarget.Key || SortOrder == SortOrder.Descend;
 }
 
 /// <summary>

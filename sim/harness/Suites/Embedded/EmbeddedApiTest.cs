@@ -63,13 +63,27 @@ internal sealed class EmbeddedApiTest(SimWorld world, WorkloadRandom random, Emb
     private async Task PutAsync(VigilStore store, string key, string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
-        var put = random.Chance("bytes", 50)
-            ? store.PutAsync(Encoding.UTF8.GetBytes(key), bytes)
-            : store.PutAsync(key, text);
+        var put = random.Chance("bytes", 50) ? PutBytesAsync(store, key, bytes) : store.PutAsync(key, text);
 
         // The caller may reuse its buffer at once.
         Array.Clear(bytes);
         _model[key] = (text, (await put).Revision);
+    }
+
+    /// <summary>Takes turns with the overloads and conversions for binary data.</summary>
+    private Task<PutResult> PutBytesAsync(VigilStore store, string key, byte[] value)
+    {
+        var keyBytes = Encoding.UTF8.GetBytes(key);
+        ReadOnlyMemory<byte> valueMemory = value;
+        return (store.CurrentRevision % 6) switch
+        {
+            0 => store.PutAsync(keyBytes, value),
+            1 => store.PutAsync(key, valueMemory),
+            2 => store.PutAsync((ReadOnlyMemory<byte>)keyBytes, valueMemory),
+            3 => store.PutAsync(new PutOp(keyBytes.AsMemory(), valueMemory)),
+            4 => store.PutAsync(new PutOp((ReadOnlySpan<byte>)keyBytes, new Bytes(value))),
+            _ => store.PutAsync(key, new Bytes(value, 0, value.Length)),
+        };
     }
 
     private async Task DeleteAsync(VigilStore store, string key, string _) =>

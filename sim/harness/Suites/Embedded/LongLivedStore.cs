@@ -111,12 +111,27 @@ internal sealed class LongLivedStore(SimWorld world, WorkloadRandom random, Embe
             var options = App.Options with { ReadOnly = true, TimeProvider = reader.Clock };
             var store = new VigilStore(await StoreEngine.OpenReadOnlyAsync(log, options, environment, default));
             await CheckContentsAsync(store);
+            await CheckRejectsWritesAsync(store);
             await store.DisposeAsync();
             if (disk.Calls != writes)
             {
                 world.Fail(Reopens, "A read-only store has written to its disk.");
             }
         });
+    }
+
+    private async Task CheckRejectsWritesAsync(VigilStore readOnly)
+    {
+        try
+        {
+            await readOnly.PutAsync("rejected", "");
+        }
+        catch (StoreException e) when (e.Error == StoreError.ReadOnly)
+        {
+            return;
+        }
+
+        world.Fail(Reopens, "A read-only store has accepted a put.");
     }
 
     private async Task UseAsync(VigilStore store, Func<VigilStore, Task> use)

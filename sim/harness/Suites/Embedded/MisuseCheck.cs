@@ -36,6 +36,13 @@ internal sealed class MisuseCheck(SimWorld world, VigilStore store, EmbeddedApp 
             "a value to ignore", () => store.PutAsync(Put with { Value = "1", IgnoreValue = true }));
         await ExpectAsync<StoreException>(
             "an unknown order", () => store.GetAsync(new RangeOp("a") { SortOrder = (SortOrder)(-1) }));
+        await ExpectAsync<ArgumentException>("an unknown target", () => PutIfAsync(new("a", (CompareTarget)(-1), 0)));
+        await ExpectAsync<ArgumentException>(
+            "a number for a value", () => PutIfAsync(new("a", CompareTarget.Value, 0) { Number = 1 }));
+        await ExpectAsync<ArgumentException>(
+            "a response without content", static () => Task.FromResult(new StoreWatchResponse([], snapshot: null)));
+        await ExpectAsync<ArgumentException>("a read-only store in memory", () => Task.FromResult(
+            StoreEngine.CreateInMemory(new() { ReadOnly = true }, new(app.Process.Clock, app.Process, app.Process))));
         await ExpectAsync<ArgumentException>("two retention options", static () => Task.FromResult(
             VigilStoreOptions.Checked(new() { RetainFor = TimeSpan.MaxValue, RetainRevisions = 1 })));
         await ExpectAsync<StorageException>("the directory of a cluster", OpenClusterDirectoryAsync);
@@ -81,6 +88,8 @@ internal sealed class MisuseCheck(SimWorld world, VigilStore store, EmbeddedApp 
         (await LogOpener.CreateAsync(disk, identity, hardState, snapshot, environment.Storage)).Dispose();
         await StoreEngine.OpenAsync(disk, app.Options, environment, CancellationToken.None);
     }
+
+    private Task<TxnResult> PutIfAsync(Compare condition) => store.TxnAsync(new TxnOp([condition], [Put], []));
 
     private async Task<object> ProposeAsync(StoreCommand command) =>
         (await app.Member.Cluster.ProposeAsync(command, CancellationToken.None)).As<object>().Value;

@@ -22,10 +22,11 @@ internal sealed class RemoteStoreTest
     private readonly SchemaRandom _schema;
     private readonly VigilStore _local;
     private readonly VigilStore _remote;
+    private readonly VigilClient _client;
 
-    private RemoteStoreTest(SimWorld world, VigilStore local, VigilStore remote)
+    private RemoteStoreTest(SimWorld world, VigilStore local, VigilStore remote, VigilClient client)
     {
-        (_world, _local, _remote) = (world, local, remote);
+        (_world, _local, _remote, _client) = (world, local, remote, client);
         _random = new WorkloadRandom(world.Scheduler.Choices);
         _schema = new SchemaRandom(_random, () => local.CurrentRevision) { Variations = _random };
     }
@@ -41,13 +42,17 @@ internal sealed class RemoteStoreTest
             new ServerLimits(),
             (law, message) => world.Fail(law.Name, message));
         var app = world.Test;
-        var options = new VigilClientOptions { MergeWatches = world.Choose("merges", 2) == 1 };
+        var options = new VigilClientOptions
+        {
+            MergeWatches = world.Choose("merges", 2) == 1,
+            WatchStartDelay = world.Choose("starts watches", 2) == 1 ? TimeSpan.Zero : null,
+        };
         var connection = world.Network.Connect(app, server.Names.Single());
         await using var client = new VigilClient([connection], options, app.Clock, app, app);
         await using var remote = await VigilStore.ConnectAsync(client);
         await using var local = new VigilStore(
             StoreEngine.CreateInMemory(new() { TimeProvider = app.Clock }, new StoreEnvironment(app.Clock, app, app)));
-        await new RemoteStoreTest(world, local, remote).RunAsync();
+        await new RemoteStoreTest(world, local, remote, client).RunAsync();
     }
 
     /// <summary>Describes a result as JSON. The result is also read back, which must not change it.</summary>
@@ -71,7 +76,8 @@ internal sealed class RemoteStoreTest
         Func<Task>[] actions =
         [
             PutAsync, PutAsync, PutAsync, TxnAsync, TxnAsync, DeleteAsync, ReadAsync, ReadAsync, ReadHistoryAsync,
-            WatchAsync, LeaseAsync, CompactAsync,
+            WatchAsync, LeaseAsync, CompactAsync, ScanDuringWritesAsync, ReadHistoryDuringWritesAsync, WatchEventsAsync,
+            SwapWithClientAsync,
         ];
         foreach (var _ in _world.Repeat("call", _random.OneOf("calls", [10, 40])))
         {
@@ -109,6 +115,82 @@ internal sealed class RemoteStoreTest
         {
             Expect("a scan", await DescribeAsync(async () => (await _local.GetAsync(read)).Kvs), scanned);
         }
+    }
+
+    /// <summary>A scan of several pages returns the keys of one revision, while the loop deletes them.</summary>
+    private async Task ScanDuringWritesAsync()
+    {
+        var range = KeyRange.Prefix("scanned/");
+        var count = 1 + _random.Below("keys", 30);
+        PutOp[] puts = [.. Enumerable.Range(0, count).Select(static n => new PutOp($"scanned/{n}", ""))];
+        await CompareAsync($"{puts.Length} puts", store => store.TxnAsync(new TxnOp([], puts, [])));
+        var read = new RangeOp(range)
+        {
+            SortOrder = _random.OneOf("order", [SortOrder.None, SortOrder.Descend]),
+            Limit = _random.OneOf("limit", [0, 6]),
+        };
+        var expected = await DescribeAsync(async () => (await _local.GetAsync(read)).Kvs);
+        var scanned = await CompareAsync($"a scan of {read}", async store =>
+        {
+            List<KeyValue> pairs = [];
+            await foreach (var pair in read == new RangeOp(range) ? store.ScanAsync(range) : store.ScanAsync(read))
+            {
+                pairs.Add(pair);
+                await store.DeleteAsync(range);
+            }
+
+            return pairs;
+        });
+        Expect("a scan during writes", expected, scanned);
+    }
+
+    /// <summary>A history ends where it began to be read, and fails if the rest of it is compacted.</summary>
+    private async Task ReadHistoryDuringWritesAsync()
+    {
+        var compacts = _random.Chance("compacts the history", 50);
+        var read = await CompareAsync("a history during writes", async store =>
+        {
+            await store.CompactAsync((await store.PutAsync("versioned", "1")).Revision);
+            await store.PutAsync("versioned", "2");
+            List<string> values = [];
+            await foreach (var change in store.GetHistoryAsync("versioned"))
+            {
+                values.Add($"{change.Kv.Value}");
+                var later = await store.PutAsync("versioned", "later");
+                await (compacts ? store.CompactAsync(later.Revision) : Task.CompletedTask);
+            }
+
+            return values;
+        });
+        var expected = await DescribeAsync<string[]>(() =>
+            compacts ? throw new StoreException(StoreError.Compacted) : Task.FromResult<string[]>(["1", "2"]));
+        Expect("a history during writes", expected, read);
+    }
+
+    private async Task WatchEventsAsync()
+    {
+        var pause = TimeSpan.FromSeconds(_random.Below("seconds before the writes", 2));
+        await CompareAsync("a watch of single events", async store =>
+        {
+            var events = store.WatchAsync("event");
+            await _world.Delay(pause);
+            await store.PutAsync("event", "");
+            await store.DeleteAsync("event");
+            return await events.Take(2).ToListAsync();
+        });
+    }
+
+    /// <summary>The client's methods for text have the results of the store's methods.</summary>
+    private async Task SwapWithClientAsync()
+    {
+        var current = await _local.GetStringAsync("swapped");
+        Expect("VigilClient.GetStringAsync", current, await _client.GetStringAsync("swapped"));
+        var (expected, value) = (_random.OneOf("expected", [current, null, "other"]), $"{_local.CurrentRevision}");
+        var isSwapped = await _local.CompareAndSwapAsync("swapped", expected, value);
+        Expect("a swap by VigilClient", isSwapped, await _client.CompareAndSwapAsync("swapped", expected, value));
+
+        // The remote store learns the current revision from its own calls only.
+        await CompareAsync("the swapped key", static store => store.GetAsync("swapped"));
     }
 
     private async Task ReadHistoryAsync()
