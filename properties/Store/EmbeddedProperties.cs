@@ -19,6 +19,9 @@ public sealed class EmbeddedProperties
     public void A_full_store_reopens_and_recovers() => SuiteCatalog.Embedded.Check(20, "Full");
 
     [Fact]
+    public void A_store_survives_a_disk_that_another_program_fills() => SuiteCatalog.Embedded.Check(50, "SharedDisk");
+
+    [Fact]
     public void Retention_bounds_history_and_disk_use() => SuiteCatalog.Embedded.Check(20, "Retention");
 
     [Fact]
@@ -27,6 +30,7 @@ public sealed class EmbeddedProperties
     [Theory]
     [Trait("Category", "Long")]
     [InlineData("Full")]
+    [InlineData("SharedDisk")]
     [InlineData("Retention")]
     [InlineData("Remote")]
     public void The_scope_passes_a_long_search(string scope) => SuiteCatalog.Embedded.Check(3_000, scope);

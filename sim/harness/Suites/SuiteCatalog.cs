@@ -167,6 +167,7 @@ internal static class SuiteCatalog
         Variants = new Dictionary<string, Func<SimWorld, Task>>
         {
             ["Full"] = static world => new FullStoreTest(world).RunAsync(),
+            ["SharedDisk"] = static world => new SharedDiskTest(world).RunAsync(),
             ["Retention"] = static world => new RetentionTest(world).RunAsync(),
             ["Remote"] = RemoteStoreTest.RunAsync,
         },

@@ -9,7 +9,8 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.Harness.Suites.Embedded;
 
 /// <summary>A store that many processes use in turn. Each process must find all acknowledged writes.</summary>
-internal sealed class LongLivedStore(SimWorld world, WorkloadRandom random, Embedding embedding)
+internal sealed class LongLivedStore(
+    SimWorld world, WorkloadRandom random, Embedding embedding, int fillBytes = MachineLimits.Unit)
 {
     /// <summary>The property that a store opens and works within the memory and the disk in which it ran.</summary>
     public const string Reopens = nameof(Reopens);
@@ -23,7 +24,7 @@ internal sealed class LongLivedStore(SimWorld world, WorkloadRandom random, Embe
         (law, message) => world.Fail(law.Name, message))
     {
         Scale = MachineLimits.Scale,
-        Storage = new() { SegmentBytes = 64 * MachineLimits.Unit, FillBytes = MachineLimits.Unit },
+        Storage = new() { SegmentBytes = 64 * MachineLimits.Unit, FillBytes = fillBytes },
     };
 
     /// <summary>Runs one process, which ends with a disposal, a kill or a power cut.</summary>
