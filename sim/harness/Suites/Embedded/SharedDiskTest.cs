@@ -24,7 +24,7 @@ internal sealed class SharedDiskTest
     public SharedDiskTest(SimWorld world)
     {
         (_world, _random) = (world, new WorkloadRandom(world.Scheduler.Choices));
-        _store = new LongLivedStore(world, _random, Embedding.Durable, _random.OneOf("fill", [1, 4]) * Unit);
+        _store = new LongLivedStore(world, _random, Embedding.Durable, _random.OneOf("fill", [1, 3]) * Unit);
         App.Limits = MachineLimits.Large with { DiskBytes = 256 * Unit };
         App.Options = _random.Chance("retention", 30) ? new() { RetainFor = TimeSpan.FromSeconds(1) } : new();
     }
@@ -36,7 +36,12 @@ internal sealed class SharedDiskTest
     {
         await _store.RunAsync(async store =>
         {
-            await PutAsync(store);
+            // The WAL segments grow with the data, and only large segments have prefilled zeros to give back.
+            for (var rounds = _random.OneOf("rounds before the theft", [1, 20]); rounds > 0; rounds--)
+            {
+                await PutAsync(store);
+            }
+
             var theft = _world.Test.Spawn("another program", TakeSpaceAsync);
             Func<VigilStore, Task>[] actions = [PutAsync, PutAsync, DeleteAsync, DefragmentAsync];
             while (!theft.IsCompleted)
