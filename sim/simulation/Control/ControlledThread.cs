@@ -1,5 +1,6 @@
 using Vigil.Sim.Control.Races;
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Control;
 
@@ -127,7 +128,7 @@ internal sealed class ControlledThread(string name)
 
     /// <summary>Waits until it has ended or is left behind; false on a timeout.</summary>
     public bool WaitForEnd(TimeSpan timeout) =>
-        SpinWait.SpinUntil(() => Thread?.Join(1) != false || Volatile.Read(ref _ends) >= MaxEnds, timeout);
+        Watchdog.WaitUntil(() => Thread?.Join(1) != false || Volatile.Read(ref _ends) >= MaxEnds, timeout);
 
     /// <summary>Gives it the turn. The caller must stop running steps.</summary>
     public void Wake()

@@ -1,4 +1,5 @@
 using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Testing.Hosting;
 
 namespace Vigil.Sim.Control;
 
@@ -35,7 +36,7 @@ internal sealed class LockWaits(Scheduler scheduler)
             return false;
         }
 
-        var done = SpinWait.SpinUntil(isDone, UncontrolledLockTimeout);
+        var done = Watchdog.WaitUntil(isDone, UncontrolledLockTimeout);
         s_fruitlessWaits += done ? 0 : 1;
         return done;
     }

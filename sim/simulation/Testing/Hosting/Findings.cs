@@ -105,7 +105,7 @@ internal sealed class Findings(bool tracksExceptions)
         {
             var before = _pooled;
             _pooled = 0;
-            SpinWait.SpinUntil(() => _escape is not null || ThreadPool.CompletedWorkItemCount >= before, PoolTimeout);
+            Watchdog.WaitUntil(() => _escape is not null || ThreadPool.CompletedWorkItemCount >= before, PoolTimeout);
         }
     }
 
@@ -117,7 +117,7 @@ internal sealed class Findings(bool tracksExceptions)
     {
         if (_woken is not null)
         {
-            SpinWait.SpinUntil(() => _escape is not null || isBack(), TimeSpan.FromMilliseconds(100));
+            Watchdog.WaitUntil(() => _escape is not null || isBack(), TimeSpan.FromMilliseconds(100));
         }
     }
 

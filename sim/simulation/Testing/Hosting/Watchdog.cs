@@ -14,6 +14,8 @@ internal sealed class Watchdog
     /// </summary>
     private const int Polls = 20;
 
+    private static readonly TimeSpan WaitPollTime = TimeSpan.FromMilliseconds(10);
+
     /// <summary>Flows to the threads of all workers.</summary>
     private static readonly AsyncLocal<Watchdog?> Current = new();
 
@@ -60,6 +62,27 @@ internal sealed class Watchdog
         {
             Interlocked.Decrement(ref s_excused);
         }
+    }
+
+    /// <summary>Waits in real time for something that another thread does.</summary>
+    /// <remarks>
+    /// The wait counts polls instead of reading a clock. On an overloaded machine, the polls are delayed as much as the
+    /// other thread is, so the limit grows with the load.
+    /// </remarks>
+    /// <param name="isDone">Whether the wait is over.</param>
+    /// <param name="limit">The limit on an idle machine.</param>
+    /// <returns>False if the limit was reached.</returns>
+    public static bool WaitUntil(Func<bool> isDone, TimeSpan limit)
+    {
+        for (var waited = TimeSpan.Zero; waited < limit; waited += WaitPollTime)
+        {
+            if (SpinWait.SpinUntil(isDone, WaitPollTime))
+            {
+                return true;
+            }
+        }
+
+        return isDone();
     }
 
     /// <summary>Runs work until it ends, or until a step exceeds the limit.</summary>
