@@ -90,9 +90,12 @@ internal sealed class HostilePeer(
     {
         var tap = network.Tap ?? throw Invariant.Unreachable("The network has no wiretap.");
         var hasSecret = cluster.HasSecret;
+
+        // Without a secret, old entries make a member that has lost its directory look like a new member.
+        var mayReplay = hasSecret || !victim.HasLostDirectory;
         return process.Next("hostile.way", hasSecret ? 4 : 3) switch
         {
-            2 => new HostileReplay(tap, _wire, process).SendAsync(victim.Name, hasSecret, stop),
+            2 when mayReplay => new HostileReplay(tap, _wire, process).SendAsync(victim.Name, hasSecret, stop),
             3 => new HostileForgery(tap, _wire, process).SendAsync(victim.Name, known, stop),
             _ => ForgeAsync(victim, process.Next("hostile.forgery", Count), known, stop),
         };
