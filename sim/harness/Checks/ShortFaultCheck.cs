@@ -36,7 +36,8 @@ internal static class ShortFaultCheck
             .FirstOrDefault(call => call.Outcome.IsUnknown && MustSucceed(call));
         if (failed is not null)
         {
-            var text = $"{failed} failed, though no fault lasted longer than {ShortMs} ms or could lose it.";
+            var text = $"{failed} failed, though no fault lasted longer than {ShortMs} ms or could lose it."
+                + (failed.Failure is { } failure ? $" The status is {failure.Status}." : "");
             fail(new Violation(Law.Available, text) { Operations = [failed.Id], Seq = failed.Returned });
         }
 
@@ -47,9 +48,14 @@ internal static class ShortFaultCheck
 
             // The client retries a lost read, but not a lost write.
             RangeRequest => true,
-            _ => losses == 0,
+            _ => losses == 0 && !IsRejectedForLag(workload.World, call),
         };
     }
+
+    /// <summary>With the lowered threshold, a follower that lacks a few entries already rejects writes.</summary>
+    private static bool IsRejectedForLag(WorldOptions world, Operation call) =>
+        world.Tuning.HasFlag(Tuning.ShortCatchUp)
+        && call.Failure is { } failure && Api.EtcdErrors.RequestTooManyRequests.Is(failure);
 
     private static bool ToleratesShortFaults(WorldOptions world)
     {

@@ -51,6 +51,9 @@ public sealed class Operation
     /// <summary>The outcome; unknown until the call returns.</summary>
     public Outcome Outcome { get; private set; }
 
+    /// <summary>The status of a failed call; null if the call has a response, or if the client canceled it.</summary>
+    internal Grpc.Core.RpcException? Failure { get; set; }
+
     /// <summary>A readable form for reports.</summary>
     public override string ToString() => Client == TheStore
         ? $"the expiry of a lease ({Request})"

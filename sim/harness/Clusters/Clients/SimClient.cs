@@ -308,6 +308,7 @@ internal sealed class SimClient
         catch (RpcException failure)
         {
             limited?.End(failure);
+            operation.Failure = failure;
             outcome = ModelMapping.OutcomeOf(failure);
             StatusCheck.Check(failure, outcome, request, _fail);
         }
