@@ -14,7 +14,7 @@ internal sealed class DiskSpace(
 
     private volatile bool _hasReserve;
 
-    /// <summary>The latest deletion or creation of the reserve file. The next change waits for it.</summary>
+    /// <summary>The latest change or use of the reserve file. The next change waits for it.</summary>
     private Task _lastChange = Task.CompletedTask;
 
     /// <summary>The size of the disk when the store was opened.</summary>
@@ -44,9 +44,25 @@ internal sealed class DiskSpace(
     /// <summary>Finds the reserve file of an earlier process.</summary>
     public async ValueTask OpenAsync() => _hasReserve = (await disk.ListAsync()).Contains(FileNames.Reserve);
 
-    /// <summary>Deletes the reserve file if a write of this size needs its space.</summary>
-    public ValueTask MakeRoomAsync(long bytes) =>
-        FreeBytes < bytes + MarginBytes ? ReleaseAsync() : ValueTask.CompletedTask;
+    /// <summary>Writes files if they fit, and deletes the reserve file first if they need its space.</summary>
+    /// <param name="bytes">The total size of the files.</param>
+    /// <param name="write">Writes the files. It must not call this class to change the reserve file.</param>
+    /// <returns>False if the files don't fit, and nothing was written.</returns>
+    /// <remarks>The WAL can't delete the reserve file meanwhile, so the files never take the WAL's space.</remarks>
+    public async ValueTask<bool> TryWriteAsync(long bytes, Func<ValueTask> write)
+    {
+        var fits = false;
+        await ChangeAsync(async () =>
+        {
+            fits = bytes <= UsableBytes;
+            if (fits)
+            {
+                await (FreeBytes < bytes + MarginBytes ? DeleteReserveAsync() : ValueTask.CompletedTask);
+                await write();
+            }
+        });
+        return fits;
+    }
 
     /// <summary>Deletes the reserve file, if it exists.</summary>
     /// <remarks>The space is free when this call completes, even if a concurrent call has begun the deletion.</remarks>

@@ -147,11 +147,12 @@ internal sealed class SnapshotSaver(
             return;
         }
 
+        var maxBytes = machine.Store.Segments.Measure().SnapshotBytes;
         var pin = machine.Store.Pins.Take();
         var state = machine.CaptureState();
         var snapshot = new Snapshot(index, term, raft.Conf, default) { State = state };
         _isPrepared = false;
-        Begin("node.snapshot", () => SaveAsync(snapshot, pin));
+        Begin("node.snapshot", () => SaveAsync(snapshot, maxBytes, pin));
     }
 
     /// <summary>Makes a snapshot due, before which no log is kept on the disk. None may be under way.</summary>
@@ -306,15 +307,23 @@ internal sealed class SnapshotSaver(
         return new SegmentsCompacted();
     }
 
-    private async Task<INodeMail> SaveAsync(Snapshot snapshot, IDisposable pin)
+    private async Task<INodeMail> SaveAsync(Snapshot snapshot, long maxBytes, IDisposable pin)
     {
         List<ValueSegment> unflushed = [.. MemberSnapshot.Of(snapshot).Store.Unflushed];
         var valueBytes = unflushed.Sum(static segment => segment.Bytes);
         try
         {
-            await (storage.Space?.MakeRoomAsync(valueBytes + snapshot.Length) ?? ValueTask.CompletedTask);
-            await storage.Values.FlushAsync(unflushed, reports: storage.Space is null);
-            await storage.SaveSnapshotAsync(snapshot);
+            if (storage.Space is null)
+            {
+                await WriteAsync();
+            }
+            else if (!await storage.Space.TryWriteAsync(maxBytes, WriteAsync))
+            {
+                // The space was taken after the snapshot began. The snapshot stays due until it fits.
+                pin.Dispose();
+                return new SegmentsCompacted();
+            }
+
             return new SnapshotSaved(snapshot, snapshot.Length + valueBytes, pin);
         }
         catch (IOException e) when (DiskSpace.IsFull(e) && storage.Space is { } space)
@@ -330,6 +339,12 @@ internal sealed class SnapshotSaver(
             _postponedPin ??= pin;
             await space.ReleaseAsync();
             return new SegmentsCompacted();
+        }
+
+        async ValueTask WriteAsync()
+        {
+            await storage.Values.FlushAsync(unflushed, reports: storage.Space is null);
+            await storage.SaveSnapshotAsync(snapshot);
         }
     }
 

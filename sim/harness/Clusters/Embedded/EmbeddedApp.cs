@@ -45,6 +45,9 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
     /// <summary>The store of the current process; null until it is open.</summary>
     public VigilStore? Store { get; private set; }
 
+    /// <summary>The latest disk failure that kept a process from opening the store; null if none has.</summary>
+    public Exception? OpenFailure { get; private set; }
+
     /// <summary>The member behind <see cref="Store"/>.</summary>
     public LocalMember Member => _engine?.Member ?? throw new InvalidOperationException("The store is not open.");
 
@@ -70,6 +73,7 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
             catch (Exception e) when (e is IOException or StorageException && HasDiskFailed)
             {
                 // The application stays down until the fault ends.
+                OpenFailure = e;
             }
         });
     }

@@ -48,7 +48,8 @@ internal sealed class LongLivedStore(
 
         if (App.Store is not { } store)
         {
-            world.Fail(Reopens, $"The store does not open with {App.Disk.UsedBytes} bytes of files.");
+            var cause = App.OpenFailure?.Message;
+            world.Fail(Reopens, $"The store does not open with {App.Disk.UsedBytes} bytes of files: {cause}");
             return;
         }
 
