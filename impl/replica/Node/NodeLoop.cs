@@ -98,6 +98,7 @@ internal sealed class NodeLoop
     public async Task<NodeEnd> RunAsync(Action onReplayed, CancellationToken ending)
     {
         var (lastRecovered, isReplaying) = (Raft.Log.Last, true);
+        await Snapshots.DeleteLeftoversIfFullAsync();
         Applier.MembersChanged(_ticks);
         while (true)
         {

@@ -104,6 +104,22 @@ internal sealed class SnapshotSaver(
         _isPrepared = MemberSnapshot.Of(snapshot).Store.Unflushed.Any();
     }
 
+    /// <summary>If the disk is full, deletes the files that a process left when it ended during a snapshot.</summary>
+    /// <remarks>Call it before the first append, which can need their space.</remarks>
+    public async ValueTask DeleteLeftoversIfFullAsync()
+    {
+        if (storage.Space is not { } space || space.UsableBytes >= space.ReserveBytes)
+        {
+            return;
+        }
+
+        await storage.CompactAsync(keepFrom: long.MaxValue);
+        for (var step = 0; step < ValueFiles.DeletionSteps; step++)
+        {
+            await storage.Values.DeleteAsync(storage.Values.TakeUnused(Manifest, machine.Store.Pins));
+        }
+    }
+
     /// <summary>A snapshot has become the latest one.</summary>
     public void Installed(Snapshot snapshot)
     {
