@@ -51,6 +51,9 @@ internal sealed class LogAppender : IDisposable
     /// <inheritdoc cref="LogStore.Space"/>
     public DiskSpace? Space { get; init; }
 
+    /// <summary>Frees space for an append that has found the disk full; null without <see cref="Space"/>.</summary>
+    public Func<ValueTask>? MakeRoom { get; set; }
+
     /// <summary>The size at which a segment is closed. It never exceeds the configured size.</summary>
     public long SegmentBytes
     {
@@ -209,7 +212,7 @@ internal sealed class LogAppender : IDisposable
         TakeSegments(Math.Max(0, _segments.FindLastIndex(segment => segment.FirstIndex <= limit)));
 
     private async ValueTask WriteBatchAsync() =>
-        Interlocked.Add(ref _appended, await _writer.WriteAsync(_batch, Space));
+        Interlocked.Add(ref _appended, await _writer.WriteAsync(_batch, MakeRoom));
 
     /// <summary>
     /// Continues in a new segment. The old one is synced first, so an invalid batch in any segment but the last is

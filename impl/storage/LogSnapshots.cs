@@ -17,6 +17,9 @@ internal sealed class LogSnapshots(
     /// <summary>The value of <see cref="LogAppender.AppendedBytes"/> when the latest snapshot was started.</summary>
     private long _appendedAtSnapshot;
 
+    /// <summary>The deletion of segments by the latest compaction.</summary>
+    private Task _segmentDeletion = Task.CompletedTask;
+
     /// <summary>
     /// The number of bytes appended since the latest snapshot; after a start, the size of the entries after it.
     /// Thread-safe.
@@ -92,18 +95,25 @@ internal sealed class LogSnapshots(
         var snapshots = TakeOlderSnapshots();
         try
         {
-            // One sync for each, because the remaining segments must not have gaps after a crash.
-            foreach (var segment in segments)
-            {
-                await DeleteAsync(segment);
-            }
-
+            await (_segmentDeletion = DeleteSegmentsAsync(segments));
             await DeleteAsync(snapshots);
             await (log.Space?.RestoreAsync() ?? ValueTask.CompletedTask);
         }
         catch (IOException e)
         {
             throw guard.Fail("deleting obsolete files", e);
+        }
+    }
+
+    /// <summary>Deletes the reserve file and the segments that the latest snapshot covers, during an append.</summary>
+    /// <remarks>A snapshot can use the reserve, and the compaction after it has to wait for the append.</remarks>
+    public async ValueTask MakeRoomAsync(DiskSpace space)
+    {
+        await space.ReleaseAsync();
+        await _segmentDeletion;
+        if (files.Latest is { } latest)
+        {
+            await DeleteSegmentsAsync(log.TakeSegmentsBefore(latest.Index + 1));
         }
     }
 
@@ -139,6 +149,15 @@ internal sealed class LogSnapshots(
 
     private string[] TakeOlderSnapshots() =>
         [.. files.TakeOlder().Select(static place => FileNames.Snapshot(place.Index, place.Term))];
+
+    private async Task DeleteSegmentsAsync(string[] segments)
+    {
+        // One sync for each, because the remaining segments must not have gaps after a crash.
+        foreach (var segment in segments)
+        {
+            await DeleteAsync(segment);
+        }
+    }
 
     /// <summary>Deletes files with one sync; a crash before it may restore any of them.</summary>
     private async ValueTask DeleteAsync(params string[] names)

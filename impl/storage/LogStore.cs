@@ -40,6 +40,7 @@ internal sealed class LogStore : IDisposable
         var guard = new WriteGuard(disk);
         _log = new LogAppender(disk, identity, options, atomicWriter, guard, found, writer) { Space = Space };
         _snapshots = new LogSnapshots(disk, identity.ClusterId, atomicWriter, guard, _log, found.Snapshots, Values);
+        _log.MakeRoom = Space is { } space ? () => _snapshots.MakeRoomAsync(space) : null;
     }
 
     /// <summary>The identity of the store's owner.</summary>

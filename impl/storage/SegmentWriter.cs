@@ -73,8 +73,10 @@ internal sealed class SegmentWriter : IDisposable
     }
 
     /// <summary>Writes a batch with a single call to the disk. It is durable after <see cref="SyncAsync"/>.</summary>
+    /// <param name="batch">The batch.</param>
+    /// <param name="makeRoom">Frees space for a second attempt if the disk is full; null for no such attempt.</param>
     /// <returns>The size of the batch in bytes.</returns>
-    public async ValueTask<int> WriteAsync(BatchWriter batch, DiskSpace? space)
+    public async ValueTask<int> WriteAsync(BatchWriter batch, Func<ValueTask>? makeRoom)
     {
         // Recovery takes the file for truncated if it lacks the zeros after the offset that a batch calls durable.
         var syncedTo = _fill.Limit(SyncedTo, _durableEnd);
@@ -83,9 +85,9 @@ internal sealed class SegmentWriter : IDisposable
         {
             await _file.WriteAsync(Offset, bytes);
         }
-        catch (IOException e) when (space is not null && DiskSpace.IsFull(e))
+        catch (IOException e) when (makeRoom is not null && DiskSpace.IsFull(e))
         {
-            await space.ReleaseAsync();
+            await makeRoom();
             await _file.WriteAsync(Offset, bytes);
         }
 
@@ -122,7 +124,7 @@ internal sealed class SegmentWriter : IDisposable
         if (length < _file.Length)
         {
             _durableEnd = Math.Min(_durableEnd, length);
-            await WriteAsync(batch, space);
+            await WriteAsync(batch, space.ReleaseAsync);
             await SyncAsync();
             await _file.TruncateAsync(length);
             _durableEnd = _end = length;
