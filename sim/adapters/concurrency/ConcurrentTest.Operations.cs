@@ -184,11 +184,32 @@ public sealed partial class ConcurrentTest<T>
         [CallerArgumentExpression(nameof(operation))] string name = "") =>
         Add(operation, name, Parameter.Of(first), Parameter.Of(second), Parameter.Of(third));
 
+    /// <summary>Declares an operation that takes the result of an earlier call.</summary>
+    /// <remarks>Each result is taken once. A call is skipped if the earlier call threw or returned null.</remarks>
+    /// <param name="operation">
+    /// A lambda with explicit parameter types: <c>(Pool pool, Lease lease) => pool.Return(lease)</c>.
+    /// </param>
+    /// <param name="name">The name in reports; the source text by default.</param>
+    public ConcurrentTest<T> OperationOnResult<TTaken, TResult>(
+        Func<T, TTaken, TResult> operation, [CallerArgumentExpression(nameof(operation))] string name = "") =>
+        Add(operation, name).ChangeLast(static last => last with { TakenResult = typeof(TTaken) });
+
+    /// <summary>Declares an operation that takes the result of an earlier call, and has no result.</summary>
+    /// <remarks>Each result is taken once. A call is skipped if the earlier call threw or returned null.</remarks>
+    /// <param name="operation">
+    /// A lambda with explicit parameter types: <c>(Pool pool, Lease lease) => pool.Return(lease)</c>.
+    /// </param>
+    /// <param name="name">The name in reports; the source text by default.</param>
+    public ConcurrentTest<T> OperationOnResult<TTaken>(
+        Action<T, TTaken> operation, [CallerArgumentExpression(nameof(operation))] string name = "") =>
+        Add(operation, name).ChangeLast(static last => last with { TakenResult = typeof(TTaken) });
+
     private ConcurrentTest<T> Add(Delegate operation, string name, params Parameter[] parameters)
     {
         ArgumentNullException.ThrowIfNull(operation);
-        var source = string.IsNullOrWhiteSpace(name) ? $"Operation{Specification.Operations.Count + 1}" : name;
-        var added = new Operation(source, new Function(operation), parameters);
+        var number = Specification.Operations.Count + 1;
+        var source = string.IsNullOrWhiteSpace(name) ? $"Operation{number}" : name;
+        var added = new Operation(source, new Function(operation), parameters) { Number = number };
         return With(Specification with { Operations = [.. Specification.Operations, added] });
     }
 }

@@ -83,6 +83,17 @@ public sealed partial class ConcurrentTest<T>
         return With(Specification with { MaxCalls = (before, perThread, after) });
     }
 
+    /// <summary>Makes the test fail for differences that are otherwise only warnings.</summary>
+    /// <remarks>
+    /// Calls must then share the same objects as in a sequential order. A returned sequence and a timer's callback must
+    /// appear atomic. Time also passes in a test that has a model or an invariant.
+    /// </remarks>
+    public ConcurrentTest<T> Strict() => With(Specification with { IsStrict = true });
+
+    /// <summary>Declares that the test looks only for hangs, exceptions, data races and failed assertions.</summary>
+    /// <remarks>Returned values aren't compared. Any other test that compares no value is incomplete.</remarks>
+    public ConcurrentTest<T> WithoutValues() => With(Specification with { IgnoresValues = true });
+
     /// <summary>Checks that the operations are linearizable, in generated scenarios and schedules.</summary>
     /// <remarks>
     /// The results of the calls must match some sequential order in which a call that ended before another call
@@ -166,6 +177,11 @@ public sealed partial class ConcurrentTest<T>
         foreach (var operation in Specification.Operations)
         {
             operation.ValidateModel(_modelType);
+            if (operation.TakenResult is { } type && !Specification.Operations.Any(other => other.Produces(type)))
+            {
+                throw new InvalidOperationException(
+                    $"`{operation.Source}` takes a {type.Name}, but no operation returns that type. Declare one.");
+            }
         }
 
         return Specification;

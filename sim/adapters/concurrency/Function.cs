@@ -16,6 +16,9 @@ internal sealed class Function(Delegate target)
     /// <summary>The types of its parameters.</summary>
     public Type[] Parameters => _signature.Parameters;
 
+    /// <summary>The type of its result, after any awaits.</summary>
+    public Type Result => _signature.Result;
+
     /// <summary>Calls the delegate with as many of the arguments as it takes.</summary>
     public async ValueTask<object?> InvokeAsync(object?[] arguments)
     {
@@ -25,7 +28,7 @@ internal sealed class Function(Delegate target)
             result = await new Awaiter(pattern, pattern.GetAwaiter.Invoke(result));
         }
 
-        return _signature.IsVoid ? Void : result;
+        return Result == typeof(void) ? Void : result;
     }
 
     private static MethodInfo MethodOf(Type type, string name) =>
@@ -51,7 +54,7 @@ internal sealed class Function(Delegate target)
                 result = getResult.ReturnType;
             }
 
-            IsVoid = result == typeof(void);
+            Result = result;
         }
 
         public MethodInvoker Invoke { get; }
@@ -60,7 +63,7 @@ internal sealed class Function(Delegate target)
 
         public List<AwaitPattern> Awaits { get; } = [];
 
-        public bool IsVoid { get; }
+        public Type Result { get; }
     }
 
     private sealed class Awaiter(AwaitPattern pattern, object? inner) : INotifyCompletion

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Vigil.Sim.Concurrency;
 
 /// <summary>The part of a scenario in which a call starts.</summary>
@@ -25,6 +27,15 @@ internal sealed record HistoryEntry(Call Call, Phase Phase, int Thread)
     /// <summary>For a cancellation, the index of the canceled call's entry; otherwise null.</summary>
     public int? Cancels { get; init; }
 
+    /// <summary>The index of the entry whose result the call takes; null for none.</summary>
+    public int? Producer { get; init; }
+
+    /// <summary>For a time step that has run, the time that it takes in each run; otherwise null.</summary>
+    public TimeSpan? Duration { get; init; }
+
+    /// <summary>The location of the endless loop that a pending call is in; null for none.</summary>
+    public string? Loop { get; init; }
+
     /// <summary>The logical time of the start.</summary>
     public int Start { get; init; } = Never;
 
@@ -44,18 +55,50 @@ internal sealed record HistoryEntry(Call Call, Phase Phase, int Thread)
     public static HistoryEntry[] AllOf(Scenario scenario)
     {
         var threads = scenario.Threads;
-        List<HistoryEntry> calls =
+        var calls = BindResults(
         [
             .. scenario.Before.Select(static call => new HistoryEntry(call, Phase.Before, 1)),
             .. threads.SelectMany(
                 static (thread, i) => thread.Select(call => new HistoryEntry(call, Phase.Parallel, i + 1))),
             .. scenario.After.Select(static call => new HistoryEntry(call, Phase.After, 1)),
-        ];
+        ]);
         var cancellations = calls.Index().Where(static entry => entry.Item.Call.IsCanceled).Select((entry, i) =>
             new HistoryEntry(entry.Item.Call, Phase.Parallel, threads.Length + i + 1) { Cancels = entry.Index });
         return [.. calls, .. cancellations];
     }
 
+    /// <summary>Whether another call or a time step was running at some time during this call.</summary>
+    public bool Overlaps(HistoryEntry other) =>
+        Start != other.Start && other.HasStarted && other.Start < End && Start < other.End;
+
     /// <inheritdoc/>
-    public override string ToString() => Cancels is null ? $"{Call}" : $"cancel {Call}";
+    public override string ToString() => Cancels is not null ? $"cancel {Call}"
+        : Duration is { } time ? string.Create(CultureInfo.InvariantCulture, $"time passes ({time.TotalSeconds} s)")
+        : $"{Call}";
+
+    /// <summary>Gives each call that takes a result the oldest unused result, or else omits the call.</summary>
+    private static List<HistoryEntry> BindResults(IEnumerable<HistoryEntry> entries)
+    {
+        List<HistoryEntry> bound = [];
+        foreach (var entry in entries)
+        {
+            if (entry.Call.Operation.TakenResult is not { } type)
+            {
+                bound.Add(entry);
+                continue;
+            }
+
+            var producers =
+                from earlier in bound.Index()
+                where earlier.Item.Call.Operation.Produces(type) && !bound.Exists(one => one.Producer == earlier.Index)
+                where entry.Phase != earlier.Item.Phase || entry.Thread == earlier.Item.Thread
+                select entry with { Producer = earlier.Index, Call = entry.Call with { Producer = earlier.Item.Call } };
+            if (producers.FirstOrDefault() is { } consumer)
+            {
+                bound.Add(consumer);
+            }
+        }
+
+        return bound;
+    }
 }

@@ -8,8 +8,13 @@ internal static class HistoryTable
     /// <summary>Formats the started calls. A parallel call shows the logical times of its start and end.</summary>
     /// <param name="history">The history.</param>
     /// <param name="pending">The text for a call that has not returned; null if it never returns.</param>
-    public static string Of(IReadOnlyList<HistoryEntry> history, string? pending = null)
+    /// <param name="format">Formats a result; null for its text.</param>
+    public static string Of(
+        IReadOnlyList<HistoryEntry> history, string? pending = null, Func<CallResult, string>? format = null)
     {
+        var legend = history.Where(static entry => entry.HasStarted).Select(static entry => entry.Call.Legend);
+        var loops = history.Where(static entry => entry is { IsPending: true, Loop: not null })
+            .Select(static entry => $"{entry} loops in {entry.Loop}");
         var phases = history.Where(static entry => entry.HasStarted).ToLookup(static entry => entry.Phase);
         var threads = phases[Phase.Parallel].GroupBy(static entry => entry.Thread).ToList();
         var origin = phases[Phase.Parallel].Select(static entry => entry.Start - 1).DefaultIfEmpty().Min();
@@ -21,6 +26,7 @@ internal static class HistoryTable
                 .. Section("before", phases[Phase.Before].Select(Cell)),
                 .. Section("parallel", Enumerable.Range(0, height).Select(Row)),
                 .. Section("after", phases[Phase.After].Select(Cell)),
+                .. Section("where", legend.OfType<string>().Concat(loops).Distinct()),
             ]);
 
         string Row(int row) => string.Join(" | ", columns.Select(column =>
@@ -36,7 +42,8 @@ internal static class HistoryTable
                 : $"{entry}";
             var waited = entry.Phase != Phase.Parallel && !entry.IsPending
                 && history.Any(other => other.Start > entry.Start && other.Start < entry.End);
-            var result = Shorten(entry.IsPending ? pending ?? entry.Result.Text : entry.Result.Text);
+            var text = format?.Invoke(entry.Result) ?? entry.Result.Text;
+            var result = Shorten(entry.IsPending ? pending ?? text : text);
             return waited ? $"{call} → waits, then {result}"
                 : entry.Result.Kind == ResultKind.Void ? call
                 : $"{call} → {result}";

@@ -1,3 +1,5 @@
+using Vigil.Sim.Control;
+
 namespace Vigil.Sim.Concurrency;
 
 /// <summary>Runs the calls of a scenario, under the controlled scheduler or on real threads.</summary>
@@ -5,6 +7,27 @@ internal interface IScenarioHost
 {
     /// <summary>Whether the execution has ended, so that later results are meaningless.</summary>
     bool IsOver { get; }
+
+    /// <summary>False for a schedule of 1effb062, whose values are compared by their text.</summary>
+    bool ComparesStructure { get; }
+
+    /// <summary>Whether other threads can run while a returned sequence is enumerated.</summary>
+    bool PreemptsEnumerations { get; }
+
+    /// <summary>A number that changes whenever other work could have run.</summary>
+    int Steps { get; }
+
+    /// <summary>Begins a run of the scenario, and creates its instance.</summary>
+    object Create(Func<object> factory);
+
+    /// <summary>Gives the calling asynchronous method the random values of a call; null on real threads.</summary>
+    /// <param name="index">The index of the call in its scenario.</param>
+    ScenarioCall? Enter(int index);
+
+    /// <summary>Lets time pass, and returns how much.</summary>
+    /// <param name="earlier">The time that the same step took in an earlier run; null in the first run.</param>
+    /// <param name="withoutTimer">The time to pass if no timer is set.</param>
+    TimeSpan PassTime(TimeSpan? earlier, TimeSpan withoutTimer);
 
     /// <summary>Starts work concurrently with the caller.</summary>
     void Start(Func<Task> work);
@@ -25,6 +48,9 @@ internal interface IScenarioHost
     /// <summary>Called on a parallel thread before it starts a call.</summary>
     void Announce(HistoryEntry entry);
 
-    /// <summary>Captures a returned value.</summary>
-    CallResult Capture(object? value);
+    /// <inheritdoc cref="ScenarioControl.Preempt"/>
+    void Preempt(string what);
+
+    /// <summary>Runs a function without preemption, so that it sees a value as it was returned.</summary>
+    T Atomically<T>(Func<T> read);
 }

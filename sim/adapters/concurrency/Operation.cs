@@ -1,3 +1,5 @@
+using FsCheck.Fluent;
+
 namespace Vigil.Sim.Concurrency;
 
 /// <summary>A declared operation.</summary>
@@ -6,6 +8,21 @@ namespace Vigil.Sim.Concurrency;
 /// <param name="Parameters">The generated parameters.</param>
 internal sealed record Operation(string Source, Function Function, Parameter[] Parameters)
 {
+    /// <summary>Lets time pass until the next timer, or else for a generated number of milliseconds.</summary>
+    public static readonly Operation TimeStep = new(
+        "time passes",
+        new Function(static (object _, int milliseconds) => milliseconds),
+        [Parameter.Of(Gen.Elements(30, 2_000, 120_000, 7_200_000))]);
+
+    /// <summary>The position among the declared operations, from 1.</summary>
+    public int Number { get; init; }
+
+    /// <summary>The type of the earlier result that it takes after the instance; null for none.</summary>
+    public Type? TakenResult { get; init; }
+
+    /// <summary>Whether it is <see cref="TimeStep"/>.</summary>
+    public bool IsTimeStep => ReferenceEquals(this, TimeStep);
+
     /// <summary>The only thread that may call it, from 1; null for any thread.</summary>
     public int? Thread { get; init; }
 
@@ -16,7 +33,11 @@ internal sealed record Operation(string Source, Function Function, Parameter[] P
     public Function? Model { get; init; }
 
     /// <summary>Whether it takes a cancellation token.</summary>
-    public bool IsCancelable => Function.Parameters.Length > 1 + Parameters.Length;
+    public bool IsCancelable => TakenResult is null && Function.Parameters.Length > 1 + Parameters.Length;
+
+    /// <summary>Whether another operation can take its results as a type.</summary>
+    public bool Produces(Type type) =>
+        !IsTimeStep && !IsFinal && Function.Result != typeof(void) && Function.Result.IsAssignableTo(type);
 
     /// <summary>Checks that the operation can be called on the model.</summary>
     /// <param name="modelType">The type of the model; null if there is no model.</param>

@@ -11,8 +11,8 @@ internal sealed class TooManyOrdersException(int maxOrders) : Exception(
 /// </remarks>
 /// <param name="history">The concurrent history.</param>
 /// <param name="newRun">Creates a run on a new instance.</param>
-/// <param name="comparesValues">False to accept any return value.</param>
-internal sealed class OrderSearch(HistoryEntry[] history, Func<InstanceRun> newRun, bool comparesValues)
+/// <param name="comparisons">How the value of each entry is compared.</param>
+internal sealed class OrderSearch(HistoryEntry[] history, Func<InstanceRun> newRun, Comparison[] comparisons)
 {
     private const int MaxRuns = 50_000;
 
@@ -22,17 +22,30 @@ internal sealed class OrderSearch(HistoryEntry[] history, Func<InstanceRun> newR
 
     private readonly List<int> _order = [];
     private InstanceRun _run = newRun();
+
+    /// <summary>The history of the last run, before its cleanup ended the pending calls; null until then.</summary>
+    private HistoryEntry[]? _results;
     private bool _hasBacktracked;
     private int _runs = 1;
 
     /// <summary>The longest order that was tried, and the entry whose result differed at its end.</summary>
     public (int[] Order, int Entry, CallResult Result) Closest { get; private set; } = ([], 0, CallResult.Pending);
 
+    /// <summary>The order that explains the history, after it was found.</summary>
+    public int[] Order => [.. _order];
+
+    /// <summary>Whether the values of <see cref="Closest"/> differ only in which objects they share.</summary>
+    public bool DiffersInIdentity { get; private set; }
+
+    /// <summary>Whether the order that was found also explains the history under other comparisons.</summary>
+    public bool AlsoExplains(Comparison[] stricter) => FindDifference(stricter, static _ => true) is null;
+
     /// <summary>Returns whether some order explains the history.</summary>
     /// <exception cref="TooManyOrdersException">The search has reached its limit.</exception>
     public async Task<bool> FindAsync()
     {
         var isFound = await ExtendAsync();
+        _results = [.. _run.History];
         await _run.CloseAsync();
         return isFound;
     }
@@ -79,22 +92,46 @@ internal sealed class OrderSearch(HistoryEntry[] history, Func<InstanceRun> newR
     /// <summary>Compares the results of the entries that have ended, or that must have ended by now.</summary>
     private bool Agrees(Func<int, bool> mustHaveEnded)
     {
+        if (FindDifference(comparisons, mustHaveEnded) is not var (entry, isIdentity))
+        {
+            return true;
+        }
+
+        if (_order.Count > Closest.Order.Length)
+        {
+            (Closest, DiffersInIdentity) = (([.. _order], entry, _run.History[entry].Result), isIdentity);
+        }
+
+        return false;
+    }
+
+    private (int Entry, bool IsIdentity)? FindDifference(Comparison[] rules, Func<int, bool> mustHaveEnded)
+    {
+        (ObjectNumbers Observed, ObjectNumbers Sequential)? numbers = null;
         foreach (var entry in _order)
         {
-            var sequential = _run.History[entry];
-            var isDecided = !sequential.IsPending || mustHaveEnded(entry);
-            if (isDecided && !history[entry].Result.Matches(sequential.Result, comparesValues))
+            var (observed, sequential) = (history[entry].Result, (_results ?? _run.History)[entry]);
+            if (sequential.IsPending && !mustHaveEnded(entry))
             {
-                if (_order.Count > Closest.Order.Length)
-                {
-                    Closest = ([.. _order], entry, sequential.Result);
-                }
+                continue;
+            }
 
-                return false;
+            if (!observed.Matches(sequential.Result, rules[entry]))
+            {
+                return (entry, IsIdentity: false);
+            }
+
+            if (rules[entry] == Comparison.Identity && observed.Snapshot is { Objects.Count: > 0 })
+            {
+                var (ofObserved, ofSequential) = numbers ??= (new(), new());
+                if (!ofObserved.Of(observed).SequenceEqual(ofSequential.Of(sequential.Result)))
+                {
+                    return (entry, IsIdentity: true);
+                }
             }
         }
 
-        return true;
+        return null;
     }
 
     /// <summary>After backtracking, repeats the current order on a new instance.</summary>

@@ -15,6 +15,15 @@ internal sealed class RealHost : IScenarioHost
     /// <inheritdoc/>
     public bool IsOver => false;
 
+    /// <inheritdoc/>
+    public bool ComparesStructure => true;
+
+    /// <inheritdoc/>
+    public bool PreemptsEnumerations => false;
+
+    /// <inheritdoc/>
+    public int Steps => 0;
+
     /// <summary>Checks the scenarios of consecutive seeds.</summary>
     public static async Task CheckAsync(Specification specification, int scenarios, int firstSeed)
     {
@@ -92,5 +101,18 @@ internal sealed class RealHost : IScenarioHost
     }
 
     /// <inheritdoc/>
-    public CallResult Capture(object? value) => CallResult.Of(value);
+    public object Create(Func<object> factory) => factory();
+
+    /// <inheritdoc/>
+    public ScenarioCall? Enter(int index) => null;
+
+    /// <inheritdoc/>
+    public TimeSpan PassTime(TimeSpan? earlier, TimeSpan withoutTimer) =>
+        throw new NotSupportedException("Scenarios on real threads have no time steps.");
+
+    /// <inheritdoc/>
+    public void Preempt(string what) => Thread.Yield();
+
+    /// <inheritdoc/>
+    public T Atomically<T>(Func<T> read) => read();
 }

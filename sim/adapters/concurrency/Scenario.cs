@@ -22,7 +22,7 @@ internal sealed record Scenario(Call[][] Parts)
     public static Scenario Generate(Specification specification, int seed)
     {
         var (maxBefore, maxPerThread, maxAfter) = specification.MaxCalls;
-        var all = specification.Operations.Where(static operation => !operation.IsFinal).ToArray();
+        var all = specification.CalledOperations;
         var final = FinalCalls(specification);
 
         // Half of the scenarios use only a few operations, so that these operations meet often.
@@ -49,7 +49,7 @@ internal sealed record Scenario(Call[][] Parts)
     /// <summary>Lists the pairs of operations that can overlap, including an operation with itself.</summary>
     public static List<(Operation First, Operation Second)> Pairs(Specification specification)
     {
-        var all = specification.Operations.Where(static operation => !operation.IsFinal).ToList();
+        var all = specification.CalledOperations;
         return
         [
             .. from first in all.Index()
@@ -67,7 +67,7 @@ internal sealed record Scenario(Call[][] Parts)
     {
         var pairs = Pairs(specification);
         var (state, index) = Math.DivRem(number, pairs.Count);
-        var all = specification.Operations.Where(static operation => !operation.IsFinal).ToArray();
+        var all = specification.CalledOperations;
         var final = FinalCalls(specification);
         var maxBefore = state == 0 ? 0 : specification.MaxCalls.Before;
         var after = final.Length > 0 ? 0 : specification.MaxCalls.After;
@@ -87,13 +87,12 @@ internal sealed record Scenario(Call[][] Parts)
     public IEnumerable<Scenario> Simpler() =>
         WithFewerCalls().Concat(WithLessConcurrency()).Concat(WithSimplerArguments()).Concat(WithShorterSetup());
 
-    private static Call[] FinalCalls(Specification specification) =>
-        [.. from operation in specification.Operations where operation.IsFinal select new Call(operation, [], false)];
-
-    private static Operation[] OfThread(Operation[] operations, int thread) =>
+    /// <summary>Selects the operations that a thread may call.</summary>
+    public static Operation[] OfThread(Operation[] operations, int thread) =>
         Array.FindAll(operations, operation => (operation.Thread ?? thread) == thread);
 
-    private static Gen<Call[]> Calls(Operation[] operations, int min, int max, bool mayCancel)
+    /// <summary>Generates a sequence of calls.</summary>
+    public static Gen<Call[]> Calls(Operation[] operations, int min, int max, bool mayCancel)
     {
         if (operations.Length == 0)
         {
@@ -110,6 +109,17 @@ internal sealed record Scenario(Call[][] Parts)
                 isCanceled);
         return Gen.Choose(min, max).SelectMany(count => call.ArrayOf(count));
     }
+
+    /// <summary>Replaces the calls of one part.</summary>
+    public Scenario With(Index part, Call[] calls)
+    {
+        Call[][] parts = [.. Parts];
+        parts[part] = calls;
+        return new Scenario(parts);
+    }
+
+    private static Call[] FinalCalls(Specification specification) =>
+        [.. from operation in specification.Operations where operation.IsFinal select new Call(operation, [], false)];
 
     private IEnumerable<Scenario> WithFewerCalls()
     {
@@ -159,11 +169,4 @@ internal sealed record Scenario(Call[][] Parts)
     private Scenario Replace(Converter<Argument, Argument> replace) => new(Array.ConvertAll(
         Parts,
         calls => Array.ConvertAll(calls, call => call with { Arguments = Array.ConvertAll(call.Arguments, replace) })));
-
-    private Scenario With(Index part, Call[] calls)
-    {
-        Call[][] parts = [.. Parts];
-        parts[part] = calls;
-        return new Scenario(parts);
-    }
 }

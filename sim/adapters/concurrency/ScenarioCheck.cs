@@ -1,3 +1,4 @@
+using Vigil.Sim.Control;
 using Vigil.Sim.Control.Tests;
 
 namespace Vigil.Sim.Concurrency;
@@ -5,14 +6,12 @@ namespace Vigil.Sim.Concurrency;
 /// <summary>Runs a scenario concurrently, and checks its history.</summary>
 internal sealed class ScenarioCheck
 {
-    /// <summary>How often a sequential order must give the same results before a race is reported.</summary>
-    private const int DeterminismRuns = 12;
-
     private readonly Specification _specification;
     private readonly IScenarioHost _host;
     private readonly HistoryEntry[] _entries;
     private readonly Lazy<InstanceRun> _run;
     private bool _isParallel;
+    private string? _tolerated;
 
     public ScenarioCheck(Specification specification, Scenario scenario, IScenarioHost host)
     {
@@ -21,8 +20,25 @@ internal sealed class ScenarioCheck
     }
 
     /// <summary>The calls that have ended so far.</summary>
-    public IEnumerable<HistoryEntry> EndedCalls =>
-        Run.History.Where(static entry => entry is { Cancels: null, End: not HistoryEntry.Never });
+    public IEnumerable<EndedCall> EndedCalls =>
+        from entry in Run.History
+        where entry is { Cancels: null, Duration: null, End: not HistoryEntry.Never }
+        where !ReferenceEquals(entry.Result, CallResult.Skipped)
+        let result = entry.Result
+        let isTaken = _specification.Operations.Any(other => other.TakenResult?.IsInstanceOfType(result.Value) == true)
+        select new EndedCall(entry.Call.Operation.Source, result.Structure, result.Exception?.GetType().Name)
+        {
+            HasData = result.Kind == ResultKind.Value && result.Structure != result.Snapshot?.OpaqueType,
+            ExpectsValues = _specification.ComparesValues,
+            OpaqueType = isTaken ? null : result.Snapshot?.OpaqueType,
+            Tolerated = _tolerated,
+        };
+
+    /// <inheritdoc cref="GeneratedInput.Outcome"/>
+    public string Outcome => string.Join(
+        ' ',
+        Run.History.Where(static entry => entry.Phase == Phase.Parallel).OrderBy(static entry => entry.Start)
+            .Select(static entry => $"{entry.Call.Operation.Number}:{entry.Result.Class}"));
 
     private InstanceRun Run => _run.Value;
 
@@ -38,10 +54,10 @@ internal sealed class ScenarioCheck
         await RunThreadsAsync();
 
         // A later call could hide a lost wake-up.
-        HistoryEntry[]? blocked = Run.IsPending() ? [.. Run.History] : null;
+        HistoryEntry[]? blocked = Run.IsPending() ? Run.CopyHistory() : null;
         CheckInvariant();
         await RunAloneAsync(Phase.After);
-        HistoryEntry[] history = [.. Run.History];
+        var history = Run.CopyHistory();
         CheckInvariant();
         await Run.CloseAsync();
         CheckAssertions(history);
@@ -66,18 +82,18 @@ internal sealed class ScenarioCheck
 
     private InstanceRun NewRun()
     {
-        var instance = _specification.Create();
-        if (_run.IsValueCreated && instance == Run.Instance)
+        var run = new InstanceRun(_specification, isModel: false, _entries, _host);
+        if (_run.IsValueCreated && run.Instance == Run.Instance)
         {
             throw new InvalidOperationException(
                 "The factory returned the same instance twice. Create a new instance on every call.");
         }
 
-        return new InstanceRun(instance, isModel: false, _entries, _host);
+        return run;
     }
 
     private InstanceRun NewSequentialRun() =>
-        _specification.CreateModel is { } create ? new(create(), isModel: true, _entries, _host) : NewRun();
+        _specification.CreateModel is null ? NewRun() : new(_specification, isModel: true, _entries, _host);
 
     private IEnumerable<int> Find(Func<HistoryEntry, bool> matches) =>
         Enumerable.Range(0, _entries.Length).Where(index => matches(_entries[index]));
@@ -100,11 +116,17 @@ internal sealed class ScenarioCheck
         var history = Run.History;
         var parallel = Find(
             entry => entry.Cancels is { } call ? history[call].IsPending : entry.Phase == Phase.Parallel);
-        var threads = parallel.GroupBy(index => _entries[index].Thread)
+        var byKind = parallel.ToLookup(index => _entries[index].Call.Operation.IsTimeStep);
+        var threads = byKind[false].GroupBy(index => _entries[index].Thread)
             .Select(Func<Task> (calls) => () => RunThreadAsync([.. calls]));
+
+        // Time passes before the threads start. The timers' callbacks race with the calls, but no call times out.
+        var timeSteps = byKind[true].ToList();
+        timeSteps.ForEach(Run.BeginTimeStep);
         _isParallel = true;
         await _host.RunParallelAsync([.. threads], Run.IsPending);
         _isParallel = false;
+        timeSteps.ForEach(index => Run.End(index, CallResult.Void));
     }
 
     private async Task RunThreadAsync(int[] calls)
@@ -158,60 +180,6 @@ internal sealed class ScenarioCheck
             new($"The invariant `{source}` is violated after these calls:\n{HistoryTable.Of(Run.History)}", cause);
     }
 
-    private async Task CheckOrderAsync(HistoryEntry[] history)
-    {
-        var comparesValues = _specification.Invariant is null;
-        var allReturned = !Array.Exists(history, static entry => entry.IsPending || entry.Result.Exception is not null);
-        if (!comparesValues && allReturned)
-        {
-            return;
-        }
-
-        var search = new OrderSearch(history, NewSequentialRun, comparesValues);
-        if (await search.FindAsync())
-        {
-            return;
-        }
-
-        var (order, differing, expected) = search.Closest;
-        await CheckDeterminismAsync(order, comparesValues);
-        var observed = history[differing];
-        throw new ConcurrencyException(
-            $"No sequential order of these calls has the same results:\n{HistoryTable.Of(history)}\n"
-            + $"In the closest order{(_specification.CreateModel is null ? "" : " on the model")}: "
-            + $"{observed} → {expected.Text} (observed: {observed.Result.Text})",
-            observed.Result.Exception);
-    }
-
-    private async Task CheckDeterminismAsync(int[] order, bool comparesValues)
-    {
-        var first = await RunInOrderAsync(order);
-        for (var run = 1; run < DeterminismRuns; run++)
-        {
-            var again = await RunInOrderAsync(order);
-            var index = Array.FindIndex(order, entry => !first[entry].Matches(again[entry], comparesValues));
-            if (index >= 0)
-            {
-                var calls = string.Join("; ", order.Take(index + 1).Select(entry => _entries[entry]));
-                throw new InvalidOperationException(
-                    "The operations are not deterministic when they run sequentially, so their results cannot be "
-                    + $"compared. On two new instances, the last call of `{calls}` gave {first[order[index]].Text} and "
-                    + $"{again[order[index]].Text}. Keep times, random values and static state out of the results, "
-                    + "or use CheckInvariantAsync.");
-            }
-        }
-    }
-
-    private async Task<CallResult[]> RunInOrderAsync(int[] order)
-    {
-        var run = NewSequentialRun();
-        foreach (var index in order)
-        {
-            await run.RunAloneAsync(index);
-        }
-
-        CallResult[] results = [.. run.History.Select(static entry => entry.Result)];
-        await run.CloseAsync();
-        return results;
-    }
+    private async Task CheckOrderAsync(HistoryEntry[] history) =>
+        _tolerated = await new HistoryCheck(_specification, history, NewSequentialRun).RunAsync() ?? _tolerated;
 }

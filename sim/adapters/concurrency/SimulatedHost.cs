@@ -8,10 +8,28 @@ using Vigil.Sim.Engine.Scheduling;
 namespace Vigil.Sim.Concurrency;
 
 /// <summary>Runs one generated scenario in each execution of a searched test.</summary>
-internal sealed class SimulatedHost(ScenarioControl control) : IScenarioHost
+/// <param name="control">Controls the execution.</param>
+/// <param name="specification">The declaration.</param>
+/// <param name="variant">The <see cref="GeneratedInput.Variant"/>.</param>
+internal sealed class SimulatedHost(ScenarioControl control, Specification specification, int? variant) : IScenarioHost
 {
+    /// <summary>The seed of the calls' random values; null for a schedule of 1effb062.</summary>
+    private readonly ulong? _seed = variant is null ? null : control.NextSeed();
+
     /// <inheritdoc/>
     public bool IsOver => control.IsOver;
+
+    /// <inheritdoc/>
+    public bool ComparesStructure => variant is not null;
+
+    /// <inheritdoc/>
+    public bool PreemptsEnumerations => variant is 3 or 4;
+
+    /// <inheritdoc/>
+    public int Steps => control.Steps;
+
+    /// <summary>A model or an invariant might not expect time to pass, unless the test says so.</summary>
+    private bool HasTimeSteps => variant is 1 or 2 && (specification.IsOwnModel || specification.IsStrict);
 
     /// <summary>Checks the scenario of the current execution. Outside a search, searches the calling test.</summary>
     public static async Task CheckAsync(Specification specification, string test)
@@ -27,24 +45,20 @@ internal sealed class SimulatedHost(ScenarioControl control) : IScenarioHost
         {
             input.Pairs = Scenario.Pairs(specification)
                 .ConvertAll(static pair => (pair.First.Source, pair.Second.Source));
-            var generated = input is { PairScenario: { } number, Pairs.Count: > 0 }
-                ? Scenario.GeneratePair(specification, number, input.Seed)
-                : Scenario.Generate(specification, input.Seed);
+            var host = new SimulatedHost(control, specification, input.Variant);
             var scenario = input.ShrinkSteps.Aggregate(
-                generated,
+                host.Generate(input),
                 static (larger, candidate) => larger.Simpler().ElementAtOrDefault(candidate) ?? larger);
-            var check = new ScenarioCheck(specification, scenario, new SimulatedHost(control));
+            var check = new ScenarioCheck(specification, scenario, host);
             input.CountCandidates = () => scenario.Simpler().Count();
             input.Describe = check.Describe;
 
             // This leaves the synchronization context of the test framework.
             await Task.Run(check.RunAsync);
-            foreach (var entry in check.EndedCalls)
+            input.Outcome = check.Outcome;
+            foreach (var call in check.EndedCalls)
             {
-                control.RecordCall(new EndedCall(
-                    entry.Call.Operation.Source,
-                    entry.Result.Exception?.GetType().Name,
-                    specification.Invariant is null ? entry.Result.OpaqueType : null));
+                control.RecordCall(call);
             }
         }
         catch (TooManyOrdersException limit)
@@ -88,19 +102,76 @@ internal sealed class SimulatedHost(ScenarioControl control) : IScenarioHost
     public void Announce(HistoryEntry entry) => control.Announce(entry.Thread, entry);
 
     /// <inheritdoc/>
-    /// <remarks>The thread is not preempted, so the value is captured as it was returned.</remarks>
-    public CallResult Capture(object? value)
+    public object Create(Func<object> factory)
+    {
+        if (_seed is not { } seed)
+        {
+            return factory();
+        }
+
+        if (specification.IsOwnModel)
+        {
+            control.BeginSteadyRun();
+        }
+
+        ScenarioCall.Enter(new ScenarioCall(seed) { IsFactory = true });
+        try
+        {
+            return factory();
+        }
+        finally
+        {
+            ScenarioCall.Enter(null);
+        }
+    }
+
+    /// <inheritdoc/>
+    public ScenarioCall? Enter(int index)
+    {
+        if (_seed is not { } seed)
+        {
+            return null;
+        }
+
+        var call = new ScenarioCall(StepId.Mix(seed, (ulong)index + 1));
+        ScenarioCall.Enter(call);
+        return call;
+    }
+
+    /// <inheritdoc/>
+    public TimeSpan PassTime(TimeSpan? earlier, TimeSpan withoutTimer)
+    {
+        var time = earlier ?? control.ChooseTimeStep(withoutTimer);
+        control.PassTime(time);
+        return time;
+    }
+
+    /// <inheritdoc/>
+    public void Preempt(string what) => control.Preempt(what);
+
+    /// <inheritdoc/>
+    public T Atomically<T>(Func<T> read)
     {
         var wasSequential = control.IsSequential;
         control.IsSequential = true;
         try
         {
-            return CallResult.Of(value);
+            return read();
         }
         finally
         {
             control.IsSequential = wasSequential;
         }
+    }
+
+    private Scenario Generate(GeneratedInput input)
+    {
+        var generated = input is { PairScenario: { } number, Pairs.Count: > 0 }
+            ? Scenario.GeneratePair(specification, number, input.Seed)
+            : Scenario.Generate(specification, input.Seed);
+        var mutator = new ScenarioMutator(specification);
+        var mutated = input.Mutations.Aggregate(generated, mutator.Mutate);
+        return HasTimeSteps ? ScenarioMutator.AddTimeSteps(mutated, input.Seed) : mutated;
     }
 
     private async Task ObserveAsync(Func<Task> work)

@@ -11,6 +11,21 @@ internal sealed record Specification(Func<object> Create, Type? DeclaringType)
     /// <summary>The operations.</summary>
     public IReadOnlyList<Operation> Operations { get; init; } = [];
 
+    /// <summary>The operations that scenarios call before their end.</summary>
+    public Operation[] CalledOperations => [.. Operations.Where(static operation => !operation.IsFinal)];
+
+    /// <summary>Whether the test also fails for differences that a correct class can have.</summary>
+    public bool IsStrict { get; init; }
+
+    /// <summary>Whether the test looks only for hangs, exceptions and failed assertions.</summary>
+    public bool IgnoresValues { get; init; }
+
+    /// <summary>Whether returned values are compared.</summary>
+    public bool ComparesValues => Invariant is null && !IgnoresValues;
+
+    /// <summary>Whether the sequential behavior of the class is its only specification.</summary>
+    public bool IsOwnModel => Invariant is null && CreateModel is null;
+
     /// <summary>Creates the instance for sequential runs; null to use the class under test.</summary>
     public Func<object>? CreateModel { get; init; }
 

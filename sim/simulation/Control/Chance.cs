@@ -37,14 +37,21 @@ internal sealed class Chance(ChoiceStream choices, bool hasUniqueGuids)
     /// <param name="site">One of the three sites.</param>
     public bool Switches(string site) => choices.Next(ChoiceKind.Step, site, UsesPerSwitch) == UsesPerSwitch - 1;
 
+    /// <summary>Returns a seed for the random values of a generated scenario.</summary>
+    public ulong NextSeed() => _state = StepId.Mix(_state, 1);
+
     /// <summary>Fills a buffer with random bytes.</summary>
     public void Fill(nint buffer, int length)
     {
+        var seedOfCall = ScenarioCall.Current?.NextSeed(length);
+        var state = seedOfCall ?? _state;
         for (var i = 0; i < length; i++)
         {
-            _state = StepId.Mix(_state, 1);
-            Marshal.WriteByte(buffer, i, unchecked((byte)(_state >> 32)));
+            state = StepId.Mix(state, 1);
+            Marshal.WriteByte(buffer, i, unchecked((byte)(state >> 32)));
         }
+
+        _state = seedOfCall is null ? state : _state;
 
         // The same change in both of the last quarters of a GUID keeps its hash code, and its place in any order.
         for (var i = 0; length == GuidSize && i < _salt?.Length; i++)

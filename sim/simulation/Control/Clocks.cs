@@ -33,6 +33,10 @@ internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
     private int _step;
     private int _looks;
 
+    /// <summary>The time at which the first and the current steady run began; null outside such runs.</summary>
+    private (TimeSpan First, TimeSpan Current)? _runs;
+    private TimeSpan _steadyLead;
+
     /// <summary>The clock of the machine whose step is running.</summary>
     public SimClock Mine =>
         scheduler.Current?.Process.Clock ?? throw new InvalidOperationException("A clock was read outside a step.");
@@ -40,7 +44,7 @@ internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
     /// <summary>The wall clock, in ticks since 1970.</summary>
     public long Wall()
     {
-        var elapsed = Elapsed();
+        var elapsed = Elapsed() - (_runs?.Current - _runs?.First ?? TimeSpan.Zero);
         var start = plan.Start + Mine.Offset ?? Mine.GetUtcNow() - Mine.Elapsed;
         return (start + elapsed - DateTimeOffset.UnixEpoch).Ticks;
     }
@@ -51,14 +55,42 @@ internal sealed class Clocks(Scheduler scheduler, ExecutionPlan plan)
     /// <summary>The time since the machine was started, in <see cref="Stopwatch"/> ticks.</summary>
     public long Timestamp() => (long)(Math.BigMul(Uptime().Ticks, _frequency) / TimeSpan.TicksPerSecond);
 
+    /// <summary>Begins a run of a scenario. Each run starts at the same wall time, and code takes no time.</summary>
+    public void BeginSteadyRun()
+    {
+        if (_runs is null)
+        {
+            // Monotonic clocks must not go back.
+            _steadyLead = plan.ReadingTakesTime && _shown > Mine.Elapsed ? _shown - Mine.Elapsed : TimeSpan.Zero;
+        }
+
+        _runs = (_runs?.First ?? Mine.Elapsed, Mine.Elapsed);
+    }
+
+    /// <summary>Ends the runs of a scenario.</summary>
+    public void EndSteadyRuns() => _runs = null;
+
+    /// <summary>Whether a stall may take a time. Only a timer justifies a stall that sequential runs lack.</summary>
+    public bool AllowsStall(TimeSpan time) => _runs is null || scheduler.UntilNextTimer() <= time;
+
     private TimeSpan Uptime() =>
         Elapsed() + (BootTime - ControlledThreads.Machines?.Current?.Machine.BootedAt ?? Before);
 
     private TimeSpan Elapsed()
     {
+        (_looks, _step) = (_step == scheduler.Steps ? _looks + 1 : 0, scheduler.Steps);
+        if (_runs is not null)
+        {
+            if (_looks > TimeoutPolls)
+            {
+                scheduler.StandStill(Tick);
+            }
+
+            return _shown = Mine.Elapsed + _steadyLead;
+        }
+
         // The clocks may be ahead of the timers by less than a tick.
         _shown = (_shown > Mine.Elapsed ? _shown : Mine.Elapsed) + Reading;
-        (_looks, _step) = (_step == scheduler.Steps ? _looks + 1 : 0, scheduler.Steps);
         if (plan.ReadingTakesTime ? _shown - Mine.Elapsed >= Tick : _looks > TimeoutPolls)
         {
             scheduler.StandStill(Tick);

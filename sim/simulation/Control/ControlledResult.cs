@@ -36,6 +36,9 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
     /// <inheritdoc cref="Testing.SimulationResult.Incomplete"/>
     public string? FaultGap { get; init; }
 
+    /// <inheritdoc cref="Testing.FaultTally.Advice"/>
+    public IReadOnlyList<string> Advice { get; init; } = [];
+
     /// <inheritdoc cref="Testing.SituationTally.Shortfall"/>
     public string? Shortfall { get; init; }
 
@@ -74,6 +77,7 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
                 CultureInfo.InvariantCulture,
                 $"{Warnings.Count - MaxWarnings} more data races; use --races to list them")]
             : Array.Empty<string>(),
+        .. Advice.Take(IsRed ? 0 : Advice.Count).Select(static advice => $"warning: {advice}"),
         .. Uncontrolled.Select(static what => $"not controlled by the search: {what}"),
         .. Restart is null ? [] : new[] { $"static fields were reset before each execution, because {Restart}" },
         .. BuiltFor is null
@@ -87,6 +91,9 @@ internal sealed record ControlledResult(string Test, int Executions, long Steps)
 /// <param name="Doubt">Null when a fresh process had the same execution, otherwise how it differed.</param>
 internal sealed record ControlledFailure(WorkerFailure Found, string? Doubt)
 {
+    private const string CutShort =
+        "stopped at the time limit; to shrink further, run the test with vigil-sim test --shrink-seconds";
+
     /// <summary>How a test that always fails ends without the simulation; null if that was not tried.</summary>
     public string? Diagnosis { get; init; }
 
@@ -105,8 +112,7 @@ internal sealed record ControlledFailure(WorkerFailure Found, string? Doubt)
     /// <param name="bySeed">The command that brings it back from its seed; null for none.</param>
     public string Tell(string page, string replay, string? bySeed) =>
         Text
-        + Section(
-            "shrunk", Found.IsCutShort ? "stopped at the time limit; increase --shrink-seconds to shrink further" : "")
+        + Section("shrunk", Found.IsCutShort ? CutShort : "")
         + Section(
             "fresh",
             Doubt is not null

@@ -308,6 +308,7 @@ internal sealed class ControlledTests
             Explored = answer.Explored,
             Untried = answer.Untried,
             FaultGap = answer.FaultGap,
+            Advice = answer.Advice,
             Shortfall = answer.Shortfall,
             Uncontrolled = answer.Uncontrolled,
             Races = answer.Races,

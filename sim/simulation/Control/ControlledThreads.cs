@@ -160,7 +160,7 @@ internal sealed class ControlledThreads : IThreads
         var threads = new ThreadScheduler(scheduler, plan, faults, observer, end, maxSteps);
         var chance = new Chance(scheduler.Choices, plan.HasUniqueGuids);
         _threads = threads;
-        Scenario = new ScenarioControl(threads, plan);
+        Scenario = new ScenarioControl(threads, chance, plan);
         var switches = new SwitchPoints(threads, chance, plan, stop);
         var sockets = new Lazy<SocketCalls>(() => new SocketCalls(threads, faults), isThreadSafe: false);
         Machines = threads.Machines =

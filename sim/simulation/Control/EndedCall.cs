@@ -2,6 +2,19 @@ namespace Vigil.Sim.Control;
 
 /// <summary>How a call of a generated scenario ended.</summary>
 /// <param name="Operation">The name of the operation.</param>
+/// <param name="Result">The result, as text.</param>
 /// <param name="Exception">The type name of the exception; null if the call returned.</param>
-/// <param name="OpaqueType">The name of a type in the result that has no data to compare; null for none.</param>
-internal sealed record EndedCall(string Operation, string? Exception, string? OpaqueType);
+internal sealed record EndedCall(string Operation, string Result, string? Exception)
+{
+    /// <summary>Whether the call returned a value that has data to compare.</summary>
+    public bool HasData { get; init; }
+
+    /// <summary>Whether the test expects values to compare, and not only hangs, exceptions or an invariant.</summary>
+    public bool ExpectsValues { get; init; }
+
+    /// <summary>The name of a type in the result that has no data to compare; null for none.</summary>
+    public string? OpaqueType { get; init; }
+
+    /// <summary>Describes a difference in the call's scenario that the test tolerated; null for none.</summary>
+    public string? Tolerated { get; init; }
+}

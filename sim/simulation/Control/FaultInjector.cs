@@ -114,7 +114,7 @@ internal sealed class FaultInjector
     }
 
     /// <summary>Called between two steps.</summary>
-    public void BeforeStep()
+    public void BeforeStep(Clocks clocks)
     {
         // Faults that occurred during a step come after it in the story.
         _untold.ForEach(one => _onFault?.Invoke(one.Whose, one.What));
@@ -129,8 +129,11 @@ internal sealed class FaultInjector
         if (_stalledStep > 0 && _stalledStep == _scheduler.Steps)
         {
             var time = Stalls[_scheduler.Choices.Next(ChoiceKind.Fault, $"{StallSite}.time", Stalls.Count)];
-            _onFault?.Invoke("the machine", $"is busy for {time} ms, during which sleeps and timeouts expire");
-            _scheduler.StandStill(TimeSpan.FromMilliseconds(time));
+            if (clocks.AllowsStall(TimeSpan.FromMilliseconds(time)))
+            {
+                _onFault?.Invoke("the machine", $"is busy for {time} ms, during which sleeps and timeouts expire");
+                _scheduler.StandStill(TimeSpan.FromMilliseconds(time));
+            }
         }
     }
 

@@ -19,6 +19,15 @@ internal sealed class GeneratedInput(string site, int seed, IReadOnlyList<int> s
     /// </summary>
     public int? PairScenario { get; init; }
 
+    /// <summary>Selects what the scenario explores; null in a schedule of 1effb062, which has no variants.</summary>
+    public int? Variant { get; init; }
+
+    /// <summary>The mutations of a <see cref="PairScenario"/>, in order.</summary>
+    public IReadOnlyList<ScenarioMutation> Mutations { get; init; } = [];
+
+    /// <summary>The operations of the parallel calls and the kinds of their results. Set by the test.</summary>
+    public string Outcome { get; set; } = "";
+
     /// <summary>The seed of its generator.</summary>
     public int Seed => seed;
 
@@ -35,11 +44,28 @@ internal sealed class GeneratedInput(string site, int seed, IReadOnlyList<int> s
     public Choice ChoiceFor(int candidate) => new(ChoiceKind.Workload, site, int.MaxValue, candidate);
 
     /// <summary>The choices that replace the input with a <see cref="PairScenario"/>.</summary>
-    public Choice[] ChoicesForPair(int scenario, int scenarioSeed) =>
+    public Choice[] ChoicesForPair(int scenario, int scenarioSeed, IEnumerable<ScenarioMutation> mutations) =>
     [
         new(ChoiceKind.Workload, site + GeneratedInputs.PairSuffix, int.MaxValue, scenario),
+        new(ChoiceKind.Workload, site + GeneratedInputs.VariantSuffix, GeneratedInputs.Variants, 0),
+        .. mutations.Select(mutation =>
+            new Choice(ChoiceKind.Workload, site + GeneratedInputs.MutationSuffix, int.MaxValue, mutation.Value)),
         new(ChoiceKind.Workload, site, int.MaxValue, scenarioSeed),
     ];
+}
+
+/// <summary>A random change of a scenario in which one thread runs while the other thread is preempted.</summary>
+/// <param name="Value">The value of the mutation's choice. Its lowest bit selects the thread.</param>
+internal readonly record struct ScenarioMutation(int Value)
+{
+    /// <summary>The thread that runs during the preemption, which is 1 or 2.</summary>
+    public int Thread => 1 + (Value % 2);
+
+    /// <summary>The seed of the change.</summary>
+    public int Seed => Value / 2;
+
+    /// <summary>Creates a mutation.</summary>
+    public static ScenarioMutation Of(int thread, int seed) => new((seed % (int.MaxValue / 2) * 2) + thread - 1);
 }
 
 /// <summary>Records the generated inputs of an execution as choices, so that its schedule replays them.</summary>
@@ -49,6 +75,15 @@ internal sealed class GeneratedInputs(ChoiceStream choices, ExecutionPlan plan)
 {
     /// <summary>Follows the site of an input in the site of its <see cref="GeneratedInput.PairScenario"/>.</summary>
     public const string PairSuffix = ".pair";
+
+    /// <summary>Follows the site of an input in the site of its <see cref="GeneratedInput.Variant"/>.</summary>
+    public const string VariantSuffix = ".variant";
+
+    /// <summary>Follows the site of an input in the site of its <see cref="GeneratedInput.Mutations"/>.</summary>
+    public const string MutationSuffix = ".mutation";
+
+    /// <summary>The number of variants.</summary>
+    public const int Variants = 8;
 
     private const string SitePrefix = "generated-input.";
 
@@ -73,10 +108,27 @@ internal sealed class GeneratedInputs(ChoiceStream choices, ExecutionPlan plan)
         plan.OnRandom?.Invoke();
         var site = $"{SitePrefix}{_all.Count + 1}";
         int? pair = RepeatPlanned(site + PairSuffix) is [var scenario] ? scenario : null;
+        var variant = NextVariant(site);
+        var mutations = RepeatPlanned(site + MutationSuffix).ConvertAll(static value => new ScenarioMutation(value));
         var planned = RepeatPlanned(site);
         var seed = planned.Count > 0 ? planned[0] : choices.Next(ChoiceKind.Workload, site, int.MaxValue);
-        _all.Add(new GeneratedInput(site, seed, [.. planned.Skip(1)]) { PairScenario = pair });
+        _all.Add(new GeneratedInput(site, seed, [.. planned.Skip(1)])
+        {
+            PairScenario = pair,
+            Variant = variant,
+            Mutations = mutations,
+        });
         return _all[^1];
+    }
+
+    private int? NextVariant(string site)
+    {
+        if (!plan.Inputs.Any(choice => choice.Site == site))
+        {
+            return choices.Next(ChoiceKind.Workload, site + VariantSuffix, Variants);
+        }
+
+        return RepeatPlanned(site + VariantSuffix) is [var variant] ? variant : null;
     }
 
     private List<int> RepeatPlanned(string site)

@@ -36,7 +36,7 @@ internal sealed class Hooks(
     private readonly Monitors _monitors = new(scheduler);
     private readonly Handles _handles = new(scheduler);
     private readonly Threads _threads = new(scheduler);
-    private readonly Clocks _clocks = new(scheduler.Scheduler, plan);
+    private readonly Clocks _clocks = scheduler.Clocks;
     private readonly HashCodes _hashCodes = new();
 
     /// <summary>Kept alive: the timers of one that is not disposed would stop whenever it is collected.</summary>

@@ -111,7 +111,7 @@ internal static class Program
             };
         }
 
-        if (request.Omission == Omission.Scheduler)
+        if (request.Omission is Omission.Scheduler or Omission.LoadContext)
         {
             return PlainRun.Run(load().Find(request.Test));
         }
@@ -159,8 +159,16 @@ internal static class Program
         TestAssembly? loaded = null;
         return request.ResetsStatics ? Load : () => loaded ??= Load();
 
-        TestAssembly Load() =>
-            new(new TestLoadContext(request.Assembly, copies, IsInstrumented, lasting), request.Parameters);
+        TestAssembly Load()
+        {
+            var context = new TestLoadContext(request.Assembly, copies, IsInstrumented, lasting);
+            if (request.Omission == Omission.LoadContext)
+            {
+                context.UseDefaultContext();
+            }
+
+            return new TestAssembly(context, request.Parameters);
+        }
 
         bool IsInstrumented(string name) => request.Omission == Omission.None && IsSearched(name);
 

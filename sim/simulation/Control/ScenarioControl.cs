@@ -5,9 +5,15 @@ namespace Vigil.Sim.Control;
 
 /// <summary>Gives a test that generates concurrent calls control over its execution.</summary>
 /// <remarks>Called by the test's own threads.</remarks>
-internal sealed class ScenarioControl(ThreadScheduler threads, ExecutionPlan plan)
+internal sealed class ScenarioControl(ThreadScheduler threads, Chance chance, ExecutionPlan plan)
 {
+    /// <summary>A later timer is not waited for.</summary>
+    private static readonly TimeSpan MaxTimeStep = TimeSpan.FromDays(1);
+
     private bool _isChecking;
+
+    /// <summary>Whether a timer was set before the check began. It could be the timeout of the whole test.</summary>
+    private bool _hasOuterTimer;
 
     /// <summary>The generated inputs of the execution.</summary>
     public GeneratedInputs Inputs { get; } = new(threads.Scheduler.Choices, plan);
@@ -21,6 +27,9 @@ internal sealed class ScenarioControl(ThreadScheduler threads, ExecutionPlan pla
 
     /// <summary>Whether the execution has ended, and its threads are being unwound.</summary>
     public bool IsOver => threads.IsOver;
+
+    /// <summary>The number of steps so far.</summary>
+    public int Steps => threads.Scheduler.Steps;
 
     /// <summary>Begins a check in the sequential mode, and returns its generated input.</summary>
     public GeneratedInput BeginCheck()
@@ -37,11 +46,41 @@ internal sealed class ScenarioControl(ThreadScheduler threads, ExecutionPlan pla
 
         var input = Inputs.Next();
         _isChecking = IsSequential = true;
+        _hasOuterTimer = threads.Scheduler.UntilNextTimer() is not null;
         return input;
     }
 
     /// <summary>Ends the current check.</summary>
-    public void EndCheck() => _isChecking = IsSequential = false;
+    public void EndCheck()
+    {
+        _isChecking = IsSequential = false;
+        threads.Clocks.EndSteadyRuns();
+    }
+
+    /// <inheritdoc cref="Chance.NextSeed"/>
+    public ulong NextSeed() => chance.NextSeed();
+
+    /// <inheritdoc cref="Clocks.BeginSteadyRun"/>
+    public void BeginSteadyRun() => threads.Clocks.BeginSteadyRun();
+
+    /// <summary>Returns the duration of a time step, which is the time until the next timer.</summary>
+    /// <param name="withoutTimer">The time if no timer is set.</param>
+    public TimeSpan ChooseTimeStep(TimeSpan withoutTimer) => _hasOuterTimer ? TimeSpan.Zero
+        : threads.Scheduler.UntilNextTimer() is { } next && next <= MaxTimeStep ? next
+        : withoutTimer;
+
+    /// <summary>Advances the clocks. The callbacks of the due timers then run beside the other work.</summary>
+    public void PassTime(TimeSpan time) => ControlledThread.RunInside(() => threads.Scheduler.Spend(time));
+
+    /// <summary>Lets the search run other threads before the current thread continues.</summary>
+    /// <param name="what">What the thread is about to do, for the trace.</param>
+    public void Preempt(string what)
+    {
+        if (!IsSequential && ControlledThread.Current is { } me)
+        {
+            ControlledThread.RunInside(() => threads.Yield(me, what, lane => threads.Footprints.Before(lane)));
+        }
+    }
 
     /// <summary>Tells the search how a call ended.</summary>
     public void RecordCall(EndedCall call) => ControlledThread.RunInside(() => plan.OnCallEnded?.Invoke(call));

@@ -57,6 +57,8 @@ internal sealed class SwitchPoints
     private int _spins;
     private int _step;
     private int _uses;
+    private int _accesses;
+    private SharedUse? _lastOwnUse;
 
     /// <param name="scheduler">Passes the turn between threads.</param>
     /// <param name="chance">Decides at locks and fields.</param>
@@ -250,7 +252,7 @@ internal sealed class SwitchPoints
         var (touched, part) = use.IsExact ? (owner, use.What) : (null, "");
         var time =
             MayTakeTime ? _scheduler.Scheduler.Choices.Next(ChoiceKind.Fault, TimeSite, MaxPaused - _paused + 1) : 0;
-        if (time > 0)
+        if (time > 0 && _scheduler.Clocks.AllowsStall(TimeSpan.FromMilliseconds(time)))
         {
             _paused += time;
             _scheduler.Scheduler.StandStill(TimeSpan.FromMilliseconds(time));
@@ -273,6 +275,7 @@ internal sealed class SwitchPoints
 
         var isLibraryCall = use.Member.Length > 0 && !use.IsOfConcurrentCollection;
         var polls = use.Kind is UseKind.Call or UseKind.AtomicRead && !isLibraryCall;
+        _lastOwnUse = use.IsOwn || _lastOwnUse is not { IsOwn: true } ? use : _lastOwnUse;
         Count(me, polls && use == _lastPoll ? UsesPerPoll : 1);
         _lastPoll = polls ? use : _lastPoll;
     }
@@ -280,11 +283,23 @@ internal sealed class SwitchPoints
     private void Count(ControlledThread me, int uses)
     {
         var step = _scheduler.Scheduler.Steps;
-        (_uses, _step) = (step == _step ? _uses + uses : uses, step);
-        if (_uses >= UsesPerSpin)
+        (_uses, _accesses) = step == _step ? (_uses + uses, _accesses + 1) : (uses, 1);
+        _step = step;
+        if (_uses < UsesPerSpin)
         {
-            _uses = 0;
-            _spins++;
+            return;
+        }
+
+        var accesses = _accesses;
+        (_uses, _accesses) = (0, 0);
+        _spins++;
+        if (ScenarioCall.Current is { } call
+            && call.CountLoop(accesses, _scheduler.IsAlone, _lastOwnUse?.Location ?? "code without source lines"))
+        {
+            _scheduler.WaitForProgress(me, call);
+        }
+        else
+        {
             _scheduler.Spin(me);
         }
     }

@@ -142,7 +142,7 @@ internal sealed record TestSearch(ScheduleOptions Options)
         var options = Options with { Seed = Settings.ReadSeed() ?? Options.Seed };
         options = Settings.ReadExecutions() is { } count ? options with { Executions = count, Time = null } : options;
         var result = await tests.SearchAsync(name, options, SaveUnshrunk, stop);
-        var remarks = string.Concat(result.Remarks.Select(static remark => $"\n{remark}"));
+        var remarks = string.Concat((result with { Advice = [] }).Remarks.Select(static remark => $"\n{remark}"));
         if (result.Failure is { Found: var found } failure)
         {
             var schedule = SimulationSchedule.Read(failure.Schedule) with { Test = label };
@@ -162,12 +162,16 @@ internal sealed record TestSearch(ScheduleOptions Options)
         return result.IsRed ? throw new ControlledTestFailedException(
                 $"The test itself passed in {counts}.{remarks}\n{FailureSections.BySeed(PasteSeed(result.Seeds))}")
             : result.NotSearched is { } why ? new TestOutcome(false, $"{label} is not searched. {why}{remarks}")
-            : new TestOutcome(true, $"{label}: {counts}; {result.Explored}{remarks}"
-                + (result.Untried is { } untried ? $"\nincomplete: {untried}; increase Seconds" : "")
-                + (result.FaultGap is { } gap ? $"\nincomplete: {gap}" : ""))
+            : new TestOutcome(true, $"{label}: {counts}; {result.Explored}{remarks}{Warn()}")
             {
                 Coverage = result.Coverage is { } coverage ? [coverage] : [],
             };
+
+        string Warn()
+        {
+            var untried = result.Untried is null ? null : $"{result.Untried}; increase Seconds";
+            return Settings.Warn(label, result.FaultGap ?? untried, result.Advice);
+        }
 
         void SaveUnshrunk(WorkerProgress progress)
         {

@@ -48,6 +48,12 @@ internal sealed class ThreadScheduler(
     /// <summary>Records what the steps touch.</summary>
     public Footprints Footprints { get; } = new(scheduler, plan.FootprintDetail);
 
+    /// <summary>The clocks that the code under test reads.</summary>
+    public Clocks Clocks { get; } = new(scheduler, plan);
+
+    /// <summary>Whether no timer is set, and all other threads wait or spin.</summary>
+    public bool IsAlone => scheduler.AllEnabled(BusyClock.IsYield) && scheduler.UntilNextTimer() is null;
+
     /// <summary>The work of the thread pool.</summary>
     public PoolWork Pool => field ??= new PoolWork(this);
 
@@ -166,12 +172,15 @@ internal sealed class ThreadScheduler(
     }
 
     /// <summary>Waits until another thread has done more than to spin.</summary>
-    public void WaitForProgress(ControlledThread me)
+    /// <param name="me">The thread that has the turn.</param>
+    /// <param name="call">The call whose loop spins, if any. The wait doesn't end once that call is abandoned.</param>
+    public void WaitForProgress(ControlledThread me, ScenarioCall? call = null)
     {
         // The end of this step will add one.
         var seen = _progress;
         _progress--;
-        Wait(me, "another thread, by spinning", Timeout.Infinite, () => _progress > seen);
+        var what = call is null ? "another thread, by spinning" : $"another thread, in a loop in {call.Loop}";
+        Wait(me, what, Timeout.Infinite, () => _progress > seen && call?.IsAbandoned != true);
     }
 
     /// <summary>The remaining part of a timeout, in milliseconds; negative for none.</summary>
@@ -338,7 +347,7 @@ internal sealed class ThreadScheduler(
             _outside.Clear();
         }
 
-        faults.BeforeStep();
+        faults.BeforeStep(Clocks);
         _blocked.WakeUnblocked();
         Idle.BeforeStep(Busy.OnlyYields);
         Busy.Advance();

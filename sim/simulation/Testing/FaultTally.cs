@@ -23,6 +23,12 @@ internal sealed record FaultTally
     /// <summary>For each machine name that a fault has used, how often such a machine was started.</summary>
     public MarkCounts Names { get; } = new();
 
+    /// <summary>What the test must do in some execution. A mark's name is the advice if it never does.</summary>
+    public MarkCounts Expected { get; } = new();
+
+    /// <summary>Advice about the checks and faults that were off.</summary>
+    public MarkCounts Advice { get; } = new();
+
     /// <summary>The situations that aimed faults have caused.</summary>
     public SituationTally Situations { get; } = new();
 
@@ -34,7 +40,7 @@ internal sealed record FaultTally
         ? $"no machine is named {string.Join(" or ", unknown.Select(static name => $"\"{name}\""))}; correct the name"
         : Disturbances.Missing.FirstOrDefault() is { } idle
         ? $"{idle} never injected a fault; await it, and give network faults two machines or FaultPatterns.TestLinks"
-        : Situations.Shortfall;
+        : Expected.Missing.FirstOrDefault() ?? Situations.Shortfall;
 
     /// <summary>Adds the counts of another execution.</summary>
     public void Add(FaultTally other)
@@ -44,6 +50,8 @@ internal sealed record FaultTally
         Disturbances.Add(other.Disturbances);
         UnusedPatterns.Add(other.UnusedPatterns);
         Names.Add(other.Names);
+        Expected.Add(other.Expected);
+        Advice.Add(other.Advice);
         Situations.Add(other.Situations);
     }
 

@@ -83,8 +83,17 @@ public static class Simulation
     /// <exception cref="FormatException">VIGIL_TEST_SEED or VIGIL_TEST_EXECUTIONS is invalid.</exception>
     /// <example><c>[Fact] public void Nobody_waits_for_ever() => Simulation.Check(RunAsync);</c></example>
     public static SimulationResult? Check(
-        Func<SimWorld, Task> test, SimulationOptions? options = null, [CallerMemberName] string name = "") =>
-        Check(test, options ?? new SimulationOptions(), name, TestSettings.OfProcess());
+        Func<SimWorld, Task> test, SimulationOptions? options = null, [CallerMemberName] string name = "")
+    {
+        ArgumentNullException.ThrowIfNull(test);
+        var result = Check(test, options ?? new SimulationOptions(), name, TestSettings.OfProcess());
+        if (result is { Warnings.Length: > 0 })
+        {
+            Console.WriteLine(name + result.Warnings);
+        }
+
+        return result;
+    }
 
     /// <summary>Checks a test with the given settings instead of those of the process.</summary>
     internal static SimulationResult? Check(
@@ -118,9 +127,13 @@ public static class Simulation
 
         if (found is not { } failure)
         {
-            return result?.Faults.Situations.Shortfall is { } shortfall
-                ? throw new InvalidOperationException(shortfall)
-                : result;
+            if (result?.Faults.Situations.Shortfall is { } shortfall)
+            {
+                throw new InvalidOperationException(shortfall);
+            }
+
+            var warnings = result is null ? "" : settings.Warn(name, result.Incomplete, result.Faults.Advice.All.Keys);
+            return result is null ? null : result with { Warnings = warnings };
         }
 
         failure = failure with { Schedule = failure.Schedule with { Test = name } };

@@ -29,13 +29,16 @@ public sealed record SimulationResult(
 
     internal FaultTally Faults { get; } = new();
 
+    /// <inheritdoc cref="Hosting.TestSettings.Warn" path="/returns"/>
+    internal string Warnings { get; init; } = "";
+
     /// <summary>
-    /// Gets the reason why the search injected fewer faults than the test asked for, or <see langword="null"/> if there
-    /// is no such reason.
+    /// Gets the reason why the search checked less than the test asked for, or <see langword="null"/> if there is no
+    /// such reason.
     /// </summary>
     /// <remarks>
-    /// The possible reasons are that a fault names an unknown machine, or that a call to <see cref="SimWorld.Disturb"/>
-    /// never injected a fault.
+    /// For example, a fault names an unknown machine, a call to <see cref="SimWorld.Disturb"/> never injected a fault,
+    /// or no client of a simulated etcd read a generated key.
     /// </remarks>
     public string? Incomplete => Faults.Gap;
 

@@ -75,6 +75,11 @@ internal static class LibraryCalls
     public static SharedUse? OfArgument(IMethod called, int index, string where)
     {
         var parameter = called.MethodSig.Params[index];
+        if (IsAnyObject(parameter, called) && ReadsContents(called))
+        {
+            return UnresolvedUse(ReadsAll, where);
+        }
+
         if (parameter is not (ClassSig or GenericInstSig { GenericType: ClassSig })
             || !parameter.Namespace.StartsWith("System.Collections", StringComparison.Ordinal)
             || LazyResults.Contains(NameOf(called.MethodSig.RetType)) || called.Name.StartsWith("set_"))
@@ -88,10 +93,8 @@ internal static class LibraryCalls
             return UnresolvedUse(member == "AsSpan" ? ReadsAll : member, where);
         }
 
-        var isAssertion = called.DeclaringType.Name.EndsWith("Assert")
-            && TestFrameworks.Contain(called.DeclaringType.DefinitionAssembly?.Name ?? "");
         var copiesDictionary = NameOf(parameter) == "IDictionary" && type?.Namespace == "System.Collections.Generic";
-        if ((type is null && !isAssertion) || (NameOf(parameter) != "IEnumerable" && !copiesDictionary))
+        if ((type is null && !IsAssertion(called)) || (NameOf(parameter) != "IEnumerable" && !copiesDictionary))
         {
             return null;
         }
@@ -122,6 +125,25 @@ internal static class LibraryCalls
     /// <summary>The name of a call in reports, such as <c>Stream.Position</c>.</summary>
     public static string CallName(string type, string member) =>
         $"{LibraryTypes.ShortName(type)}.{member[(member.IndexOf('_') + 1)..]}";
+
+    private static bool IsAssertion(IMethod called) => called.DeclaringType.Name.EndsWith("Assert")
+        && TestFrameworks.Contain(called.DeclaringType.DefinitionAssembly?.Name ?? "");
+
+    /// <summary>Whether a parameter is an <c>object</c>, or a type parameter that stands for a class.</summary>
+    private static bool IsAnyObject(TypeSig parameter, IMethod called) =>
+        parameter.ElementType is ElementType.Object or ElementType.MVar
+        && SignatureTypes.Of([parameter], called) is
+            [{ ElementType: ElementType.Object } or ClassSig or GenericInstSig { GenericType: ClassSig }];
+
+    /// <summary>Most methods only store an object. Serializers and some assertions read its contents.</summary>
+    private static bool ReadsContents(IMethod called)
+    {
+        var member = called.Name.String;
+        var serializes = member.StartsWith("Serialize", StringComparison.Ordinal) || member == "WriteObject";
+        return serializes
+            ? TypeOf(called) is not null
+            : member is "Equal" or "NotEqual" or "Equivalent" && IsAssertion(called);
+    }
 
     private static SharedUse UnresolvedUse(string member, string where) =>
         new(Unresolved, member, UseKind.Call, where) { Member = member };

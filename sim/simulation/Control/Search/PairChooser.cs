@@ -24,9 +24,13 @@ internal sealed class PairChooser(PairSchedule schedule, string input, ulong see
 
     private readonly RandomWalk _chance = new(seed);
     private long? _laterCall;
-    private int _visits;
     private int _postponements;
-    private bool _hasPreempted;
+
+    /// <summary>The number of visits of the schedule's site. A retry after a conflict adds visits.</summary>
+    public int Visits { get; private set; }
+
+    /// <summary>Whether the preemption has happened.</summary>
+    public bool HasPreempted { get; private set; }
 
     /// <summary>Whether the test has reached the check of the two calls, and no later check.</summary>
     public bool IsAtPair { get; private set; }
@@ -39,9 +43,9 @@ internal sealed class PairChooser(PairSchedule schedule, string input, ulong see
             IsAtPair = site == input;
         }
 
-        if (IsAtPair && site == schedule.Site && ++_visits == schedule.Visit)
+        if (IsAtPair && site == schedule.Site && ++Visits == schedule.Visit)
         {
-            _hasPreempted = true;
+            HasPreempted = true;
             return 1;
         }
 
@@ -71,5 +75,5 @@ internal sealed class PairChooser(PairSchedule schedule, string input, ulong see
 
     private bool IsPostponed(Step step) =>
         step.State is Wakeup { IsPause: true } or Wakeup { IsYield: true }
-        || (step.Sequence == _laterCall && !_hasPreempted);
+        || (step.Sequence == _laterCall && !HasPreempted);
 }

@@ -34,6 +34,11 @@ internal sealed class PairSearch(ExecutionPlan basis, IReadOnlyList<GeneratedInp
     /// <summary>The number of executions that have run. The caller counts them.</summary>
     public int Executions { get; set; }
 
+    /// <summary>Returns a search that starts from the preemptions so far; null if there is no preemption.</summary>
+    public MutationSearch? Mutate() => _preemptions.Count == 0
+        ? null
+        : new(basis, _preemptions.Select(static preemption => (preemption.Scenario, preemption.Schedule)));
+
     /// <summary>Lists the executions. Run each execution before you take the next, which depends on it.</summary>
     public IEnumerable<(ExecutionPlan Plan, IChooser Chooser)> Plan()
     {
@@ -137,19 +142,6 @@ internal sealed class PairSearch(ExecutionPlan basis, IReadOnlyList<GeneratedInp
         {
             var plan = basis with { Inputs = scenario.Choices, Focus = new HashSet<string> { use.Site } };
             yield return (plan, scenario.ChooserFor(schedule));
-        }
-    }
-
-    private sealed record PairScenario(GeneratedInput Input, int Number, ulong Seed)
-    {
-        public Choice[] Choices => Input.ChoicesForPair(Number, (int)(Seed % int.MaxValue));
-
-        public PairChooser ChooserFor(PairSchedule schedule) => new(schedule, Input.Site, Seed);
-
-        public string LaterOperation(bool isReversed)
-        {
-            var (first, second) = Input.Pairs[Number % Input.Pairs.Count];
-            return isReversed ? first : second;
         }
     }
 

@@ -35,6 +35,9 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     /// <summary>How often each thread may go on after the test has passed.</summary>
     private const int MaxRoundsAfterTest = 50;
 
+    /// <summary>One in this many sampled executions of declared operations runs a mutated scenario.</summary>
+    private const int ExecutionsPerMutation = 3;
+
     private static readonly TimeSpan MaxNearbyTime = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenProgress = TimeSpan.FromMilliseconds(50);
 
@@ -95,12 +98,20 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
 
         var analysis = new FailureAnalysis(RunAsync, options, request.ShrinkTime);
         var escalation = request.Escalates ? new Escalation(plan with { Faults = request.Faults }) : null;
+        var isTooLong = false;
         var (result, all) = Search(
             options with
             {
                 Describe = (found, seed, execution) =>
                 {
                     var unshrunk = TestFailures.Unshrunk(found, seed, options, execution);
+                    if (execution == 1 && IsAtStepLimit(first?.Report) && IsAtStepLimit(found))
+                    {
+                        // Each repetition of such a long execution would overrun the budgets further.
+                        isTooLong = true;
+                        return unshrunk;
+                    }
+
                     tell(new WorkerProgress(execution) { IsShrinking = true, Found = Announce(unshrunk, escalation) });
                     return analysis.Describe(found, seed, execution);
                 },
@@ -126,7 +137,8 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
                     .. _pairs?.Describe() ?? [],
                     (escalation?.ToString() ?? request.Explored) + _operations.Describe(),
                 ]),
-            FaultGap = result.Incomplete,
+            FaultGap = result.Incomplete ?? _operations.Gap,
+            Advice = [.. result.Faults.Advice.All.Keys, .. _operations.Advice],
             Shortfall = result.Faults.Situations.Shortfall,
             Races = [.. _races.Where(static race => race.Value).Select(static race => race.Key)],
             Warnings = [.. _races.Where(static race => !race.Value).Select(static race => race.Key)],
@@ -143,7 +155,8 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
             PassesOnlyOnce = warmsUp && first is null && analysis.FailsAlways,
         };
         return result.Failure is not { } failure ? answer
-            : WhyNotSearched(failure, result, analysis.FailsAlways) is { } why ? answer with { NotSearched = why }
+            : WhyNotSearched(failure, result, analysis.FailsAlways || isTooLong) is { } why
+                ? answer with { NotSearched = why }
             : answer with
             {
                 Failure = FailureReport.Of(failure, Place(), analysis.Cause) with
@@ -255,6 +268,10 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
     /// </summary>
     private static DateTimeOffset Soon() => new(
         ((DateTime.UtcNow.Ticks / TimeSpan.TicksPerMinute) + 1) * TimeSpan.TicksPerMinute, TimeSpan.Zero);
+
+    /// <summary>Whether an execution used up its steps without waiting long in virtual time.</summary>
+    private static bool IsAtStepLimit(TestReport? report) =>
+        report is { Broken.Key: Broken.StepLimit, Elapsed.TotalMinutes: < 1 };
 
     /// <summary>Whether an execution would also end soon in real time.</summary>
     private static bool EndsSoon(TestReport? report) =>
@@ -420,13 +437,15 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
             return;
         }
 
+        var mutations = _pairs?.Mutate();
         var begin = TimeProvider.System.GetTimestamp();
         for (var done = 0; done < (request.Executions ?? escalation.Worthwhile) && !IsSequential(); done++)
         {
             var seed = unchecked(options.Seed + (ulong)done);
+            var mutation = !escalation.FollowsFromSeed && done % ExecutionsPerMutation == 0 ? mutations : null;
             var (plan, chooser) = request.FirstUse.Count > 0
                 ? (Basis() with { Focus = request.FirstUse.ToHashSet() }, new PausingChooser(seed))
-                : escalation.Begin(seed);
+                : mutation?.Begin(seed) ?? escalation.Begin(seed);
             ControlledThreads.Plan = plan with { Start = Soon() };
             var report = tally.Run(chooser, seed);
             if (report.Broken is not null)
@@ -434,7 +453,15 @@ internal sealed class SearchedTest(WorkerRequest request, Func<TestCase> find, A
                 return;
             }
 
-            escalation.End(report);
+            if (mutation is null)
+            {
+                escalation.End(report);
+            }
+            else
+            {
+                mutation.End(ControlledThreads.Scenario?.Inputs.All ?? []);
+            }
+
             if (TimeProvider.System.GetElapsedTime(begin) >= options.Time || isPastDeadline())
             {
                 _isOutOfTime = true;

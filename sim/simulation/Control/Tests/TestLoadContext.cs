@@ -50,6 +50,7 @@ internal sealed class TestLoadContext(
     private readonly HashSet<string> _projects = ProjectsOf(path);
     private readonly EtcdAssemblies _etcd = new(path);
     private bool _sharesFrameworks;
+    private bool _usesDefault;
 
     /// <summary>The path of the test assembly as it was built.</summary>
     public string TestsPath => path;
@@ -103,8 +104,16 @@ internal sealed class TestLoadContext(
         new TestLoadContext(path, copies, isInstrumented, lasting: this) { _sharesFrameworks = true }
             .LoadFromAssemblyName(program.GetName());
 
+    /// <summary>Loads all further assemblies into the default context, as the host of a test framework does.</summary>
+    public void UseDefaultContext()
+    {
+        _usesDefault = true;
+        Default.Resolving += (_, name) => Beside(name) is { } file ? Default.LoadFromAssemblyPath(file) : null;
+        Default.ResolvingUnmanagedDll += (_, name) => LoadUnmanagedDll(name);
+    }
+
     /// <summary>Loads the test assembly itself.</summary>
-    public Assembly LoadTests() => LoadFile(path);
+    public Assembly LoadTests() => _usesDefault ? Default.LoadFromAssemblyPath(path) : LoadFile(path);
 
     /// <summary>Loads a dependency of the tests; null if they don't have it.</summary>
     public Assembly? Find(string name) =>
@@ -116,6 +125,11 @@ internal sealed class TestLoadContext(
     /// </remarks>
     protected override Assembly? Load(AssemblyName assemblyName)
     {
+        if (_usesDefault)
+        {
+            return null;
+        }
+
         var name = assemblyName.Name ?? "";
         var shared = Frameworks.Select(folder => Path.Combine(folder, $"{name}.dll")).FirstOrDefault(File.Exists);
         if (lasting is not null && (Runners.Contains(name) || (_sharesFrameworks && shared is not null)))

@@ -11,6 +11,9 @@ internal enum Omission
 
     /// <summary>The test runs on real threads, from its original assemblies.</summary>
     Scheduler,
+
+    /// <summary>The test runs on real threads, and its assemblies are in the default load context.</summary>
+    LoadContext,
 }
 
 /// <summary>Says whether the simulation itself causes a test to fail under every schedule.</summary>
@@ -33,6 +36,13 @@ internal sealed record Diagnosis(bool IsLimit, string Text)
         try
         {
             plain = await worker.RunAsync(search with { Omission = Omission.Scheduler }, onProgress: null, stop);
+            if (plain.FirstFailure is not null && await PassesInDefaultContextAsync(worker, search, stop))
+            {
+                return new Diagnosis(
+                    IsLimit: true,
+                    "The test passes only if its assemblies are in the default AssemblyLoadContext. The search loads "
+                    + $"them into a separate context. The failure: {failure.Message.Split('\n')[0].TrimEnd()}");
+            }
         }
         catch (ControlledTestException)
         {
@@ -63,4 +73,9 @@ internal sealed record Diagnosis(bool IsLimit, string Text)
             ? new Diagnosis(IsLimit: true, $"The test passes without the scheduler. {limit} {symptom}")
             : new Diagnosis(IsLimit: false, "the test passed once without the scheduler, so it depends on timing");
     }
+
+    private static async Task<bool> PassesInDefaultContextAsync(
+        Worker worker, WorkerRequest search, CancellationToken stop) =>
+        await worker.RunAsync(search with { Omission = Omission.LoadContext }, onProgress: null, stop)
+            is { FirstFailure: null, Executions: > 0 };
 }

@@ -47,6 +47,9 @@ internal sealed record WorkerAnswer
     /// <inheritdoc cref="Testing.SimulationResult.Incomplete"/>
     public string? FaultGap { get; init; }
 
+    /// <inheritdoc cref="Testing.FaultTally.Advice"/>
+    public IReadOnlyList<string> Advice { get; init; } = [];
+
     /// <inheritdoc cref="Testing.SituationTally.Shortfall"/>
     public string? Shortfall { get; init; }
 

@@ -29,6 +29,9 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     /// <summary>The number of executions as text; empty for the test's own limits.</summary>
     public string Executions { get; init; } = "";
 
+    /// <summary>The folder from which <c>dotnet test</c> shows the warnings of passing tests; null for none.</summary>
+    public string? WarningFolder { get; init; }
+
     /// <summary>The filter that selects the test if its project is a program, as with TUnit; otherwise null.</summary>
     public string? TreeNode { get; init; }
 
@@ -39,6 +42,7 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
         Path.Combine(AppContext.BaseDirectory, "failures"))
     {
         Executions = Environment.GetEnvironmentVariable(ExecutionsVariable) ?? "",
+        WarningFolder = Path.Combine(AppContext.BaseDirectory, "vigil-warnings"),
     };
 
     /// <summary>The schedule to replay; null when none is set, or when it belongs to another test.</summary>
@@ -86,6 +90,36 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
         var path = PathOfUnshrunk(schedule.Test);
         Write(path, schedule.Write());
         Console.Error.Write(FailureSections.Found($"{schedule.Test}: {schedule.Message}", path, bySeed));
+    }
+
+    /// <summary>Reports why the pass of a test says less than it seems to.</summary>
+    /// <remarks>
+    /// <c>dotnet test</c> hides the output of a passing test, so Vigil.Simulation.targets shows a file as warnings.
+    /// </remarks>
+    /// <param name="test">The name of the test.</param>
+    /// <param name="gap">Why the test is incomplete; null if it isn't.</param>
+    /// <param name="advice">The checks and faults that were off.</param>
+    /// <returns>The warnings for the test's own output, each after a line break.</returns>
+    public string Warn(string test, string? gap, IEnumerable<string> advice)
+    {
+        string[] incomplete = gap is null ? [] : [$"incomplete: {gap}"];
+        string[] warnings = [.. incomplete, .. advice.Select(static text => $"warning: {text}")];
+        if (warnings.Length > 0 && WarningFolder is not null)
+        {
+            var lines = incomplete.Concat(advice).Select(text => $"{test}: {text}".ReplaceLineEndings(" ") + "\n");
+            try
+            {
+                Directory.CreateDirectory(WarningFolder);
+                AtomicFile.Write(Path.Combine(WarningFolder, $"{FileNameOf(test)}.txt"), string.Concat(lines));
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                // A read-only output folder must not fail a passing test.
+                warnings = [.. warnings, $"warning: dotnet test can't show these warnings: {failure.Message}"];
+            }
+        }
+
+        return string.Concat(warnings.Select(static warning => $"\n{warning}"));
     }
 
     /// <summary>Deletes what <see cref="SaveUnshrunk"/> has saved of a test, if anything.</summary>
