@@ -5,7 +5,7 @@ namespace Vigil.Samples.Cache;
 
 public sealed class MyCacheTests
 {
-    [EtcdProperty]
+    [EtcdProperty(Faults = EtcdFaults.Recommended)]
     public async Task My_cache_follows_the_store(SimEtcd etcd, [Keys("c/")] EtcdScript script)
     {
         var cache = new MyCache();

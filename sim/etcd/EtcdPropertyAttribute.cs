@@ -1,11 +1,11 @@
-using Vigil.Sim.Strategies;
 using Xunit;
+using Xunit.Abstractions;
 using Xunit.Sdk;
 
 namespace Vigil.Sim.Etcd;
 
 /// <summary>
-/// Runs an xunit 2 test many times against a <see cref="SimEtcd"/>, with different writes and faults each time.
+/// Runs an xunit test many times against a <see cref="SimEtcd"/>, with different writes and faults each time.
 /// </summary>
 /// <remarks>
 /// The method must return a task and have a <see cref="SimEtcd"/> parameter. FsCheck generates the other parameters,
@@ -14,38 +14,21 @@ namespace Vigil.Sim.Etcd;
 /// </remarks>
 [AttributeUsage(AttributeTargets.Method)]
 [XunitTestCaseDiscoverer("Vigil.Sim.Etcd.EtcdPropertyDiscoverer", "Vigil.Simulation.Etcd")]
-public sealed class EtcdPropertyAttribute : FactAttribute
+public sealed partial class EtcdPropertyAttribute : FactAttribute
 {
-    /// <summary>Gets or sets the number of members, which is 1 or 3. The default is 1.</summary>
-    public int Members { get; set; } = 1;
+    object? IEtcdProperty.RedirectOutput(object? argument, Action<string> writeLine) =>
+        argument is ITestOutputHelper ? new Output(writeLine) : argument;
 
-    /// <summary>Gets or sets a value indicating whether the clients run on simulated machines.</summary>
-    /// <remarks>
-    /// Simulated machines run unmodified code that uses threads, timers and sockets, such as dotnet-etcd. The default
-    /// is fast mode, in which code must use <see cref="EtcdApp.Clock"/> and must not use the thread pool.
-    /// </remarks>
-    public bool OnMachines { get; set; }
+    Task IEtcdProperty.InitializeAsync(object? instance) =>
+        (instance as IAsyncLifetime)?.InitializeAsync() ?? Task.CompletedTask;
 
-    /// <summary>Gets or sets the faults to inject. The default is all faults.</summary>
-    public EtcdFaults Faults { get; set; } = EtcdFaults.All;
+    Task IEtcdProperty.CleanUpAsync(object? instance) =>
+        (instance as IAsyncLifetime)?.DisposeAsync() ?? Task.CompletedTask;
 
-    /// <summary>
-    /// Gets or sets the virtual time that clients get to recover after the faults, in seconds, up to 3,600. The default
-    /// is 60.
-    /// </summary>
-    public int SettleSeconds { get; set; } = EtcdOptions.DefaultSettleSeconds;
+    private sealed class Output(Action<string> writeLine) : ITestOutputHelper
+    {
+        public void WriteLine(string message) => writeLine(message);
 
-    /// <summary>Gets or sets the number of executions. The default is 200.</summary>
-    /// <remarks>The environment variable VIGIL_TEST_EXECUTIONS overrides this value.</remarks>
-    public int Executions { get; set; } = 200;
-
-    /// <summary>Gets or sets the seed of the first execution. The default is 1.</summary>
-    /// <remarks>The environment variable VIGIL_TEST_SEED overrides this value.</remarks>
-    public ulong Seed { get; set; } = 1;
-
-    /// <summary>Gets or sets the search strategy. Coyote's strategies require fast mode.</summary>
-    public Strategy Strategy { get; set; }
-
-    /// <summary>Gets or sets the types whose static members provide FsCheck arbitraries for the parameters.</summary>
-    public Type[] Arbitrary { get; set; } = [];
+        public void WriteLine(string format, params object[] args) => writeLine(string.Format(null, format, args));
+    }
 }

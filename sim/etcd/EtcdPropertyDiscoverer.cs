@@ -1,5 +1,4 @@
 using System.Reflection;
-using Vigil.Sim.Testing.Hosting;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -29,8 +28,8 @@ internal sealed class EtcdPropertyDiscoverer(IMessageSink diagnostics) : IXunitT
         protected override async Task RunPropertyAsync(
             MethodInfo method, object[] constructorArguments, TestOutputHelper log, ExceptionAggregator errors)
         {
-            var test = new EtcdTest(TestMethod.TestClass.Class.ToRuntimeType(), method, constructorArguments);
-            if (await test.CheckAsync(TestSettings.OfProcess()) is { Length: > 0 } summary)
+            var testClass = TestMethod.TestClass.Class.ToRuntimeType();
+            if (await EtcdPropertyRunner.RunAsync(testClass, method, constructorArguments) is { Length: > 0 } summary)
             {
                 log.WriteLine(summary);
             }

@@ -4,30 +4,31 @@ using Vigil.Sim.Control.Reports;
 using Vigil.Sim.Coyote;
 using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Hosting;
-using Xunit;
-using Xunit.Abstractions;
 
 namespace Vigil.Sim.Etcd;
 
-/// <summary>Runs a method that has an <see cref="EtcdPropertyAttribute"/>.</summary>
+/// <summary>Runs a method that has an <see cref="IEtcdProperty"/> attribute.</summary>
 internal sealed class EtcdTest
 {
     /// <summary>Enough for the heartbeats of three members during the longest time to settle.</summary>
     private const int MaxSteps = 1_000_000;
     private const int MaxShrinkExecutions = 600;
 
+    private const string OtherMode = "In this test, the clock is app.Clock. Set OnMachines = true in [EtcdProperty] to "
+        + "run unmodified code, such as dotnet-etcd or gRPC's ReadAllAsync.";
+
     private readonly Type _class;
     private readonly MethodInfo _method;
-    private readonly object[] _constructorArguments;
-    private readonly EtcdPropertyAttribute _attribute;
+    private readonly object?[] _constructorArguments;
+    private readonly IEtcdProperty _attribute;
     private readonly EtcdOptions _options;
     private readonly Func<SimEtcd, object?>[] _arguments;
 
     /// <exception cref="ArgumentException">The signature or an option is invalid.</exception>
-    public EtcdTest(Type testClass, MethodInfo method, object[] constructorArguments)
+    public EtcdTest(Type testClass, MethodInfo method, object?[] constructorArguments)
     {
         (_class, _method, _constructorArguments) = (testClass, method, constructorArguments);
-        _attribute = method.GetCustomAttributes<EtcdPropertyAttribute>().Single();
+        _attribute = method.GetCustomAttributes().OfType<IEtcdProperty>().Single();
         _options = new EtcdOptions
         {
             Members = _attribute.Members,
@@ -35,6 +36,7 @@ internal sealed class EtcdTest
             SettleTime = TimeSpan.FromSeconds(_attribute.SettleSeconds),
         };
         _options.Validate();
+        CanUseMachines = OperatingSystem.IsLinux() && CoyoteSearch.For(_attribute.Strategy) is null;
         if (_attribute.Executions < 1)
         {
             throw new ArgumentException($"Executions is {_attribute.Executions}. Set it to at least 1.");
@@ -45,11 +47,14 @@ internal sealed class EtcdTest
             throw new ArgumentException($"{method.Name} must return Task or Task<bool>. Declare it as async Task.");
         }
 
-        _arguments = TestArguments.Of(method, _attribute.Arbitrary);
+        _arguments = TestArguments.Of(method, [.. _attribute.Arbitraries]);
     }
 
     /// <summary>The full name of the test.</summary>
     public string Name => $"{_class.FullName}.{_method.Name}";
+
+    /// <summary>False to stay in fast mode, as a test does where machines aren't supported.</summary>
+    public bool CanUseMachines { get; init; }
 
     /// <summary>Runs all executions, or one execution in the worker process of simulated machines.</summary>
     /// <returns>The summary of a test that passed.</returns>
@@ -62,20 +67,35 @@ internal sealed class EtcdTest
             return "";
         }
 
-        return _attribute.OnMachines ? await CheckOnMachinesAsync(settings) : CheckInFastMode(settings);
+        if (_attribute.OnMachines || settings.Load(Name) is { Place: not null })
+        {
+            return await CheckOnMachinesAsync(settings);
+        }
+
+        try
+        {
+            return CheckInFastMode(settings);
+        }
+        catch (SimulationFailedException failed)
+        {
+            // The stack trace of the assertion says more than the stack trace of the search.
+            var stackTrace = StackTraces.Of(failed.Failure.Report?.Broken?.Exception);
+            var failure = new ControlledTestFailedException(failed.Message, stackTrace);
+            return CanUseMachines && WhyMachinesAreNeeded(failed.Failure) is { } reason
+                ? await ContinueOnMachinesAsync(settings, reason, failure)
+                : throw failure;
+        }
     }
 
     /// <summary>Runs one execution.</summary>
     public async Task RunAsync(SimWorld world)
     {
-        world.OtherMode = "In this test, the clock is app.Clock. Set OnMachines = true in [EtcdProperty] to run "
-            + "unmodified code, such as dotnet-etcd or gRPC's ReadAllAsync.";
+        world.OtherMode = OtherMode;
         var etcd = await SimEtcd.StartAsync(world, _options);
         var arguments = Array.ConvertAll(_arguments, generate => generate(etcd));
         var instance = _method.IsStatic ? null : CreateInstance(world);
         using var disposable = instance as IDisposable;
-        var lifetime = instance as IAsyncLifetime;
-        await (lifetime?.InitializeAsync() ?? Task.CompletedTask);
+        await _attribute.InitializeAsync(instance);
         try
         {
             var test = _method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, arguments, null) as Task
@@ -86,16 +106,50 @@ internal sealed class EtcdTest
         }
         finally
         {
-            await (lifetime?.DisposeAsync() ?? Task.CompletedTask);
+            await _attribute.CleanUpAsync(instance);
         }
     }
 
     private object? CreateInstance(SimWorld world)
     {
         const BindingFlags Flags = BindingFlags.Instance | BindingFlags.Public | BindingFlags.DoNotWrapExceptions;
-        var arguments = Array.ConvertAll(
-            _constructorArguments, value => value is ITestOutputHelper ? new TraceOutput(world) : value);
+        var arguments = Array.ConvertAll(_constructorArguments, value => _attribute.RedirectOutput(value, Trace));
         return Activator.CreateInstance(_class, Flags, binder: null, arguments, culture: null);
+
+        // The output of a test goes to its trace, so that only the failing execution is shown.
+        void Trace(string line) => world.Log(world.Scheduler.Current?.Process.Name ?? TestExecution.Name, line);
+    }
+
+    /// <summary>Says why a failure may be a limit of the fast mode; null if it is a failure of the test.</summary>
+    private static string? WhyMachinesAreNeeded(SimulationFailure failure)
+    {
+        var message = failure.Message.Split(OtherMode)[0].Split('\n')[0].TrimEnd();
+        var hasLeft = failure.Report is null || failure.Message.Contains(OtherMode, StringComparison.Ordinal)
+            || failure.Message.Contains("code has left the simulation: ", StringComparison.Ordinal);
+        return hasLeft ? message
+            : failure.UnsimulatedCalls is [var call, ..] ? $"The code calls {call}, and the test failed: {message}"
+            : !failure.IsDeterministic ? $"A failure didn't repeat: {message}"
+            : null;
+    }
+
+    private async Task<string> ContinueOnMachinesAsync(TestSettings settings, string reason, Exception inFastMode)
+    {
+        var note = $"the test continued on simulated machines; set OnMachines = true to start there. {reason}";
+        try
+        {
+            return await CheckOnMachinesAsync(settings with { Advice = [note] });
+        }
+        catch (ControlledTestFailedException failure)
+        {
+            var message = $"{failure.Message}\n{FailureSections.Section("mode", note)}";
+            throw new ControlledTestFailedException(message, failure.StackTrace ?? "");
+        }
+        catch (ControlledTestException unsupported)
+        {
+            var message = $"Simulated machines can't run this test either: {unsupported.Message}";
+            throw new ControlledTestFailedException(
+                inFastMode.Message + FailureSections.Section("mode", message), inFastMode.StackTrace ?? "");
+        }
     }
 
     private string CheckInFastMode(TestSettings settings)
@@ -109,19 +163,10 @@ internal sealed class EtcdTest
             StepsMax = MaxSteps,
             ShrinkExecutionsMax = MaxShrinkExecutions,
         };
-        try
-        {
-            return Testing.Simulation.Check(RunAsync, options, Name, settings) is { } result
-                ? $"{Name}: {result.Executions:n0} executions; {string.Join("; ", result.Faults.Describe())}"
-                    + (result.Incomplete is { } gap ? $"\nincomplete: {gap}" : "")
-                : $"{Name} passes with this schedule.";
-        }
-        catch (SimulationFailedException failed)
-        {
-            // The stack trace of the assertion says more than the stack trace of the search.
-            var cause = failed.Failure.Report?.Broken?.Exception;
-            throw new ControlledTestFailedException(failed.Message, StackTraces.Of(cause));
-        }
+        return Testing.Simulation.Check(RunAsync, options, Name, settings, _method) is { } result
+            ? $"{Name}: {result.Executions:n0} executions; {string.Join("; ", result.Faults.Describe())}"
+                + result.Warnings
+            : $"{Name} passes with this schedule.";
     }
 
     /// <summary>Runs all executions in a worker process with simulated machines.</summary>
@@ -138,14 +183,5 @@ internal sealed class EtcdTest
         var search = new TestSearch(options) { Settings = settings };
         var outcome = await search.RunAsync(_class.Assembly.Location, Name, Name);
         return outcome.IsSearched ? outcome.Text : throw new ControlledTestException(outcome.Text);
-    }
-
-    /// <summary>Writes the output of a test to its trace, so that only the failing execution is shown.</summary>
-    private sealed class TraceOutput(SimWorld world) : ITestOutputHelper
-    {
-        public void WriteLine(string message) =>
-            world.Log(world.Scheduler.Current?.Process.Name ?? TestExecution.Name, message);
-
-        public void WriteLine(string format, params object[] args) => WriteLine(string.Format(null, format, args));
     }
 }

@@ -16,13 +16,15 @@ public sealed class AdapterTests
 
     [Theory]
     [InlineData("late header", "LinearizableRevisions")]
+    [InlineData("future read", "LinearizableRevisions")]
     [InlineData("no catch-up", "has a gap")]
     [InlineData("early cancellation", "CompactionError")]
     public void A_bug_in_a_store_is_found(string bug, string expected)
     {
         var failure = SearchStore(bug).Failure;
         Assert.Contains(expected, failure?.Message, StringComparison.Ordinal);
-        Assert.Contains(failure!.Story, line => line.Contains(": put k", StringComparison.Ordinal));
+        var call = bug == "future read" ? ": list k" : ": put k";
+        Assert.Contains(failure!.Story, line => line.Contains(call, StringComparison.Ordinal));
     }
 
     [EtcdProperty(Executions = 100)]
@@ -43,6 +45,13 @@ public sealed class AdapterTests
             await EtcdProperties.CheckClientAsync(await SimEtcd.StartAsync(world), app => new Retrying(app.Client)));
         Assert.StartsWith("LinearizableRevisions: ", result.Failure?.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_schedule_of_1effb062_replays_exactly() => Cases.AssertReplays("store", world =>
+    {
+        var store = new ListStore("no catch-up") { Features = AdapterFeatures.None };
+        return EtcdProperties.CheckStoreAsync(world, _ => store);
+    });
 
     private static SimulationResult SearchStore(string bug) => Simulation.Search(new() { Executions = 300 }, world =>
     {

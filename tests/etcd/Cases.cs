@@ -3,6 +3,7 @@ using Vigil.Sim.Control;
 using Vigil.Sim.Etcd;
 using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Hosting;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Etcd;
@@ -12,7 +13,19 @@ internal static partial class Cases
 {
     public static TestSettings Settings { get; } = TestSettings.OfProcess() with { Schedule = "", Seed = "" };
 
-    public static EtcdTest Of<T>(string method) => new(typeof(T), typeof(T).GetMethod(method)!, []);
+    /// <summary>Returns a property. By default, it stays in fast mode, as where machines aren't supported.</summary>
+    public static EtcdTest Of<T>(string method, bool canUseMachines = false) =>
+        new(typeof(T), typeof(T).GetMethod(method)!, []) { CanUseMachines = canUseMachines };
+
+    /// <summary>Checks that a schedule that 1effb062 has saved still leads to the same failing execution.</summary>
+    public static void AssertReplays(string name, Func<SimWorld, Task> test)
+    {
+        var path = Path.Combine(Repository.Root, "tests", "etcd", "1effb062", $"{name}.schedule.json");
+        var schedule = SimulationSchedule.Read(File.ReadAllText(path));
+        var replay = Simulation.Replay(schedule, test);
+        Assert.Equal((true, null), (replay.IsExact, replay.Divergence));
+        Assert.Equal(schedule.Message, replay.Failure?.Message);
+    }
 
     /// <summary>Returns the report of a property that must fail.</summary>
     public static async Task<string> FailAsync(

@@ -12,6 +12,8 @@ internal sealed class ListStore(string bug) : IEtcdAdapter
     private TaskCompletionSource _changed = new();
     private long _compacted;
 
+    public AdapterFeatures Features { get; init; } = AdapterFeatures.FutureRevisions;
+
     private long Revision => _changes.Count + 1;
 
     private ResponseHeader Header => new() { Revision = Revision };
@@ -45,12 +47,14 @@ internal sealed class ListStore(string bug) : IEtcdAdapter
     public Task<RangeResponse> RangeAsync(RangeRequest request)
     {
         var revision = request.Revision == 0 ? Revision : request.Revision;
+        RejectIfFuture(bug == "future read" ? Revision : revision);
         var kvs = revision < _compacted ? throw EtcdErrors.Compacted.ToException() : LiveAt(revision);
         return Task.FromResult(new RangeResponse { Header = Header, Kvs = { kvs }, Count = kvs.Count });
     }
 
     public Task<CompactionResponse> CompactAsync(CompactionRequest request)
     {
+        RejectIfFuture(request.Revision);
         _compacted = request.Revision <= _compacted ? throw EtcdErrors.Compacted.ToException() : request.Revision;
         return Task.FromResult(new CompactionResponse { Header = Header });
     }
@@ -71,6 +75,14 @@ internal sealed class ListStore(string bug) : IEtcdAdapter
         }
 
         yield return new WatchResponse { Header = Header, CompactRevision = _compacted };
+    }
+
+    private void RejectIfFuture(long revision)
+    {
+        if (revision > Revision)
+        {
+            throw EtcdErrors.FutureRev.ToException();
+        }
     }
 
     private KeyValue? Find(ByteString key) => LiveAt(Revision).Find(kv => kv.Key == key);

@@ -48,8 +48,8 @@ internal interface IScenarioHost
     /// <summary>Called on a parallel thread before it starts a call.</summary>
     void Announce(HistoryEntry entry);
 
-    /// <inheritdoc cref="ScenarioControl.Preempt"/>
-    void Preempt(string what);
+    /// <inheritdoc cref="ScenarioControl.PreemptEnumeration"/>
+    void PreemptEnumeration();
 
     /// <summary>Runs a function without preemption, so that it sees a value as it was returned.</summary>
     T Atomically<T>(Func<T> read);

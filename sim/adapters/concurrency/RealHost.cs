@@ -111,7 +111,7 @@ internal sealed class RealHost : IScenarioHost
         throw new NotSupportedException("Scenarios on real threads have no time steps.");
 
     /// <inheritdoc/>
-    public void Preempt(string what) => Thread.Yield();
+    public void PreemptEnumeration() => Thread.Yield();
 
     /// <inheritdoc/>
     public T Atomically<T>(Func<T> read) => read();

@@ -147,7 +147,7 @@ internal sealed class SimulatedHost(ScenarioControl control, Specification speci
     }
 
     /// <inheritdoc/>
-    public void Preempt(string what) => control.Preempt(what);
+    public void PreemptEnumeration() => control.PreemptEnumeration();
 
     /// <inheritdoc/>
     public T Atomically<T>(Func<T> read)

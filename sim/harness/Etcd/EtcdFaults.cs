@@ -40,7 +40,33 @@ public enum EtcdFaults
     /// </summary>
     PartitionedMember = 512,
 
-    /// <summary>All faults that the number of members allows.</summary>
+    /// <summary>The default faults, as far as the number of members allows them.</summary>
     All = DelayedRead | Disconnect | Compaction | LostResponse | Crash | LeaseExpiry | Restart | LeaderChange
         | LaggingMember | PartitionedMember,
+
+    /// <summary>A client is killed before or after any message, even if the client only reads and watches.</summary>
+    CrashAnywhere = 1024,
+
+    /// <summary>A client's process is paused for up to 30 seconds, before or after any message.</summary>
+    Pause = 2048,
+
+    /// <summary>A client's connections stop for good, without a reset. New connections work.</summary>
+    HalfOpen = 4096,
+
+    /// <summary>The default faults, and the faults that every client meets in production.</summary>
+    Recommended = All | CrashAnywhere | Pause | HalfOpen,
+
+    /// <summary>Two members are down at the same time, for up to 30 seconds. Needs three members.</summary>
+    QuorumLoss = 8192,
+
+    /// <summary>The store is restored from a backup, so its revision decreases. Needs one member.</summary>
+    Restore = 16384,
+
+    /// <summary>The NOSPACE alarm is raised for up to 30 seconds, so that puts are rejected.</summary>
+    NoSpace = 32768,
+
+    /// <summary>
+    /// A generated script also writes the keys at the bounds of its prefix, and empty, repeated and large values.
+    /// </summary>
+    BoundaryData = 65536,
 }

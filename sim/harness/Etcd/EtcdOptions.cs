@@ -7,19 +7,27 @@ public sealed class EtcdOptions
     internal const int DefaultSettleSeconds = 60;
 
     private const EtcdFaults ClusterFaults =
-        EtcdFaults.LeaderChange | EtcdFaults.LaggingMember | EtcdFaults.PartitionedMember;
+        EtcdFaults.LeaderChange | EtcdFaults.LaggingMember | EtcdFaults.PartitionedMember | EtcdFaults.QuorumLoss;
 
     /// <summary>Gets the number of members, which is 1 or 3. The default is 1.</summary>
     public int Members { get; init; } = 1;
 
-    /// <summary>Gets the faults to inject. The default is all faults.</summary>
+    /// <summary>Gets the faults to inject. The default is <see cref="EtcdFaults.All"/>.</summary>
     public EtcdFaults Faults { get; init; } = EtcdFaults.All;
 
     /// <summary>Gets the virtual time that clients get to recover, up to an hour. The default is one minute.</summary>
     public TimeSpan SettleTime { get; init; } = TimeSpan.FromSeconds(DefaultSettleSeconds);
 
     /// <summary>Gets the enabled faults that the number of members allows.</summary>
-    internal EtcdFaults PossibleFaults => Members == 1 ? Faults & ~ClusterFaults : Faults;
+    /// <remarks>A complement, such as <c>~EtcdFaults.Crash</c>, selects among the default faults.</remarks>
+    internal EtcdFaults PossibleFaults
+    {
+        get
+        {
+            var enabled = Faults < 0 ? Faults & EtcdFaults.All : Faults;
+            return Members == 1 ? enabled & ~ClusterFaults : enabled;
+        }
+    }
 
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     internal void Validate()
@@ -27,6 +35,11 @@ public sealed class EtcdOptions
         if (Members is not (1 or 3))
         {
             throw new ArgumentException($"Members is {Members}. Set it to 1 or 3.");
+        }
+
+        if (Faults > 0 && Members == 3 && Faults.HasFlag(EtcdFaults.Restore))
+        {
+            throw new ArgumentException("The fault Restore needs one member. Remove the fault, or set Members = 1.");
         }
 
         if (Faults != EtcdFaults.None && PossibleFaults == EtcdFaults.None)

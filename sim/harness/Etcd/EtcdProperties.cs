@@ -8,13 +8,11 @@ namespace Vigil.Sim.Etcd;
 /// Checks that a store or client library has linearizable revisions, gap-free watches and correct compaction errors.
 /// </summary>
 /// <remarks>
-/// Three clients write, read, compact and watch concurrently, each through an <see cref="IEtcdAdapter"/>. A violation
+/// Several clients write, read, compact and watch concurrently, each through an <see cref="IEtcdAdapter"/>. A violation
 /// fails the execution. The store must be empty and at revision 1, and nothing else may write to it.
 /// </remarks>
 public static class EtcdProperties
 {
-    private static readonly string[] Clients = ["client-0", "client-1", "client-2"];
-
     /// <summary>Checks your own store. Use <see cref="SimWorld.Disturb"/> to add faults.</summary>
     /// <param name="world">The world of the execution.</param>
     /// <param name="connect">Returns the adapter of a client process.</param>
@@ -24,10 +22,10 @@ public static class EtcdProperties
         ArgumentNullException.ThrowIfNull(connect);
         world.HasStableSites = true;
         var history = new HistoryRecorder(world.Clock);
-        await Task.WhenAll(Clients.Select((name, number) => world.Start(
-            name,
+        await Task.WhenAll(AdapterScripts.Generate(world).Select((steps, number) => world.Start(
+            AdapterCaller.NameOf(number),
             process => new AdapterCaller(world, process, connect(process), history, number) { IsTraced = true }
-                .RunAsync()).Completion));
+                .RunAsync(steps)).Completion));
         await world.Delay(new EtcdOptions().SettleTime);
         Judge(world, history, hasOneMember: false);
     }
@@ -46,12 +44,14 @@ public static class EtcdProperties
         }
 
         var history = new HistoryRecorder(etcd.World.Clock);
-        var clients = Task.WhenAll(Clients.Select((name, number) => etcd.StartClient(
-            name,
-            app => new AdapterCaller(etcd.World, app.Process, connect(app), history, number).RunAsync()).Completion));
+        var clients = Task.WhenAll(AdapterScripts.Generate(etcd.World).Select((steps, number) => etcd.StartClient(
+            AdapterCaller.NameOf(number),
+            app => new AdapterCaller(etcd.World, app.Process, connect(app), history, number).RunAsync(steps))
+            .Completion));
 
         // The clients compact, because the oracle must know every write. A crash would end a recorded watch.
-        await etcd.RunAsync(script: null, excluded: EtcdFaults.Compaction | EtcdFaults.Crash);
+        await etcd.RunAsync(
+            script: null, EtcdFaults.Compaction | EtcdFaults.Restore | EtcdFaults.Crash | EtcdFaults.CrashAnywhere);
         await clients;
         await etcd.SettleAsync();
         Judge(etcd.World, history, etcd.HasOneMember);

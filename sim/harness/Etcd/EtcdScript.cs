@@ -20,6 +20,9 @@ public sealed class EtcdScript
 
     internal EtcdScript(ImmutableList<KvRequest[]> steps) => Steps = steps;
 
+    /// <summary>Gets the keys and values that faults may add; null unless the whole script was generated.</summary>
+    internal ScriptData? Data { get; init; }
+
     /// <summary>Gets the transactions. Shrinking empties a step, so that later faults keep their positions.</summary>
     internal ImmutableList<KvRequest[]> Steps { get; }
 

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Vigil.Core;
+using Vigil.Seams;
 using Vigil.Server;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Checks.Oracle;
@@ -7,6 +8,7 @@ using Vigil.Sim.Harness.Clusters.Clients;
 using Vigil.Sim.Harness.Clusters.Servers;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
+using AlarmAction = Vigil.Api.AlarmRequest.Types.AlarmAction;
 
 namespace Vigil.Sim.Etcd;
 
@@ -23,6 +25,9 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
 
     private ActiveFault? _isolation;
 
+    /// <summary>Varies the store and the faults.</summary>
+    public Variation Variation { get; private init; } = Variation.None;
+
     /// <summary>The names of the members.</summary>
     public IReadOnlyList<string> Names => host.Names;
 
@@ -34,6 +39,9 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
 
     /// <summary>The revision of the last <see cref="CompactAsync"/>, or 0.</summary>
     public long CompactRevision { get; private set; }
+
+    /// <summary>The number of writes that <see cref="Etcd.ExtraWrites"/> has added to the scripts.</summary>
+    public int ExtraWrites { get; set; }
 
     /// <summary>The member that is partitioned from its peers; null for none.</summary>
     public string? Isolated { get; private set; }
@@ -51,13 +59,22 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
     public static EtcdServers Start(SimWorld world, int members)
     {
         var history = new StoreHistory(world);
+        var variation = Variation.Of(world);
+
+        // etcd splits a backlog after 1,000 revisions, and an operator can shorten the lifetime of tokens.
+        var batch = variation.Choose<int?>("etcd.batch", null, 1, 2);
+        var auth = new AuthOptions { BcryptCost = 4 };
+        auth = auth with { TokenTtl = variation.Choose("etcd.token-ttl", auth.TokenTtl, TimeSpan.FromSeconds(10)) };
         if (members == 1)
         {
-            var store = new WatchableStore();
+            var store = new WatchableStore(WithBatches(new StoreOptions()));
             history.Observe(store);
             var server = new ServerHost(
-                world.Scheduler, world.Network, store, OnException, Limits, OnViolation, leaseIds: new());
-            return new EtcdServers(world, server, history);
+                world.Scheduler, world.Network, store, OnException, Limits, OnViolation, leaseIds: new(), auth: auth)
+            {
+                KeepsUsers = variation.IsCurrent,
+            };
+            return new EtcdServers(world, server, history) { Variation = variation };
         }
 
         var options = new WorldOptions { Members = members };
@@ -65,11 +82,20 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
         {
             Limits = Limits,
             HasUsers = true,
+            Auth = auth,
             LeaseIds = new(),
             OnStore = history.Observe,
         };
-        plan = plan with { Node = plan.Node with { MaxProposals = new Server.Node.NodeOptions().MaxProposals } };
-        return new EtcdServers(world, new ClusterHost(world.Scheduler, world.Network, options, plan), history);
+        plan = plan with
+        {
+            Node = plan.Node with { MaxProposals = new Server.Node.NodeOptions().MaxProposals },
+            Store = WithBatches(plan.Store),
+        };
+        var cluster = new ClusterHost(world.Scheduler, world.Network, options, plan);
+        return new EtcdServers(world, cluster, history) { Variation = variation };
+
+        StoreOptions WithBatches(StoreOptions limits) =>
+            batch is { } size ? limits with { BatchEventsMax = size, SyncRevisionsMax = size } : limits;
 
         void OnException(string task, Exception exception) => world.Threw(StoreHistory.TraceName, task, exception);
 
@@ -79,6 +105,16 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
     /// <summary>Returns the store of a member; null while the member is down.</summary>
     public WatchableStore? StoreOf(string? name) =>
         host is ServerHost server ? server.Store : Members.LastOrDefault(member => member.Name == name)?.Store;
+
+    /// <summary>Waits until the members have a leader, and have published their client URLs.</summary>
+    public async Task WaitUntilReadyAsync()
+    {
+        await WaitForLeaderAsync();
+        while (Variation.IsCurrent && !Members.All(member => Members.All(member.KnowsToHaveRun)))
+        {
+            await world.Delay(PollInterval);
+        }
+    }
 
     /// <summary>Waits until all members that are not isolated follow one leader.</summary>
     public async Task WaitForLeaderAsync()
@@ -113,9 +149,9 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
     /// <summary>Kills a member. Healing starts it again.</summary>
     public ActiveFault Kill(string member)
     {
-        if (host is ServerHost && Root.Password is not null)
+        if (host is ServerHost { KeepsUsers: false } && Root.Password is not null)
         {
-            // A single server keeps its users only in memory. Its clients still lose their connections.
+            // In a schedule of 1effb062, the clients of this server only lose their connections.
             return new ActiveFault(static () => { });
         }
 
@@ -126,6 +162,32 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
         }
 
         return new ActiveFault(() => host.Start(IndexOf(member)));
+    }
+
+    /// <summary>Takes a backup of a single server. The returned action restores it while the server is down.</summary>
+    public Action BackUp()
+    {
+        var server = host as ServerHost ?? throw Invariant.Unreachable("Only a single server is restored.");
+        var (backup, compacted) = (new WatchableStore(server.Store.ReadSnapshot().Value), CompactRevision);
+        return () =>
+        {
+            server.Restore(backup);
+            history.RollBack(backup);
+            CompactRevision = compacted;
+        };
+    }
+
+    /// <summary>Raises or disarms the NOSPACE alarm.</summary>
+    public Task SetNoSpaceAsync(bool isRaised)
+    {
+        var request = new Api.AlarmRequest
+        {
+            Action = isRaised ? AlarmAction.Activate : AlarmAction.Deactivate,
+            MemberID = host.IdOf(0),
+            Alarm = Api.AlarmType.Nospace,
+        };
+        return CallAsync(
+            (leader, options) => new Api.Maintenance.MaintenanceClient(leader).AlarmAsync(request, options));
     }
 
     /// <summary>Transfers leadership to a member.</summary>
@@ -143,13 +205,24 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
         return CallAsync((leader, options) => new Api.KV.KVClient(leader).TxnAsync(request, options));
     }
 
-    /// <summary>Compacts all changes so far.</summary>
-    public async Task CompactAsync()
+    /// <summary>Applies the writes of a script or a fault in one revision, unless the store has no space.</summary>
+    public async Task WriteIfSpaceAsync(Model.KvRequest[] writes)
     {
-        // A compaction keeps the events of its own revision.
-        await WriteAsync([new Model.PutRequest(EtcdScript.OtherKey, Model.Blob.Utf8("0"))]);
-        CompactRevision = history.Revision;
-        var request = new Api.CompactionRequest { Revision = CompactRevision };
+        try
+        {
+            await WriteAsync(writes);
+        }
+        catch (RpcException failure) when (Api.EtcdErrors.NoSpace.Is(failure))
+        {
+            world.Log(StoreHistory.TraceName, $"{EtcdText.Of(writes)} … {failure.Status.Detail}");
+        }
+    }
+
+    /// <summary>Compacts the history before a revision.</summary>
+    public async Task CompactAsync(long revision)
+    {
+        CompactRevision = Math.Max(CompactRevision, revision);
+        var request = new Api.CompactionRequest { Revision = revision };
         world.Log(StoreHistory.TraceName, $"{TraceLine.Fault}compacts the history before revision {request.Revision}");
         await CallAsync((leader, options) => new Api.KV.KVClient(leader).CompactAsync(request, options));
     }

@@ -10,10 +10,14 @@ namespace Vigil.Sim.Etcd;
 /// </remarks>
 public interface IEtcdAdapter
 {
-    /// <summary>Puts a key. The request sets only <c>Key</c> and <c>Value</c>.</summary>
+    /// <summary>Gets the further requests that the adapter supports. The default is none.</summary>
+    /// <remarks>Return <see cref="AdapterFeatures.All"/>, without the features that your code lacks.</remarks>
+    AdapterFeatures Features => AdapterFeatures.None;
+
+    /// <summary>Puts a key. By default, the request sets only <c>Key</c> and <c>Value</c>.</summary>
     Task<PutResponse> PutAsync(PutRequest request);
 
-    /// <summary>Deletes a key. The request sets only <c>Key</c>. The response must set <c>Deleted</c>.</summary>
+    /// <summary>Deletes a key or a range. The response must set <c>Deleted</c>.</summary>
     Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request);
 
     /// <summary>
@@ -25,12 +29,17 @@ public interface IEtcdAdapter
     /// </remarks>
     Task<RangeResponse> RangeAsync(RangeRequest request);
 
+    /// <summary>Runs a transaction of comparisons, puts, deletes and reads, which can request previous pairs.</summary>
+    /// <remarks>The checks call this method only with <see cref="AdapterFeatures.Transactions"/>.</remarks>
+    Task<TxnResponse> TxnAsync(TxnRequest request) => throw new NotSupportedException(
+        "The adapter has the feature Transactions. Implement TxnAsync, or remove that feature.");
+
     /// <summary>Compacts the history before <c>Revision</c>.</summary>
     Task<CompactionResponse> CompactAsync(CompactionRequest request);
 
     /// <summary>
-    /// Watches the keys from <c>Key</c> up to <c>RangeEnd</c>, starting at <c>StartRevision</c>, which is always
-    /// positive.
+    /// Watches the keys from <c>Key</c> up to <c>RangeEnd</c>, starting at <c>StartRevision</c>, which is
+    /// positive without <see cref="AdapterFeatures.WatchFromNow"/>.
     /// </summary>
     /// <remarks>
     /// To report a compaction, return a response that sets <c>CompactRevision</c>. If the sequence ends or throws a

@@ -52,7 +52,8 @@ internal sealed class RootClient(SimWorld world)
         }
         catch (RpcException failure) when (!IsPermanent(failure))
         {
-            return EtcdErrors.Compacted.Is(failure);
+            // A restore can make the revision of a compaction a future revision.
+            return EtcdErrors.Compacted.Is(failure) || EtcdErrors.FutureRev.Is(failure);
         }
     }
 

@@ -18,14 +18,14 @@ internal sealed class ScriptGenerator
     private static readonly global::FsCheck.Gen<Write[][]> Scripts = CreateGenerator();
 
     private readonly string[] _keys;
-    private readonly IReadOnlyList<string>? _values;
+    private readonly ScriptData _data;
 
     /// <inheritdoc cref="EtcdScript.Generate" path="/exception"/>
     public ScriptGenerator(string prefix, IReadOnlyList<string>? names, IReadOnlyList<string>? values)
     {
         ArgumentNullException.ThrowIfNull(prefix);
         _keys = [.. (names ?? ["a", "b", "c", "d"]).Select(name => prefix + name).Distinct()];
-        _values = values;
+        _data = new ScriptData(prefix, _keys, HasOwnNames: names is not null, values);
         if (_keys.Length == 0 || values is [])
         {
             throw new ArgumentException("A list of names or values is empty. Add an element, or omit the list.");
@@ -53,7 +53,7 @@ internal sealed class ScriptGenerator
             steps.Add(world.Choose($"script.step{index}", KeepBound) > 0 ? step : []);
         }
 
-        return new EtcdScript([.. steps]);
+        return new EtcdScript([.. steps]) { Data = _data };
     }
 
     private static global::FsCheck.Gen<Write[][]> CreateGenerator()
@@ -93,7 +93,7 @@ internal sealed class ScriptGenerator
             {
                 var key = _keys[write.Key % _keys.Length];
                 liveKeys.Add(key);
-                requests[key] = EtcdScript.PutOf(key, _values?[write.Value % _values.Count] ?? uniqueValue);
+                requests[key] = EtcdScript.PutOf(key, _data.Values?[write.Value % _data.Values.Count] ?? uniqueValue);
             }
         }
 

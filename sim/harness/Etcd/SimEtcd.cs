@@ -11,6 +11,9 @@ public sealed class SimEtcd
     /// <summary>The number of opportunities for a fault in a run without writes.</summary>
     private const int StepsWithoutWrites = 8;
 
+    /// <summary>A slow client gets more time after a burst, because its backlog is longer.</summary>
+    private const int WritesPerSettleTime = 20;
+
     /// <summary>Limits the wait for a quiet moment, because clients may write for ever.</summary>
     private const int MaxQuietPeriods = 12;
 
@@ -37,7 +40,7 @@ public sealed class SimEtcd
 
     /// <summary>Starts the members, and waits for a leader. <c>[EtcdProperty]</c> calls this method for you.</summary>
     /// <param name="world">The world of the execution, in fast mode or with simulated machines.</param>
-    /// <param name="options">The configuration, or <see langword="null"/> for one member and all faults.</param>
+    /// <param name="options">The configuration, or <see langword="null"/> for one member and the default faults.</param>
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     /// <exception cref="InvalidOperationException">The world already has a simulated etcd.</exception>
     public static async Task<SimEtcd> StartAsync(SimWorld world, EtcdOptions? options = null)
@@ -53,13 +56,20 @@ public sealed class SimEtcd
         var servers = EtcdServers.Start(world, options.Members);
         var etcd = new SimEtcd(world, servers, options);
         world.HasStableSites = true;
-        world.Trace?.Rewrite = lines => new EtcdTrace(servers.Names).Rewrite(lines);
+        etcd._calls.Expectations.ExpectFaults(options.PossibleFaults);
+        servers.Names.ToList().ForEach(member => world.Tally.Names.Add(member, 1));
+        if (world.Trace is { } trace)
+        {
+            trace.Rewrite = lines => new EtcdTrace(servers.Names).Rewrite(lines);
+            etcd._calls.TraceRefusedCalls();
+        }
+
         foreach (var member in world.Host is null ? [] : servers.Names)
         {
             await Http2Endpoint.StartAsync(world, member);
         }
 
-        await world.Test.Spawn("etcd.start", servers.WaitForLeaderAsync);
+        await world.Test.Spawn("etcd.start", servers.WaitUntilReadyAsync);
         return etcd;
     }
 
@@ -90,12 +100,13 @@ public sealed class SimEtcd
 
     /// <summary>Gives the clients <see cref="EtcdOptions.SettleTime"/> to recover, without new faults.</summary>
     /// <remarks>
-    /// If clients are still writing after that time, this method waits up to another minute for a pause in the writes.
+    /// The time is longer after a burst of writes. If clients are still writing after that time, this method waits up to
+    /// another minute for a pause in the writes.
     /// </remarks>
     public Task SettleAsync() => World.Test.Spawn("etcd.settle", async () =>
     {
         await _run;
-        await World.Delay(_options.SettleTime);
+        await World.Delay(_options.SettleTime * (1 + (_servers.ExtraWrites / WritesPerSettleTime)));
         foreach (var period in QuietPeriods)
         {
             for (var i = 0; i < MaxQuietPeriods && World.Scheduler.Now - _servers.History.ChangedAt < period; i++)
@@ -214,7 +225,11 @@ public sealed class SimEtcd
         var steps = script?.Steps is [_, ..] writes
             ? writes
             : [.. Enumerable.Repeat<KvRequest[]>([], StepsWithoutWrites)];
-        var context = new FaultContext(World, _servers, _calls, steps, _options.PossibleFaults & ~excluded);
+        _calls.Expectations.BeginScript(script?.Data, _options.PossibleFaults);
+        var context = new FaultContext(World, _servers, _calls, steps, _options.PossibleFaults & ~excluded)
+        {
+            Data = script?.Data,
+        };
         return _run = World.Test.Spawn("etcd.script", new ScriptRun(context).RunAsync);
     }
 

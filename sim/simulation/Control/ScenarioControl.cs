@@ -7,6 +7,9 @@ namespace Vigil.Sim.Control;
 /// <remarks>Called by the test's own threads.</remarks>
 internal sealed class ScenarioControl(ThreadScheduler threads, Chance chance, ExecutionPlan plan)
 {
+    /// <summary>Describes the pause of <see cref="PreemptEnumeration"/> in the trace.</summary>
+    public const string NextItem = "the next item of the returned sequence is read";
+
     /// <summary>A later timer is not waited for.</summary>
     private static readonly TimeSpan MaxTimeStep = TimeSpan.FromDays(1);
 
@@ -72,13 +75,12 @@ internal sealed class ScenarioControl(ThreadScheduler threads, Chance chance, Ex
     /// <summary>Advances the clocks. The callbacks of the due timers then run beside the other work.</summary>
     public void PassTime(TimeSpan time) => ControlledThread.RunInside(() => threads.Scheduler.Spend(time));
 
-    /// <summary>Lets the search run other threads before the current thread continues.</summary>
-    /// <param name="what">What the thread is about to do, for the trace.</param>
-    public void Preempt(string what)
+    /// <summary>Lets the search run other threads before the next item of a returned sequence is read.</summary>
+    public void PreemptEnumeration()
     {
         if (!IsSequential && ControlledThread.Current is { } me)
         {
-            ControlledThread.RunInside(() => threads.Yield(me, what, lane => threads.Footprints.Before(lane)));
+            ControlledThread.RunInside(() => threads.Yield(me, NextItem, lane => threads.Footprints.Before(lane)));
         }
     }
 

@@ -14,12 +14,7 @@ internal sealed record HungStep(Scheduler Scheduler, ulong? Seed, TimeSpan Limit
     public object? Subject { get; init; }
 
     /// <summary>The choices made so far.</summary>
-    public IReadOnlyList<Choice> ChoicesSoFar()
-    {
-        // An enumerator would throw, because the step may still be making choices.
-        var made = Scheduler.Choices.Made;
-        return [.. Enumerable.Range(0, made.Count).Select(i => made[i])];
-    }
+    public IReadOnlyList<Choice> ChoicesSoFar() => Scheduler.Choices.Made.CopySoFar();
 
     /// <summary>Says which step it is, and what to look for.</summary>
     public string Describe()

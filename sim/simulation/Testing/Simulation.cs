@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using Vigil.Seams;
 using Vigil.Sim.Engine.Schedules;
@@ -96,14 +97,25 @@ public static class Simulation
     }
 
     /// <summary>Checks a test with the given settings instead of those of the process.</summary>
+    /// <param name="test">The test.</param>
+    /// <param name="options">The strategy and limits of the search.</param>
+    /// <param name="name">The name of the test.</param>
+    /// <param name="settings">The settings.</param>
+    /// <param name="code">The user's method, if the test only wraps it.</param>
     internal static SimulationResult? Check(
-        Func<SimWorld, Task> test, SimulationOptions options, string name, TestSettings settings)
+        Func<SimWorld, Task> test,
+        SimulationOptions options,
+        string name,
+        TestSettings settings,
+        MethodInfo? code = null)
     {
         if (PropertyContext.Check is { } checkInSeededProperty)
         {
             return checkInSeededProperty(test, options);
         }
 
+        code ??= test.Method;
+        test = AssertionScope.Isolate(test);
         var hasUnseededInput = PropertyContext.IsCalledByFsCheck(name);
         SimulationResult? result = null;
         SimulationFailure? found;
@@ -136,7 +148,11 @@ public static class Simulation
             return result is null ? null : result with { Warnings = warnings };
         }
 
-        failure = failure with { Schedule = failure.Schedule with { Test = name } };
+        failure = failure with
+        {
+            Schedule = failure.Schedule with { Test = name },
+            UnsimulatedCalls = UnsimulatedCalls.Find(code).FindAll(call => call.IsClock || !failure.IsDeterministic),
+        };
         if (hasUnseededInput)
         {
             // FsCheck reports the last input that fails, so the page that remains belongs to the reported input.

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing.Explain;
+using Vigil.Sim.Testing.Hosting;
 using static Vigil.Sim.Testing.FailureSections;
 
 namespace Vigil.Sim.Testing;
@@ -60,7 +61,11 @@ public sealed record SimulationFailure
     public override string ToString()
     {
         var changed = Schedule.Choices.Count(static choice => choice.Value > 0);
-        var shrunk = $"from {ChoicesFound} choices to {Schedule.Choices.Count}; {changed} differ from the default";
+
+        // With fewer faults, an execution can be longer.
+        var shrunk = Schedule.Choices.Count > ChoicesFound
+            ? $"to {changed} choices that differ from the default"
+            : $"from {ChoicesFound} choices to {Schedule.Choices.Count}; {changed} differ from the default";
 
         // The heading has the whole message.
         var lines = Lines.Select((line, index) =>
@@ -68,12 +73,16 @@ public sealed record SimulationFailure
         return Head([Message], Seed, Schedule.Strategy)
             + Section("input", Schedule.Input?.Text ?? "")
             + Section("unstable", IsDeterministic ? "" : Unstable)
+            + Section("note", UnsimulatedCalls is [] ? "" : DescribeUnsimulatedCalls())
             + Section("shrunk", HasUnseededInput ? "" : shrunk)
             + Trace([.. lines], isDeciding: index => Lines[index].IsOfSearch)
             + Section("report", PagePath)
             + Section("replay", Again)
             + BySeed(string.Join('\n', Commands.Skip(1)));
     }
+
+    /// <summary>The calls in the test's code that the fast mode doesn't simulate, and that may be the cause.</summary>
+    internal IReadOnlyList<UnsimulatedCall> UnsimulatedCalls { get; init; } = [];
 
     /// <summary>The path of the saved HTML page; empty if none was saved.</summary>
     internal string PagePath { get; init; } = "";
@@ -94,6 +103,10 @@ public sealed record SimulationFailure
     /// <summary>Returns a self-contained HTML report of the failure.</summary>
     /// <remarks>The report has a column for each machine or thread. Time runs from top to bottom.</remarks>
     public string ToPage() => PageWriter.Write(TestPage.Of(this));
+
+    private string DescribeUnsimulatedCalls() =>
+        $"The fast mode doesn't simulate {string.Join(", or ", UnsimulatedCalls)}.\n"
+        + "That may be the cause. Use the clock and the choices of the simulation, or use simulated machines.";
 
     /// <summary>How to reproduce the failure.</summary>
     private string Again

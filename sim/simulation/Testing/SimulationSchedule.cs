@@ -97,8 +97,11 @@ public sealed record SimulationSchedule
 
     /// <summary>Runs a test with the network and limits of this schedule, and any chooser.</summary>
     internal TestReport Run(
-        Func<SimWorld, Task> test, IChooser chooser, TraceRecorder? trace = null, bool settles = true) =>
-        TestExecution.Run(test, chooser, new TestBounds(Link, StepsMax, StepsAtOneTimeMax), trace, settles);
+        Func<SimWorld, Task> test, IChooser chooser, TraceRecorder? trace = null, bool settles = true)
+    {
+        var bounds = new TestBounds(Link, StepsMax, StepsAtOneTimeMax) { Recorded = Choices };
+        return TestExecution.Run(test, chooser, bounds, trace, settles);
+    }
 
     private sealed record TestSetup(
         LinkOptions Link,

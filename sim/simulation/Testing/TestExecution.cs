@@ -40,7 +40,7 @@ internal sealed class TestExecution
         _maxSteps = bounds.StepsMax;
         _findings = new Findings(tracksExceptions: replay is not null);
         _scheduler = new Scheduler(choices) { StepsAtOneTimeMax = bounds.StepsAtOneTimeMax };
-        World = new SimWorld(_scheduler, name, bounds.Link, trace, Break);
+        World = new SimWorld(_scheduler, name, bounds.Link, trace, Break) { Recorded = bounds.Recorded };
         choices.OnTaken = AfterStep;
         _scheduler.OnThread = steps => _findings.Run(_scheduler, steps);
         Scheduler.Threads?.OnTrace = trace is null ? null : trace.Add;
@@ -78,7 +78,10 @@ internal sealed class TestExecution
             execution.Settle();
         }
 
+        // Code that has left the simulation may still be running, and must not change the choices of the report.
+        choices.Freeze();
         var broken = execution._broken;
+        var hasEscaped = execution._findings.Escape is not null || execution._scheduler.HasEscaped;
         var lines = trace?.Rewrite(trace.Lines(execution.World.Network)) ?? [];
         if (trace is not null && broken is not null)
         {
@@ -87,7 +90,7 @@ internal sealed class TestExecution
 
         return new TestReport(
             broken,
-            choices.Made,
+            broken is null ? choices.Made : choices.Made.CopySoFar(),
             choices.Hash,
             execution._scheduler.Steps,
             execution._scheduler.Now,
@@ -96,9 +99,9 @@ internal sealed class TestExecution
         {
             Findings = execution._findings,
             HasStableSites = execution.World.HasStableSites,
-            Marks = execution.World.Marks,
-            Faults = execution.World.Tally,
-            Processes = execution.World.Machines.Sum(static machine => 1 + machine.Restarts),
+            Marks = hasEscaped ? new() : execution.World.Marks,
+            Faults = hasEscaped ? new() : execution.World.Tally,
+            Processes = execution.World.Machines.CopySoFar().Sum(static machine => 1 + machine.Restarts),
             Class = execution._scheduler.Causality.Class,
         };
     }

@@ -24,7 +24,8 @@ internal sealed class TraceRecorder
     /// <summary>The recorded events, in order.</summary>
     public IReadOnlyList<TraceLine> Lines(SimNetwork network) =>
     [
-        .. _added.Concat(Messages.Messages.Where(IsShown).Select(message => Line(message, Words(message, network))))
+        .. _added.CopySoFar()
+            .Concat(Messages.Messages.CopySoFar().Where(IsShown).Select(one => Line(one, Words(one, network))))
             .OrderBy(static line => line.Place.Order),
     ];
 

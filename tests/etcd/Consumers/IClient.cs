@@ -7,8 +7,6 @@ namespace Vigil.Tests.Etcd.Consumers;
 /// <summary>The calls that the consumers make, so that each consumer runs on both client libraries.</summary>
 internal interface IClient : IEtcdAdapter
 {
-    Task<TxnResponse> TxnAsync(TxnRequest request);
-
     Task<long> GrantAsync(TimeSpan ttl);
 
     /// <summary>Renews a lease once, and returns false if it has expired.</summary>

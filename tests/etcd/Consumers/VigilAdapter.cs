@@ -1,12 +1,15 @@
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client;
+using Vigil.Sim.Etcd;
 
 namespace Vigil.Tests.Etcd.Consumers;
 
 /// <summary>Calls etcd through Vigil.Client.</summary>
 internal class VigilAdapter(VigilClient client, bool requiresLeader = true) : IClient
 {
+    public AdapterFeatures Features => AdapterFeatures.All;
+
     public virtual Task<PutResponse> PutAsync(PutRequest request) => client.PutAsync(request, default);
 
     public Task<DeleteRangeResponse> DeleteAsync(DeleteRangeRequest request) => client.DeleteAsync(request, default);
@@ -38,6 +41,8 @@ internal class VigilAdapter(VigilClient client, bool requiresLeader = true) : IC
             Key = request.Key,
             RangeEnd = request.RangeEnd,
             StartRevision = request.StartRevision,
+            PrevKv = request.PrevKv,
+            CreatedNotify = request.StartRevision == 0,
             RequireLeader = requiresLeader,
         };
         return client.WatchAsync(options, default);

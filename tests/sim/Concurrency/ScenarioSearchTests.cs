@@ -111,7 +111,7 @@ public sealed class ScenarioSearchTests
         var result = await (await Opened.Value).SearchAsync(
             $"{Tests}.CorrectTests.Uninformative_operations", Options with { Executions = 100 });
         Assert.Contains("every call of `Always` threw (KeyNotFound", result.Explored, StringComparison.Ordinal);
-        Assert.EndsWith("); a returned Lock was compared only by its type", result.Explored, StringComparison.Ordinal);
+        Assert.StartsWith("a returned Lock was compared only", Assert.Single(result.Advice), StringComparison.Ordinal);
         Assert.DoesNotContain("Sometimes", result.Explored, StringComparison.Ordinal);
     }
 

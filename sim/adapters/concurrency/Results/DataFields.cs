@@ -31,11 +31,13 @@ internal static class DataFields
     public static bool IsGenerated(MemberInfo? member) =>
         member?.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) == true;
 
+    /// <summary>Whether a type is an entry of a dictionary.</summary>
+    public static bool IsPair(Type type) => type.Name is "KeyValuePair`2" or "DictionaryEntry";
+
     private static DataField[] Find(Type type)
     {
         // The computed properties of .NET's own classes, such as Task and Stream, show their state and not their data.
-        var isPair = type.Name is "KeyValuePair`2" or "DictionaryEntry";
-        var hasPlainGetters = isPair || IsGenerated(type);
+        var hasPlainGetters = IsPair(type) || IsGenerated(type);
         var readByProperties =
             from property in type.GetProperties(Public)
             let getter = property.GetGetMethod()

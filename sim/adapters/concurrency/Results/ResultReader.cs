@@ -57,7 +57,7 @@ internal sealed class ResultReader(IScenarioHost host, object instance, bool has
         {
             if (items.Count < PreemptedItems && sequence is not Array)
             {
-                host.Preempt("the next item of the returned sequence is read");
+                host.PreemptEnumeration();
             }
 
             if (!enumerator.MoveNext())

@@ -173,7 +173,7 @@ internal sealed record ValueSnapshot(string Structure, IReadOnlyList<object> Obj
         {
             var type = value.GetType();
             var parts = ReadFields(value, isExposed, static _ => true);
-            var isAnonymous = DataFields.IsGenerated(type);
+            var isAnonymous = DataFields.IsGenerated(type) || DataFields.IsPair(type);
             var hasText = DataFields.Overrides(type, nameof(ToString)) && !isAnonymous
                 && !DataFields.IsGenerated(type.GetMethod(nameof(ToString), Type.EmptyTypes));
             if (value is Exception exception)

@@ -33,6 +33,7 @@ internal sealed class ServerHost : IServers
     private readonly bool _usesGateway;
     private readonly ServerIdentity _identity;
     private readonly DistinctLeaseIds? _leaseIds;
+    private readonly AuthOptions _auth;
     private long _looks;
     private StoreStats? _before;
 
@@ -50,8 +51,10 @@ internal sealed class ServerHost : IServers
         Func<string, ICompactionPolicy>? newCompaction = null,
         bool usesGateway = false,
         ServerIdentity? identity = null,
-        DistinctLeaseIds? leaseIds = null)
+        DistinctLeaseIds? leaseIds = null,
+        AuthOptions? auth = null)
     {
+        _auth = auth ?? new AuthOptions { BcryptCost = 4 };
         _leaseIds = leaseIds;
         _identity = identity ?? Identity;
         _usesGateway = usesGateway;
@@ -69,6 +72,9 @@ internal sealed class ServerHost : IServers
 
     /// <summary>Whether the process was ever killed, together with its unfinished work.</summary>
     public bool WasKilled => _before is not null;
+
+    /// <summary>Whether users and roles survive a kill, as the history does. Tokens never survive.</summary>
+    public bool KeepsUsers { get; init; }
 
     public WatchableStore Store { get; private set; }
 
@@ -104,6 +110,9 @@ internal sealed class ServerHost : IServers
         Store = Store.Restarted();
     }
 
+    /// <summary>Replaces the store of a server that is down.</summary>
+    public void Restore(WatchableStore backup) => Store = backup;
+
     public void Start(int member)
     {
         if (!Process.IsAlive)
@@ -127,6 +136,7 @@ internal sealed class ServerHost : IServers
         process.OnFailure = _onFailure;
         var server = new SimServer(process) { OnFailure = _onFailure };
         var entropy = _leaseIds?.Of(process) ?? process;
+        var users = KeepsUsers ? _assembly?.Member.Auth.Keep() : null;
         _assembly = new MemberAssembly(
             new MemberSeams(process.Clock, entropy, process, _onFailure) { EncodesResponses = !_usesGateway },
             _identity,
@@ -134,8 +144,13 @@ internal sealed class ServerHost : IServers
             _limits,
             _newCompaction?.Invoke(Name),
             log: null,
-            new AuthOptions { BcryptCost = 4 },
+            _auth,
             CancellationToken.None);
+        if (users is not null)
+        {
+            _assembly.Member.Auth.Replace(users);
+        }
+
         _assembly.Bind(_usesGateway ? new GatewayCheck(_onBroken).Before(server) : server);
         _assembly.Begin();
         Alarms.Forget();

@@ -4,6 +4,7 @@ using Vigil.Model;
 using Vigil.Sim.Harness.Checks.History;
 using Vigil.Sim.Harness.Clusters;
 using Vigil.Sim.Harness.Clusters.Clients;
+using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Etcd;
@@ -12,40 +13,36 @@ namespace Vigil.Sim.Etcd;
 internal sealed class AdapterCaller(
     SimWorld world, MachineProcess process, IEtcdAdapter adapter, HistoryRecorder history, int number)
 {
-    private const int Calls = 10;
-    private const int Keys = 3;
     private const int MaxFinalReads = 120;
     private static readonly KeyRange Range = KeyRange.Prefix(Blob.Utf8("k"));
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly int[] PausesMs = [0, 0, 10, 200, 1000, 3000];
 
+    private readonly Dictionary<int, long> _modRevisions = [];
     private long _revision = 1;
-
-    private enum Call
-    {
-        None,
-        Put,
-        Delete,
-        List,
-        ListEarlier,
-        Compact,
-        Watch,
-    }
+    private long _compacted;
 
     /// <summary>Whether the calls are added to the trace, because no server reports them.</summary>
     public bool IsTraced { get; init; }
 
+    /// <summary>Returns the name of a client's machine.</summary>
+    public static string NameOf(int number) => $"client-{number}";
+
     /// <summary>Makes the calls. The watches continue afterwards.</summary>
-    public async Task RunAsync()
+    public async Task RunAsync(IEnumerable<ScriptStep?> steps)
     {
-        Call[] kinds = [.. Enum.GetValues<Call>(), Call.Put, Call.Put];
-        for (var index = 0; index < Calls; index++)
+        if (adapter.Features == AdapterFeatures.None)
+        {
+            world.Tally.Advice.Add(
+                "the adapter gets no transactions, range deletes, future revisions or watches from now; "
+                + "return AdapterFeatures.All from Features, without what your code lacks",
+                1);
+        }
+
+        foreach (var (index, step) in steps.Index())
         {
             var site = $"{process.Name}.call{index}";
-            var kind = index == 0 && world.Choose($"{site}.watch", 4) > 0
-                ? Call.Watch
-                : kinds[world.Choose(site, kinds.Length)];
-            await MakeAsync(kind, site, value: $"{number}.{index}");
+            await MakeAsync(step, site, value: $"{number}.{index}");
             await process.Delay(TimeSpan.FromMilliseconds(PausesMs[world.Choose($"{site}.pause", PausesMs.Length)]));
         }
 
@@ -61,32 +58,76 @@ internal sealed class AdapterCaller(
         }
     }
 
-    private Task MakeAsync(Call kind, string site, string value)
+    private bool Has(AdapterFeatures feature) => adapter.Features.HasFlag(feature);
+
+    /// <summary>Makes the call of a step, or the nearest call that the adapter supports.</summary>
+    private async Task MakeAsync(ScriptStep? step, string site, string value)
     {
-        var key = Blob.Utf8($"k{world.Choose($"{site}.key", Keys)}");
-        var revision = Math.Max(1, _revision - world.Choose($"{site}.age", 4));
-        switch (kind)
+        var values = 0;
+        var requests = new StepRequests(new LeaseBook(), () => _revision, _modRevisions, _ => NextValue());
+        switch (step)
         {
-            case Call.Put:
-                var put = new PutRequest(key, Blob.Utf8(value));
-                return RecordAsync(put, ModelMapping.ToApi(put), adapter.PutAsync, ModelMapping.FromApi);
-            case Call.Delete:
-                var delete = new DeleteRangeRequest(KeyRange.Of(key));
-                return RecordAsync(delete, ModelMapping.ToApi(delete), adapter.DeleteAsync, ModelMapping.FromApi);
-            case Call.List or Call.ListEarlier:
-                return ListAsync(kind == Call.List ? 0 : revision);
-            case Call.Compact:
-                return RecordAsync(
-                    new CompactRequest(revision),
-                    new Api.CompactionRequest { Revision = revision },
-                    adapter.CompactAsync,
-                    static response => new CompactResponse(response.Header.Revision));
-            case Call.Watch:
-                _ = process.Spawn("watch", () => WatchAsync(revision + 1));
-                return Task.CompletedTask;
+            case PutStep one:
+                var put = requests.Of(one with { PrevKv = one.PrevKv && Has(AdapterFeatures.PrevKv) });
+                await RecordAsync(put, ModelMapping.ToApi(put), adapter.PutAsync, ModelMapping.FromApi);
+                _modRevisions[one.Key] = _revision;
+                break;
+            case DeleteStep(var key, var count, var prevKv):
+                var delete = StepRequests.Of(new DeleteStep(
+                    key, Has(AdapterFeatures.RangeDeletes) ? count : 1, prevKv && Has(AdapterFeatures.PrevKv)));
+                await RecordAsync(delete, ModelMapping.ToApi(delete), adapter.DeleteAsync, ModelMapping.FromApi);
+                break;
+            case TxnStep one when Has(AdapterFeatures.Transactions):
+                var txn = requests.Of(one);
+                await RecordAsync(txn, ModelMapping.ToApi(txn), adapter.TxnAsync, ModelMapping.FromApi);
+                break;
+            case TxnStep one:
+                // A range delete is the other request that changes several keys in one revision.
+                ScriptStep nearest = one.Puts is [var only]
+                    ? new PutStep(only, PrevKv: true)
+                    : new DeleteStep(Key: 0, Count: 3, PrevKv: true);
+                await MakeAsync(nearest, site, value);
+                break;
+            case GetStep get:
+                await ListAsync(ChooseFuture(site) ?? requests.Of(get).Revision);
+                break;
+            case CompactStep(var back):
+                await CompactAsync(ChooseFuture(site) ?? Math.Max(1, _revision - back));
+                break;
+            case WatchStep watch:
+                var (request, rest) = (RequestOf(watch, site), TimeSpan.FromMilliseconds(watch.RestMs + watch.Pace));
+                _ = process.Spawn("watch", () => WatchAsync(request, rest));
+                break;
             default:
-                return Task.CompletedTask;
+                break;
         }
+
+        Blob NextValue() => Blob.Utf8(values++ == 0 ? value : $"{value}.{values}");
+    }
+
+    private long? ChooseFuture(string site) =>
+        Has(AdapterFeatures.FutureRevisions) && world.Choose($"{site}.future", 8) == 1 ? _revision + 3 : null;
+
+    private WatchRequest RequestOf(WatchStep step, string site)
+    {
+        var isOfOneKey = step.Count == 1 && Has(AdapterFeatures.KeyWatches);
+        return new WatchRequest(isOfOneKey ? KeyRange.Of(EdgeCaseKeys.KeyOf(step.Key)) : Range)
+        {
+            StartRevision = step.FromCompacted ? Math.Max(2, _compacted)
+                : step.Back == 0 && Has(AdapterFeatures.WatchFromNow) ? 0
+                : Math.Max(1, _revision - step.Back) + 1,
+            PrevKv = Has(AdapterFeatures.PrevKv) && world.Choose($"{site}.prev-kv", 2) == 1,
+        };
+    }
+
+    private async Task CompactAsync(long revision)
+    {
+        var isDone = await RecordAsync(
+            new CompactRequest(revision),
+            new Api.CompactionRequest { Revision = revision },
+            adapter.CompactAsync,
+            static response => new CompactResponse(response.Header.Revision));
+        _compacted = isDone ? revision : _compacted;
     }
 
     private Task<bool> ListAsync(long revision)
@@ -119,15 +160,18 @@ internal sealed class AdapterCaller(
         return operation.Outcome.IsOk;
     }
 
-    private async Task WatchAsync(long start)
+    /// <param name="request">The watch.</param>
+    /// <param name="rest">The time that the consumer takes for each response.</param>
+    private async Task WatchAsync(WatchRequest request, TimeSpan rest)
     {
-        var watch = history.StartWatch(number, new WatchRequest(Range) { StartRevision = start });
+        var watch = history.StartWatch(number, request);
         while (watch.IsLive)
         {
-            var last = watch.Items.OfType<WatchEvents>().LastOrDefault()?.Events[^1].Revision;
+            var last = watch.Items.OfType<WatchEvents>().LastOrDefault()?.Events[^1].Revision
+                ?? watch.Items.OfType<WatchCreated>().FirstOrDefault()?.HeaderRevision;
             try
             {
-                await ReadAsync(watch, last + 1 ?? start);
+                await ReadAsync(watch, last + 1 ?? request.StartRevision, rest);
             }
             catch (Client.WatchCompactedException compacted)
             {
@@ -142,14 +186,15 @@ internal sealed class AdapterCaller(
         }
     }
 
-    private async Task ReadAsync(WatchRecord watch, long start)
+    private async Task ReadAsync(WatchRecord watch, long start, TimeSpan rest)
     {
-        Log(() => $"watch {watch.Id} starts at revision {start}");
+        Log(() => $"watch {watch.Id} starts {(start == 0 ? "now" : $"at revision {start}")}");
         var request = new Api.WatchCreateRequest
         {
-            Key = ModelMapping.ToApi(Range.Key),
-            RangeEnd = ModelMapping.ToApi(Range.RangeEnd),
+            Key = ModelMapping.ToApi(watch.Request.Range.Key),
+            RangeEnd = ModelMapping.ToApi(watch.Request.Range.RangeEnd),
             StartRevision = start,
+            PrevKv = watch.Request.PrevKv,
         };
         await foreach (var response in adapter.WatchAsync(request))
         {
@@ -161,9 +206,16 @@ internal sealed class AdapterCaller(
                 return;
             }
 
+            if (start == 0 && watch.Items.Count == 0)
+            {
+                world.Check(response.Created, "The first response of a watch from now must set Created.");
+                history.Created(watch, revision);
+            }
+
             if (response.Events.Count > 0)
             {
                 history.Events(watch, revision, [.. response.Events.Select(ModelMapping.FromApi)]);
+                await (rest > TimeSpan.Zero ? process.Delay(rest) : Task.CompletedTask);
             }
         }
     }

@@ -20,7 +20,8 @@ internal sealed class ConnectionFaults(FaultContext context)
     public Task DisconnectAsync(ClientView client, string site) => RunAsync(client, site, () => Task.CompletedTask);
 
     /// <summary>Makes a client miss writes, and compacts them.</summary>
-    public Task CompactAsync(ClientView client, string site) => RunAsync(client, site, context.Servers.CompactAsync);
+    public Task CompactAsync(ClientView client, string site) =>
+        RunAsync(client, site, () => context.CompactAsync(client, site));
 
     /// <summary>Keeps a client away until its lease expires. etcd never ends a lease early by itself.</summary>
     public Task ExpireAsync(ClientView client, LeaseInfo lease, string site) => RunAsync(client, site, async () =>
@@ -59,9 +60,15 @@ internal sealed class ConnectionFaults(FaultContext context)
         await afterWrites();
         await context.OutageAsync(site);
 
-        // TCP would otherwise deliver the events that were sent during a short outage.
-        context.Network.Reset(isSilent ? Route.Between(client.Name, members) : []);
-        outage.Heal();
+        if (isSilent)
+        {
+            context.EndSilence(client, outage, site);
+        }
+        else
+        {
+            outage.Heal();
+        }
+
         context.World.Log(client.Name, "can connect again");
     }
 }

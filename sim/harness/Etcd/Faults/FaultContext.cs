@@ -23,6 +23,7 @@ internal sealed class FaultContext(
     private static readonly double[] OutageSeconds = [0.1, 0.1, 0.1, 1, 1, 4, 12, 30];
 
     private Task _lastWrite = Task.CompletedTask;
+    private ExtraWrites? _extraWrites;
 
     public SimWorld World => world;
 
@@ -32,6 +33,9 @@ internal sealed class FaultContext(
 
     /// <summary>Applies faults without trace lines, because each aimed fault describes itself.</summary>
     public SimFaults Network { get; } = new(world.Network);
+
+    /// <summary>The keys and values of a generated script; null for any other script.</summary>
+    public ScriptData? Data { get; init; }
 
     /// <summary>The index of the next step of the script.</summary>
     public int Position { get; private set; }
@@ -48,8 +52,12 @@ internal sealed class FaultContext(
     /// <summary>Returns true once in <paramref name="times"/> calls on average. Shrinking prefers false.</summary>
     public bool OnceIn(string site, int times) => world.Fault(site, times) == 1;
 
-    /// <summary>Adds a fault to the trace.</summary>
-    public void Log(string machine, string fault) => world.Log(machine, TraceLine.Fault + fault);
+    /// <summary>Counts a fault, and adds it to the trace.</summary>
+    public void Log(string machine, string fault)
+    {
+        calls.Expectations.CountFault();
+        world.Log(machine, TraceLine.Fault + fault);
+    }
 
     /// <summary>Waits for the end of an outage.</summary>
     public Task OutageAsync(string site) => world.Delay(TimeSpan.FromSeconds(Choose($"{site}.time", OutageSeconds)));
@@ -82,14 +90,70 @@ internal sealed class FaultContext(
         return Network.Refuse(Route.Outbound(client.Name, members));
     }
 
+    /// <summary>Resets a client's connection to the member of a call.</summary>
+    public void Reset(ClientView client, Exchange call)
+    {
+        Log(client.Name, $"the connection to {call.ServerName} is reset");
+        Refuse(client, call.ServerName).Heal();
+    }
+
+    /// <summary>Kills a client, and starts it again after an outage.</summary>
+    /// <param name="client">The client.</param>
+    /// <param name="outage">Starts the outage, after the client is killed.</param>
+    public Task CrashAsync(ClientView client, Func<Task> outage)
+    {
+        calls.Expectations.CountFault();
+        return SimFaults.Crash(client.Machine).HealAfterAsync(outage());
+    }
+
+    /// <summary>Ends a silent outage: with a reset, with the late delivery of its messages, or not at all.</summary>
+    public void EndSilence(ClientView client, ActiveFault silence, string site)
+    {
+        if (Allows(EtcdFaults.HalfOpen) && (!Allows(EtcdFaults.Disconnect) || OnceIn($"{site}.half-open", 2)))
+        {
+            Log(client.Name, "its connections stay half-open, which only keep-alive pings or timeouts detect");
+            servers.Names.ToList().ForEach(member => world.Network.Strand(client.Name, member));
+        }
+        else if (!servers.Variation.OnceIn($"{site}.late", 3))
+        {
+            Network.Reset(Route.Between(client.Name, servers.Names));
+        }
+
+        silence.Heal();
+    }
+
+    /// <summary>Compacts the history at a client's next revision, at a later revision, or after all changes.</summary>
+    public async Task CompactAsync(ClientView client, string site)
+    {
+        calls.Expectations.CountFault();
+        var first = Math.Max(client.HighestRevision, servers.CompactRevision) + 1;
+        var unseen = (int)(servers.History.Revision - first + 1);
+        var place = unseen > 0 ? servers.Variation.Below($"{site}.compacts-at", 4) : 0;
+        if (place > 0)
+        {
+            await servers.CompactAsync(first + (place > 1 ? 0 : servers.Variation.Below($"{site}.revision", unseen)));
+            return;
+        }
+
+        // A compaction keeps the events of its own revision.
+        await servers.WriteIfSpaceAsync([new PutRequest(EtcdScript.OtherKey, Blob.Utf8("0"))]);
+        await servers.CompactAsync(servers.History.Revision);
+    }
+
     /// <summary>Runs one or more of the next steps, if any are left.</summary>
     public Task WriteSomeAsync(string site) => WriteAsync(1 + world.Fault($"{site}.writes", MaxSteps));
 
     /// <summary>Runs the next steps, after the steps that other faults have taken.</summary>
     public Task WriteAsync(int count)
     {
-        var taken = Enumerable.Range(Position, Math.Min(count, StepsLeft)).Select(index => steps[index]).ToList();
-        Position += taken.Count;
+        _extraWrites ??= Data is null ? null : new ExtraWrites(this, Data);
+        List<KvRequest[]> taken = [];
+        for (var end = Position + Math.Min(count, StepsLeft); Position < end; Position++)
+        {
+            taken.Add(steps[Position]);
+            taken.AddRange(_extraWrites?.After($"etcd.step{Position}") ?? []);
+        }
+
         return _lastWrite = WriteAfterAsync(_lastWrite, taken);
     }
 
@@ -98,7 +162,7 @@ internal sealed class FaultContext(
         await previous;
         foreach (var writes in taken.Where(static step => step.Length > 0))
         {
-            await servers.WriteAsync(writes);
+            await servers.WriteIfSpaceAsync(writes);
         }
     }
 }

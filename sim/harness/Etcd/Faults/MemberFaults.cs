@@ -2,11 +2,14 @@ using Vigil.Seams;
 
 namespace Vigil.Sim.Etcd;
 
-/// <summary>The faults of a member. Only one member has a fault at a time, so a cluster keeps its quorum.</summary>
+/// <summary>The faults of members. Only <see cref="EtcdFaults.QuorumLoss"/> affects two members at a time.</summary>
 internal sealed class MemberFaults(FaultContext context)
 {
     /// <summary>The longest wait for the next request of a client that polls or backs off.</summary>
     private static readonly TimeSpan MaxClientDelay = TimeSpan.FromSeconds(15);
+
+    /// <summary>The time after which a member has noticed that it has no leader.</summary>
+    private static readonly TimeSpan ElectionTime = TimeSpan.FromSeconds(4);
 
     private EtcdServers Servers => context.Servers;
 
@@ -20,6 +23,9 @@ internal sealed class MemberFaults(FaultContext context)
         await (kind switch
         {
             EtcdFaults.Restart => RestartAsync(serving, site),
+            EtcdFaults.QuorumLoss => LoseQuorumAsync(context.Choose($"{site}.survivor", Servers.Names), site),
+            EtcdFaults.Restore => RestoreAsync(site),
+            EtcdFaults.NoSpace => FillAsync(site),
             EtcdFaults.LeaderChange => MoveLeaderAsync(context.Choose($"{site}.member", followers), site),
             EtcdFaults.LaggingMember => LagAsync(followers.First(member => member != serving), client, site),
             EtcdFaults.PartitionedMember => PartitionAsync(serving, site),
@@ -44,6 +50,42 @@ internal sealed class MemberFaults(FaultContext context)
         // The writer reconnects before the clients do.
         await context.WriteSomeAsync(site);
         refusals.ForEach(static refusal => refusal.Heal());
+    }
+
+    private async Task LoseQuorumAsync(string survivor, string site)
+    {
+        var killed = Servers.Names.Except([survivor]).ToList();
+        context.Log(survivor, $"loses its quorum: {string.Join(" and ", killed)} are killed");
+        var faults = killed.ConvertAll(Servers.Kill);
+        await context.World.Delay(ElectionTime);
+        await context.OutageAsync(site);
+        faults.ForEach(static fault => fault.Heal());
+        context.World.Log(survivor, "its peers start again");
+        await context.WriteSomeAsync(site);
+    }
+
+    private async Task RestoreAsync(string site)
+    {
+        var (member, revision, restore) = (Servers.Names[0], Servers.History.Revision, Servers.BackUp());
+        await context.WriteSomeAsync(site);
+        await context.World.Delay(FaultContext.Moment);
+        context.Log(member, $"restored from a backup of revision {revision}");
+        var refusals = context.Calls.Clients.Select(one => context.Refuse(one, member)).ToList();
+        var down = Servers.Kill(member);
+        restore();
+        await down.HealAfterAsync(context.OutageAsync(site));
+        refusals.ForEach(static refusal => refusal.Heal());
+        context.World.Log(member, "starts again");
+    }
+
+    private async Task FillAsync(string site)
+    {
+        context.Log(StoreHistory.TraceName, "raises the NOSPACE alarm");
+        await Servers.SetNoSpaceAsync(isRaised: true);
+        await context.OutageAsync(site);
+        await Servers.SetNoSpaceAsync(isRaised: false);
+        context.World.Log(StoreHistory.TraceName, "the alarm is disarmed");
+        await context.WriteSomeAsync(site);
     }
 
     private async Task MoveLeaderAsync(string target, string site)

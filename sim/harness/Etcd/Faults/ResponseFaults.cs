@@ -18,12 +18,14 @@ internal sealed class ResponseFaults(FaultContext context)
         context.Calls.OnRead = Trigger(EtcdFaults.DelayedRead, "etcd.read", DelayAsync);
         context.Calls.OnCatchUp = Trigger(EtcdFaults.Disconnect, "etcd.catch-up", InterruptAsync);
         context.Calls.OnWrite = Trigger(EtcdFaults.LostResponse | EtcdFaults.Crash, "etcd.write", FailWriteAsync);
+        context.Calls.OnBacklog =
+            context.Servers.Variation.IsOn ? Trigger(EtcdFaults.Disconnect, "etcd.backlog", InterruptAsync) : null;
     }
 
     /// <summary>Stops injecting faults, and waits for the end of the current faults.</summary>
     public async Task StopAsync()
     {
-        context.Calls.OnRead = context.Calls.OnCatchUp = context.Calls.OnWrite = null;
+        context.Calls.OnRead = context.Calls.OnCatchUp = context.Calls.OnWrite = context.Calls.OnBacklog = null;
         foreach (var fault in _running)
         {
             await fault;
@@ -58,13 +60,13 @@ internal sealed class ResponseFaults(FaultContext context)
         await context.WriteSomeAsync(site);
         if (context.Allows(EtcdFaults.Compaction) && context.OnceIn($"{site}.compacts", 4))
         {
-            await context.Servers.CompactAsync();
+            await context.CompactAsync(client, site);
         }
 
         await context.World.Delay(context.Choose($"{site}.time", 1, 1, 1, 20) * FaultContext.Moment);
         if (context.Allows(EtcdFaults.Disconnect) && context.OnceIn($"{site}.fails", 3))
         {
-            Reset(client, call);
+            context.Reset(client, call);
         }
 
         call.Responses.Release();
@@ -78,7 +80,7 @@ internal sealed class ResponseFaults(FaultContext context)
     {
         // The client has time to process the response that confirmed its watch.
         await context.World.Delay(FaultContext.Moment);
-        Reset(client, call);
+        context.Reset(client, call);
     }
 
     private async Task FailWriteAsync(ClientView client, Exchange call, string site)
@@ -87,18 +89,12 @@ internal sealed class ResponseFaults(FaultContext context)
         if (context.Choose($"{site}.kind", kinds) == EtcdFaults.Crash && client.Machine.IsAlive)
         {
             context.Calls.Record(Situation.CrashedAfterWrite);
-            await SimFaults.Crash(client.Machine).HealAfterAsync(context.OutageAsync(site));
+            await context.CrashAsync(client, () => context.OutageAsync(site));
         }
         else
         {
             context.Calls.Record(Situation.ResponseLost);
-            Reset(client, call);
+            context.Reset(client, call);
         }
-    }
-
-    private void Reset(ClientView client, Exchange call)
-    {
-        context.Log(client.Name, $"the connection to {call.ServerName} is reset");
-        context.Refuse(client, call.ServerName).Heal();
     }
 }

@@ -17,7 +17,7 @@ internal sealed class ScriptRun(FaultContext context)
     [
         EtcdFaults.Disconnect, EtcdFaults.Disconnect, EtcdFaults.Compaction, EtcdFaults.Compaction, EtcdFaults.Restart,
         EtcdFaults.LeaseExpiry, EtcdFaults.LeaderChange, EtcdFaults.LaggingMember, EtcdFaults.LaggingMember,
-        EtcdFaults.PartitionedMember,
+        EtcdFaults.PartitionedMember, EtcdFaults.QuorumLoss, EtcdFaults.Restore, EtcdFaults.NoSpace,
     ];
 
     private readonly ConnectionFaults _connections = new(context);
@@ -28,7 +28,9 @@ internal sealed class ScriptRun(FaultContext context)
     public async Task RunAsync()
     {
         var responses = new ResponseFaults(context);
+        var messages = new MessageFaults(context);
         responses.Start();
+        messages.Start();
         await PrefillAsync();
         await WaitForClientsAsync("etcd.start");
         var stepsPerFault = context.Choose("etcd.density", 2, 2, 4);
@@ -36,7 +38,7 @@ internal sealed class ScriptRun(FaultContext context)
         {
             await context.FinishDeliveryAsync();
             var site = $"etcd.step{context.Position}";
-            if (context.OnceIn($"{site}.fault", stepsPerFault) && StartFault(site) is { } fault)
+            if (!messages.IsAlone && context.OnceIn($"{site}.fault", stepsPerFault) && StartFault(site) is { } fault)
             {
                 await fault;
                 await WaitForClientsAsync(site);
@@ -49,6 +51,7 @@ internal sealed class ScriptRun(FaultContext context)
         }
 
         await responses.StopAsync();
+        await messages.StopAsync();
     }
 
     /// <summary>Sometimes delays the first requests, so that clients start with a store that has keys.</summary>

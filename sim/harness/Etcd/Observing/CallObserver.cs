@@ -17,8 +17,12 @@ internal sealed class CallObserver
     public CallObserver(SimWorld world, EtcdServers servers)
     {
         (_world, _servers) = (world, servers);
+        Expectations = new Expectations(world);
         world.Network.OnCall = Observe;
     }
+
+    /// <summary>What the test must do in some execution.</summary>
+    public Expectations Expectations { get; }
 
     /// <summary>All machines of the world except the members.</summary>
     public IReadOnlyList<ClientView> Clients
@@ -48,6 +52,37 @@ internal sealed class CallObserver
 
     /// <summary>Called when a client learns that its watch was created, if past events will follow.</summary>
     public Action<ClientView, Exchange>? OnCatchUp { get; set; }
+
+    /// <summary>Called when a client receives a part of a backlog, if further parts will follow.</summary>
+    public Action<ClientView, Exchange>? OnBacklog { get; set; }
+
+    /// <summary>Called for each request, response and event.</summary>
+    public Action<ClientView, Exchange, MessageMoment>? OnMessage { get; set; }
+
+    /// <summary>Adds the calls that fail without a connection to the trace, because no message shows them.</summary>
+    public void TraceRefusedCalls() => _world.Network.OnRefusedCall = (call, member) =>
+    {
+        if (!Clients.Any(client => client.Name == call.ClientName))
+        {
+            return;
+        }
+
+        if (call.Method == EtcdMessages.WatchMethod)
+        {
+            Log(request: null);
+        }
+        else
+        {
+            call.Requests.OnDropped = frame =>
+            {
+                call.Requests.OnDropped = null;
+                Log(EtcdMessages.Decode(call.Method, isRequest: true, frame));
+            };
+        }
+
+        void Log(IMessage? request) => _world.Log(
+            $"{call.ClientName} → {member}", EtcdText.OfRequest(call.Method, request) + EtcdTrace.Refused);
+    };
 
     /// <summary>Counts a situation, at most once in an execution.</summary>
     public void Record(Situation situation)
@@ -96,11 +131,33 @@ internal sealed class CallObserver
         {
             client.Streams.RemoveAll(static stream => stream.IsClosed);
             client.Streams.Add(new WatchObserver(this, _servers.History, client, call));
-            return;
+        }
+        else
+        {
+            ObserveRequest(client, call);
         }
 
+        call.Requests.OnSent += frame => Announce(frame, MessageMoment.BeforeRequest);
+        call.Responses.OnSent += frame => Announce(frame, MessageMoment.BeforeResponse);
+        call.Responses.OnDelivered += frame => Announce(frame, MessageMoment.AfterResponse);
+
+        void Announce(Frame frame, MessageMoment moment)
+        {
+            if (frame.Kind is FrameKind.Message or FrameKind.Trailers)
+            {
+                OnMessage?.Invoke(client, call, moment);
+            }
+        }
+    }
+
+    private void ObserveRequest(ClientView client, Exchange call)
+    {
         IMessage? request = null;
-        call.Requests.OnSent = frame => request ??= EtcdMessages.Decode(call.Method, isRequest: true, frame);
+        call.Requests.OnSent = frame =>
+        {
+            request ??= EtcdMessages.Decode(call.Method, isRequest: true, frame);
+            Expectations.Use(EtcdMessages.RangesOf(request));
+        };
         call.Responses.OnSent = frame => Respond(client, call, request, DecodeResponse(frame));
         call.Responses.OnDelivered += frame => Receive(client, request, DecodeResponse(frame));
 

@@ -12,6 +12,24 @@ internal static class EtcdMessages
 {
     public const string WatchMethod = "/etcdserverpb.Watch/Watch";
 
+    /// <summary>Whether the calls of a method never change the store.</summary>
+    public static bool OnlyReads(string method) => method is WatchMethod or "/etcdserverpb.KV/Range";
+
+    /// <summary>Lists the keys and ranges that a request reads, writes or watches.</summary>
+    public static IEnumerable<Model.KeyRange> RangesOf(IMessage? request) => request switch
+    {
+        RangeRequest range => [RangeOf(range.Key, range.RangeEnd)],
+        PutRequest put => [RangeOf(put.Key, ByteString.Empty)],
+        DeleteRangeRequest delete => [RangeOf(delete.Key, delete.RangeEnd)],
+        WatchCreateRequest watch => [RangeOf(watch.Key, watch.RangeEnd)],
+        RequestOp op =>
+            [.. RangesOf(op.RequestRange), .. RangesOf(op.RequestPut), .. RangesOf(op.RequestDeleteRange),
+                .. RangesOf(op.RequestTxn)],
+        TxnRequest txn => txn.Success.Concat(txn.Failure).SelectMany(RangesOf)
+            .Concat(txn.Compare.Select(static compare => RangeOf(compare.Key, compare.RangeEnd))),
+        _ => [],
+    };
+
     /// <summary>Returns the message in a frame; null if the frame has no valid message.</summary>
     public static IMessage? Decode(string method, bool isRequest, Frame frame) =>
         frame is { Kind: FrameKind.Message }

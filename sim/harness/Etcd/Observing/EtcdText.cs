@@ -9,6 +9,16 @@ namespace Vigil.Sim.Etcd;
 internal static class EtcdText
 {
     private const int MaxItems = 4;
+    private const int MaxValueLength = 100;
+
+    /// <summary>Describes a value. A shortened value has a hash, so that different values look different.</summary>
+    public static string Of(Blob value)
+    {
+        var text = value.ToString();
+        return text.Length <= MaxValueLength
+            ? text
+            : $"{text[..(MaxValueLength / 2)]}… ({value.Span.Length} bytes, hash {value.GetHashCode():x8})";
+    }
 
     /// <summary>Joins the first items of a list, and counts the other items.</summary>
     public static string List(IEnumerable<string> items) => items.ToList() switch
@@ -19,7 +29,7 @@ internal static class EtcdText
     };
 
     /// <summary>Describes the change that created a version of a key.</summary>
-    public static string Of(KeyValue kv) => kv.IsTombstone ? $"delete {kv.Key}" : $"put {kv.Key}={kv.Value.ToBrief()}";
+    public static string Of(KeyValue kv) => kv.IsTombstone ? $"delete {kv.Key}" : $"put {kv.Key}={Of(kv.Value)}";
 
     /// <summary>Describes the operations of a transaction.</summary>
     public static string Of(IEnumerable<KvRequest> operations) => List(operations.Select(OfOperation));
@@ -27,6 +37,9 @@ internal static class EtcdText
     /// <summary>Describes a request.</summary>
     public static string OfRequest(string method, IMessage? request) => request switch
     {
+        // Vigil.Client sends this request by itself, to detect a store that was reset.
+        Api.RangeRequest { CountOnly: true, RangeEnd.IsEmpty: true } probe =>
+            $"probe the revision, by counting the single key {ModelMapping.FromApi(probe.Key)}",
         Api.RangeRequest range => OfOperation(ModelMapping.FromApi(range)),
         Api.PutRequest put => OfOperation(ModelMapping.FromApi(put)),
         Api.DeleteRangeRequest delete => OfOperation(ModelMapping.FromApi(delete)),
@@ -38,6 +51,7 @@ internal static class EtcdText
         Api.WatchRequest { CreateRequest: { } watch } =>
             $"watch {OfRange(EtcdMessages.RangeOf(watch.Key, watch.RangeEnd))} from "
             + (watch.StartRevision == 0 ? "now" : $"revision {watch.StartRevision}"),
+        null when method == EtcdMessages.WatchMethod => "watch",
         _ => method[(method.LastIndexOf('/') + 1)..]
             + (request is null ? "" : $" {MessageFormat.Briefly(request)}"),
     };
@@ -64,14 +78,14 @@ internal static class EtcdText
 
     private static string OfPairs(Api.RangeResponse range) => range is { Kvs: [], Count: > 0 }
         ? $"a count of {range.Count}"
-        : List(range.Kvs.Select(ModelMapping.FromApi).Select(static kv => $"{kv?.Key}={kv?.Value.ToBrief()}"));
+        : List(range.Kvs.Select(ModelMapping.FromApi).Select(static kv => $"{kv?.Key}={Of(kv?.Value ?? default)}"));
 
     private static string OfRange(KeyRange range) =>
         range == KeyRange.All ? "*" : range == KeyRange.Prefix(range.Key) ? $"{range.Key}*" : $"{range}";
 
     private static string OfOperation(KvRequest request) => request switch
     {
-        PutRequest put => $"put {put.Key}={put.Value.ToBrief()}" + (put.Lease == 0 ? "" : $" with lease {put.Lease:x}"),
+        PutRequest put => $"put {put.Key}={Of(put.Value)}" + (put.Lease == 0 ? "" : $" with lease {put.Lease:x}"),
         DeleteRangeRequest delete => $"delete {OfRange(delete.Range)}",
         RangeRequest read => (read.CountOnly ? "count " : read.Range.IsSingleKey ? "get " : "list ")
             + OfRange(read.Range)
@@ -94,7 +108,7 @@ internal static class EtcdText
             CompareResult.Less => "<",
             _ => "!=",
         };
-        var operand = compare.Target == CompareTarget.Value ? compare.Value.ToBrief() : $"{compare.Number}";
+        var operand = compare.Target == CompareTarget.Value ? Of(compare.Value) : $"{compare.Number}";
         return $"{$"{compare.Target}".ToLowerInvariant()}({OfRange(compare.Range)}) {sign} {operand}";
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
@@ -9,8 +10,17 @@ namespace Vigil.Sim.Etcd;
 /// <summary>Rewrites one trace, so that a call to etcd takes one line with its keys and revisions.</summary>
 /// <remarks>Raft, TCP segments, successful lease renewals and the script's own calls are omitted.</remarks>
 /// <param name="members">The names of the members.</param>
-internal sealed class EtcdTrace(IReadOnlyList<string> members)
+internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
 {
+    /// <summary>Ends the line of a call that had no connection.</summary>
+    public const string Refused = " … Unavailable: connection refused";
+
+    /// <summary>In a longer trace, lines that differ only in their numbers are merged.</summary>
+    private const int MaxPlainLines = 20;
+
+    /// <summary>Fewer similar lines are all kept, because each line may matter.</summary>
+    private const int MinSimilarLines = 5;
+
     private readonly List<TraceLine> _lines = [];
 
     /// <summary>The labels of the revisions that the line of a client's write already shows.</summary>
@@ -29,8 +39,32 @@ internal sealed class EtcdTrace(IReadOnlyList<string> members)
 
         _lines.AddRange(byKind[false].Where(line => line.Who != StoreHistory.TraceName
             || !_shownRevisions.Contains($"{line.What.Split(':')[0]}: ")));
-        return CountRepetitions(_lines.OrderBy(static line => line.Place.Order));
+
+        // On machines, a refused call has no message but the refusal of its TCP connection.
+        _lines.AddRange(byKind[true]
+            .Where(static line => line.Message?.Record.Words?.StartsWith("refuses", StringComparison.Ordinal) == true));
+        var merged = CountRepetitions(_lines.OrderBy(static line => line.Place.Order));
+        return merged.Count > MaxPlainLines ? OmitSimilar(merged) : merged;
     }
+
+    /// <summary>Keeps only the first and the last line of a heartbeat or a burst.</summary>
+    private static List<TraceLine> OmitSimilar(List<TraceLine> lines)
+    {
+        var result = lines.ConvertAll(static line => (TraceLine?)line);
+        var groups = lines.Index().Where(static entry => !entry.Item.IsOfSearch)
+            .GroupBy(static entry => Number().Replace($"{entry.Item.Who} {entry.Item.What}", ""), entry => entry.Index);
+        foreach (var similar in groups.Select(Enumerable.ToList).Where(static group => group.Count >= MinSimilarLines))
+        {
+            var first = lines[similar[0]];
+            result[similar[0]] = first with { What = $"{first.What} ({similar.Count - 2} similar lines are omitted)" };
+            similar[1..^1].ForEach(index => result[index] = null);
+        }
+
+        return [.. result.OfType<TraceLine>()];
+    }
+
+    [GeneratedRegex(@"\d+")]
+    private static partial Regex Number();
 
     /// <summary>Merges the equal messages of a retry loop, as long as nothing else happens.</summary>
     private static List<TraceLine> CountRepetitions(IEnumerable<TraceLine> lines)
@@ -39,7 +73,7 @@ internal sealed class EtcdTrace(IReadOnlyList<string> members)
         var seen = new Dictionary<(string Who, string What), (int Index, int Count)>();
         foreach (var line in lines)
         {
-            if (line.Message is null)
+            if (line.Message is null && !line.What.EndsWith(Refused, StringComparison.Ordinal))
             {
                 seen.Clear();
                 result.Add(line);

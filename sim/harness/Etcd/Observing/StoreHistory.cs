@@ -38,6 +38,14 @@ internal sealed class StoreHistory(SimWorld world)
     /// <summary>Begins to record the writes of a store.</summary>
     public void Observe(Core.WatchableStore store) => store.OnWritten = Record;
 
+    /// <summary>Forgets the revisions that a restored store lacks, and begins to record its writes.</summary>
+    public void RollBack(Core.WatchableStore restored)
+    {
+        var count = (int)restored.CurrentRevision + 1;
+        _revisions.RemoveRange(count, _revisions.Count - count);
+        Observe(restored);
+    }
+
     /// <summary>Returns the changes of a range from a revision on.</summary>
     public IEnumerable<Change> Since(long revision, KeyRange range) => _revisions
         .Skip((int)Math.Clamp(revision, 0, _revisions.Count))

@@ -35,6 +35,7 @@ internal sealed class WatchObserver
         if (EtcdMessages.Decode(_call.Method, isRequest: true, frame) is WatchRequest { CreateRequest: { } create })
         {
             _pending.Enqueue(create);
+            _calls.Expectations.Use(EtcdMessages.RangesOf(create));
         }
     }
 
@@ -50,6 +51,13 @@ internal sealed class WatchObserver
         if (response.Created && _pending.TryDequeue(out var request))
         {
             OnCreated(request, response);
+        }
+
+        if (response.Events is [.., var last] && _watches.TryGetValue(response.WatchId, out var delivering)
+            && _history.Since(last.Kv.ModRevision + 1, delivering.Range).FirstOrDefault()?.Revision
+                <= response.Header.Revision)
+        {
+            _calls.OnBacklog?.Invoke(_client, _call);
         }
 
         if (response.Canceled && _watches.Remove(response.WatchId, out var watch) && response.CompactRevision > 0)

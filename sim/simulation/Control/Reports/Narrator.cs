@@ -139,7 +139,7 @@ internal sealed class Narrator(Scheduler scheduler, Action<string, string> tell)
     /// <inheritdoc/>
     public void Stopping(Wakeup wakeup)
     {
-        if (!Tells || UserStack.IsInTestFramework())
+        if (!Tells || (UserStack.IsInTestFramework() && wakeup.What != ScenarioControl.NextItem))
         {
             return;
         }

@@ -36,7 +36,7 @@ internal sealed class KeepAliveProbes
 
     private TimeSpan IdleTime => TimeSpan.FromSeconds(_socket.KeepAlive.IdleSeconds);
 
-    private bool IsBlocked => _outbound.IsBlocked || _inbound.IsBlocked;
+    private bool IsBlocked => _outbound.IsBlocked || _inbound.IsBlocked || _socket.Wire is { IsStranded: true };
 
     /// <summary>Called when a segment has arrived for the socket.</summary>
     public void NoteArrival() => (_heardAt, _unanswered) = (_clock.Elapsed, 0);

@@ -31,11 +31,17 @@ internal sealed class Wire
             _ => ControlledThread.RunInside(Deliver), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         link.OnUnblocked += () => SetTimer(TimeSpan.Zero);
         link.OnReset += () => ControlledThread.RunInside(() => Break(Errno.ConnectionReset));
+        link.OnStranded += () => ControlledThread.RunInside(Strand);
         Probes = new KeepAliveProbes(network.Clock, sender, link, network.LinkBetween(link.To, link.From));
     }
 
     /// <summary>The link that the segments cross.</summary>
     public Link Link => _link;
+
+    /// <summary>Whether the connection is half-open, so that none of its segments arrive anymore.</summary>
+    public bool IsStranded { get; private set; }
+
+    private bool IsBlocked => _link.IsBlocked || IsStranded;
 
     /// <summary>The keep-alive probes of the sender.</summary>
     public KeepAliveProbes Probes { get; }
@@ -78,12 +84,19 @@ internal sealed class Wire
     public void StopRetransmitting()
     {
         _canRetransmit = false;
-        if (_link.IsBlocked)
+        if (IsBlocked)
         {
             LoseAll();
         }
 
         _sender.Peer?.Wire?.Probes.Start();
+    }
+
+    private void Strand()
+    {
+        // A handshake is repeated until it succeeds.
+        IsStranded |= _sender is { IsConnecting: false, Peer.IsConnecting: false };
+        Probes.Start();
     }
 
     private void Enqueue(Action arrive, MessageRecord? record)
@@ -107,10 +120,10 @@ internal sealed class Wire
 
     private void Deliver()
     {
-        var patience = _link.IsBlocked && _canRetransmit ? RetransmissionTimeout : TimeSpan.Zero;
+        var patience = IsBlocked && _canRetransmit ? RetransmissionTimeout : TimeSpan.Zero;
         while (_segments.TryPeek(out var next) && next.Due + patience <= _network.Clock.Elapsed)
         {
-            if (_link.IsBlocked)
+            if (IsBlocked)
             {
                 Break(Errno.TimedOut);
                 return;

@@ -11,6 +11,8 @@ internal sealed class Connection
     private readonly List<Exchange> _open = [];
     private readonly FlowWindow? _requestWindow;
     private Status _broken;
+    private string? _refusedBy;
+    private bool _isStranded;
 
     public Connection(SimNetwork network, SimProcess client, SimProcess server, FlowControl? flow)
     {
@@ -39,7 +41,8 @@ internal sealed class Connection
     public bool IsBroken { get; private set; }
 
     /// <summary>True while pings fail: a direction is blocked, or one end is paused or has died silently.</summary>
-    public bool IsBlocked => Up.IsBlocked || Down.IsBlocked || !IsAnswering(Client) || !IsAnswering(Server);
+    public bool IsBlocked =>
+        _isStranded || Up.IsBlocked || Down.IsBlocked || !IsAnswering(Client) || !IsAnswering(Server);
 
     public Exchange Open(string method, Metadata headers)
     {
@@ -47,14 +50,30 @@ internal sealed class Connection
         if (IsBroken)
         {
             exchange.Break(_broken);
+            if (_refusedBy is { } server)
+            {
+                Network.OnRefusedCall?.Invoke(exchange, server);
+            }
         }
         else
         {
             _open.Add(exchange);
+            if (_isStranded)
+            {
+                exchange.Strand();
+            }
+
             Network.OnCall?.Invoke(exchange);
         }
 
         return exchange;
+    }
+
+    /// <summary>Stops all deliveries for good, without telling either end.</summary>
+    public void Strand()
+    {
+        _isStranded = true;
+        _open.ForEach(static exchange => exchange.Strand());
     }
 
     /// <summary>Creates the flow of a new stream; null without flow control.</summary>
@@ -78,8 +97,12 @@ internal sealed class Connection
     public void Break(string why) => Break(new Status(StatusCode.Unavailable, why));
 
     /// <summary>Breaks a connection that was refused: nothing that is sent on it has arrived.</summary>
-    public void BreakRefused(string why) => Break(new Status(
-        StatusCode.Unavailable, why, new SocketException((int)SocketError.ConnectionRefused)));
+    public void BreakRefused(string server)
+    {
+        _refusedBy = server;
+        var cause = new SocketException((int)SocketError.ConnectionRefused);
+        Break(new Status(StatusCode.Unavailable, $"Connection refused: {server}.", cause));
+    }
 
     /// <summary>
     /// Breaks the connection as .NET's transport does when pings are not answered: the status is not

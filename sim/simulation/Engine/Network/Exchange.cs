@@ -123,6 +123,13 @@ internal sealed class Exchange
         Responses.OnDrained = DisposeIfSent;
     }
 
+    /// <inheritdoc cref="Connection.Strand"/>
+    public void Strand()
+    {
+        Requests.Strand();
+        Responses.Strand();
+    }
+
     /// <summary>Called when the connection breaks.</summary>
     public void Break(Status status)
     {

@@ -35,6 +35,9 @@ internal sealed class Link(SimNetwork network, string from, string to)
     /// <summary>Called when its connections are reset; null for no callback.</summary>
     public Action? OnReset { get; set; }
 
+    /// <summary>Called when the connections that are open now become half-open.</summary>
+    public Action? OnStranded { get; set; }
+
     /// <summary>The latency that is added to each message.</summary>
     public TimeSpan Extra { get; set; }
 

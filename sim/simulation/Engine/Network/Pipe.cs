@@ -37,6 +37,7 @@ internal sealed class Pipe
     private bool _isArriving;
     private bool _hasBegun;
     private bool _isHeld;
+    private bool _isStranded;
     private int _unreadBytes;
     private Status? _broken;
 
@@ -72,6 +73,9 @@ internal sealed class Pipe
 
     /// <summary>Called with each frame that arrives, before its receiver gets it; null for no callback.</summary>
     public Action<Frame>? OnDelivered { get; set; }
+
+    /// <summary>Called with each frame that is put after the pipe has closed; null for no callback.</summary>
+    public Action<Frame>? OnDropped { get; set; }
 
     public bool IsBroken => _broken is not null;
 
@@ -172,6 +176,7 @@ internal sealed class Pipe
         Touch();
         if (IsClosed)
         {
+            OnDropped?.Invoke(frame);
             return;
         }
 
@@ -277,8 +282,15 @@ internal sealed class Pipe
     public void Release()
     {
         Touch();
-        _isHeld = false;
+        _isHeld = _isStranded;
         Depart();
+    }
+
+    /// <summary>Holds the frames for good.</summary>
+    public void Strand()
+    {
+        _isStranded = true;
+        Hold();
     }
 
     /// <summary>The exception of .NET's gRPC libraries for a write on a stream that has ended.</summary>

@@ -54,6 +54,9 @@ internal sealed class SimNetwork
     /// <summary>Called with each new gRPC call, before its first frame; null for no callback.</summary>
     public Action<Exchange>? OnCall { get; set; }
 
+    /// <summary>Called with each call on a refused connection, and the server's name; null for no callback.</summary>
+    public Action<Exchange, string>? OnRefusedCall { get; set; }
+
     /// <summary>
     /// Whether there is a connection on which nothing gets through, and which will be given up unless that ends.
     /// </summary>
@@ -182,6 +185,23 @@ internal sealed class SimNetwork
         _links.GetValueOrDefault((client, server))?.OnReset?.Invoke();
     }
 
+    /// <summary>
+    /// Makes the open connections between two processes half-open: nothing arrives anymore, and neither end is told.
+    /// New connections work.
+    /// </summary>
+    public void Strand(string client, string server)
+    {
+        Touch(_table);
+        foreach (var connection in _connections.Where(one => one.Client.Name == client && one.Server.Name == server))
+        {
+            connection.Strand();
+            WatchForTimeout(connection);
+        }
+
+        LinkBetween(client, server).OnStranded?.Invoke();
+        LinkBetween(server, client).OnStranded?.Invoke();
+    }
+
     /// <summary>Notifies the network that a process was killed.</summary>
     /// <param name="process">The process.</param>
     /// <param name="isSilent">
@@ -237,7 +257,7 @@ internal sealed class SimNetwork
         var opened = new Connection(this, client, isListening && server is not null ? server.Process : _nobody, flow);
         if (!isListening)
         {
-            opened.BreakRefused($"Connection refused: {serverName}.");
+            opened.BreakRefused(serverName);
             return opened;
         }
 

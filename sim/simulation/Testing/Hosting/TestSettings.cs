@@ -32,6 +32,9 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     /// <summary>The folder from which <c>dotnet test</c> shows the warnings of passing tests; null for none.</summary>
     public string? WarningFolder { get; init; }
 
+    /// <summary>Advice that the test's caller adds to the warnings of a pass.</summary>
+    public IReadOnlyList<string> Advice { get; init; } = [];
+
     /// <summary>The filter that selects the test if its project is a program, as with TUnit; otherwise null.</summary>
     public string? TreeNode { get; init; }
 
@@ -102,6 +105,7 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
     /// <returns>The warnings for the test's own output, each after a line break.</returns>
     public string Warn(string test, string? gap, IEnumerable<string> advice)
     {
+        advice = [.. Advice, .. advice];
         string[] incomplete = gap is null ? [] : [$"incomplete: {gap}"];
         string[] warnings = [.. incomplete, .. advice.Select(static text => $"warning: {text}")];
         if (warnings.Length > 0 && WarningFolder is not null)

@@ -1,0 +1,9 @@
+namespace Vigil.Sim.Testing;
+
+/// <summary>Reads the lists of an execution, to which code that has left the simulation may still be adding.</summary>
+internal static class GrowingLists
+{
+    /// <summary>Copies the items so far. An enumerator would throw if another thread added an item.</summary>
+    public static T[] CopySoFar<T>(this IReadOnlyList<T> list) =>
+        [.. Enumerable.Range(0, list.Count).Select(index => list[index]).Where(static item => item is not null)];
+}

@@ -1,0 +1,138 @@
+using Vigil.Api;
+using Vigil.Client;
+using Vigil.Sim.Etcd;
+using Vigil.Tests.Etcd.Consumers;
+using Xunit;
+
+namespace Vigil.Tests.Etcd;
+
+/// <summary>A pass says what it left out, and a failure isn't caused by the fast mode.</summary>
+[Trait("Category", "Slow")]
+public sealed class VerdictTests
+{
+    [Theory]
+    [InlineData(nameof(Subjects.OtherPrefix), "incomplete: no client read, wrote or watched a generated key")]
+    [InlineData(nameof(Subjects.NoRun), "incomplete: no fault was injected")]
+    [InlineData(nameof(Subjects.DefaultFaults), "the faults CrashAnywhere, Pause and HalfOpen are off")]
+    public async Task A_weak_pass_has_a_warning_that_dotnet_test_shows(string method, string expected)
+    {
+        var folder = Directory.CreateTempSubdirectory();
+        try
+        {
+            var summary = await Cases.Of<Subjects>(method)
+                .CheckAsync(Cases.Settings with { WarningFolder = folder.FullName });
+            Assert.Contains(expected, summary, StringComparison.Ordinal);
+            var shown = await File.ReadAllTextAsync(Assert.Single(folder.GetFiles()).FullName);
+            Assert.Contains($"{method}: {expected}", shown, StringComparison.Ordinal);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    [Theory]
+    [InlineData(nameof(Subjects.RecommendedFaults))]
+    [InlineData(nameof(Subjects.MemberList))]
+    public async Task A_complete_pass_has_no_warning(string method) =>
+        Assert.DoesNotContain('\n', await Cases.Of<Subjects>(method).CheckAsync(Cases.Settings));
+
+    [Theory]
+    [InlineData(nameof(Subjects.RealClock), "The code calls DateTime.UtcNow in Subjects.RealClock")]
+    [InlineData(nameof(Subjects.ThreadPool), "leaves the simulation through Task.Run")]
+    public async Task Ordinary_code_continues_on_machines(string method, string reason)
+    {
+        var summary = await Cases.Of<Subjects>(method, canUseMachines: true).CheckAsync(Cases.Settings);
+        Assert.Matches($"continued on simulated machines.*{reason}", summary);
+    }
+
+    [Fact]
+    public async Task Without_machines_a_real_clock_is_named() => Assert.Contains(
+        "The fast mode doesn't simulate DateTime.UtcNow in Subjects.RealClock",
+        await Cases.Of<Subjects>(nameof(Subjects.RealClock)).FailAsync(),
+        StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_trace_shows_refused_calls_and_distinguishes_values_and_omits_heartbeats()
+    {
+        var trace = Cases.TraceOf(await Cases.Of<Subjects>(nameof(Subjects.LongTrace)).FailAsync());
+        Assert.InRange(trace.Count, 5, 10);
+        Assert.Contains(trace, line => line.EndsWith("(28 similar lines are omitted)", StringComparison.Ordinal));
+        Assert.Contains("app → server: delete beat … Unavailable: connection refused", trace);
+        var values = trace.Where(line => line.Contains("put json=", StringComparison.Ordinal));
+        Assert.Equal(2, values.DistinctBy(line => line.Split(" … ")[0]).Count());
+    }
+
+    [Theory]
+    [InlineData("consumer", nameof(ConsumerCases.KeepsDeletedKeys))]
+    [InlineData("cluster", nameof(ConsumerCases.StaysOnPartitionedMember))]
+    public void A_schedule_of_1effb062_replays_exactly(string file, string method) =>
+        Cases.AssertReplays(file, Cases.Of<BuggyConsumers>(method).RunAsync);
+
+    internal sealed class Subjects
+    {
+        [EtcdProperty(Executions = 20)]
+        public Task OtherPrefix(SimEtcd etcd, [Keys("/c/")] EtcdScript script) => WatchAsync(etcd, script);
+
+        [EtcdProperty(Executions = 2)]
+        public Task NoRun(SimEtcd etcd) => etcd.SettleAsync();
+
+        [EtcdProperty(Executions = 20)]
+        public Task DefaultFaults(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
+
+        [EtcdProperty(Executions = 20, Faults = EtcdFaults.Recommended)]
+        public Task RecommendedFaults(SimEtcd etcd, [Keys("c/")] EtcdScript script) => WatchAsync(etcd, script);
+
+        [EtcdProperty(Executions = 5, Members = 3, Faults = EtcdFaults.None)]
+        public Task MemberList(SimEtcd etcd) => etcd.StartClient("app", static async app =>
+        {
+            var members = (await app.Client.ListMembersAsync(default)).Members;
+            Assert.All(members, member => Assert.Equal([$"http://{member.Name}:2379"], member.ClientURLs));
+        }).Completion;
+
+        [EtcdProperty(Executions = 2, Faults = EtcdFaults.None)]
+        public async Task RealClock(SimEtcd etcd)
+        {
+            var begin = DateTime.UtcNow;
+            await etcd.World.Delay(TimeSpan.FromMinutes(10));
+            Assert.True(DateTime.UtcNow - begin >= TimeSpan.FromMinutes(10));
+        }
+
+        [EtcdProperty(Executions = 2, Faults = EtcdFaults.None)]
+        public Task ThreadPool(SimEtcd etcd) => etcd.StartClient("app", _ => Task.Run(() => 1)).Completion;
+
+        [EtcdProperty(Faults = EtcdFaults.None)]
+        public Task LongTrace(SimEtcd etcd) => etcd.StartClient("app", async app =>
+        {
+            for (var beat = 0; beat < 30; beat++)
+            {
+                await app.Client.PutAsync("beat", $"{beat}", default);
+            }
+
+            await app.Client.PutAsync("json", $"{new string('x', 200)}a", default);
+            await app.Client.PutAsync("json", $"{new string('x', 200)}b", default);
+            etcd.World.Network.AddRefusal("app", "server");
+            await new KV.KVClient(app.Invoker).DeleteRangeAsync(new() { Key = KeySelector.Exactly("beat").Key });
+        }).Completion;
+
+        private static Task WatchAsync(SimEtcd etcd, EtcdScript script)
+        {
+            etcd.StartClient("app", static async app =>
+            {
+                var watch = ClientWatchOptions.For(KeySelector.Prefix("c/"));
+                try
+                {
+                    await foreach (var response in app.Client.WatchAsync(watch, default))
+                    {
+                        Assert.NotNull(response.Header);
+                    }
+                }
+                catch (WatchCompactedException)
+                {
+                    app.Process.Note("stops watching");
+                }
+            });
+            return etcd.RunAsync(script);
+        }
+    }
+}
