@@ -1,6 +1,7 @@
 // A watch or a read gets the compaction error exactly when it needs a revision that was compacted.
 // It never skips the missing history silently, and it never gets the error while that history still exists.
 
+using System.ComponentModel;
 using FsCheck;
 using Vigil.Model;
 using Vigil.Properties.Sequential;
@@ -17,6 +18,7 @@ namespace Vigil.Properties;
 /// <summary>Checks the guarantee in each test of <see cref="GuaranteeTests"/>.</summary>
 public sealed class CompactionErrors : GuaranteeTests
 {
+    [Description("A watch or a read gets the compaction error exactly when it needs a compacted revision.")]
     private static IEnumerable<string> CheckCompactionErrors(ExecutionHistory history) =>
         Check(history, isAppliedFor: static (_, _) => true);
 
@@ -25,6 +27,7 @@ public sealed class CompactionErrors : GuaranteeTests
     /// delivers all of it. A member has certainly applied a compaction once it reports a later revision,
     /// which says nothing about the next member if the watch reconnects.
     /// </summary>
+    [Description("A watch or a read gets the compaction error exactly when it needs a compacted revision.")]
     private static IEnumerable<string> CheckOnCluster(ExecutionHistory history) =>
         Check(history, isAppliedFor: static (watch, compaction) =>
             watch.Items.OfType<WatchCreated>().FirstOrDefault() is { } created

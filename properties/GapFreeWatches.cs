@@ -1,6 +1,7 @@
 // A watch delivers every change to its keys exactly once, in revision order, and never splits a revision.
 // This holds however often its connection breaks, its server restarts, or its consumer falls behind.
 
+using System.ComponentModel;
 using FsCheck;
 using Vigil.Model;
 using Vigil.Properties.Sequential;
@@ -22,6 +23,7 @@ public sealed class GapFreeWatches : GuaranteeTests
     /// Every revision changes a key, so a watch of all keys must deliver each, from its start to the store's last. The
     /// oracle checks narrower watches, the events themselves, and the reason why a watch ended.
     /// </summary>
+    [Description("A watch delivers every change to its keys exactly once, in revision order.")]
     private static IEnumerable<string> CheckGapFree(ExecutionHistory history)
     {
         var keys = history.Operations.SelectMany(call => KeysPutBy(call.Request)).ToHashSet();

@@ -1,6 +1,7 @@
 // All writes take effect in one order, which is the order of their revisions. A request that starts after another
 // request has ended comes later in that order. A read shows exactly the writes up to its revision.
 
+using System.ComponentModel;
 using FsCheck;
 using Vigil.Model;
 using Vigil.Properties.Sequential;
@@ -21,6 +22,7 @@ public sealed class LinearizableRevisions : GuaranteeTests
     /// Compares the answered calls in pairs. The oracle goes further: it looks for one order of all calls, answered or
     /// not, in which the reference model gives the same answers.
     /// </summary>
+    [Description("All writes take effect in the order of their revisions, and reads agree with that order.")]
     private static IEnumerable<string> CheckLinearizable(ExecutionHistory history)
     {
         var calls = history.Operations

@@ -31,11 +31,11 @@ internal sealed class Executions(Case test, IReadOnlyList<SuiteRun> runs)
     /// <param name="check">A method that describes what is wrong in a history. Reports show its name.</param>
     public Property Pass(Func<ExecutionHistory, IEnumerable<string>> check)
     {
-        var name = check.Method.Name;
+        var named = new HistoryCheck(check.Method.Name, check);
         var failures =
             from run in runs
             from message in run.Report is ExecutionReport report ? check(report.History) : []
-            select new Failure(run, new Finding(name, message), new HistoryCheck(name, check));
+            select new Failure(run, named.ToFinding(message), named);
         return FailAtFirst(failures.Concat(Violations()));
     }
 

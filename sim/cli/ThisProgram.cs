@@ -15,19 +15,21 @@ internal static class ThisProgram
     /// The program's name if it is an installed tool, otherwise a command that works in the current directory.
     /// </summary>
     public static string Name { get; } =
-        File.Exists(Path.Combine(AppContext.BaseDirectory, ToolSettings)) ? Tool
+        IsInstalled ? Tool
         : File.Exists("sim/Vigil.Sim.csproj") ? "dotnet run --project sim --"
         : ByAssembly;
 
     /// <summary>
     /// A command that starts this program in any shell and folder. For one who works in the clone, it builds first, so
-    /// that a replay shows whether a change has helped.
+    /// that a replay shows whether a change has helped. A CI log is read on another machine, so it gets no path.
     /// </summary>
     public static string Anywhere { get; } =
-        IsOnPath() ? Tool
+        IsOnPath() || (IsInstalled && Environment.GetEnvironmentVariable("CI") is { Length: > 0 }) ? Tool
         : AppContext.BaseDirectory.StartsWith(Path.GetFullPath("artifacts/bin/Vigil.Sim/"), StringComparison.Ordinal)
             ? $"dotnet run --project {Shell.Quote(Path.GetFullPath("sim"))} --"
         : ByAssembly;
+
+    private static bool IsInstalled => File.Exists(Path.Combine(AppContext.BaseDirectory, ToolSettings));
 
     private static string ByAssembly => $"dotnet {Shell.Quote(typeof(ThisProgram).Assembly.Location)}";
 

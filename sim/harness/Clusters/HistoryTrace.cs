@@ -50,7 +50,7 @@ internal static class HistoryTrace
             seen.Add((watch.Invoked, false, who, $"watch {watch.Id} starts: {watch.Request}{options}"));
             foreach (var item in watch.Items)
             {
-                var isMarked = IsAbout(violations, watch, item);
+                var isMarked = IsAbout(violations, watch, item) || ResumesInto(violations, watch, item);
                 seen.Add((item.Seq, isMarked, who, $"watch {watch.Id} {Describe(item)}"));
             }
         }
@@ -83,6 +83,19 @@ internal static class HistoryTrace
     /// <summary>True when a violation refers to this item of a watch.</summary>
     internal static bool IsAbout(IReadOnlyList<Violation> violations, WatchRecord watch, WatchItem item) =>
         violations.Any(v => v.Watch == watch.Id && v.Seq == item.Seq);
+
+    /// <summary>True for the last resume of a watch before a violation, if the watch delivered nothing since.</summary>
+    private static bool ResumesInto(IReadOnlyList<Violation> violations, WatchRecord watch, WatchItem item)
+    {
+        if (item is not WatchReconnected)
+        {
+            return false;
+        }
+
+        var later = watch.Items.Where(other => other.Seq > item.Seq);
+        var end = later.FirstOrDefault(static other => other is WatchReconnected or WatchEvents)?.Seq ?? long.MaxValue;
+        return violations.Any(one => one.Watch == watch.Id && one.Seq > item.Seq && one.Seq <= end);
+    }
 
     /// <summary>Describes an item that a watch delivered.</summary>
     internal static string Describe(WatchItem item) => item switch

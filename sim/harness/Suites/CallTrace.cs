@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Grpc.Core;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Testing;
@@ -5,8 +6,11 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.Harness.Suites;
 
 /// <summary>Condenses the events of a test into the lines of its printed trace.</summary>
-internal static class CallTrace
+internal static partial class CallTrace
 {
+    /// <summary>Longer lines are cut, unless they are about the failure. The HTML report has them whole.</summary>
+    private const int MaxLineLength = 240;
+
     private static readonly TimeSpan ShortLatency = TimeSpan.FromMilliseconds(1);
 
     /// <summary>
@@ -33,12 +37,17 @@ internal static class CallTrace
             }
         }
 
+        var subjects = SubjectsOf(failure, lines);
         var trace = new List<(string, bool)>();
         for (var start = 0; start < lines.Count;)
         {
             var first = lines[start];
             var times = lines.Skip(start).TakeWhile(line => line.Who == first.Who && line.What == first.What).Count();
-            trace.Add((times == 1 ? $"{first}" : $"{first} ({times} times)", false));
+            var isMarked = subjects.Exists(subject => first.What.Contains(subject, StringComparison.Ordinal));
+            var text = isMarked || first.What.Length <= MaxLineLength
+                ? $"{first}"
+                : $"{first with { What = first.What[..MaxLineLength] }}…";
+            trace.Add((times == 1 ? text : $"{text} ({times} times)", isMarked));
             start += times;
         }
 
@@ -49,6 +58,21 @@ internal static class CallTrace
 
         return trace;
     }
+
+    /// <summary>Lists the values that a failure quotes, and the keys that held these values.</summary>
+    private static List<string> SubjectsOf(Finding? failure, List<TraceLine> lines)
+    {
+        var values = Quoted().Matches(failure?.Message ?? "").Select(static match => match.Value).ToList();
+        var keys = lines.SelectMany(static line => KeyAndValue().Matches(line.What))
+            .Where(pair => values.Contains(pair.Groups["value"].Value)).Select(static pair => pair.Groups["key"].Value);
+        return [.. values, .. keys];
+    }
+
+    [GeneratedRegex(@"""[^""]+""")]
+    private static partial Regex Quoted();
+
+    [GeneratedRegex(@"key: (?<key>""[^""]+"")[^{}]*value: (?<value>""[^""]+"")")]
+    private static partial Regex KeyAndValue();
 
     /// <summary>Omits the time at which a message was sent, unless the message was delayed.</summary>
     private static TraceLine WithoutShortLatency(TraceLine line) =>

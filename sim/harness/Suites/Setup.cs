@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Reflection;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Determinism;
 using Vigil.Sim.Harness.Checks.History;
@@ -64,4 +66,9 @@ internal sealed record RunningSetup(Setup Setup, IChooser Chooser, int WorkloadC
 /// <summary>A check that a property applies to the history of each execution.</summary>
 /// <param name="Name">Its name, which reports show in place of a law.</param>
 /// <param name="Run">Describes each violation in a history.</param>
-internal sealed record HistoryCheck(string Name, Func<ExecutionHistory, IEnumerable<string>> Run);
+internal sealed record HistoryCheck(string Name, Func<ExecutionHistory, IEnumerable<string>> Run)
+{
+    /// <summary>Describes a violation. Its guarantee is the <see cref="DescriptionAttribute"/> of the check.</summary>
+    public Finding ToFinding(string message) =>
+        new(Name, message, Run.Method.GetCustomAttribute<DescriptionAttribute>()?.Description ?? "");
+}

@@ -81,7 +81,7 @@ internal sealed record WorkloadSuite(string Name, IReadOnlyDictionary<string, Wo
         }
 
         var ofProperty = setup.Check is { } check
-            ? check.Run(report.History).Select(message => new Finding(check.Name, message))
+            ? check.Run(report.History).Select(check.ToFinding)
             : [];
         var ofLaws = report.Violations.Select(
             static violation => new Finding(violation.Law.Name, violation.Message, violation.Law.Guarantee));

@@ -88,11 +88,7 @@ public static class Simulation
     {
         ArgumentNullException.ThrowIfNull(test);
         var result = Check(test, options ?? new SimulationOptions(), name, TestSettings.OfProcess());
-        if (result is { Warnings.Length: > 0 })
-        {
-            Console.WriteLine(name + result.Warnings);
-        }
-
+        TestSettings.PrintWarnings(name, result?.Warnings ?? "");
         return result;
     }
 

@@ -20,6 +20,7 @@ public sealed class LibraryStateTests
 
     [Theory]
     [InlineData("Copy_of_a_list", "data race: a List is read")]
+    [InlineData("Serialized_list", "data race: a List is read")]
     [InlineData("Enumerator_that_leaves_its_lock", "Collection was modified")]
     [InlineData("Hash", "data race: a HashAlgorithm is written")]
     [InlineData("Random_numbers", "data race: a Random is written")]

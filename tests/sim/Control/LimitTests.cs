@@ -18,6 +18,8 @@ public sealed class LimitTests
 
     [Theory]
     [InlineData("File_named_after_the_assembly", "passes without instrumentation")]
+    [InlineData("Default_load_context", "only if its assemblies are in the default AssemblyLoadContext")]
+    [InlineData("Many_steps", "The test takes more than 25,000 steps")]
     [InlineData("Watched_file", SimulationLimits.FileWatcher)]
     [InlineData("Long_loop(50000)", SimulationLimits.ClockJump)]
     [Trait("Category", "Long")]

@@ -1,8 +1,6 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Determinism;
-using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Harness.Instrumentation;
-using Vigil.Sim.Testing;
 
 namespace Vigil.Sim.Harness.Suites.Raft;
 
@@ -77,20 +75,15 @@ internal sealed record RaftSuite() : Suite("Raft")
 
         // The execution continues after a violation, but the trace ends there.
         var end = failure is null ? report.Trace.Count : report.Trace.TakeWhile(IsBeforeFailure).Count() + 1;
-        var events = report.Trace.Take(end).ToList();
+        var events = RaftTrace.Condense([.. report.Trace.Take(end)]);
         return new SuiteRun(setup, report.Choices, report.Hash, [.. findings])
         {
             Report = report,
             Steps = failure?.Step ?? report.Steps,
             Trace = [.. events.Select(static line => (line.Text, line.Violated is not null))],
-            Events = [.. events.Select(ToTraceLine)],
+            Events = [.. events.Select(RaftTrace.ToTraceLine)],
         };
 
         bool IsBeforeFailure(RaftEvent line) => line.Violated != failure.Law;
     }
-
-    private static TraceLine ToTraceLine(RaftEvent line, int index) => new(At: null, line.Process, line.Text.Trim())
-    {
-        Place = new LogPlace { Order = index, Choices = line.Choices },
-    };
 }

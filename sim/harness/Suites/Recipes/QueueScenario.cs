@@ -45,7 +45,10 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
         var missing = _added.Keys.Except(_taken).Except(left).ToArray();
         if (missing.Length > _losses)
         {
-            world.Fail("ExactlyOnce", $"{string.Join(", ", missing)} are gone, but {_losses} were lost in taking");
+            world.Fail(
+                "ExactlyOnce",
+                $"No worker received {string.Join(" or ", missing.Select(static item => $"\"{item}\""))}, which the "
+                + $"queue no longer has. Lost sessions explain at most {_losses} of the missing items.");
         }
 
         if (left is [var oldest, ..] && _added.TryGetValue(oldest, out var added)

@@ -59,7 +59,7 @@ internal static class TestPage
         {
             Violations = message is null ? [] : [new PageViolation("", "", message, 1)],
             Choices = choices.Count,
-            Lanes = [.. moments.Select(static one => one.Lane).Distinct().Select(static one => new PageLane(one, one))],
+            Lanes = [.. OrderLanes(moments).Select(static lane => new PageLane(lane, lane))],
             Moments = moments,
             LeftOut = all.Count - moments.Length,
             Target = moments.Length - 1,
@@ -71,6 +71,11 @@ internal static class TestPage
             Cause = cause?.ToPage("The test fails", choices, moments),
         };
     }
+
+    /// <summary>Orders the lanes by their first moment, but numbered lanes of one kind by their numbers.</summary>
+    private static IEnumerable<string> OrderLanes(Moment[] moments) => moments.Select(static one => one.Lane).Distinct()
+        .GroupBy(static lane => string.Concat(lane.Where(static letter => !char.IsAsciiDigit(letter))))
+        .SelectMany(static kind => kind.Order(StringComparer.Ordinal).OrderBy(static lane => lane.Length));
 
     private static PageLine ToPage(TraceLine line, int number, Moment moment) =>
         new(number, line.Who, moment.IsBroken ? moment.Text : PageData.Cut(line.What), moment.IsBroken, moment.Id);

@@ -126,6 +126,10 @@ internal sealed record TestSettings(string Schedule, string Seed, string Folder)
         return string.Concat(warnings.Select(static warning => $"\n{warning}"));
     }
 
+    /// <summary>Writes the result of <see cref="Warn"/> to the console, for a test without other output.</summary>
+    public static void PrintWarnings(string test, string warnings) =>
+        Console.Write(warnings.Length > 0 ? $"{test}{warnings}\n" : "");
+
     /// <summary>Deletes what <see cref="SaveUnshrunk"/> has saved of a test, if anything.</summary>
     public void DeleteUnshrunk(string test)
     {

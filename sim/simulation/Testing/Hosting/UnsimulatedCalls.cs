@@ -80,7 +80,9 @@ internal static class UnsimulatedCalls
     /// <summary>Any code can call an object's virtual methods, and a container can create a type argument.</summary>
     private static IEnumerable<MethodBase> Reachable(MethodBase called)
     {
-        Type?[] types = called is ConstructorInfo ? [called.DeclaringType] : called.GetGenericArguments();
+        var types = called is ConstructorInfo { DeclaringType: { } created } ? [created]
+            : called.IsGenericMethod ? called.GetGenericArguments()
+            : [];
         return types.SelectMany(EntryPointsOf).Prepend(called);
     }
 

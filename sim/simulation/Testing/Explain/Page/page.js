@@ -28,7 +28,8 @@ function brokenLaws(first) {
     first ? element("h1", {}, element("span", { class: "law" }, first.law), " was violated")
       : element("h1", {}, "All properties passed"),
     ...data.violations.map(broken => element("div", { class: broken === first ? "broken-law" : "broken-law also" },
-      element("p", { class: "guarantee" }, element("b", {}, broken === first ? "Guarantee" : `Also ${broken.law}`), ` ${broken.guarantee}`),
+      broken === first && !broken.guarantee ? ""
+        : element("p", { class: "guarantee" }, element("b", {}, broken === first ? "Guarantee" : `Also ${broken.law}`), ` ${broken.guarantee}`),
       element("p", { class: "message" }, element("b", {}, "Violation"), ` ${broken.message}`,
         broken.times > 1 ? ` (${broken.times} times)` : ""))),
   ];
