@@ -1,5 +1,6 @@
 // Vigil.Simulation.Etcd.targets compiles this file into projects that use xunit v3. It hides the attribute for xunit 2.
 #nullable enable
+#pragma warning disable CS0618 // xunit 4 marks the only constructor of XunitTest that xunit 3 has as obsolete.
 
 using System;
 using System.Collections.Generic;

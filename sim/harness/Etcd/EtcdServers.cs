@@ -56,10 +56,10 @@ internal sealed class EtcdServers(SimWorld world, IServers host, StoreHistory hi
     private IEnumerable<MemberHost> Majority => Members.Where(member => member.Name != Isolated);
 
     /// <summary>Starts one server without consensus, or a cluster with disks.</summary>
-    public static EtcdServers Start(SimWorld world, int members)
+    public static EtcdServers Start(SimWorld world, int members, EtcdFaults faults)
     {
         var history = new StoreHistory(world);
-        var variation = Variation.Of(world);
+        var variation = Variation.Of(world, faults);
 
         // etcd splits a backlog after 1,000 revisions, and an operator can shorten the lifetime of tokens.
         var batch = variation.Choose<int?>("etcd.batch", null, 1, 2);

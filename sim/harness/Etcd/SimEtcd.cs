@@ -11,8 +11,8 @@ public sealed class SimEtcd
     /// <summary>The number of opportunities for a fault in a run without writes.</summary>
     private const int StepsWithoutWrites = 8;
 
-    /// <summary>A slow client gets more time after a burst, because its backlog is longer.</summary>
-    private const int WritesPerSettleTime = 20;
+    /// <summary>About the most events of a plain script. A slow client gets more time for a longer backlog.</summary>
+    private const int WritesPerSettleTime = 40;
 
     /// <summary>Limits the wait for a quiet moment, because clients may write for ever.</summary>
     private const int MaxQuietPeriods = 12;
@@ -53,7 +53,7 @@ public sealed class SimEtcd
             throw new InvalidOperationException("This execution already has a SimEtcd. Use that instance.");
         }
 
-        var servers = EtcdServers.Start(world, options.Members);
+        var servers = EtcdServers.Start(world, options.Members, options.Faults);
         var etcd = new SimEtcd(world, servers, options);
         world.HasStableSites = true;
         etcd._calls.Expectations.ExpectFaults(options.PossibleFaults);
@@ -100,7 +100,7 @@ public sealed class SimEtcd
 
     /// <summary>Gives the clients <see cref="EtcdOptions.SettleTime"/> to recover, without new faults.</summary>
     /// <remarks>
-    /// The time is longer after a burst of writes. If clients are still writing after that time, this method waits up to
+    /// The time is longer after a large burst. If clients are still writing after that time, this method waits up to
     /// another minute for a pause in the writes.
     /// </remarks>
     public Task SettleAsync() => World.Test.Spawn("etcd.settle", async () =>

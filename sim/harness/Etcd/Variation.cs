@@ -21,9 +21,10 @@ internal sealed class Variation
     /// <summary>Whether this execution is varied. One execution in four is plain.</summary>
     public bool IsOn => _world is not null;
 
-    /// <summary>Decides whether an execution is varied.</summary>
-    public static Variation Of(SimWorld world) =>
-        world.ScheduleLacks(Site) ? None : new(world.Fault(Site, 4) > 0 ? world : null, isCurrent: true);
+    /// <summary>Decides whether an execution is varied. A test without faults is never varied.</summary>
+    public static Variation Of(SimWorld world, EtcdFaults faults) => world.ScheduleLacks(Site)
+        ? None
+        : new(world.Fault(Site, 4) > 0 && faults != EtcdFaults.None ? world : null, isCurrent: true);
 
     /// <summary>Chooses an element. A plain execution gets the first element.</summary>
     public T Choose<T>(string site, params IReadOnlyList<T> options) => options[Below(site, options.Count)];

@@ -20,7 +20,7 @@ internal sealed class ScenarioCall(ulong seed)
         Random.Shared.GetType().GetField("t_random", BindingFlags.Static | BindingFlags.NonPublic);
 
     /// <summary>Draws are counted by size, so a one-time draw of the runtime doesn't shift the call's GUIDs.</summary>
-    private readonly Dictionary<int, ulong> _draws = [];
+    private Dictionary<int, ulong>? _draws;
     private long _lonelyAccesses;
 
     /// <summary>The call to which the running code belongs; null for none.</summary>
@@ -50,6 +50,7 @@ internal sealed class ScenarioCall(ulong seed)
             return null;
         }
 
+        _draws ??= [];
         var draw = _draws[length] = _draws.GetValueOrDefault(length) + 1;
         return StepId.Mix(StepId.Mix(seed, (ulong)length), draw);
     }

@@ -33,10 +33,10 @@ internal sealed class ExtraWrites(FaultContext context, ScriptData data)
             steps.Add([EtcdScript.PutOf(key, ChooseBoundaryValue(site))]);
         }
 
-        if (!_hasBurst && Variation.OnceIn($"{site}.burst", 40))
+        if (!_hasBurst && Variation.OnceIn($"{site}.burst", 60))
         {
             _hasBurst = true;
-            var count = Variation.Choose($"{site}.burst-size", 20, 20, 40, 150);
+            var count = Variation.Choose($"{site}.burst-size", 20, 20, 20, 20, 40, 40, 40, 120);
             var keys = Variation.Choose($"{site}.burst-keys", 1, data.Keys.Count);
             context.Log(StoreHistory.TraceName, $"a burst of {count} writes");
             steps.AddRange(Enumerable.Range(0, count)

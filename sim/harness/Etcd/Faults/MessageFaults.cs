@@ -49,7 +49,7 @@ internal sealed class MessageFaults(FaultContext context)
     /// <summary>Begins to inject faults.</summary>
     public void Start()
     {
-        var disconnects = context.Allows(EtcdFaults.Disconnect) && context.Servers.Variation.OnceIn($"{Site}.on", 2);
+        var disconnects = context.Allows(EtcdFaults.Disconnect) && context.Servers.Variation.IsOn;
         _kinds = Array.FindAll(Kinds, kind => kind switch
         {
             Kind.Crash => context.Allows(EtcdFaults.CrashAnywhere),
@@ -57,7 +57,9 @@ internal sealed class MessageFaults(FaultContext context)
             Kind.Silence => disconnects || context.Allows(EtcdFaults.HalfOpen),
             _ => disconnects,
         });
-        if (_kinds is [])
+
+        // The other executions are left to the aimed faults.
+        if (_kinds is [] || !context.OnceIn($"{Site}.on", 2))
         {
             return;
         }
@@ -65,7 +67,7 @@ internal sealed class MessageFaults(FaultContext context)
         // Sparse faults reach the late messages of a busy client.
         _messagesPerFault = context.Choose($"{Site}.density", 8, 4, 16, 64);
         context.Calls.OnMessage = OnMessage;
-        if (context.OnceIn($"{Site}.alone", 3))
+        if (context.Allows(EtcdFaults.CrashAnywhere | EtcdFaults.Pause) && context.OnceIn($"{Site}.alone", 2))
         {
             // One kind of fault recurs at one moment, from a step on. Later writes then rarely hide its damage.
             IsAlone = true;

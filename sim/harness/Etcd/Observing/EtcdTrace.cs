@@ -63,7 +63,7 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
         return [.. result.OfType<TraceLine>()];
     }
 
-    [GeneratedRegex(@"\d+")]
+    [GeneratedRegex(@"(?<=lease )[0-9a-f]+\b|\d+")]
     private static partial Regex Number();
 
     /// <summary>Merges the equal messages of a retry loop, as long as nothing else happens.</summary>
