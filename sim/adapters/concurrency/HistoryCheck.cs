@@ -1,3 +1,5 @@
+using Vigil.Sim.Concurrency.Results;
+
 namespace Vigil.Sim.Concurrency;
 
 /// <summary>Checks that some sequential order explains a concurrent history.</summary>

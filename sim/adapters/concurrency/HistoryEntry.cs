@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vigil.Sim.Concurrency.Results;
 
 namespace Vigil.Sim.Concurrency;
 

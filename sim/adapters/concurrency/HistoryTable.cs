@@ -1,3 +1,5 @@
+using Vigil.Sim.Concurrency.Results;
+
 namespace Vigil.Sim.Concurrency;
 
 /// <summary>Formats a history as a table with a column for each thread.</summary>

@@ -1,3 +1,4 @@
+using Vigil.Sim.Concurrency.Results;
 using Vigil.Sim.Control;
 
 namespace Vigil.Sim.Concurrency;

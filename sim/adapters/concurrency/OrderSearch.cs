@@ -1,3 +1,5 @@
+using Vigil.Sim.Concurrency.Results;
+
 namespace Vigil.Sim.Concurrency;
 
 /// <summary>Thrown when a history has too many sequential orders to try them all.</summary>

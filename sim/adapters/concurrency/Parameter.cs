@@ -1,5 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Vigil.Sim.Concurrency.Results;
 
 namespace Vigil.Sim.Concurrency;
 

@@ -1,3 +1,4 @@
+using Vigil.Sim.Concurrency.Results;
 using Vigil.Sim.Control;
 using Vigil.Sim.Control.Tests;
 
@@ -54,7 +55,7 @@ internal sealed class ScenarioCheck
         await RunThreadsAsync();
 
         // A later call could hide a lost wake-up.
-        HistoryEntry[]? blocked = Run.IsPending() ? Run.CopyHistory() : null;
+        var blocked = Run.IsPending() ? Run.CopyHistory() : null;
         CheckInvariant();
         await RunAloneAsync(Phase.After);
         var history = Run.CopyHistory();

@@ -40,7 +40,7 @@ public sealed class SimEtcd
 
     /// <summary>Starts the members, and waits for a leader. <c>[EtcdProperty]</c> calls this method for you.</summary>
     /// <param name="world">The world of the execution, in fast mode or with simulated machines.</param>
-    /// <param name="options">The configuration, or <see langword="null"/> for one member and the default faults.</param>
+    /// <param name="options">The configuration, or <see langword="null"/> for the defaults.</param>
     /// <exception cref="ArgumentException">An option is invalid.</exception>
     /// <exception cref="InvalidOperationException">The world already has a simulated etcd.</exception>
     public static async Task<SimEtcd> StartAsync(SimWorld world, EtcdOptions? options = null)

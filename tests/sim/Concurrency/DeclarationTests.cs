@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using FsCheck.Fluent;
 using Vigil.Sim.Concurrency;
+using Vigil.Sim.Concurrency.Results;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Concurrency;

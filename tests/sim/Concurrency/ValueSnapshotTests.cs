@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Vigil.Sim.Concurrency;
+using Vigil.Sim.Concurrency.Results;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Concurrency;

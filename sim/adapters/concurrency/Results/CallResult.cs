@@ -2,7 +2,7 @@ using System.Collections;
 using System.Globalization;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Concurrency;
+namespace Vigil.Sim.Concurrency.Results;
 
 /// <summary>How a call ended.</summary>
 internal enum ResultKind

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Concurrency;
+namespace Vigil.Sim.Concurrency.Results;
 
 /// <summary>How much of a returned value must be the same in a sequential order.</summary>
 internal enum Comparison

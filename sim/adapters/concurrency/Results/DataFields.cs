@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Testing;
 
-namespace Vigil.Sim.Concurrency;
+namespace Vigil.Sim.Concurrency.Results;
 
 /// <summary>A field that holds data which the callers of a type can read.</summary>
 /// <param name="Name">The name in reports.</param>

@@ -1,4 +1,4 @@
-namespace Vigil.Sim.Concurrency;
+namespace Vigil.Sim.Concurrency.Results;
 
 /// <summary>Numbers the returned objects of a run by their first appearance, which shows what results share.</summary>
 internal sealed class ObjectNumbers

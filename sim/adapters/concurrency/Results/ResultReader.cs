@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Reflection;
 
-namespace Vigil.Sim.Concurrency;
+namespace Vigil.Sim.Concurrency.Results;
 
 /// <summary>Turns a returned value into a result. A sequence is enumerated as a part of its call.</summary>
 /// <param name="host">Runs the calls.</param>

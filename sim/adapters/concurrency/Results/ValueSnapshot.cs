@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Encodings.Web;
 using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Concurrency;
+namespace Vigil.Sim.Concurrency.Results;
 
 /// <summary>The structure of a returned value at one moment. Later changes of the value don't affect it.</summary>
 /// <param name="Structure">All data of the value, in a form that differs for unequal values.</param>
