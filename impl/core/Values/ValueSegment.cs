@@ -114,7 +114,14 @@ internal sealed class ValueSegment
         return version;
     }
 
-    public void Seal() => (IsSealed, Dead.Length, _isDead) = (true, Count, DeadBytes == Bytes);
+    /// <summary>Ends the appending. A sealed segment is not written again: a flush reads it without a lock.</summary>
+    public void Seal()
+    {
+        if (!IsSealed)
+        {
+            (IsSealed, Dead.Length, _isDead) = (true, Count, DeadBytes == Bytes);
+        }
+    }
 
     /// <summary>Marks a version of this segment as no longer needed.</summary>
     public void Free(in IndexEntry entry)
