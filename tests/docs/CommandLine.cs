@@ -24,7 +24,7 @@ internal static partial class CommandLine
     private static readonly HashSet<string> DotnetFlags = new(StringComparer.Ordinal)
     {
         "-c", "--project", "--no-build", "--filter", "--logger", "-e", "-o", "-r", "--no-self-contained",
-        "-t:PublishContainer", "-warnaserror:VIGIL001",
+        "-t:PublishContainer",
     };
 
     /// <summary>All command lines in a file, both in fenced blocks and within backticks.</summary>

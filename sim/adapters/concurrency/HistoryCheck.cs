@@ -17,6 +17,9 @@ internal sealed class HistoryCheck(Specification specification, HistoryEntry[] h
 
     private readonly Comparison _strictest = specification.ComparesValues ? Comparison.Identity : Comparison.AnyValue;
 
+    /// <summary>Getters can block or have side effects, so they only run to confirm a failure.</summary>
+    private bool _callsGetters;
+
     /// <summary>Checks the history.</summary>
     /// <returns>Describes a difference that the test tolerates; null if there is none.</returns>
     /// <exception cref="ConcurrencyException">No order explains the history.</exception>
@@ -32,10 +35,17 @@ internal sealed class HistoryCheck(Specification specification, HistoryEntry[] h
         var strict = Array.ConvertAll(history, _ => _strictest);
         var isTolerant = specification is { IsStrict: false, ComparesValues: true };
         var rules = isTolerant ? Array.ConvertAll(history, RuleOf) : strict;
-        var search = new OrderSearch(history, newRun, rules);
+        var search = NewSearch(rules);
         if (await search.FindAsync())
         {
             return search.AlsoExplains(strict) ? null : await FindToleratedAsync(strict);
+        }
+
+        if (!_callsGetters && Array.Exists(history, static entry => entry.Result.Snapshot is { HasHiddenData: true }))
+        {
+            // Equal values can have different private fields, as two slices of a buffer do.
+            _callsGetters = true;
+            return await RunAsync();
         }
 
         if (isTolerant && await ExcuseUnstableValuesAsync(rules) is { } operation)
@@ -48,6 +58,8 @@ internal sealed class HistoryCheck(Specification specification, HistoryEntry[] h
         throw Describe(search);
     }
 
+    private OrderSearch NewSearch(Comparison[] rules) => new(history, newRun, rules, _callsGetters);
+
     private Comparison RuleOf(HistoryEntry entry)
     {
         var isInterleaved = Array.Exists(
@@ -57,7 +69,7 @@ internal sealed class HistoryCheck(Specification specification, HistoryEntry[] h
 
     private async Task<string?> FindToleratedAsync(Comparison[] strict)
     {
-        var search = new OrderSearch(history, newRun, strict);
+        var search = NewSearch(strict);
         try
         {
             if (await search.FindAsync())
@@ -87,7 +99,7 @@ internal sealed class HistoryCheck(Specification specification, HistoryEntry[] h
             return null;
         }
 
-        var byText = new OrderSearch(history, newRun, Array.ConvertAll(rules, AtMostText));
+        var byText = NewSearch(Array.ConvertAll(rules, AtMostText));
         if (!await byText.FindAsync())
         {
             return null;
@@ -95,10 +107,10 @@ internal sealed class HistoryCheck(Specification specification, HistoryEntry[] h
 
         var (first, second) = (await RunInOrderAsync(byText.Order), await RunInOrderAsync(byText.Order));
         var unstable = Array.FindAll(byText.Order, entry => first[entry].HasChanged || history[entry].Result.HasChanged
-            || first[entry].Structure != second[entry].Structure
+            || first[entry].Properties != second[entry].Properties
             || (specification.CreateModel is not null && history[entry].Result.Snapshot is { HasCustomText: true }));
         Comparison[] relaxed = [.. rules.Select((rule, entry) => unstable.Contains(entry) ? AtMostText(rule) : rule)];
-        return unstable is [var excused, ..] && await new OrderSearch(history, newRun, relaxed).FindAsync()
+        return unstable is [var excused, ..] && await NewSearch(relaxed).FindAsync()
             ? history[excused].Call.Operation.Source
             : null;
 
@@ -121,7 +133,7 @@ internal sealed class HistoryCheck(Specification specification, HistoryEntry[] h
 
         string Format(CallResult result) => search.DiffersInIdentity
             ? result.Text + string.Concat(numbers.Of(result).Select(static number => $" #{number}"))
-            : showsStructure ? result.Structure : result.Text;
+            : showsStructure ? result.Properties : result.Text;
     }
 
     private async Task CheckDeterminismAsync(int[] order, Comparison[] rules)
@@ -130,14 +142,14 @@ internal sealed class HistoryCheck(Specification specification, HistoryEntry[] h
         for (var run = 1; run < DeterminismRuns; run++)
         {
             var again = await RunInOrderAsync(order);
-            var index = Array.FindIndex(order, entry => !first[entry].Matches(again[entry], rules[entry]));
+            var index = Array.FindIndex(order, one => !first[one].Matches(again[one], rules[one], _callsGetters));
             if (index >= 0)
             {
                 var calls = string.Join("; ", order.Take(index + 1).Select(entry => history[entry]));
                 throw new InvalidOperationException(
                     "The operations are not deterministic when they run sequentially, so their results cannot be "
                     + $"compared. On two new instances, the last call of `{calls}` gave "
-                    + $"{first[order[index]].Structure} and {again[order[index]].Structure}. Keep static state and "
+                    + $"{first[order[index]].Properties} and {again[order[index]].Properties}. Keep static state and "
                     + "values that the factory draws at random out of the results, or use CheckInvariantAsync.");
             }
         }

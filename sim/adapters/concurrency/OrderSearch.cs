@@ -14,7 +14,9 @@ internal sealed class TooManyOrdersException(int maxOrders) : Exception(
 /// <param name="history">The concurrent history.</param>
 /// <param name="newRun">Creates a run on a new instance.</param>
 /// <param name="comparisons">How the value of each entry is compared.</param>
-internal sealed class OrderSearch(HistoryEntry[] history, Func<InstanceRun> newRun, Comparison[] comparisons)
+/// <param name="callsGetters">Whether different private fields match if the properties are equal.</param>
+internal sealed class OrderSearch(
+    HistoryEntry[] history, Func<InstanceRun> newRun, Comparison[] comparisons, bool callsGetters)
 {
     private const int MaxRuns = 50_000;
 
@@ -118,7 +120,7 @@ internal sealed class OrderSearch(HistoryEntry[] history, Func<InstanceRun> newR
                 continue;
             }
 
-            if (!observed.Matches(sequential.Result, rules[entry]))
+            if (!observed.Matches(sequential.Result, rules[entry], callsGetters))
             {
                 return (entry, IsIdentity: false);
             }

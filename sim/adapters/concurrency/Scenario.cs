@@ -91,8 +91,18 @@ internal sealed record Scenario(Call[][] Parts)
     public static Operation[] OfThread(Operation[] operations, int thread) =>
         Array.FindAll(operations, operation => (operation.Thread ?? thread) == thread);
 
-    /// <summary>Generates a sequence of calls.</summary>
-    public static Gen<Call[]> Calls(Operation[] operations, int min, int max, bool mayCancel)
+    /// <summary>Replaces the calls of one part.</summary>
+    public Scenario With(Index part, Call[] calls)
+    {
+        Call[][] parts = [.. Parts];
+        parts[part] = calls;
+        return new Scenario(parts);
+    }
+
+    private static Call[] FinalCalls(Specification specification) =>
+        [.. from operation in specification.Operations where operation.IsFinal select new Call(operation, [], false)];
+
+    private static Gen<Call[]> Calls(Operation[] operations, int min, int max, bool mayCancel)
     {
         if (operations.Length == 0)
         {
@@ -109,17 +119,6 @@ internal sealed record Scenario(Call[][] Parts)
                 isCanceled);
         return Gen.Choose(min, max).SelectMany(count => call.ArrayOf(count));
     }
-
-    /// <summary>Replaces the calls of one part.</summary>
-    public Scenario With(Index part, Call[] calls)
-    {
-        Call[][] parts = [.. Parts];
-        parts[part] = calls;
-        return new Scenario(parts);
-    }
-
-    private static Call[] FinalCalls(Specification specification) =>
-        [.. from operation in specification.Operations where operation.IsFinal select new Call(operation, [], false)];
 
     private IEnumerable<Scenario> WithFewerCalls()
     {

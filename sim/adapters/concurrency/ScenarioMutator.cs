@@ -1,65 +1,71 @@
-using FsCheck;
-using FsCheck.Fluent;
 using Vigil.Sim.Control;
+using Vigil.Sim.Engine.Choices;
 
 namespace Vigil.Sim.Concurrency;
 
-/// <summary>Changes generated scenarios.</summary>
-/// <param name="specification">The declaration.</param>
-internal sealed class ScenarioMutator(Specification specification)
+/// <summary>Makes one random change to a generated scenario.</summary>
+/// <remarks>Each execution repeats all mutations of its scenario. FsCheck is too slow for that.</remarks>
+/// <param name="seed">The seed of the change.</param>
+internal sealed class ScenarioMutator(int seed)
 {
-    /// <summary>Adds one to three time steps: before the threads, beside them, or after them.</summary>
-    public static Scenario AddTimeSteps(Scenario scenario, int seed)
-    {
-        var maybe = Scenario.Calls([Operation.TimeStep], 0, 1, mayCancel: false);
-        var scenarios =
-            from before in maybe
-            from after in maybe
-            from beside in Scenario.Calls([Operation.TimeStep], before.Length + after.Length == 0 ? 1 : 0, 1, false)
-            from index in Gen.Choose(Math.Min(1, scenario.Before.Length), scenario.Before.Length)
-            select new Scenario(
-            [
-                [.. scenario.Before[..index], .. before, .. scenario.Before[index..]],
-                .. scenario.Parts[1..^1],
-                beside,
-                [.. after, .. scenario.After],
-            ]);
-        return Parameter.Sample(scenarios, ~seed);
-    }
+    private readonly RandomWalk _chance = new((ulong)seed);
 
-    /// <summary>Changes the calls before or during a preemption, and generates new calls after the threads.</summary>
-    public Scenario Mutate(Scenario scenario, ScenarioMutation mutation)
+    /// <summary>Changes the calls before or during a preemption, and replaces the later calls.</summary>
+    public static Scenario Mutate(Specification specification, Scenario scenario, ScenarioMutation mutation)
     {
+        var mutator = new ScenarioMutator(mutation.Seed);
         var (maxBefore, maxPerThread, maxAfter) = specification.MaxCalls;
         var all = specification.CalledOperations;
-        var final = Array.FindAll(scenario.After, static call => call.Operation.IsFinal);
-        var afterCount = final.Length > 0 ? 0 : maxAfter;
-        var ofThread = Scenario.OfThread(all, mutation.Thread);
-        var scenarios =
-            from part in Gen.Elements(0, mutation.Thread)
-            from calls in part == 0
-                ? Change(scenario.Before, all, maxBefore)
-                : Change(scenario.Parts[part], ofThread, maxPerThread)
-            from after in Scenario.Calls(all, afterCount, afterCount, mayCancel: false)
-            select scenario.With(part, calls).With(^1, [.. after, .. final]);
-        return Parameter.Sample(scenarios, mutation.Seed);
+        var (part, operations, maxCalls) = mutator.Draw(2) == 0
+            ? (0, all, maxBefore)
+            : (mutation.Thread, Scenario.OfThread(all, mutation.Thread), maxPerThread);
+        var changed = scenario.With(part, mutator.Change(scenario.Parts[part], operations, maxCalls));
+        var hasFinal = Array.Exists(scenario.After, static call => call.Operation.IsFinal);
+        return hasFinal
+            ? changed
+            : changed.With(^1, [.. Enumerable.Range(0, maxAfter).Select(_ => mutator.NewCall(all))]);
+    }
+
+    /// <summary>Adds one to three time steps: before the threads, beside them, or after them.</summary>
+    public Scenario AddTimeSteps(Scenario scenario)
+    {
+        var (before, after) = (TimeSteps(Draw(2)), TimeSteps(Draw(2)));
+        var beside = TimeSteps(before.Length + after.Length == 0 ? 1 : Draw(2));
+
+        // Time that passes before the first call rarely changes anything.
+        var index = scenario.Before is [] ? 0 : 1 + Draw(scenario.Before.Length);
+        return new Scenario(
+        [
+            [.. scenario.Before[..index], .. before, .. scenario.Before[index..]],
+            .. scenario.Parts[1..^1],
+            beside,
+            [.. after, .. scenario.After],
+        ]);
+
+        Call[] TimeSteps(int count) => count == 0 ? [] : [NewCall([Operation.TimeStep])];
+    }
+
+    private int Draw(int bound) => _chance.Choose(ChoiceKind.Workload, "", bound);
+
+    private Call NewCall(Operation[] operations)
+    {
+        var operation = operations[Draw(operations.Length)];
+        var arguments = Array.ConvertAll(operation.Parameters, one => new Argument(one, Draw(int.MaxValue)));
+        return new Call(operation, arguments, IsCanceled: false);
     }
 
     /// <summary>Inserts a call, or replaces a call. Repeating an operation reaches deep states sooner.</summary>
-    private static Gen<Call[]> Change(Call[] calls, Operation[] operations, int maxCalls)
+    private Call[] Change(Call[] calls, Operation[] operations, int maxCalls)
     {
         if (maxCalls == 0)
         {
-            return Gen.Constant(calls);
+            return calls;
         }
 
-        var used = calls.Length > 0 ? Array.ConvertAll(calls, static call => call.Operation) : operations;
-        return
-            from candidates in Gen.Elements(operations, operations, used)
-            from added in Scenario.Calls(candidates, 1, 1, mayCancel: false)
-            from replaces in Gen.Elements(false, false, false, calls.Length > 0)
-            let removed = replaces || calls.Length >= maxCalls ? 1 : 0
-            from index in Gen.Choose(0, calls.Length - removed)
-            select (Call[])[.. calls[..index], .. added, .. calls[(index + removed)..]];
+        var repeats = calls.Length > 0 && Draw(3) == 0;
+        var added = NewCall(repeats ? Array.ConvertAll(calls, static call => call.Operation) : operations);
+        var removed = calls.Length >= maxCalls || (calls.Length > 0 && Draw(4) == 0) ? 1 : 0;
+        var index = Draw(calls.Length - removed + 1);
+        return [.. calls[..index], added, .. calls[(index + removed)..]];
     }
 }

@@ -11,7 +11,8 @@ namespace Vigil.Sim.Concurrency;
 /// <param name="control">Controls the execution.</param>
 /// <param name="specification">The declaration.</param>
 /// <param name="variant">The <see cref="GeneratedInput.Variant"/>.</param>
-internal sealed class SimulatedHost(ScenarioControl control, Specification specification, int? variant) : IScenarioHost
+internal sealed class SimulatedHost(ScenarioControl control, Specification specification, ScenarioVariant? variant)
+    : IScenarioHost
 {
     /// <summary>The seed of the calls' random values; null for a schedule of 1effb062.</summary>
     private readonly ulong? _seed = variant is null ? null : control.NextSeed();
@@ -23,13 +24,14 @@ internal sealed class SimulatedHost(ScenarioControl control, Specification speci
     public bool ComparesStructure => variant is not null;
 
     /// <inheritdoc/>
-    public bool PreemptsEnumerations => variant is 3 or 4;
+    public bool PreemptsEnumerations => variant == ScenarioVariant.PreemptedEnumerations;
 
     /// <inheritdoc/>
     public int Steps => control.Steps;
 
     /// <summary>A model or an invariant might not expect time to pass, unless the test says so.</summary>
-    private bool HasTimeSteps => variant is 1 or 2 && (specification.IsOwnModel || specification.IsStrict);
+    private bool HasTimeSteps =>
+        variant == ScenarioVariant.TimeSteps && (specification.IsOwnModel || specification.IsStrict);
 
     /// <summary>Checks the scenario of the current execution. Outside a search, searches the calling test.</summary>
     public static async Task CheckAsync(Specification specification, string test)
@@ -169,9 +171,9 @@ internal sealed class SimulatedHost(ScenarioControl control, Specification speci
         var generated = input is { PairScenario: { } number, Pairs.Count: > 0 }
             ? Scenario.GeneratePair(specification, number, input.Seed)
             : Scenario.Generate(specification, input.Seed);
-        var mutator = new ScenarioMutator(specification);
-        var mutated = input.Mutations.Aggregate(generated, mutator.Mutate);
-        return HasTimeSteps ? ScenarioMutator.AddTimeSteps(mutated, input.Seed) : mutated;
+        var mutated = input.Mutations.Aggregate(
+            generated, (scenario, mutation) => ScenarioMutator.Mutate(specification, scenario, mutation));
+        return HasTimeSteps ? new ScenarioMutator(input.Seed).AddTimeSteps(mutated) : mutated;
     }
 
     private async Task ObserveAsync(Func<Task> work)

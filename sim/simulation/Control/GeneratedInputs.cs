@@ -20,7 +20,7 @@ internal sealed class GeneratedInput(string site, int seed, IReadOnlyList<int> s
     public int? PairScenario { get; init; }
 
     /// <summary>Selects what the scenario explores; null in a schedule of 1effb062, which has no variants.</summary>
-    public int? Variant { get; init; }
+    public ScenarioVariant? Variant { get; init; }
 
     /// <summary>The mutations of a <see cref="PairScenario"/>, in order.</summary>
     public IReadOnlyList<ScenarioMutation> Mutations { get; init; } = [];
@@ -47,11 +47,24 @@ internal sealed class GeneratedInput(string site, int seed, IReadOnlyList<int> s
     public Choice[] ChoicesForPair(int scenario, int scenarioSeed, IEnumerable<ScenarioMutation> mutations) =>
     [
         new(ChoiceKind.Workload, site + GeneratedInputs.PairSuffix, int.MaxValue, scenario),
-        new(ChoiceKind.Workload, site + GeneratedInputs.VariantSuffix, GeneratedInputs.Variants, 0),
+        new(ChoiceKind.Workload, site + GeneratedInputs.VariantSuffix, GeneratedInputs.Variants.Length, 0),
         .. mutations.Select(mutation =>
             new Choice(ChoiceKind.Workload, site + GeneratedInputs.MutationSuffix, int.MaxValue, mutation.Value)),
         new(ChoiceKind.Workload, site, int.MaxValue, scenarioSeed),
     ];
+}
+
+/// <summary>What a scenario explores besides its calls.</summary>
+internal enum ScenarioVariant
+{
+    /// <summary>Nothing.</summary>
+    Plain,
+
+    /// <summary>Time passes, so that timers fire.</summary>
+    TimeSteps,
+
+    /// <summary>Other threads run while a returned sequence is enumerated.</summary>
+    PreemptedEnumerations,
 }
 
 /// <summary>A random change of a scenario in which one thread runs while the other thread is preempted.</summary>
@@ -82,8 +95,11 @@ internal sealed class GeneratedInputs(ChoiceStream choices, ExecutionPlan plan)
     /// <summary>Follows the site of an input in the site of its <see cref="GeneratedInput.Mutations"/>.</summary>
     public const string MutationSuffix = ".mutation";
 
-    /// <summary>The number of variants.</summary>
-    public const int Variants = 8;
+    /// <summary>The variants by the value of their choice.</summary>
+    public static readonly ScenarioVariant[] Variants =
+    [
+        ScenarioVariant.Plain, ScenarioVariant.Plain, ScenarioVariant.TimeSteps, ScenarioVariant.PreemptedEnumerations,
+    ];
 
     private const string SitePrefix = "generated-input.";
 
@@ -121,14 +137,14 @@ internal sealed class GeneratedInputs(ChoiceStream choices, ExecutionPlan plan)
         return _all[^1];
     }
 
-    private int? NextVariant(string site)
+    private ScenarioVariant? NextVariant(string site)
     {
         if (!plan.Inputs.Any(choice => choice.Site == site))
         {
-            return choices.Next(ChoiceKind.Workload, site + VariantSuffix, Variants);
+            return Variants[choices.Next(ChoiceKind.Workload, site + VariantSuffix, Variants.Length)];
         }
 
-        return RepeatPlanned(site + VariantSuffix) is [var variant] ? variant : null;
+        return RepeatPlanned(site + VariantSuffix) is [var value] ? Variants[value] : null;
     }
 
     private List<int> RepeatPlanned(string site)

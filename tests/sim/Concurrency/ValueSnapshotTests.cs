@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Vigil.Sim.Concurrency.Results;
 using Xunit;
 
@@ -56,11 +55,14 @@ public sealed class ValueSnapshotTests
         Assert.All(cases, one =>
         {
             var (first, second) = one.leaf;
-            Assert.Equal(StructureOf(first), StructureOf(first));
-            Assert.NotEqual(StructureOf(first), StructureOf(second));
+            foreach (var callsGetters in (bool[])[false, true])
+            {
+                Assert.Equal(StructureOf(first, callsGetters), StructureOf(first, callsGetters));
+                Assert.NotEqual(StructureOf(first, callsGetters), StructureOf(second, callsGetters));
+            }
 
-            string StructureOf(Func<object?> leaf) =>
-                Snapshot(Containers[outer](Containers[one.inner](leaf()))).Structure;
+            string StructureOf(Func<object?> leaf, bool callsGetters) =>
+                Snapshot(Containers[outer](Containers[one.inner](leaf())), callsGetters).Structure;
         });
     }
 
@@ -85,7 +87,8 @@ public sealed class ValueSnapshotTests
         Assert.Equal([entity], Snapshot(new Box(entity)).Objects);
     }
 
-    private static ValueSnapshot Snapshot(object value) => ValueSnapshot.Of(value, null, null, hasTypes: true);
+    private static ValueSnapshot Snapshot(object value, bool callsGetters = false) =>
+        ValueSnapshot.Of(value, items: null, instance: null, hasTypes: true, callsGetters);
 
     private static IEnumerable<object?> Yield(object? item)
     {
@@ -101,7 +104,7 @@ public sealed class ValueSnapshotTests
 
     private sealed class Entity(object? item)
     {
-        public string Summary => Convert.ToString(Item, CultureInfo.InvariantCulture) ?? "";
+        public object?[] Items => [Item];
 
         private object? Item => item;
 

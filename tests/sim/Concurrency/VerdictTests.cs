@@ -13,7 +13,7 @@ public sealed class VerdictTests
     private static readonly Lazy<Task<ControlledTests>> Opened = TestAssembly.Open(Tests);
 
     [Theory]
-    [InlineData("ResultTests.Lost_update_behind_a_property", @"Read\(\) → Receipt \{ lines = \[")]
+    [InlineData("ResultTests.Lost_update_behind_a_property", @"Read\(\) → Receipt \{ Total = \d")]
     [InlineData("EnvironmentTests.Flush_that_loses_items", @"time passes \(1 s\)")]
     [InlineData("LockFreeTests.Retry_with_a_stale_value", @"Increment\(\) loops in .*LockFreeTests.cs:\d+")]
     public async Task A_bug_is_reported(string test, string pattern) =>
@@ -23,7 +23,7 @@ public sealed class VerdictTests
     [Trait("Category", "Long")]
     [InlineData("ResultTests.Lost_update_in_an_async_sequence", @"closest order: Read\(\) → \[")]
     [InlineData("ResultTests.View_that_escapes_its_lock", "(?s)throws InvalidOperation.*PAUSED before the next item")]
-    [InlineData("ResultTests.Two_instances_in_a_strict_test", "(?s)#1 .*#3 .*shares other objects")]
+    [InlineData("ResultTests.Two_instances_in_a_strict_test", "(?s)#1 .*#2.*shares other objects")]
     [InlineData("ResultTests.Result_that_is_taken_later", @"Add\(Next\(\)\)")]
     [InlineData("ResultTests.Long_lambda", @"(?s)op1\(\) → .*where +\| op1 is cart => \{")]
     public Task A_further_bug_is_reported(string test, string pattern) => A_bug_is_reported(test, pattern);
@@ -45,6 +45,7 @@ public sealed class VerdictTests
     [Theory]
     [InlineData("EnvironmentTests.Rate_limiter")]
     [InlineData("EnvironmentTests.Random_and_timed_results")]
+    [InlineData("ResultTests.Equal_values_with_other_fields")]
     public Task A_correct_class_passes(string test) => AssertCleanPassAsync(test, executions: 200);
 
     [Theory]

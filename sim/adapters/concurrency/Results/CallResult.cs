@@ -37,7 +37,8 @@ internal sealed record CallResult(ResultKind Kind, string Text, Exception? Excep
 
     private static readonly ValueText Values = new(FormatScalar);
 
-    private Func<ValueSnapshot>? _takeSnapshot;
+    private Func<bool, ValueSnapshot>? _takeSnapshot;
+    private string? _properties;
 
     /// <summary>The returned object; null for none.</summary>
     public object? Value { get; private init; }
@@ -51,8 +52,12 @@ internal sealed record CallResult(ResultKind Kind, string Text, Exception? Excep
     /// <summary>The structure of the value, or else the text.</summary>
     public string Structure => Snapshot?.Structure ?? Text;
 
+    /// <summary>The structure with the values of computed properties. The first use runs their getters.</summary>
+    public string Properties =>
+        _properties ??= Snapshot is { HasHiddenData: true } ? _takeSnapshot?.Invoke(true).Structure ?? "" : Structure;
+
     /// <summary>Whether the returned object has changed since it was returned.</summary>
-    public bool HasChanged => _takeSnapshot?.Invoke().Structure != Snapshot?.Structure;
+    public bool HasChanged => _takeSnapshot?.Invoke(false).Structure != Snapshot?.Structure;
 
     /// <summary>A coarse class of the result. A search keeps the scenarios that reach new classes.</summary>
     public string Class => Kind != ResultKind.Value || Text is "null" or "true" or "false" or "[]" ? Text : "value";
@@ -60,12 +65,15 @@ internal sealed record CallResult(ResultKind Kind, string Text, Exception? Excep
     /// <summary>The result of a call that returned.</summary>
     /// <param name="value">The value.</param>
     /// <param name="items">The items of the value if it is a sequence; otherwise null.</param>
-    /// <param name="takeSnapshot">Reads the structure of the value; null to compare only its text.</param>
-    public static CallResult Of(object? value, IReadOnlyList<object?>? items, Func<ValueSnapshot>? takeSnapshot) =>
+    /// <param name="takeSnapshot">
+    /// Reads the structure of the value, given whether to call getters; null to compare only its text.
+    /// </param>
+    public static CallResult Of(
+        object? value, IReadOnlyList<object?>? items, Func<bool, ValueSnapshot>? takeSnapshot) =>
         new(ResultKind.Value, value is null || items is null ? Values.Of(value) : Format(value, items))
         {
             Value = value,
-            Snapshot = takeSnapshot?.Invoke(),
+            Snapshot = takeSnapshot?.Invoke(false),
             _takeSnapshot = takeSnapshot,
         };
 
@@ -82,15 +90,17 @@ internal sealed record CallResult(ResultKind Kind, string Text, Exception? Excep
     /// <summary>Whether a sequential run's result explains this result. The caller compares identities.</summary>
     /// <param name="sequential">The result of the same call in the sequential run.</param>
     /// <param name="comparison">How much of the values must be the same.</param>
-    public bool Matches(CallResult sequential, Comparison comparison)
+    /// <param name="callsGetters">Whether different private fields match if the properties are equal.</param>
+    public bool Matches(CallResult sequential, Comparison comparison, bool callsGetters)
     {
         if (Kind == ResultKind.Void || (Kind == ResultKind.Value && comparison == Comparison.AnyValue))
         {
             return sequential.Kind is ResultKind.Void or ResultKind.Value;
         }
 
-        return Kind == sequential.Kind
-            && (comparison == Comparison.Text ? Text == sequential.Text : Structure == sequential.Structure);
+        return Kind == sequential.Kind && (comparison == Comparison.Text
+            ? Text == sequential.Text
+            : Structure == sequential.Structure || (callsGetters && Properties == sequential.Properties));
     }
 
     private static string Format(object sequence, IEnumerable<object?> items)

@@ -22,6 +22,14 @@ internal static class DataFields
     /// <summary>Returns the data fields of a type.</summary>
     public static DataField[] Of(Type type) => Known.GetOrAdd(type, Find);
 
+    /// <summary>Returns the public properties whose getters run the user's code, except those of spans.</summary>
+    public static IEnumerable<PropertyInfo> ComputedProperties(Type type) =>
+        from property in type.GetProperties(Public)
+        let getter = property.GetGetMethod()
+        where getter is not null && !IsGenerated(getter) && !IsGenerated(type) && !CodeNames.IsOfFramework(getter)
+        where property.GetIndexParameters() is [] && !property.PropertyType.IsByRefLike
+        select property;
+
     /// <summary>Whether the author of a type has overridden a method of <see cref="object"/>.</summary>
     public static bool Overrides(Type type, string method, params Type[] parameters) =>
         type.GetMethod(method, parameters) is { } found

@@ -37,7 +37,7 @@ internal sealed class ResultReader(IScenarioHost host, object instance, bool has
         var result = host.Atomically(() => CallResult.Of(value, items, host.ComparesStructure ? Snapshot : null));
         return result with { IsInterrupted = isInterrupted };
 
-        ValueSnapshot Snapshot() => ValueSnapshot.Of(value, items, instance, hasTypes);
+        ValueSnapshot Snapshot(bool callsGetters) => ValueSnapshot.Of(value, items, instance, hasTypes, callsGetters);
     }
 
     private static Task<List<object?>>? StartReading(object value) =>

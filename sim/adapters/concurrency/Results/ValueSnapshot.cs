@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Globalization;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Encodings.Web;
 using Vigil.Sim.Engine.Scheduling;
@@ -25,16 +26,25 @@ internal sealed record ValueSnapshot(string Structure, IReadOnlyList<object> Obj
     /// <summary>Whether the value contains an object of the user's code with its own <c>ToString</c>.</summary>
     public bool HasCustomText { get; private init; }
 
+    /// <summary>Whether the structure has private fields, of which computed properties may show only a part.</summary>
+    public bool HasHiddenData { get; private init; }
+
     /// <summary>Takes a snapshot.</summary>
     /// <param name="value">The value.</param>
     /// <param name="items">The items of the value if it is a sequence, which can't be read twice; else null.</param>
     /// <param name="instance">The instance under test. A reference to it is not followed.</param>
     /// <param name="hasTypes">False to let equal numbers of different types match, for a model.</param>
-    public static ValueSnapshot Of(object? value, IReadOnlyList<object?>? items, object? instance, bool hasTypes)
+    /// <param name="callsGetters">True to call computed properties, instead of reading the fields behind them.</param>
+    public static ValueSnapshot Of(
+        object? value, IReadOnlyList<object?>? items, object? instance, bool hasTypes, bool callsGetters)
     {
-        var reader = new Reader(instance, hasTypes);
-        var snapshot = reader.Read(value, isExposed: true, items);
-        return snapshot with { OpaqueType = reader.OpaqueType, HasCustomText = reader.HasCustomText };
+        var reader = new Reader(instance, hasTypes, callsGetters);
+        return reader.Read(value, isExposed: true, items) with
+        {
+            OpaqueType = reader.OpaqueType,
+            HasCustomText = reader.HasCustomText,
+            HasHiddenData = reader.HasHiddenData,
+        };
     }
 
     /// <summary>Whether the order of a sequence's items has no meaning.</summary>
@@ -56,7 +66,7 @@ internal sealed record ValueSnapshot(string Structure, IReadOnlyList<object> Obj
         return new ValueSnapshot(open + structure + close, [.. all.SelectMany(static part => part.Objects)]);
     }
 
-    private sealed class Reader(object? instance, bool hasTypes)
+    private sealed class Reader(object? instance, bool hasTypes, bool callsGetters)
     {
         private readonly List<object> _parents = [];
         private int _nodes;
@@ -65,12 +75,15 @@ internal sealed record ValueSnapshot(string Structure, IReadOnlyList<object> Obj
 
         public bool HasCustomText { get; private set; }
 
+        public bool HasHiddenData { get; private set; }
+
         /// <param name="value">The value.</param>
         /// <param name="isExposed">False behind a computed property, where none of the user's code may run.</param>
         /// <param name="items">The items of a sequence that was already read; null for none.</param>
         public ValueSnapshot Read(object? value, bool isExposed, IReadOnlyList<object?>? items = null)
         {
             _nodes++;
+            HasHiddenData |= !isExposed;
             if (value is null)
             {
                 return Leaf("null");
@@ -100,12 +113,21 @@ internal sealed record ValueSnapshot(string Structure, IReadOnlyList<object> Obj
             var snapshot = ReadParts(value, isExposed, items);
             _parents.RemoveAt(_parents.Count - 1);
             var type = value.GetType();
-            var hasIdentity = !type.IsValueType && !DataFields.Overrides(type, nameof(Equals), typeof(object));
+            var hasIdentity = isExposed && !type.IsValueType
+                && !DataFields.Overrides(type, nameof(Equals), typeof(object));
             return hasIdentity ? snapshot with { Objects = [value, .. snapshot.Objects] } : snapshot;
         }
 
         private static bool IsCollection(object value) =>
             value is ICollection || FindInterface(value, "IReadOnlyCollection`1", "ICollection`1") is not null;
+
+        /// <summary>A private buffer can be much larger than the value that is a slice of it.</summary>
+        private static int HashOf(byte[] bytes)
+        {
+            var hash = default(HashCode);
+            hash.AddBytes(bytes);
+            return hash.ToHashCode();
+        }
 
         private string? ReadScalar(object value) => value switch
         {
@@ -135,6 +157,7 @@ internal sealed record ValueSnapshot(string Structure, IReadOnlyList<object> Obj
                 {
                     ITuple tuple when isOfFramework =>
                         Join("(", Enumerable.Range(0, tuple.Length).Select(i => Read(tuple[i], isExposed)), ")"),
+                    byte[] bytes when !isExposed => Leaf($"hash {HashOf(bytes)}"),
                     byte[] bytes when hasTypes => Leaf($"0x{Convert.ToHexString(bytes)}"),
                     _ when isOfFramework && type.Name is "Memory`1" or "ReadOnlyMemory`1" =>
                         Leaf(Read(type.GetMethod("ToArray")?.Invoke(value, null), isExposed).Structure),
@@ -172,7 +195,8 @@ internal sealed record ValueSnapshot(string Structure, IReadOnlyList<object> Obj
         private ValueSnapshot ReadObject(object value, bool isExposed, bool isOfFramework)
         {
             var type = value.GetType();
-            var parts = ReadFields(value, isExposed, static _ => true);
+            var parts = ReadFields(value, isExposed, data => data.IsExposed || !callsGetters);
+            parts.AddRange(callsGetters ? DataFields.ComputedProperties(type).Select(one => Call(one, value)) : []);
             var isAnonymous = DataFields.IsGenerated(type) || DataFields.IsPair(type);
             var hasText = DataFields.Overrides(type, nameof(ToString)) && !isAnonymous
                 && !DataFields.IsGenerated(type.GetMethod(nameof(ToString), Type.EmptyTypes));
@@ -190,6 +214,19 @@ internal sealed record ValueSnapshot(string Structure, IReadOnlyList<object> Obj
             var isEmptyRecord = DataFields.Overrides(type, nameof(ToString));
             OpaqueType ??= parts is [] && isExposed && !isEmptyRecord ? name : null;
             return parts is [] ? Leaf(name) : Join(isAnonymous ? "{ " : $"{name} {{ ", parts, " }");
+        }
+
+        /// <summary>A getter can create its result, so the identity of that result means nothing.</summary>
+        private ValueSnapshot Call(PropertyInfo property, object owner)
+        {
+            try
+            {
+                return Leaf($"{property.Name} = {Read(property.GetValue(owner), isExposed: true).Structure}");
+            }
+            catch (TargetInvocationException failure)
+            {
+                return Leaf($"{property.Name} throws {failure.InnerException?.GetType().Name}");
+            }
         }
 
         private List<ValueSnapshot> ReadFields(object value, bool isExposed, Func<DataField, bool> isIncluded) =>

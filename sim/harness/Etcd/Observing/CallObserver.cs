@@ -158,10 +158,19 @@ internal sealed class CallObserver
             request ??= EtcdMessages.Decode(call.Method, isRequest: true, frame);
             Expectations.Use(EtcdMessages.RangesOf(request));
         };
+        (byte[]? Payload, IMessage? Message) lastResponse = default;
         call.Responses.OnSent = frame => Respond(client, call, request, DecodeResponse(frame));
         call.Responses.OnDelivered += frame => Receive(client, request, DecodeResponse(frame));
 
-        IMessage? DecodeResponse(Frame frame) => EtcdMessages.Decode(call.Method, isRequest: false, frame);
+        IMessage? DecodeResponse(Frame frame)
+        {
+            if (frame.Payload is [] || frame.Payload != lastResponse.Payload)
+            {
+                lastResponse = (frame.Payload, EtcdMessages.Decode(call.Method, isRequest: false, frame));
+            }
+
+            return lastResponse.Message;
+        }
     }
 
     private void Respond(ClientView client, Exchange call, IMessage? request, IMessage? response)

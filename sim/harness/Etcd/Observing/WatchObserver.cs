@@ -53,7 +53,8 @@ internal sealed class WatchObserver
             OnCreated(request, response);
         }
 
-        if (response.Events is [.., var last] && _watches.TryGetValue(response.WatchId, out var delivering)
+        if (response.Events is [.., var last] && last.Kv.ModRevision < response.Header.Revision
+            && _watches.TryGetValue(response.WatchId, out var delivering)
             && _history.Since(last.Kv.ModRevision + 1, delivering.Range).FirstOrDefault()?.Revision
                 <= response.Header.Revision)
         {
