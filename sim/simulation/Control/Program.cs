@@ -111,7 +111,7 @@ internal static class Program
             };
         }
 
-        if (request.Omission is Omission.Scheduler or Omission.LoadContext)
+        if (request.Omission == Omission.Scheduler)
         {
             return PlainRun.Run(load().Find(request.Test));
         }
@@ -129,7 +129,7 @@ internal static class Program
             }
         };
         var searched = new SearchedTest(request, () => test, tell);
-        return request.Omission == Omission.Instrumentation ? searched.RunOnce()
+        return request.Omission != Omission.None ? searched.RunOnce()
             : schedule is null ? searched.Search()
             : searched.Replay(schedule);
     }

@@ -16,6 +16,14 @@ public sealed class LimitTests
     public Task A_test_that_measures_its_work_is_not_searched() =>
         The_limit_is_named("Work_takes_time", "passes without the scheduler. Computation takes no virtual time.");
 
+    [Fact]
+    public async Task A_pass_that_depends_on_timing_does_not_hide_a_failure()
+    {
+        var result = await SearchAsync("Passes_by_timing_in_the_default_context", executions: 3);
+        Assert.Null(result.NotSearched);
+        Assert.NotNull(result.Failure);
+    }
+
     [Theory]
     [InlineData("File_named_after_the_assembly", "passes without instrumentation")]
     [InlineData("Default_load_context", "only if its assemblies are in the default AssemblyLoadContext")]

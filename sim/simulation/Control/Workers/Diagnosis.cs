@@ -12,7 +12,7 @@ internal enum Omission
     /// <summary>The test runs on real threads, from its original assemblies.</summary>
     Scheduler,
 
-    /// <summary>The test runs on real threads, and its assemblies are in the default load context.</summary>
+    /// <summary>The test runs under the scheduler, from its original assemblies in the default load context.</summary>
     LoadContext,
 }
 
@@ -36,7 +36,7 @@ internal sealed record Diagnosis(bool IsLimit, string Text)
         try
         {
             plain = await worker.RunAsync(search with { Omission = Omission.Scheduler }, onProgress: null, stop);
-            if (plain.FirstFailure is not null && await PassesInDefaultContextAsync(worker, search, stop))
+            if (plain.FirstFailure is not null && await NeedsDefaultContextAsync(worker, search, stop))
             {
                 return new Diagnosis(
                     IsLimit: true,
@@ -74,8 +74,14 @@ internal sealed record Diagnosis(bool IsLimit, string Text)
             : new Diagnosis(IsLimit: false, "the test passed once without the scheduler, so it depends on timing");
     }
 
-    private static async Task<bool> PassesInDefaultContextAsync(
-        Worker worker, WorkerRequest search, CancellationToken stop) =>
-        await worker.RunAsync(search with { Omission = Omission.LoadContext }, onProgress: null, stop)
-            is { FirstFailure: null, Executions: > 0 };
+    /// <remarks>Both runs use the scheduler, because a race can pass by luck on real threads.</remarks>
+    private static async Task<bool> NeedsDefaultContextAsync(
+        Worker worker, WorkerRequest search, CancellationToken stop)
+    {
+        return await PassesWithoutAsync(Omission.LoadContext) && !await PassesWithoutAsync(Omission.Instrumentation);
+
+        async Task<bool> PassesWithoutAsync(Omission omission) =>
+            await worker.RunAsync(search with { Omission = omission }, onProgress: null, stop)
+                is { FirstFailure: null };
+    }
 }
