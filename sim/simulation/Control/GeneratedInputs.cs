@@ -47,7 +47,7 @@ internal sealed class GeneratedInput(string site, int seed, IReadOnlyList<int> s
     public Choice[] ChoicesForPair(int scenario, int scenarioSeed, IEnumerable<ScenarioMutation> mutations) =>
     [
         new(ChoiceKind.Workload, site + GeneratedInputs.PairSuffix, int.MaxValue, scenario),
-        new(ChoiceKind.Workload, site + GeneratedInputs.VariantSuffix, GeneratedInputs.Variants.Length, 0),
+        GeneratedInputs.ChoiceOf(site, ScenarioVariant.PreemptedEnumerations),
         .. mutations.Select(mutation =>
             new Choice(ChoiceKind.Workload, site + GeneratedInputs.MutationSuffix, int.MaxValue, mutation.Value)),
         new(ChoiceKind.Workload, site, int.MaxValue, scenarioSeed),
@@ -113,6 +113,10 @@ internal sealed class GeneratedInputs(ChoiceStream choices, ExecutionPlan plan)
 
     /// <summary>Whether the choices at a site determine an input.</summary>
     public static bool IsSite(string site) => site.StartsWith(SitePrefix, StringComparison.Ordinal);
+
+    /// <summary>The choice that selects the variant of the input at a site.</summary>
+    public static Choice ChoiceOf(string site, ScenarioVariant variant) =>
+        new(ChoiceKind.Workload, site + VariantSuffix, Variants.Length, Array.IndexOf(Variants, variant));
 
     /// <summary>The choices that determine the inputs of an execution.</summary>
     public static List<Choice> In(IEnumerable<Choice> choices) =>

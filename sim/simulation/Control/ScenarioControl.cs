@@ -1,4 +1,6 @@
 using Vigil.Sim.Control.Instrumentation;
+using Vigil.Sim.Control.Races;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control;
@@ -9,6 +11,10 @@ internal sealed class ScenarioControl(ThreadScheduler threads, Chance chance, Ex
 {
     /// <summary>Describes the pause of <see cref="PreemptEnumeration"/> in the trace.</summary>
     public const string NextItem = "the next item of the returned sequence is read";
+
+    /// <summary>The preemption site before an item of a returned sequence.</summary>
+    public static readonly SharedUse ItemAccess =
+        new(nameof(ItemAccess), "the next item", UseKind.Read, "a returned sequence") { Owner = CodeOwner.Project };
 
     /// <summary>A later timer is not waited for.</summary>
     private static readonly TimeSpan MaxTimeStep = TimeSpan.FromDays(1);
@@ -78,10 +84,19 @@ internal sealed class ScenarioControl(ThreadScheduler threads, Chance chance, Ex
     /// <summary>Lets the search run other threads before the next item of a returned sequence is read.</summary>
     public void PreemptEnumeration()
     {
-        if (!IsSequential && ControlledThread.Current is { } me)
+        if (IsSequential || ControlledThread.Current is not { } me || !threads.HasOthers)
         {
-            ControlledThread.RunInside(() => threads.Yield(me, NextItem, lane => threads.Footprints.Before(lane)));
+            return;
         }
+
+        ControlledThread.RunInside(() =>
+        {
+            plan.OnPreemptible?.Invoke(ItemAccess);
+            if (threads.Scheduler.Choices.Next(ChoiceKind.Step, ItemAccess.Site, 2) == 1)
+            {
+                threads.Yield(me, NextItem, lane => threads.Footprints.Before(lane));
+            }
+        });
     }
 
     /// <summary>Tells the search how a call ended.</summary>

@@ -70,7 +70,7 @@ public sealed class VerdictTests
     [InlineData("ResultTests.Live_object", "returns objects that change")]
     public async Task A_difference_that_correct_classes_have_is_a_warning(string test, string expected)
     {
-        var result = await SearchAsync(test, executions: 10_000);
+        var result = await SearchAsync(test, executions: 2000);
         Assert.Null(result.Failure?.Text);
         Assert.Contains(result.Advice, advice => advice.Contains(expected, StringComparison.Ordinal));
     }

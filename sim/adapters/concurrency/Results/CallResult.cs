@@ -35,6 +35,9 @@ internal sealed record CallResult(ResultKind Kind, string Text, Exception? Excep
     /// <summary>The result of a call that takes the result of another call, if that call returned no value.</summary>
     public static readonly CallResult Skipped = new(ResultKind.Value, "skipped");
 
+    /// <summary>Longer sequences have the same <see cref="Class"/>.</summary>
+    private const int MaxClassItems = 3;
+
     private static readonly ValueText Values = new(FormatScalar);
 
     private Func<bool, ValueSnapshot>? _takeSnapshot;
@@ -60,7 +63,12 @@ internal sealed record CallResult(ResultKind Kind, string Text, Exception? Excep
     public bool HasChanged => _takeSnapshot?.Invoke(false).Structure != Snapshot?.Structure;
 
     /// <summary>A coarse class of the result. A search keeps the scenarios that reach new classes.</summary>
-    public string Class => Kind != ResultKind.Value || Text is "null" or "true" or "false" or "[]" ? Text : "value";
+    public string Class => Kind != ResultKind.Value || Text is "null" or "true" or "false" ? Text
+        : ItemCount is { } count ? $"{Math.Min(count, MaxClassItems)} items"
+        : "value";
+
+    /// <summary>The length of a returned sequence; null for other results.</summary>
+    private int? ItemCount { get; init; }
 
     /// <summary>The result of a call that returned.</summary>
     /// <param name="value">The value.</param>
@@ -73,6 +81,7 @@ internal sealed record CallResult(ResultKind Kind, string Text, Exception? Excep
         new(ResultKind.Value, value is null || items is null ? Values.Of(value) : Format(value, items))
         {
             Value = value,
+            ItemCount = items?.Count,
             Snapshot = takeSnapshot?.Invoke(false),
             _takeSnapshot = takeSnapshot,
         };

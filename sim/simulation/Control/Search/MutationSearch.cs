@@ -64,7 +64,8 @@ internal sealed class MutationSearch(
 
     private sealed record Kept(PairScenario Scenario, PairSchedule Schedule)
     {
-        /// <summary>The preempted operation, and the site of the preemption.</summary>
-        public string Place => $"{Scenario.LaterOperation(!Schedule.IsReversed)} {Schedule.Site}";
+        /// <summary>The preempted operation, the site of the preemption, and whether it is the first visit.</summary>
+        public string Place =>
+            $"{Scenario.LaterOperation(!Schedule.IsReversed)} {Schedule.Site} {Schedule.Visit == 1}";
     }
 }

@@ -9,6 +9,7 @@ namespace Vigil.Sim.Control.Search;
 /// <remarks>
 /// Each scenario first runs in both orders without preemption, which lists the accesses of its threads. It then runs
 /// once for each access that conflicted with another thread without a common lock. Entering a lock is such an access.
+/// So is reading an item of a returned sequence, because the collections of the base library report no accesses.
 /// The budget may end the search, so the places in the code take turns, each with one operation after another.
 /// </remarks>
 /// <param name="basis">What all plans have in common.</param>
@@ -114,7 +115,8 @@ internal sealed class PairSearch(ExecutionPlan basis, IReadOnlyList<GeneratedInp
         {
             var visit = visits[use.Site] = visits.GetValueOrDefault(use.Site) + 1;
             var isSameAsOtherOrder = index == firstConflict && use.IsLock;
-            if (!conflicts.Contains(use) || isSameAsOtherOrder)
+            var mayConflict = conflicts.Contains(use) || use == ScenarioControl.ItemAccess;
+            if (!mayConflict || isSameAsOtherOrder)
             {
                 continue;
             }
