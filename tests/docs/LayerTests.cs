@@ -3,59 +3,96 @@ using Xunit;
 
 namespace Vigil.Tests.Docs;
 
-/// <summary>The folders of the harness and of its command line are layers: no folder uses a later folder.</summary>
+/// <summary>The folders that share an assembly are layers: no folder uses a later folder.</summary>
+/// <remarks><see cref="ReferenceTests"/> checks the order of the assemblies.</remarks>
 public sealed partial class LayerTests
 {
-    /// <summary>The layer of the files that are directly in the project's folder.</summary>
-    private const string Shared = "Shared";
+    private static readonly List<(string Path, string Text)> Files =
+        [.. Sources.All().Select(static file => (file.Path.Replace(Path.DirectorySeparatorChar, '/'), file.Text))];
 
-    [Theory]
-    [InlineData(
-        "sim/harness/",
-        "Harness",
-        "Instrumentation Workloads Checks Clusters Etcd ModelChecking Suites Mutation Reports Search Scoring")]
-    [InlineData("sim/cli/", "Cli", $"{Shared} Tests Sweeps Mutation Run Compare Exhaust Museum Score Audit Entry")]
-    public void No_folder_uses_a_later_folder(string root, string space, string order)
+    [Fact]
+    public void The_engine_does_not_use_the_race_finder_or_the_machines() => AssertOrder(
+        new Layer("sim/engine/", "Sim.Engine", "Sim.Strategies", "Sim.Testing"),
+        new Layer("sim/(race-finder(?!/hooks/)|machines)/", "Sim.Control", "Sim.Framework"));
+
+    [Fact]
+    public void The_simulated_etcd_builds_on_the_layers_of_the_harness() => AssertOrder(
+    [
+        .. Subfolders("sim/harness", "Harness", "Instrumentation Workloads Checks Clusters", except: "Released"),
+        new Layer("sim/etcd/(?!xunit)", "Sim.Etcd"),
+    ]);
+
+    [Fact]
+    public void The_sweeps_build_on_the_suites_which_build_on_the_model_checker() => AssertOrder(
+    [
+        new Layer("sim/model-checker/", "Harness.ModelChecking"),
+        new Layer("sim/suites/", "Harness.Suites"),
+        .. Subfolders("sim/sweeps", "Harness", "Mutation Reports Search Scoring"),
+    ]);
+
+    [Fact]
+    public void No_command_uses_a_later_command() => AssertOrder(
+    [
+        new Layer("sim/cli/[^/]+$", "Sim.Cli"),
+        .. Subfolders("sim/cli", "Cli", "RaceFinder Sweeps Mutation Run Compare Exhaust Museum Score Audit Entry"),
+    ]);
+
+    private static void AssertOrder(params Layer[] layers)
     {
-        var layers = order.Split(' ');
-        var files = Sources.All()
-            .Select(static file => (Path: file.Path.Replace(Path.DirectorySeparatorChar, '/'), file.Text))
-            .Where(file => file.Path.StartsWith(root, StringComparison.Ordinal))
-            .Select(file => new SourceFile(file.Path[root.Length..].Split('/'), file.Text))
-            .ToLookup(static file => file.Layer);
-        Assert.Equal(layers.Order(), files.Select(static layer => layer.Key).Order());
+        Assert.All(layers, static layer => Assert.NotEmpty(layer.Sources));
 
-        // A namespace that differs from its folder would hide a dependency.
-        Assert.All(files.SelectMany(static layer => layer), file => Assert.True(
-            DeclaredLayer().Match(file.Text) is not { Success: true } declared
-                || declared.Groups[1].Value == (file.Layer == Shared ? "" : file.Layer),
-            $"The namespace of {file} differs from its folder."));
+        // The namespace of another layer would hide a dependency.
+        Assert.Empty(
+            from layer in layers
+            from file in layer.Sources
+            let declared = DeclaredNamespace().Match(file.Text)
+            where declared.Success && layers.LastOrDefault(other => other.Owns(declared.Value)) != layer
+            select $"{file.Path} declares the {declared.Value}");
 
         Assert.Empty(
             from later in layers
-            let reference = ReferenceTo(space, later, files[later])
-            from file in layers.TakeWhile(layer => layer != later).SelectMany(layer => files[layer])
+            let reference = later.Reference()
+            from file in layers.TakeWhile(layer => layer != later).SelectMany(static layer => layer.Sources)
             where reference.IsMatch(file.Text)
-            select $"{root}{file} uses {later}");
+            select $"{file.Path} uses {later.Namespaces[0]}");
     }
 
-    /// <summary>Matches the namespace of a layer, and its types and subfolders when qualified with the layer.</summary>
-    private static Regex ReferenceTo(string space, string layer, IEnumerable<SourceFile> files)
+    /// <summary>Returns a layer for each subfolder, and asserts that the order names all subfolders.</summary>
+    private static IEnumerable<Layer> Subfolders(string root, string parent, string order, string? except = null)
     {
-        var members = files.Select(static file => Path.GetFileNameWithoutExtension(file.Path.Take(2).Last()));
-
-        // The public API of the harness has the shorter namespace Vigil.Sim.Etcd.
-        var parent = layer == "Etcd" ? "Sim" : space;
-        return new Regex($@"\b{parent}\.{layer}\b|(?<![\w.]){layer}\.({string.Join('|', members.Distinct())})\b");
+        var names = order.Split(' ');
+        var existing =
+            from file in Files
+            where file.Path.StartsWith($"{root}/", StringComparison.Ordinal)
+            let parts = file.Path[(root.Length + 1)..].Split('/')
+            where parts.Length > 1 && parts[0] != except
+            select parts[0];
+        Assert.Equal(names.Order(), existing.Distinct().Order());
+        return names.Select(name => new Layer($"{root}/{name}/", $"{parent}.{name}"));
     }
 
-    [GeneratedRegex(@"^namespace Vigil\.Sim\.(?:Harness|Cli)?\.?(\w*)", RegexOptions.Multiline)]
-    private static partial Regex DeclaredLayer();
+    [GeneratedRegex(@"^namespace [\w.]+", RegexOptions.Multiline)]
+    private static partial Regex DeclaredNamespace();
 
-    private sealed record SourceFile(string[] Path, string Text)
+    /// <param name="path">A pattern for the beginning of the paths of the layer's files.</param>
+    /// <param name="namespaces">The last two parts of each of the layer's root namespaces.</param>
+    private sealed class Layer(string path, params string[] namespaces)
     {
-        public string Layer => Path.Length > 1 ? Path[0] : Shared;
+        public string[] Namespaces => namespaces;
 
-        public override string ToString() => string.Join('/', Path);
+        public List<(string Path, string Text)> Sources { get; } =
+            Files.FindAll(file => Regex.IsMatch(file.Path, $"^{path}"));
+
+        public bool Owns(string name) =>
+            Array.Exists(namespaces, root => $"{name}.".Contains($".{root}.", StringComparison.Ordinal));
+
+        /// <summary>Matches a namespace of the layer, or a type or folder that is qualified with its name.</summary>
+        public Regex Reference()
+        {
+            var members = Sources.SelectMany(static file => Path.ChangeExtension(file.Path, null).Split('/').Skip(2));
+            var anyMember = string.Join('|', members.Distinct().Select(Regex.Escape));
+            return new Regex(string.Join('|', namespaces.Select(root =>
+                $@"\b{Regex.Escape(root)}\b|(?<![\w.]){root.Split('.')[1]}\.({anyMember})\b")));
+        }
     }
 }

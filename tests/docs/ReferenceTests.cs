@@ -15,9 +15,13 @@ public sealed class ReferenceTests
     [InlineData("impl/replica/", "impl/api/", "impl/core/", "impl/raft/", "impl/seams/", "impl/storage/")]
     [InlineData("impl/embedded/", "impl/client/", "impl/replica/", "impl/raft/", "impl/storage/")]
     [InlineData("impl/client/", "impl/api/", "impl/seams/")]
-    [InlineData("sim/simulation/", "impl/seams/", "sim/hooks/")]
-    [InlineData("sim/adapters/", "sim/simulation/")]
-    [InlineData("sim/coyote/", "sim/simulation/")]
+    [InlineData("sim/engine/", "impl/seams/", "sim/race-finder/hooks/")]
+    [InlineData("sim/adapters/", "sim/engine/")]
+    [InlineData("sim/coyote/", "sim/engine/")]
+    [InlineData("sim/harness/", "model/", "impl/", "sim/coyote/")]
+    [InlineData("sim/etcd/", "model/", "impl/", "sim/coyote/", "sim/harness/")]
+    [InlineData("sim/audit/", "sim/harness/")]
+    [InlineData("sim/suites/", "sim/harness/")]
     [InlineData("sim/", "model/", "impl/", "sim/")]
     public void The_projects_of_a_folder_reference_only_these_folders(string folder, params string[] allowed)
     {

@@ -1,6 +1,6 @@
 using Vigil.Sim.Concurrency.Results;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Control.Runners;
 
 namespace Vigil.Sim.Concurrency;
 

@@ -1,5 +1,5 @@
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Control.Runners;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 

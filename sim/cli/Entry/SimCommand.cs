@@ -5,10 +5,10 @@ using Vigil.Sim.Cli.Compare;
 using Vigil.Sim.Cli.Exhaust;
 using Vigil.Sim.Cli.Museum;
 using Vigil.Sim.Cli.Mutation;
+using Vigil.Sim.Cli.RaceFinder;
 using Vigil.Sim.Cli.Run;
 using Vigil.Sim.Cli.Score;
 using Vigil.Sim.Cli.Sweeps;
-using Vigil.Sim.Cli.Tests;
 using Vigil.Sim.Engine.Determinism;
 
 namespace Vigil.Sim.Cli.Entry;

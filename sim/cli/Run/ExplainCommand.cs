@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Sim.Cli.Tests;
+using Vigil.Sim.Cli.RaceFinder;
 using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Harness.Reports;
 using Vigil.Sim.Harness.Reports.Explain;

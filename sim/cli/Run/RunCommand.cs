@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Vigil.Cli;
-using Vigil.Sim.Cli.Tests;
+using Vigil.Sim.Cli.RaceFinder;
 using Vigil.Sim.Harness.Search;
 using Vigil.Sim.Strategies;
 

@@ -91,7 +91,7 @@ internal static class SweepCommand
                 "--executions must be at least 1. --seconds must be at least 0. --checkpoint must be from 0 to 86400.");
         }
 
-        var plan = new SweepPlan(seed, executions, parsed.GetValue(By), mutant, BuildFingerprint.OfThisBuild())
+        var plan = new SweepPlan(seed, executions, parsed.GetValue(By), mutant, Schedule.ModuleVersions())
         {
             Members = members,
         };

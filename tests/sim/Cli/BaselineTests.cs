@@ -1,4 +1,4 @@
-using Vigil.Sim.Cli.Tests;
+using Vigil.Sim.Cli.RaceFinder;
 using Vigil.Sim.Control;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Vigil.Sim.Cli.Tests;
+using Vigil.Sim.Cli.RaceFinder;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Cli;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using System.Xml.Linq;
-using Vigil.Sim.Cli.Tests;
+using Vigil.Sim.Cli.RaceFinder;
 using Vigil.Sim.Control;
 using Vigil.Sim.Control.Races;
 using Vigil.Tests.Support;

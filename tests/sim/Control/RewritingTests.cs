@@ -5,7 +5,7 @@ using Vigil.Client;
 using Vigil.Core;
 using Vigil.Server;
 using Vigil.Sim.Control.Races;
-using Vigil.Sim.Control.Tests;
+using Vigil.Sim.Control.Runners;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Control;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Tests.Runners;
+using Vigil.Sim.Control.Runners;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -20,7 +20,7 @@ public sealed class SweepRefusals : IDisposable
     {
         // Written without starting processes, to save time; the build fingerprint is the same, since they run these
         // assemblies.
-        var plan = new SweepPlan(1, 6, Strategy.Random, "", BuildFingerprint.OfThisBuild());
+        var plan = new SweepPlan(1, 6, Strategy.Random, "", Schedule.ModuleVersions());
         Directory.CreateDirectory(_scratch.Folder);
         foreach (var shard in new[] { new Shard(1, 2), new Shard(2, 2) })
         {

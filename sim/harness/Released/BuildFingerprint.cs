@@ -1,0 +1,40 @@
+using System.Reflection;
+
+namespace Vigil.Sim.Harness.Reports;
+
+/// <summary>Identifies builds, because the results of a seed only apply to the build that produced them.</summary>
+public static class BuildFingerprint
+{
+    private const string Ours = "Vigil.";
+
+    /// <summary>
+    /// The module version ID of each assembly that executions run, by name. The compiler derives it from the sources,
+    /// so copies of a build have equal IDs on every machine.
+    /// </summary>
+    public static SortedDictionary<string, string> OfThisBuild() => Of(typeof(BuildFingerprint).Assembly);
+
+    /// <summary>The module version IDs of an assembly and of the Vigil assemblies that it references.</summary>
+    internal static SortedDictionary<string, string> Of(Assembly root)
+    {
+        var versions = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        Collect(root, versions);
+        return versions;
+    }
+
+    private static void Collect(Assembly assembly, SortedDictionary<string, string> versions)
+    {
+        if (assembly.GetName().Name is not { } name
+            || !versions.TryAdd(name, assembly.ManifestModule.ModuleVersionId.ToString()))
+        {
+            return;
+        }
+
+        foreach (var reference in assembly.GetReferencedAssemblies())
+        {
+            if (reference.Name?.StartsWith(Ours, StringComparison.Ordinal) == true)
+            {
+                Collect(Assembly.Load(reference), versions);
+            }
+        }
+    }
+}

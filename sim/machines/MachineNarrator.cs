@@ -1,0 +1,59 @@
+using Vigil.Sim.Control.Races;
+using Vigil.Sim.Control.Runners;
+using Vigil.Sim.Engine.Scheduling;
+using Vigil.Sim.Testing;
+
+namespace Vigil.Sim.Control.Machines;
+
+/// <summary>
+/// Tells what machines do besides messages and files: requests, database commands, and pauses of their threads. Their
+/// steps would be too many.
+/// </summary>
+/// <param name="tell">Called with the machine and the text of each line.</param>
+internal sealed class MachineNarrator(Action<string, string> tell) : IStepObserver
+{
+    private string _machine = "";
+
+    /// <summary>The packages that are instrumented for it.</summary>
+    public static IReadOnlyList<string> Assemblies { get; } =
+        ["Microsoft.AspNetCore.Hosting", "Microsoft.EntityFrameworkCore.Relational", "Dapper"];
+
+    /// <inheritdoc/>
+    public void Began(Step step)
+    {
+        _machine = step.Lane.Process.Name;
+        if (step.State is Wakeup { IsPause: true, What: [_, ..] what })
+        {
+            tell(_machine, $"continues: {what}");
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Using(object? owner, SharedUse use, string what)
+    {
+        if (use.IsCommand)
+        {
+            tell(_machine, what);
+        }
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>Plain HTTP/1 is told by the network, which can read it.</remarks>
+    public void Serving(object context)
+    {
+        if (context.Get("HttpContext")?.Get("Request") is { } request
+            && (request.Get("IsHttps") is true || request.Get("Protocol") is "HTTP/2"))
+        {
+            tell(_machine, $"serves {request.Get("Method")} {request.Get("Path")?.Get("Value")}");
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Stopping(Wakeup wakeup)
+    {
+        if (wakeup.IsPause)
+        {
+            tell(_machine, $"{TraceLine.Paused}before {UserStack.DescribePause(wakeup)}");
+        }
+    }
+}

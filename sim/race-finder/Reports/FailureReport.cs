@@ -1,0 +1,147 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Vigil.Sim.Control.Races;
+using Vigil.Sim.Control.Runners;
+using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Explain;
+using static Vigil.Sim.Testing.FailureSections;
+
+namespace Vigil.Sim.Control.Reports;
+
+/// <summary>Writes the failure of an unmodified test as text and as a page.</summary>
+internal static class FailureReport
+{
+    /// <summary>The maximum number of lines of a story, with its heading. The page has all of them.</summary>
+    private const int MaxLines = 25;
+
+    /// <summary>The number of lines that are told from the end of the output.</summary>
+    private const int MaxOutputLines = 10;
+
+    private const int MaxMessageLength = 4000;
+
+    /// <summary>Describes a failure whose story was the last one to be recorded.</summary>
+    /// <param name="failure">The failure.</param>
+    /// <param name="place">The location of the test.</param>
+    /// <param name="cause">The choice that decides the failure; null if it is not known.</param>
+    public static WorkerFailure Of(SimulationFailure failure, TestPlace place, CauseReport? cause)
+    {
+        var exception = failure.Report?.Broken?.Exception;
+        var isRace = exception is DataRaceException;
+        var message = failure.Report?.Broken is { } broken ? MessageOf(broken) : failure.Message;
+        var lines =
+            failure.Lines.ToLookup(static line => line.What.StartsWith(Narrator.Still, StringComparison.Ordinal));
+        message += string.Concat(
+            lines[true].Select(static line => $"\n   {line.Who} {line.What[Narrator.Still.Length..]}"));
+        failure = failure with { Lines = [.. lines[false].Select(line => WithoutName(line, place.Name))] };
+        var deciding =
+            Deciding(failure, cause is null || cause.From == cause.To ? place.DecidedAfter : cause.To.Choices);
+        var schedule = failure.Schedule with
+        {
+            Test = place.Name,
+            Message = message,
+            Place = deciding is [var first, ..]
+                ? place with { DecidedAfter = failure.Lines[first].Place.Choices }
+                : place,
+        };
+        var (stack, output) = (StackTraces.Of(exception), TestOutput.Text.TrimEnd());
+        var page = TestPage.Of(failure with { Schedule = schedule, Message = message }, cause);
+        var details = $"{message}\n{stack}\n{ControlledThreads.TracedScenario}".TrimEnd()
+            + (output.Length > 0 ? $"\n\noutput:\n{output}" : "");
+        var text = Section(isRace ? "RACE" : "BROKEN", $"{message}\n{stack}") + Section("output", EndOf(output))
+            + Section("scenario", ControlledThreads.TracedScenario) + Story(failure, deciding);
+        return new WorkerFailure(message, failure.Seed, failure.FollowsFromSeed, text, schedule.Write(), schedule.Hash)
+        {
+            StackTrace = stack,
+            IsRace = isRace,
+            Page = PageWriter.Write(page with { Violations = [new PageViolation("", "", details, 1)] }),
+            Cause = page.Cause?.Text,
+        };
+    }
+
+    /// <summary>The message of a failure, without the name of the thread that it happened on.</summary>
+    public static string MessageOf(Broken broken) => broken.Exception switch
+    {
+        null => broken.Message,
+        DataRaceException race => $"data race: {race.Message}",
+        var thrown => MessageOf(thrown),
+    };
+
+    /// <summary>The type of an exception, and the beginning of its message.</summary>
+    public static string MessageOf(Exception thrown) => $"{TestFailedException.TypeNameOf(thrown)}: "
+        + (thrown.Message.Length > MaxMessageLength
+            ? $"{string.Concat(thrown.Message.EnumerateRunes().Take(MaxMessageLength))}…"
+            : thrown.Message);
+
+    /// <summary>
+    /// Leaves out the name of the test's method where its file and line follow: it is long, and known.
+    /// </summary>
+    private static TraceLine WithoutName(TraceLine line, string test)
+    {
+        var name = string.Join('.', test.Split('(')[0].Split('.', '+').TakeLast(2));
+        return line with { What = Regex.Replace(line.What, $@"{Regex.Escape(name)} \(([^()]+:\d+)\)", "$1") };
+    }
+
+    private static string EndOf(string output) => output.Split('\n') is { Length: > MaxOutputLines } lines
+        ? string.Join('\n', lines[^MaxOutputLines..].Prepend("… see the HTML report for the earlier output"))
+        : output;
+
+    /// <summary>The pauses and faults that shrinking has left, or else the step after a number of choices.</summary>
+    private static List<int> Deciding(SimulationFailure failure, int decidedAfter)
+    {
+        var lines = failure.Lines.SkipLast(1).Index().ToList();
+        var ofSearch = lines.FindAll(static line => line.Item.IsOfSearch);
+        return
+        [
+            .. (ofSearch.Count > 0 || decidedAfter == 0
+                ? ofSearch
+                : lines.Where(line => line.Item.Place.Choices >= decidedAfter).Take(1))
+                .Select(static line => line.Index),
+        ];
+    }
+
+    /// <summary>
+    /// The lines to tell of a story: first those that decide, then those that say what was used, then the nearest to
+    /// these and to the end. Each gap between them takes a line too.
+    /// </summary>
+    private static SortedSet<int> Told(IReadOnlyList<TraceLine> lines, List<int> deciding)
+    {
+        var count = lines.Count - 1;
+        SortedSet<int> told = [];
+
+        // What a machine does by itself, long before or after its fault, says little.
+        var subjects = deciding.Where(_ => ControlledThreads.Machines is null).Select(i => lines[i].Who).ToHashSet();
+        var byWeight = Enumerable.Range(0, count).OrderBy(i => (
+            !deciding.Contains(i),
+            !lines[i].What.Contains(StepUses.Separator, StringComparison.Ordinal),
+            !subjects.Contains(lines[i].Who),
+            deciding.Append(count).Min(line => Math.Abs(line - i))));
+        foreach (var i in count < MaxLines ? Enumerable.Range(0, count) : byWeight)
+        {
+            told.Add(i);
+            var gaps = told.Append(count).Count(line => line > 0 && !told.Contains(line - 1));
+            if (1 + told.Count + gaps > MaxLines)
+            {
+                told.Remove(i);
+            }
+        }
+
+        return told;
+    }
+
+    private static string Story(SimulationFailure failure, List<int> deciding)
+    {
+        var count = failure.Lines.Count - 1;
+        var text = new StringBuilder(
+            count == 0 ? "" : deciding.Count == 0 ? "trace\n" : "trace     > marks the steps that cause the failure\n");
+        var next = 0;
+        foreach (var i in Told(failure.Lines, deciding).Append(count))
+        {
+            text.Append(i == next ? "" : $"{Indent}… {i - next} more in the HTML report\n");
+            text.Append(i == count ? "" : $"  {(deciding.Contains(i) ? '>' : ' ')} {i + 1,3} {failure.Lines[i]}\n");
+            next = i + 1;
+        }
+
+        return text.ToString();
+    }
+}

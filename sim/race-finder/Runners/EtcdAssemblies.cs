@@ -1,0 +1,17 @@
+namespace Vigil.Sim.Control.Runners;
+
+/// <summary>Identifies the assemblies of the simulated etcd, in tests that use Vigil.Simulation.Etcd.</summary>
+/// <remarks>Its server is part of the simulated environment, and runs on the seams of the simulator.</remarks>
+/// <param name="tests">The path of the test assembly.</param>
+internal sealed class EtcdAssemblies(string tests)
+{
+    private readonly bool _isUsed =
+        File.Exists(Path.Combine(Path.GetDirectoryName(tests) ?? "", "Vigil.Simulation.Etcd.dll"));
+
+    /// <summary>Whether the server and the simulator must use the same copy of an assembly.</summary>
+    public bool IsShared(string name) => _isUsed && name is "Vigil.Seams" or "Grpc.Core.Api";
+
+    /// <summary>Whether an assembly belongs to the server, whose steps must not be preempted.</summary>
+    public bool IsServer(string name) => _isUsed && name is "Vigil.Harness" or "Vigil.Suites" or "Vigil.Model"
+        or "Vigil.Api" or "Vigil.Core" or "Vigil.Raft" or "Vigil.Storage" or "Vigil.Replica" or "Vigil.Server";
+}

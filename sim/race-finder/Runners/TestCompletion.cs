@@ -1,0 +1,46 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace Vigil.Sim.Control.Runners;
+
+/// <summary>Waits for the end of a test, whatever its method returns.</summary>
+internal static class TestCompletion
+{
+    private const string FSharpAsync = "Microsoft.FSharp.Control.FSharpAsync";
+
+    /// <summary>Runs a test, and waits for its end.</summary>
+    /// <param name="method">The test.</param>
+    /// <param name="run">Calls the method, and returns its result.</param>
+    public static Task AwaitAsync(MethodInfo method, Func<object?> run) =>
+        method.ReturnType == typeof(void) && method.IsDefined(typeof(AsyncStateMachineAttribute))
+            ? AsyncVoidContext.RunAsync(() => run())
+            : AwaitAsync(run());
+
+    /// <summary>Waits for the result of a method. A result that can't be awaited is ignored.</summary>
+    /// <exception cref="NotSupportedException">The result can be awaited, but its type is not supported.</exception>
+    public static async Task AwaitAsync(object? result)
+    {
+        if (result is ValueTask value)
+        {
+            await value;
+        }
+        else if ((result as Task ?? TaskOf(result)) is { } task)
+        {
+            await task;
+        }
+    }
+
+    private static Task? TaskOf(object? result)
+    {
+        var type = result?.GetType();
+        var kind = type is { IsGenericType: true } ? type.GetGenericTypeDefinition() : type;
+        return kind == typeof(ValueTask<>) ? type?.GetMethod("AsTask")?.Invoke(result, null) as Task
+
+            // By name, because each test assembly brings its own FSharp.Core. An F# async only runs when it is started.
+            : kind?.FullName == $"{FSharpAsync}`1"
+            ? kind.Assembly.GetType(FSharpAsync)?.GetMethod("StartAsTask")
+                ?.MakeGenericMethod(type?.GenericTypeArguments ?? []).Invoke(null, [result, null, null]) as Task
+            : type?.GetMethod(nameof(Task.GetAwaiter), []) is null ? null
+            : throw new NotSupportedException($"The test returns a {type}, which is not supported: return a Task.");
+    }
+}
