@@ -1,4 +1,4 @@
-# Merges the shards of deploy/kubernetes/sweep.yaml, which says how to run this Job. The Job fails if a law broke: its log
+# Merges the shards of deploy/kubernetes/sweep.yaml, which says how to run this Job. The Job fails if a property failed: its log
 # names the failures, and their schedules are in the volume.
 apiVersion: batch/v1
 kind: Job

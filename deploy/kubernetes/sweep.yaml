@@ -29,7 +29,7 @@ spec:
   completionMode: Indexed
   completions: 16
   parallelism: 16
-  # Retries are for lost nodes. A pod that finds a broken law succeeds.
+  # Retries are for lost nodes. A pod that finds a violated property succeeds.
   backoffLimit: 64
   template:
     metadata:

@@ -4,7 +4,7 @@
 #SBATCH --cpus-per-task=1
 #SBATCH --mem=2G
 #SBATCH --output=vigil-merge-%j.log
-# Merges the shards of deploy/slurm/sweep.sbatch, which says how to submit this job. The job fails if a law broke.
+# Merges the shards of deploy/slurm/sweep.sbatch, which says how to submit this job. The job fails if a property failed.
 set -euo pipefail
 
 : "${VIGIL_SWEEP:?set it to the folder of the sweep}"

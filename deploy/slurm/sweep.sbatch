@@ -27,7 +27,7 @@ if [ "$SLURM_ARRAY_TASK_MIN" != 1 ] || [ "$SLURM_ARRAY_TASK_MAX" != "$SLURM_ARRA
   exit 2
 fi
 
-# srun passes Slurm's signals to the simulator, which then saves its progress. Exit code 1 means a broken law, which the
+# srun passes Slurm's signals to the simulator, which then saves its progress. Exit code 1 means a violated property, which the
 # merge job reports; the task itself has succeeded.
 srun dotnet "$sim" sweep --shard "$SLURM_ARRAY_TASK_ID/$SLURM_ARRAY_TASK_COUNT" --out "$VIGIL_SWEEP" \
   -n "$VIGIL_EXECUTIONS" "$@" || [ $? -eq 1 ]

@@ -36,7 +36,7 @@ internal static class SearchOptions
         DefaultValueFactory = static _ => "1",
     };
 
-    public static readonly Option<string> Mutant = new("--mutant")
+    public static readonly Option<string> Mutant = new("--mutant", "--bug")
     {
         Description = "The name of a seeded bug to enable. The seeded bugs are in sim/mutants/patches.",
         DefaultValueFactory = static _ => "",

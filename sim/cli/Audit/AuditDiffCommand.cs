@@ -12,7 +12,7 @@ namespace Vigil.Sim.Cli.Audit;
 /// <summary><c>sim audit diff</c>: sends the same calls to two servers and compares the responses.</summary>
 internal static class AuditDiffCommand
 {
-    private static readonly Argument<string[]> Files = new("story")
+    private static readonly Argument<string[]> Files = new("file")
     {
         Description = "The script files to run (.story.json). By default, the command generates random scripts.",
         Arity = ArgumentArity.ZeroOrMore,

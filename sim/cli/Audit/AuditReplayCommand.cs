@@ -11,7 +11,7 @@ internal static class AuditReplayCommand
 {
     private const int LinesShown = 40;
 
-    private static readonly Argument<string[]> Files = new("story")
+    private static readonly Argument<string[]> Files = new("file")
     {
         Description = "The script files to run (.story.json).",
         Arity = ArgumentArity.OneOrMore,

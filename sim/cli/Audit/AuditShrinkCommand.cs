@@ -12,7 +12,7 @@ internal static class AuditShrinkCommand
     /// <summary>The number of initial runs in which the story must fail at least once.</summary>
     private const int FirstRuns = 6;
 
-    private static readonly Argument<string> PathArgument = new("story")
+    private static readonly Argument<string> PathArgument = new("file")
     {
         Description = "The script file to shrink (.story.json).",
     };

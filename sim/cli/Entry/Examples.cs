@@ -28,15 +28,15 @@ internal static class Examples
         ],
         ["explain"] = ["explain failures/RepeatAfterSync-*.schedule.json -o page.html"],
         ["merge"] = ["merge sweeps/one --out sweeps/one/merged.json", "merge sweeps/one --partial -w json"],
-        ["museum"] =
+        ["etcd-bugs"] =
         [
-            "museum --list", "museum --out museum", "museum --seeds 5 --exhibit 15220 18089 jetcd",
-            "museum --strategy Random Pct3 Surw -w json",
+            "etcd-bugs --list", "etcd-bugs --out museum", "etcd-bugs --seeds 5 --exhibit 15220 18089 jetcd",
+            "etcd-bugs --strategy Random Pct3 Surw -w json",
         ],
-        ["mutants"] =
+        ["bugs"] =
         [
-            "mutants --seeds 3", "mutants --mutant SplitRevision --strategy Random Pct3 Pos",
-            "mutants --seeds 1 --shrink", "mutants --refresh sim/mutants/schedules",
+            "bugs --seeds 3", "bugs --mutant SplitRevision --strategy Random Pct3 Pos",
+            "bugs --seeds 1 --shrink", "bugs --refresh sim/mutants/schedules",
         ],
         ["raft"] =
             ["raft", "raft -n 100000 --members 5 --strategy Pct3", "raft --mutants -n 1000", "raft --mutant VoteTwice"],

@@ -16,6 +16,10 @@ namespace Vigil.Sim.Cli.Entry;
 /// <summary>The root command.</summary>
 internal static class SimCommand
 {
+    /// <summary>The commands that measure Vigil and its simulator.</summary>
+    public static readonly IReadOnlyList<string> MaintainerCommands =
+        ["raft", "bugs", "etcd-bugs", "compare", "bench", "score"];
+
     private static readonly HelpPage Help = new(ThisProgram.Name, static command => command is RootCommand
         ? $"For the options and examples of a command: {ThisProgram.Name} <command> --help"
         : "");
@@ -66,14 +70,14 @@ internal static class SimCommand
     public static RootCommand Create()
     {
         var root = new RootCommand(
-            "Finds and replays race conditions in .NET tests, and runs the simulation of Vigil itself.")
+            "Runs the deterministic simulation of Vigil, and finds race conditions in your .NET tests.")
         {
-            TestCommand.Create(),
             RunCommand.Create(),
-            CheckCommand.Create(),
             ReplayCommand.Create(),
-            ShrinkCommand.Create(),
             ExplainCommand.Create(),
+            TestCommand.Create(),
+            CheckCommand.Create(),
+            ShrinkCommand.Create(),
             SweepCommand.Create(),
             MergeCommand.Create(),
             ExhaustCommand.Create(),
@@ -86,11 +90,11 @@ internal static class SimCommand
             AuditCommand.Create(),
             ScoreWorkerCommand.Create(),
         };
-        HelpPage.Group(root, "Your tests", "test", "run", "check", "replay", "explain");
-        HelpPage.Group(
-            root, "Vigil's simulation", "shrink", "sweep", "merge", "exhaust", "raft", "mutants", "museum", "compare",
-            "bench", "score");
+        HelpPage.Group(root, "Run and replay", "run", "replay", "explain");
+        HelpPage.Group(root, "Your tests", "test", "check");
+        HelpPage.Group(root, "Vigil's simulation", "shrink", "sweep", "merge", "exhaust");
         HelpPage.Group(root, "Servers", "audit");
+        HelpPage.Group(root, "For maintainers", [.. MaintainerCommands]);
         Examples.AddTo(root);
         Help.AddTo(root);
         root.SetAction(parsed => Help.Invoke(parsed));

@@ -21,7 +21,7 @@ internal static class ExhaustCommand
         HelpName = "name",
     };
 
-    private static readonly Option<string> Mutant = new("--mutant")
+    private static readonly Option<string> Mutant = new("--mutant", "--bug")
     {
         Description = "The name of a seeded bug to enable.",
         DefaultValueFactory = static _ => "",
@@ -48,7 +48,7 @@ internal static class ExhaustCommand
         HelpName = "count",
     };
 
-    private static readonly Option<bool> AllMutants = new("--mutants")
+    private static readonly Option<bool> AllMutants = new("--mutants", "--bugs")
     {
         Description = "Report which seeded bugs each scope finds, and how many executions or states that takes.",
     };

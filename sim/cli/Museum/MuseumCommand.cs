@@ -68,12 +68,13 @@ internal static class MuseumCommand
     public static Command Create()
     {
         var command = new Command(
-            "museum",
+            "etcd-bugs",
             "Reports how many executions it takes to find known etcd bugs. Each bug is imitated by a seeded bug in "
             + "Vigil, so the results measure Vigil's simulation, not etcd's own tests.")
         {
             SeedCount, Budget, Only, By, Out, List, Format,
         };
+        command.Aliases.Add("museum");
         command.Excludes(List, "has no effect with --list.", SeedCount, Budget, By, Out);
         command.SetAction(Run);
         return command;

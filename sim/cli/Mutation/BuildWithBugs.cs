@@ -10,7 +10,8 @@ namespace Vigil.Sim.Cli.Mutation;
 /// </summary>
 internal static partial class BuildWithBugs
 {
-    private static readonly string[] Commands = ["mutants", "museum"];
+    private static readonly string[] Commands = ["bugs", "mutants", "etcd-bugs", "museum"];
+    private static readonly string[] OptionPrefixes = ["--mutant", "--bug"];
 
     /// <summary>Whether this is the shipped build, and a command line needs another.</summary>
     public static bool IsNeededFor(IReadOnlyList<string> words) =>
@@ -38,8 +39,10 @@ internal static partial class BuildWithBugs
     /// <summary>Whether a command line switches bugs on, by itself or by the schedule of one.</summary>
     private static bool NeedsBugs(IReadOnlyList<string> words) => MutantSwitch.Find() is null
         && words is not ["score", ..] // Its --mutant option takes the key of a generated mutant.
-        && (words.Take(1).Intersect(Commands).Any()
-            || words.Any(static word => word.StartsWith("--mutant", StringComparison.Ordinal) || IsOfMutant(word)));
+        && (words.Take(1).Intersect(Commands).Any() || words.Any(static word => IsBugOption(word) || IsOfMutant(word)));
+
+    private static bool IsBugOption(string word) =>
+        Array.Exists(OptionPrefixes, prefix => word.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>Whether a word is the path of a schedule that names a bug, which its first lines do.</summary>
     private static bool IsOfMutant(string path)

@@ -50,7 +50,7 @@ internal static class MutantsCommand
         Description = "Measure only the seeded bugs of the suite Clusters.",
     };
 
-    private static readonly Option<string[]> Only = new("--mutant")
+    private static readonly Option<string[]> Only = new("--mutant", "--bug")
     {
         Description = "Measure only these seeded bugs. The default is all seeded bugs.",
         AllowMultipleArgumentsPerToken = true,
@@ -74,11 +74,12 @@ internal static class MutantsCommand
     public static Command Create()
     {
         var command = new Command(
-            "mutants",
+            "bugs",
             "Reports how many executions it takes to find each seeded bug.")
         {
             SeedCount, Budget, By, Shrinks, ShrinkBudget, OfClusters, Only, Keep, Refresh,
         };
+        command.Aliases.Add("mutants");
         command.Needs(Shrinks, "only has an effect with --shrink.", ShrinkBudget, Keep);
         command.Excludes(Only, "has no effect with --mutant.", OfClusters);
         command.Excludes(Refresh, "has no effect with --refresh.", SeedCount, Budget, By, Shrinks, OfClusters, Only);

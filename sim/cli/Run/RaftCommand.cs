@@ -17,7 +17,7 @@ internal static class RaftCommand
         HelpName = "count",
     };
 
-    private static readonly Option<string> Mutant = new("--mutant")
+    private static readonly Option<string> Mutant = new("--mutant", "--bug")
     {
         Description = "The name of a seeded Raft bug to enable. The output of --mutants lists the names.",
         DefaultValueFactory = static _ => "",
@@ -31,7 +31,7 @@ internal static class RaftCommand
             + "supported.",
     };
 
-    private static readonly Option<bool> Mutants = new("--mutants")
+    private static readonly Option<bool> Mutants = new("--mutants", "--bugs")
     {
         Description = "Report how many executions it takes to find each seeded Raft bug, as the median of ten "
             + "searches.",

@@ -37,15 +37,15 @@ internal static class RunCommand
 
     private static readonly Option<bool> Verbose = new("--verbose")
     {
-        Description = "Also print the coverage points, the checked properties, and an estimate of the unexplored "
-            + "behavior. With --guided, list the lines that were not covered.",
+        Description = "Also print the coverage points, the checked properties, Coyote's statistics, and an "
+            + "estimate of the unexplored behavior. With --guided, list the lines that were not covered.",
     };
 
     public static Command Create()
     {
         var command = new Command(
             "run",
-            "Searches a test assembly for race conditions, or runs Vigil's own simulation. With an assembly, each test "
+            "Runs Vigil's own simulation, or searches a test assembly for race conditions. With an assembly, each test "
             + "runs unmodified under many schedules. Without an assembly, the command simulates Vigil with generated "
             + "clients and faults. By default, 99% of these executions use one in-memory server, without Raft or a "
             + "disk, and 1% use a cluster of three members. To simulate other parts, use --members, --suite or "

@@ -20,6 +20,8 @@ internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> s
 
     private int Executions => _done.Sum(static part => part.Result.Executions);
 
+    private bool IsDefaultMix => searches.Count > 1;
+
     /// <summary>Saves, shrinks and prints the failure of a search.</summary>
     /// <param name="search">The search.</param>
     /// <param name="failure">The failing execution.</param>
@@ -57,6 +59,14 @@ internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> s
         var scheduler = result.Coyote is null ? "Vigil's scheduler" : "Coyote";
         return string.Create(
             CultureInfo.InvariantCulture, $"  {result.Executions,7:n0}  {system}, {workload}, under {scheduler}");
+    }
+
+    private static void PrintNextSteps()
+    {
+        Console.WriteLine();
+        Console.WriteLine("Next steps:");
+        Console.WriteLine($"  See a failure:       {ThisProgram.Name} run --mutant RepeatAfterSync");
+        Console.WriteLine($"  Simulate a cluster:  {ThisProgram.Name} run --members 3 -n 500");
     }
 
     private int Run(SuiteSearch search)
@@ -110,6 +120,10 @@ internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> s
             CultureInfo.InvariantCulture,
             $"All properties passed in {Executions:n0} executions{subject} ({strategies}, from seed 0x{loop.Seed:x}), "
             + $"{_sweep.Elapsed.TotalSeconds:n1} s. {repeated:n0} were run twice, with the same result."));
+        if (IsDefaultMix)
+        {
+            PrintNextSteps();
+        }
     }
 
     private void PrintSweep(Strategy strategy, TimeSpan cpu)
@@ -121,20 +135,20 @@ internal sealed class SearchRun(ParseResult parsed, IReadOnlyList<SuiteSearch> s
         }
 
         Console.Write(WorkSummary.Write(_sweep));
-        var stop = _sweep.ToStop(strategy);
         if (isVerbose)
         {
             SweepTables.Print(_sweep.Counts, _sweep.Coverage, _sweep.Elapsed, cpu, SweepTables.NothingBroken);
-            StopTable.Print(stop, _sweep.Elapsed, strategy);
-        }
-        else
-        {
-            StopTable.PrintChance(stop);
+            StopTable.Print(_sweep.ToStop(strategy), _sweep.Elapsed, strategy);
         }
     }
 
     private void PrintCoyote()
     {
+        if (IsDefaultMix && !isVerbose)
+        {
+            return;
+        }
+
         foreach (var line in _done.SelectMany(static part => part.Result.Coyote?.Lines ?? []))
         {
             Console.WriteLine($"Coyote: {line}");

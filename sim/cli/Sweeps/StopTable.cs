@@ -49,7 +49,7 @@ internal static class StopTable
     }
 
     /// <summary>Prints how likely a failure still is, if it can be said.</summary>
-    public static void PrintChance(SweepStop stop)
+    private static void PrintChance(SweepStop stop)
     {
         if (stop.FailureChanceMax is { } most)
         {
