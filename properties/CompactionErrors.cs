@@ -35,8 +35,7 @@ public sealed class CompactionErrors : GuaranteeTests
             && !watch.Items.OfType<WatchReconnected>().Any(resumed => resumed.Seq > created.Seq));
 
     /// <summary>
-    /// A compaction at a revision removes those below it. It has surely done so once it is acknowledged, and may have
-    /// from the moment of its request.
+    /// A compaction removes the revisions below its revision. It takes effect between its request and its response.
     /// </summary>
     /// <param name="history">The history to check.</param>
     /// <param name="isAppliedFor">Whether a watch's server has applied a compaction that was acknowledged.</param>
@@ -56,10 +55,11 @@ public sealed class CompactionErrors : GuaranteeTests
                 yield return $"{watch} began at a compacted revision, but did not get the error at once.";
             }
 
-            if (error is not null && !Compactions().Any(one => one.Revision == error.CompactRevision
-                && one.Revision > (delivered + 1 ?? start) && one.Call.Invoked < error.Seq))
+            if (error is not null && !Compactions().Any(compaction => compaction.Revision == error.CompactRevision
+                && compaction.Revision > (delivered + 1 ?? start) && compaction.Call.Invoked < error.Seq))
             {
-                yield return $"{watch} was told of a compaction at {error.CompactRevision}, but none concerns it.";
+                yield return $"{watch} reported compaction {error.CompactRevision}, "
+                    + "which removed no revision that it needed.";
             }
         }
 
@@ -74,12 +74,12 @@ public sealed class CompactionErrors : GuaranteeTests
         }
 
         IEnumerable<Operation> Acknowledged(long revision, long before) =>
-            from one in Compactions()
-            where one.Revision > revision && one.Call.Outcome.IsOk && one.Call.Returned < before
-            select one.Call;
+            from compaction in Compactions()
+            where compaction.Revision > revision && compaction.Call.Outcome.IsOk && compaction.Call.Returned < before
+            select compaction.Call;
 
         bool MayBeCompacted(long revision, long before) =>
-            Compactions().Any(one => one.Revision > revision && one.Call.Invoked < before);
+            Compactions().Any(compaction => compaction.Revision > revision && compaction.Call.Invoked < before);
 
         IEnumerable<(Operation Call, long Revision)> Compactions() =>
             from call in history.Operations
@@ -106,15 +106,15 @@ public sealed class CompactionErrors : GuaranteeTests
     [Fact]
     [Trait("Category", "Slow")]
     public Task Catches_a_watch_that_skips_compacted_history() =>
-        DeliberateBug.MustBeCaughtAsync("SkipCompacted", Under_Coyote, nameof(CheckCompactionErrors), maxSteps: 6);
+        SeededBug.MustBeCaughtAsync("SkipCompacted", Under_Coyote, nameof(CheckCompactionErrors), maxSteps: 6);
 
     [Fact]
     [Trait("Category", "Long")]
     public Task Catches_a_member_that_skips_compacted_history() =>
-        DeliberateBug.MustBeCaughtAsync("SkipCompacted", On_three_members, nameof(CheckOnCluster), maxSteps: 12);
+        SeededBug.MustBeCaughtAsync("SkipCompacted", On_three_members, nameof(CheckOnCluster), maxSteps: 12);
 
     [Fact]
     [Trait("Category", "Slow")]
-    public Task Catches_an_embedded_watch_that_skips_compacted_history() => DeliberateBug.MustBeCaughtAsync(
+    public Task Catches_an_embedded_watch_that_skips_compacted_history() => SeededBug.MustBeCaughtAsync(
         "SkipCompacted", Embedded_in_memory, nameof(CheckCompactionErrors), maxSteps: 6);
 }

@@ -86,20 +86,20 @@ public sealed class GapFreeWatches : GuaranteeTests
     [Fact]
     [Trait("Category", "Slow")]
     public Task Catches_a_client_that_resumes_from_now() =>
-        DeliberateBug.MustBeCaughtAsync("ResumeFromNow", Under_Coyote, nameof(CheckGapFree), maxSteps: 6);
+        SeededBug.MustBeCaughtAsync("ResumeFromNow", Under_Coyote, nameof(CheckGapFree), maxSteps: 6);
 
     [Fact]
     [Trait("Category", "Long")]
     public Task Catches_a_failover_that_leaves_a_gap() =>
-        DeliberateBug.MustBeCaughtAsync("ResumeFromNow", On_three_members, nameof(CheckGapFree), maxSteps: 12);
+        SeededBug.MustBeCaughtAsync("ResumeFromNow", On_three_members, nameof(CheckGapFree), maxSteps: 12);
 
     [Fact]
     [Trait("Category", "Slow")]
-    public Task Catches_an_embedded_watch_that_starts_late() => DeliberateBug.MustBeCaughtAsync(
+    public Task Catches_an_embedded_watch_that_starts_late() => SeededBug.MustBeCaughtAsync(
         "StartAtEnumeration", Embedded_in_memory, nameof(CheckGapFree), maxSteps: 6);
 
     [Fact]
     [Trait("Category", "Slow")]
-    public Task Catches_a_large_buffer_that_reorders_events() => DeliberateBug.MustBeCaughtAsync(
+    public Task Catches_a_large_buffer_that_reorders_events() => SeededBug.MustBeCaughtAsync(
         "GrowWrappedRing", In_large_cases, SequentialProperties.CheckName, maxSteps: 12);
 }

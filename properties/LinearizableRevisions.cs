@@ -88,15 +88,15 @@ public sealed class LinearizableRevisions : GuaranteeTests
     [Fact]
     [Trait("Category", "Slow")]
     public Task Catches_a_read_of_the_revision_before() =>
-        DeliberateBug.MustBeCaughtAsync("StaleRange", Under_Coyote, nameof(CheckLinearizable), maxSteps: 3);
+        SeededBug.MustBeCaughtAsync("StaleRange", Under_Coyote, nameof(CheckLinearizable), maxSteps: 3);
 
     [Fact]
     [Trait("Category", "Slow")]
-    public Task Catches_a_write_that_bypasses_the_WAL() => DeliberateBug.MustBeCaughtAsync(
+    public Task Catches_a_write_that_bypasses_the_WAL() => SeededBug.MustBeCaughtAsync(
         "BypassWal", Embedded_on_disk, nameof(CheckLinearizable), maxSteps: 6);
 
     [Fact]
     [Trait("Category", "Long")]
-    public Task Catches_a_member_that_serves_stale_reads() => DeliberateBug.MustBeCaughtAsync(
+    public Task Catches_a_member_that_serves_stale_reads() => SeededBug.MustBeCaughtAsync(
         "ReadWithoutIndex", On_three_members_in_a_long_search, nameof(CheckLinearizable), maxSteps: 12);
 }

@@ -27,9 +27,9 @@ public sealed class LastingFaultProperties
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Lasting_faults_in_a_long_search() => SuiteCatalog.LastingFaults.Check(executions: 600);
+    public void Failover_is_timely_in_a_long_search() => SuiteCatalog.LastingFaults.Check(executions: 600);
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Overload_in_a_long_search() => SuiteCatalog.Overload.Check(executions: 1_000);
+    public void A_healthy_client_is_served_in_a_long_search() => SuiteCatalog.Overload.Check(executions: 1_000);
 }

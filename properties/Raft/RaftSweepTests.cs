@@ -17,13 +17,13 @@ public sealed class RaftSweepTests(ITestOutputHelper output)
     [InlineData(3, 1_000, Strategy.Pct3)]
     [InlineData(3, 600, Strategy.Portfolio)]
     [Trait("Category", "Long")]
-    public void Every_Raft_law_holds_in_other_sweeps(int members, int executions, Strategy strategy) =>
-        Every_Raft_law_holds(members, executions, strategy);
+    public void Every_Raft_property_holds_in_other_sweeps(int members, int executions, Strategy strategy) =>
+        Every_Raft_property_holds(members, executions, strategy);
 
     [Theory]
     [InlineData(3, 4_000, Strategy.Random)]
     [Trait("Category", "Slow")]
-    public void Every_Raft_law_holds(int members, int executions, Strategy strategy)
+    public void Every_Raft_property_holds(int members, int executions, Strategy strategy)
     {
         var totals = new RaftTotals();
         var done = LawAsserts.Check(SetupOf(members), executions, strategy, totals.Add);
@@ -65,7 +65,7 @@ public sealed class RaftSweepTests(ITestOutputHelper output)
         Assert.Empty(Run(seed, members).Findings);
 
     [Fact]
-    public void Recording_the_story_does_not_change_the_execution()
+    public void Recording_the_trace_does_not_change_the_execution()
     {
         var quiet = Run(7);
         var kept = quiet.Setup.Run(new RandomWalk(7), new RunOptions(KeepsTrace: true));

@@ -19,7 +19,7 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
     private const int Cases = 200;
 
     [SeededProperty(MaxTest = Cases)]
-    public static Property Every_interleaving_keeps_the_laws() => Prop.ForAll(StoreCase.Arbitrary, test =>
+    public static Property Watches_are_gap_free_in_every_interleaving() => Prop.ForAll(StoreCase.Arbitrary, test =>
     {
         var found = Explore(test);
         return found.Verdict
@@ -51,7 +51,7 @@ public sealed class WatchesBetweenLocks(ITestOutputHelper output)
     [InlineData("CheckThenWait", "Deadlock", 2)]
     [InlineData("DropWhenBlocked", "Deadlock|Reliable", 3)]
     [InlineData("PassLaggingWatcher", "Reliable|Resumable", 5)]
-    public void A_deliberate_bug_is_caught_and_shrunk(string bug, string expected, int sizeMax)
+    public void A_seeded_bug_is_caught_and_shrunk(string bug, string expected, int sizeMax)
     {
         var failures = new List<Finding>();
         var property = Prop.ForAll(StoreCase.Arbitrary, test =>

@@ -13,19 +13,17 @@ using Vigil.Sim.Harness.Suites.Storage;
 using Vigil.Sim.Harness.Suites.Store;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
+using static Vigil.Sim.Harness.Suites.SuiteProperties;
 
 namespace Vigil.Sim.Harness.Suites;
 
 /// <summary>All suites. A suite that is listed here works with every command.</summary>
 internal static class SuiteCatalog
 {
-    /// <summary>The law that the system under test behaves as documented.</summary>
-    private const string Documented = nameof(Documented);
-
     private static readonly string[] RecipeLaws =
     [
-        "Held", "Current", "ExactlyOnce", "Exclusive", "Fenced", "FirstInFirstOut", "Observed", "Ordered", "Released",
-        "SameRange", "Serializable",
+        RecipeContract, "Current", "ExactlyOnce", "Exclusive", "Fenced", "FirstInFirstOut", "Observed", "Ordered",
+        "Released", "SameRange", "Serializable",
     ];
 
     /// <summary>One in-memory server, with clients and faults.</summary>
@@ -61,7 +59,7 @@ internal static class SuiteCatalog
     };
 
     /// <summary>The client library alone, against misbehaving servers.</summary>
-    public static TestSuite Client { get; } = new("Client", ClientTest.RunAsync, [Documented])
+    public static TestSuite Client { get; } = new("Client", ClientTest.RunAsync, [ClientContract])
     {
         GuidedShare = 50,
         Executions = 2_000,
@@ -97,7 +95,7 @@ internal static class SuiteCatalog
 
     /// <summary>Ranges that are streamed while other clients write.</summary>
     public static TestSuite RangeStreams { get; } = new(
-        "RangeStreams", RangeStreamTest.RunAsync, [Documented, "SameRange"])
+        "RangeStreams", RangeStreamTest.RunAsync, ["SameRange"])
     {
         GuidedShare = 1,
         Executions = 50,
@@ -105,7 +103,7 @@ internal static class SuiteCatalog
     };
 
     /// <summary>Operators who change members, alarms, leases and users while a member is away.</summary>
-    public static TestSuite Operators { get; } = new("Operators", OperatorTest.RunAsync, [Documented])
+    public static TestSuite Operators { get; } = new("Operators", OperatorTest.RunAsync, [ChangesReplicated])
     {
         GuidedShare = 3,
         Executions = 50,
@@ -113,7 +111,7 @@ internal static class SuiteCatalog
     };
 
     /// <summary>One server and the model, with requests generated from the schema.</summary>
-    public static TestSuite Requests { get; } = new("Requests", RequestTest.RunAsync, [Documented])
+    public static TestSuite Requests { get; } = new("Requests", RequestTest.RunAsync, [MatchesModel])
     {
         GuidedShare = 30,
         Executions = 500,
@@ -122,7 +120,7 @@ internal static class SuiteCatalog
     };
 
     /// <summary>The store alone and the model, with other calls interleaved.</summary>
-    public static TestSuite Store { get; } = new("Store", StoreTest.RunAsync, [Documented])
+    public static TestSuite Store { get; } = new("Store", StoreTest.RunAsync, [MatchesModel])
     {
         GuidedShare = 130,
         Executions = 1_000,
@@ -131,7 +129,7 @@ internal static class SuiteCatalog
     };
 
     /// <summary>A cluster and the model, with the procedures of the guides for operators.</summary>
-    public static TestSuite Procedures { get; } = new("Procedures", ProcedureTest.RunAsync, [Documented])
+    public static TestSuite Procedures { get; } = new("Procedures", ProcedureTest.RunAsync, [MatchesModel])
     {
         GuidedShare = 16,
         Executions = 300,
@@ -149,7 +147,7 @@ internal static class SuiteCatalog
     };
 
     /// <summary>One member, at and beyond each of its limits.</summary>
-    public static TestSuite Limits { get; } = new("Limits", LimitTest.RunAsync, [Documented])
+    public static TestSuite Limits { get; } = new("Limits", LimitTest.RunAsync, [LimitsExact])
     {
         GuidedShare = 2,
         Executions = 50,
@@ -159,7 +157,7 @@ internal static class SuiteCatalog
 
     /// <summary>The embedded store, in memory and on a disk with crashes.</summary>
     public static TestSuite Embedded { get; } = new(
-        "Embedded", EmbeddedTest.RunAsync, [Documented, LongLivedStore.Reopens, RetentionTest.Bounded])
+        "Embedded", EmbeddedTest.RunAsync, [MatchesModel, LongLivedStore.Reopens, RetentionTest.Bounded])
     {
         GuidedShare = 40,
         Executions = 500,
@@ -189,7 +187,8 @@ internal static class SuiteCatalog
     };
 
     /// <summary>Clusters in which one fault is never healed.</summary>
-    public static TestSuite LastingFaults { get; } = new("LastingFaults", LastingFaultTest.RunAsync, [Documented])
+    public static TestSuite LastingFaults { get; } = new(
+        "LastingFaults", LastingFaultTest.RunAsync, [SurvivesLastingFault])
     {
         GuidedShare = 6,
         Executions = 100,
@@ -199,7 +198,7 @@ internal static class SuiteCatalog
     };
 
     /// <summary>Members with little memory, under floods of writes and with slow or stalled clients.</summary>
-    public static TestSuite Overload { get; } = new("Overload", OverloadTest.RunAsync, [Documented])
+    public static TestSuite Overload { get; } = new("Overload", OverloadTest.RunAsync, [SurvivesOverload])
     {
         GuidedShare = 4,
         Executions = 100,

@@ -82,7 +82,7 @@ internal sealed record TestSuite(string Name, Func<SimWorld, Task> Test, IReadOn
             _ when Laws.Contains(broken.Key) => (broken.Key, broken.Message[$"{broken.Key}: ".Length..]),
             _ => (OwnLaws[0], broken.Message),
         };
-        var described = OwnLaws.Contains(law) ? null : Law.All.FirstOrDefault(known => known.Name == law);
-        return new Finding(law, message, described?.Guarantee ?? "") { Key = broken.Key };
+        var general = OwnLaws.Contains(law) ? null : Law.All.FirstOrDefault(known => known.Name == law);
+        return new Finding(law, message, general?.Guarantee ?? SuiteProperties.Guarantees[law]) { Key = broken.Key };
     }
 }

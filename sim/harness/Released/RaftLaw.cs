@@ -66,8 +66,8 @@ public sealed class RaftLaw
         + "the others elect a leader and commit entries.");
 
     /// <summary>No unnecessary messages are sent.</summary>
-    public static RaftLaw Thrift { get; } = new(
-        nameof(Thrift),
+    public static RaftLaw NoRedundantMessages { get; } = new(
+        nameof(NoRedundantMessages),
         "Once all faults are healed, a new leader finds where a log matches after at most one rejection per term, and "
         + "sends only missing entries; members that agree exchange only heartbeats.");
 
@@ -79,9 +79,12 @@ public sealed class RaftLaw
     public static IReadOnlyList<RaftLaw> All { get; } =
     [
         ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety, TermMonotonic,
-        NothingAcknowledgedLost, LinearizableReads, Convergence, Available, Thrift,
+        NothingAcknowledgedLost, LinearizableReads, Convergence, Available, NoRedundantMessages,
         InvariantHeld, Validity,
     ];
+
+    /// <summary>The former name of <see cref="NoRedundantMessages"/>.</summary>
+    public static RaftLaw Thrift => NoRedundantMessages;
 
     /// <summary>A single word, for tables.</summary>
     public string Name { get; }

@@ -22,7 +22,7 @@ internal sealed class RaftCluster : IEntropy
         Scope = scope;
         Network = new RaftNetwork(laneOf);
         Oracle = new RaftOracle(() => Steps, law => Log($"BROKEN  {law}", law));
-        MessageBudget = new MessageBudget(what => Oracle.Broken(RaftLaw.Thrift, what));
+        MessageBudget = new MessageBudget(what => Oracle.Broken(RaftLaw.NoRedundantMessages, what));
         Proposals = new ProposalCheck(what => Oracle.Broken(RaftLaw.Validity, what));
         Settings = RaftSettings.Draw(choices, scope.Focus);
     }

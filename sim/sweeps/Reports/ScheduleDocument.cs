@@ -55,9 +55,10 @@ internal static class ScheduleDocument
 
         var recorded = ScheduleFile.Read<StoredSetup>(text);
         var setup = recorded.Setup;
+        var suite = ReadSuite(setup);
         var schedule = new Schedule
         {
-            Suite = ReadSuite(setup),
+            Suite = suite,
             Scope = setup.Scope,
             Members = setup.Members,
             Workload = setup.Workload,
@@ -68,7 +69,7 @@ internal static class ScheduleDocument
             Choices = recorded.Choices,
             IsCompact = recorded.IsCompact,
             Hash = recorded.Hash,
-            Law = recorded.Message,
+            Law = SuiteProperties.CurrentName(recorded.Message, suite),
             Seed = recorded.Seed,
             Strategy = recorded.Strategy,
             Order = recorded.Order,

@@ -121,7 +121,9 @@ public sealed class ReleasedTests
         {
             if (!word.StartsWith('-'))
             {
-                if (command.Subcommands.FirstOrDefault(one => one.Name == word) is not { } subcommand)
+                var subcommand = command.Subcommands
+                    .FirstOrDefault(one => one.Name == word || one.Aliases.Contains(word));
+                if (subcommand is null)
                 {
                     return $"{line}: there is no {word}";
                 }

@@ -183,8 +183,8 @@ public sealed class Law
         + "sends no request more often than its options allow.");
 
     /// <summary>Watches that can share a server watch do.</summary>
-    public static Law Shares { get; } = new(
-        nameof(Shares),
+    public static Law WatchesShared { get; } = new(
+        nameof(WatchesShared),
         "A client that merges watches uses one server watch where the range of one watch covers the range of another, "
         + "and nowhere else.");
 
@@ -206,8 +206,9 @@ public sealed class Law
         "Members that have applied the same entries hold the same keys, history, leases, alarms and members.");
 
     /// <summary>The peer port accepts only members.</summary>
-    public static Law Proven { get; } = new(
-        nameof(Proven), "Members that share a secret reject callers without that secret at their peer ports.");
+    public static Law PeersAuthenticated { get; } = new(
+        nameof(PeersAuthenticated),
+        "Members that share a secret reject callers without that secret at their peer ports.");
 
     /// <summary>No message can crash a member.</summary>
     public static Law Refused { get; } = new(
@@ -243,9 +244,16 @@ public sealed class Law
         LinearizableRevisions, Ordered, Unique, Reliable, Atomic, Resumable, Bookmarkable, Filtered, Faithful,
         PrevKvRight, IsCreateRight, NothingBelowStart, CompactionError, StateRebuilt, CursorKept, LeaseKept, LeaseEnds,
         MemoryBounded, ReadsUnlocked, MemoryFreed, HistoryKept, QuotaKept, HashRight, Reported, Compatible, NotStarved,
-        AnsweredInOrder, ProgressNotified, Answered, InTime, BacksOff, Shares, Available, Convergence, MembersAgree,
-        Proven, Refused, NoLeak, InvariantHeld, StartsWithData, Timely, Contained, Served, JoinsWithData,
+        AnsweredInOrder, ProgressNotified, Answered, InTime, BacksOff, WatchesShared, Available, Convergence,
+        MembersAgree, PeersAuthenticated, Refused, NoLeak, InvariantHeld, StartsWithData, Timely, Contained, Served,
+        JoinsWithData,
     ];
+
+    /// <summary>The former name of <see cref="WatchesShared"/>.</summary>
+    public static Law Shares => WatchesShared;
+
+    /// <summary>The former name of <see cref="PeersAuthenticated"/>.</summary>
+    public static Law Proven => PeersAuthenticated;
 
     /// <summary>A single word, for tables and file names.</summary>
     public string Name { get; }
@@ -255,4 +263,12 @@ public sealed class Law
 
     /// <summary>Returns the name.</summary>
     public override string ToString() => Name;
+
+    /// <summary>Translates a name that a released build used in files and arguments.</summary>
+    internal static string CurrentName(string name) => name switch
+    {
+        nameof(Shares) => WatchesShared.Name,
+        nameof(Proven) => PeersAuthenticated.Name,
+        _ => name,
+    };
 }

@@ -47,7 +47,7 @@ internal sealed class SharingProbe(
         if (had != needed)
         {
             fail(
-                Law.Shares,
+                Law.WatchesShared,
                 $"{client.Process.Name} watches {RangeOf(first)} and {RangeOf(second)} with {had} watches at the "
                 + $"server, but needs only {needed}.");
         }

@@ -170,7 +170,7 @@ internal sealed class ClusterHost : IServers
     public bool HasSecret => _plan.Secret is not null;
 
     /// <summary>Reports that a member served a caller without the secret.</summary>
-    public void ReportUnprovenCall(string what) => _plan.OnBroken(Law.Proven, what);
+    public void ReportUnprovenCall(string what) => _plan.OnBroken(Law.PeersAuthenticated, what);
 
     /// <summary>Reports that a member accepted a message that no correct member sends.</summary>
     public void ReportAcceptedForgery(string what) => _plan.OnBroken(Law.Refused, what);

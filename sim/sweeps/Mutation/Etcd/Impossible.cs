@@ -10,7 +10,7 @@ internal sealed record Impossible(string Key, string Title, string Reason)
     public static IReadOnlyList<Impossible> All { get; } =
     [
         new("14571", "members diverged after authentication was enabled",
-            "Users and permissions have a simulation of their own. `AuthLaws` finds this bug there, "
+            "Users and permissions have a simulation of their own. `AuthProperties` finds this bug there, "
             + "as the seeded bug ForgetRights."),
         new("21683", "permissions were bypassed in nested transactions and through prev_kv",
             "Like the previous bug: SkipNested, SkipPrevOfPut and SkipPrevOfDelete."),

@@ -9,7 +9,7 @@ namespace Vigil.Properties.Auth;
 /// Every request is permitted or refused according to its user's permissions at that moment, and all members have the
 /// same users.
 /// </summary>
-public sealed class AuthLaws
+public sealed class AuthProperties
 {
     [Fact]
     [Trait("Category", "Slow")]
@@ -17,7 +17,7 @@ public sealed class AuthLaws
 
     [Fact]
     [Trait("Category", "Long")]
-    public void They_are_so_in_a_long_search() => Check(SuiteCatalog.Auth, executions: 300);
+    public void Permissions_are_enforced_in_a_long_search() => Check(SuiteCatalog.Auth, executions: 300);
 
     [Fact]
     [Trait("Category", "Slow")]
@@ -26,14 +26,15 @@ public sealed class AuthLaws
 
     [Fact]
     [Trait("Category", "Long")]
-    public void They_do_in_a_long_search() => Check(SuiteCatalog.Users, executions: 500);
+    public void Users_and_permissions_match_the_model_in_a_long_search() =>
+        Check(SuiteCatalog.Users, executions: 500);
 
     [Fact]
     public void A_joining_member_serves_no_earlier_keys_or_permissions() => CheckJoins(executions: 40);
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Joining_members_in_a_long_search() => CheckJoins(executions: 1_000);
+    public void A_joining_member_serves_nothing_stale_in_a_long_search() => CheckJoins(executions: 1_000);
 
     private static void CheckJoins(int executions)
     {

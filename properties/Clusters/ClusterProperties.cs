@@ -15,22 +15,22 @@ namespace Vigil.Properties.Clusters;
 /// <summary>
 /// The laws of the whole system for clusters of 1, 3 and 5 members with disks, and with all kinds of faults.
 /// </summary>
-public sealed class ClusterLaws(ITestOutputHelper output)
+public sealed class ClusterProperties(ITestOutputHelper output)
 {
     private const int Cases = 25;
     private const int Schedules = 3;
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Every_law_holds_on_clusters_in_a_long_search() => CheckSweep(900, Strategy.Random);
+    public void Every_property_holds_on_clusters_in_a_long_search() => CheckSweep(900, Strategy.Random);
 
     [Fact]
     [Trait("Category", "Slow")]
-    public void Every_law_holds_on_clusters_under_Coyote() => CheckSweep(20, Strategy.CoyoteRandom);
+    public void Every_property_holds_on_clusters_under_Coyote() => CheckSweep(20, Strategy.CoyoteRandom);
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Every_law_holds_on_clusters_under_Coyote_in_a_long_search() => CheckSweep(150, Strategy.CoyoteRandom);
+    public void Every_property_holds_on_clusters_under_Coyote_in_a_long_search() => CheckSweep(150, Strategy.CoyoteRandom);
 
     /// <summary>Ordered, Unique, Reliable, Resumable, Bookmarkable: whichever member serves or leads.</summary>
     [SeededProperty(MaxTest = Cases)]

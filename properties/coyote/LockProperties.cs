@@ -8,13 +8,13 @@ using Xunit.Abstractions;
 namespace Vigil.Properties.Coyote;
 
 /// <summary>Interleavings at the store's locks, explored by Coyote in rewritten assemblies.</summary>
-public sealed class LockLaws(ITestOutputHelper output)
+public sealed class LockProperties(ITestOutputHelper output)
 {
     [Fact]
     public void Store_and_tests_are_rewritten_by_Coyote()
     {
         Assert.True(RewritingEngine.IsAssemblyRewritten(typeof(WatchableStore).Assembly));
-        Assert.True(RewritingEngine.IsAssemblyRewritten(typeof(LockLaws).Assembly));
+        Assert.True(RewritingEngine.IsAssemblyRewritten(typeof(LockProperties).Assembly));
     }
 
     [SeededProperty(MaxTest = Search.Searches)]

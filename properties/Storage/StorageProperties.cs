@@ -6,7 +6,7 @@ using Xunit;
 namespace Vigil.Properties.Storage;
 
 /// <summary>Whatever crashes and disks do, exactly the acknowledged writes are recovered.</summary>
-public sealed class StorageLaws
+public sealed class StorageProperties
 {
     [Fact]
     [Trait("Category", "Slow")]

@@ -6,7 +6,7 @@ using Xunit;
 namespace Vigil.Properties.Support;
 
 /// <summary>Shows that a property can fail.</summary>
-internal static class DeliberateBug
+internal static class SeededBug
 {
     /// <summary>Fails unless a property catches a deliberate bug, and FsCheck shrinks the case.</summary>
     /// <param name="bug">The name of a patch in <c>sim/mutants/patches</c>.</param>

@@ -12,7 +12,7 @@ namespace Vigil.Properties.Store;
 /// After a compaction, a store holds exactly the versions that can still be read or delivered, and nothing of those
 /// that they replaced.
 /// </summary>
-public sealed class CompactionLaws
+public sealed class CompactionProperties
 {
     private const int ValueBytes = 1 << 20;
 

@@ -9,11 +9,11 @@ namespace Vigil.Properties.Serve;
 
 /// <summary>Three times <c>vigil serve</c>, from its <c>Main</c>, with Kestrel, files and the real client.</summary>
 /// <remarks>Threads switch only where they wait, since the recorder of the history is not thread-safe.</remarks>
-public sealed class ServeLaws(ITestOutputHelper output)
+public sealed class ServeProperties(ITestOutputHelper output)
 {
     [Simulated(Escalates = false, Executions = 3)]
     [Trait("Category", "Slow")]
-    public Task Every_law_holds(SimWorld world) => ServeExecution.RunAsync(world);
+    public Task Every_property_holds(SimWorld world) => ServeExecution.RunAsync(world);
 
     /// <summary>Unlike the faults of a workload, these faults can take a majority of the members down.</summary>
     [Simulated(Escalates = false, Executions = 100, Seconds = 1800)]

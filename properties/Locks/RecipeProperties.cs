@@ -10,7 +10,7 @@ using Xunit;
 namespace Vigil.Properties.Locks;
 
 /// <summary>The client library's recipes keep their guarantees whatever fails.</summary>
-public sealed class RecipeLaws
+public sealed class RecipeProperties
 {
     [Fact]
     [Trait("Category", "Long")]

@@ -12,7 +12,7 @@ namespace Vigil.Properties.Clusters;
 /// plausible ones in clusters with a peer secret.
 /// </summary>
 [Trait("Category", "Long")]
-public sealed class HostileLaws
+public sealed class HostilePeerProperties
 {
     private const int Executions = 300;
 
@@ -21,7 +21,7 @@ public sealed class HostileLaws
     [InlineData(100, false)]
     [InlineData(0, true)]
     [InlineData(100, true)]
-    public void An_attacker_at_the_peer_port_breaks_no_law(int secretPercent, bool amongOthers)
+    public void An_attacker_at_the_peer_port_violates_no_property(int secretPercent, bool amongOthers)
     {
         var scope = DeliberateBugs.ScopeFor("TrustRoles") with { PeerSecretPercent = secretPercent };
         var faults = amongOthers

@@ -7,7 +7,7 @@ using Xunit;
 namespace Vigil.Properties.Client;
 
 /// <summary>Caches, recipes and watches never stay stale in silence.</summary>
-public sealed class FreshnessLaws
+public sealed class FreshnessProperties
 {
     [Fact]
     public void Consumers_of_a_partitioned_member_catch_up_or_are_notified() =>

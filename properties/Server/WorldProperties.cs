@@ -11,7 +11,7 @@ using Xunit;
 namespace Vigil.Properties.Server;
 
 /// <summary>The workloads of the sweeps as tests of the library that users get.</summary>
-public sealed class WorldLaws
+public sealed class WorldProperties
 {
     private static readonly WorkloadScope Server = new() { Added = AdditionShares.Dense };
     private static readonly WorkloadScope Clusters = WorkloadScope.Clusters with { Added = AdditionShares.Dense };

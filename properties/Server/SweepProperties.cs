@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 namespace Vigil.Properties.Server;
 
 /// <summary>Long sweeps over generated workloads: every law holds, and every situation of interest occurs.</summary>
-public sealed class SweepLaws(ITestOutputHelper output)
+public sealed class SweepProperties(ITestOutputHelper output)
 {
     [Fact]
     public void Every_property_holds_in_a_short_search() => CheckSweep(3_000, Strategy.Random);
@@ -17,11 +17,11 @@ public sealed class SweepLaws(ITestOutputHelper output)
     /// <summary>The README's first command, which the gate runs, includes the first third of this sweep.</summary>
     [Fact]
     [Trait("Category", "Long")]
-    public void Every_law_holds() => CheckSweep(10_000, Strategy.Random);
+    public void Every_property_holds() => CheckSweep(10_000, Strategy.Random);
 
     [Fact]
     [Trait("Category", "Slow")]
-    public void Every_law_holds_under_Coyote() => CheckSweep(300, Strategy.CoyoteRandom);
+    public void Every_property_holds_under_Coyote() => CheckSweep(300, Strategy.CoyoteRandom);
 
     [Theory]
     [InlineData(Strategy.CoyoteRandom)]
@@ -30,7 +30,7 @@ public sealed class SweepLaws(ITestOutputHelper output)
     [InlineData(Strategy.CoyoteDelayBounding)]
     [InlineData(Strategy.CoyoteQLearning)]
     [Trait("Category", "Long")]
-    public void Every_law_holds_under_each_strategy_of_Coyote(Strategy strategy) => CheckSweep(1_500, strategy);
+    public void Every_property_holds_under_each_strategy_of_Coyote(Strategy strategy) => CheckSweep(1_500, strategy);
 
     private void CheckSweep(int executions, Strategy strategy) => LawAsserts.CheckSweep(
         SuiteCatalog.Server,

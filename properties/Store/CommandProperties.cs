@@ -12,7 +12,7 @@ namespace Vigil.Properties.Store;
 /// The binary format of commands round-trips and rejects invalid bytes, and stores that apply the same commands
 /// agree.
 /// </summary>
-public sealed class CommandLaws
+public sealed class CommandProperties
 {
     private static readonly Arbitrary<Case<StoreCommand>> Command = Cases(RandomCommands.Command);
 
@@ -31,7 +31,7 @@ public sealed class CommandLaws
     });
 
     [SeededProperty(MaxTest = 200)]
-    public Property Truncated_or_extended_commands_are_refused_with_the_offset() => Prop.ForAll(Command, test =>
+    public Property Truncated_or_extended_commands_are_rejected_with_the_offset() => Prop.ForAll(Command, test =>
     {
         var bytes = CommandFormat.Write(test.Value);
         for (var length = 0; length < bytes.Length; length++)
@@ -67,7 +67,7 @@ public sealed class CommandLaws
     }
 
     [Fact]
-    public void Excessively_nested_transactions_are_refused()
+    public void Excessively_nested_transactions_are_rejected()
     {
         Op op = new TxnOp([], [], []);
         for (var i = 0; i < 100_000; i++)

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace Vigil.Properties.Coyote;
 
 /// <summary>Interleavings at the locks of a node's mailbox and waiters.</summary>
-public sealed class NodeLaws(ITestOutputHelper output)
+public sealed class NodeProperties(ITestOutputHelper output)
 {
     [SeededProperty(MaxTest = Search.Searches)]
     [Trait("Category", "Slow")]

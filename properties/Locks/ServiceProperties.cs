@@ -6,7 +6,7 @@ using Xunit;
 namespace Vigil.Properties.Locks;
 
 /// <summary>The services that the sweeps don't call keep their guarantees whatever fails.</summary>
-public sealed class ServiceLaws
+public sealed class ServiceProperties
 {
     [Fact]
     [Trait("Category", "Slow")]

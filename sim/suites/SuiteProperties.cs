@@ -1,0 +1,69 @@
+using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Clusters;
+using Vigil.Sim.Harness.Suites.Auth;
+using Vigil.Sim.Harness.Suites.Embedded;
+using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Sim.Harness.Suites.Recipes;
+
+namespace Vigil.Sim.Harness.Suites;
+
+/// <summary>The properties that only some suites check, with their guarantees.</summary>
+internal static class SuiteProperties
+{
+    /// <summary>The property of the suites that compare each response with a model.</summary>
+    public const string MatchesModel = nameof(MatchesModel);
+
+    /// <summary>The property of the <c>Client</c> suite.</summary>
+    public const string ClientContract = nameof(ClientContract);
+
+    /// <summary>The checks of locks and recipes that have no property of their own.</summary>
+    public const string RecipeContract = nameof(RecipeContract);
+
+    /// <summary>The property of the <c>Operators</c> suite.</summary>
+    public const string ChangesReplicated = nameof(ChangesReplicated);
+
+    /// <summary>The property of the <c>Limits</c> suite.</summary>
+    public const string LimitsExact = nameof(LimitsExact);
+
+    /// <summary>The checks of the <c>LastingFaults</c> suite that have no property of their own.</summary>
+    public const string SurvivesLastingFault = nameof(SurvivesLastingFault);
+
+    /// <summary>The checks of the <c>Overload</c> suite that have no property of their own.</summary>
+    public const string SurvivesOverload = nameof(SurvivesOverload);
+
+    /// <summary>The guarantee of each property, by its name.</summary>
+    public static IReadOnlyDictionary<string, string> Guarantees { get; } = new Dictionary<string, string>
+    {
+        [MatchesModel] = "Every response and every change of state matches the suite's model.",
+        [ClientContract] = "The client library behaves as documented, however its servers misbehave.",
+        [RecipeContract] = "Each call of a lock, an election or another recipe has its documented result.",
+        [ChangesReplicated] = "Every member applies the changes of members, leases, alarms and users.",
+        [LimitsExact] = "A request within a limit is served, and a request beyond the limit is rejected.",
+        [SurvivesLastingFault] = "While a fault persists, the healthy members give correct responses.",
+        [SurvivesOverload] = "An overloaded member gives correct responses, and recovers when the load ends.",
+        [UserTest.Authorized] = "A request is served exactly when its user has permission at that moment.",
+        [FreshnessTest.Fresh] = "A consumer catches up with the store, or learns that its data is stale.",
+        [LongLivedStore.Reopens] = "An embedded store reopens within the memory and disk in which it ran.",
+        [RetentionTest.Bounded] = "With retention, an embedded store's history and disk use stay bounded.",
+        [VigilCluster.Progress] = "Without faults, no call fails or hangs, and no caller waits for a free resource.",
+        ["Current"] = "A cache catches up with the store.",
+        ["ExactlyOnce"] = "Every item of a queue is taken once.",
+        ["Exclusive"] = "A lock, an election or a semaphore never has more owners than allowed.",
+        ["Fenced"] = "Each new owner has a higher fencing token.",
+        ["FirstInFirstOut"] = "The oldest item of a queue is taken first.",
+        ["Observed"] = "An observer of an election sees the values that its leaders proclaimed.",
+        ["Ordered"] = "An observer of an election sees each value once and in order.",
+        ["Recovered"] = "A start recovers every acknowledged write, or names the damage and changes nothing.",
+        ["Released"] = "No claim, barrier or lease outlasts its release.",
+        ["SameRange"] = "The parts of a streamed range add up to one read.",
+        ["Serializable"] = "The commits of transactional memory are serializable.",
+    };
+
+    /// <summary>Translates the name of a property in a schedule file of a released build.</summary>
+    public static string CurrentName(string name, Suite suite) => name switch
+    {
+        "Documented" or "Held" when suite is TestSuite test => test.OwnLaws[0],
+        nameof(RaftLaw.Thrift) => RaftLaw.NoRedundantMessages.Name,
+        _ => Law.CurrentName(name),
+    };
+}
