@@ -65,8 +65,6 @@ internal sealed class GetSyntax : IRequestSyntax
         }
     }
 
-    public bool IsCountOnly(ParseResult parsed) => parsed.GetValue(_countOnly);
-
     public bool IsValueOnly(ParseResult parsed) => parsed.GetValue(_valueOnly);
 
     public RequestOp Read(ParseResult parsed, Terminal terminal)

@@ -1,5 +1,6 @@
 using Vigil.Raft;
 using Vigil.Sim.Harness.Suites.Raft;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Raft;

@@ -3,6 +3,7 @@ using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies.Exhaust;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Exhaust;

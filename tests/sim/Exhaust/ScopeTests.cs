@@ -2,6 +2,7 @@ using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies.Exhaust;
+using Vigil.Tests.Support;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Exhaust;

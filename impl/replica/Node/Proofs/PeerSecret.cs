@@ -10,9 +10,6 @@ internal sealed class PeerSecret
     /// <summary>The minimum length in bytes, so that the secret can't be guessed.</summary>
     public const int MinBytes = 16;
 
-    /// <summary>The size of a proof in bytes: HMAC-SHA256.</summary>
-    public const int ProofBytes = HMACSHA256.HashSizeInBytes;
-
     private readonly byte[] _key;
 
     /// <summary>Creates a secret from a copy of the bytes.</summary>

@@ -49,9 +49,6 @@ internal sealed class Mutex
     /// <summary>Wakes the first thread that waits for a pulse, if there is one.</summary>
     public async Task PulseAsync() => await Do(() => Wake(_sleepers, most: 1));
 
-    /// <summary>Wakes all threads that wait for a pulse.</summary>
-    public async Task PulseAllAsync() => await Do(() => Wake(_sleepers, most: int.MaxValue));
-
     private static void Wake(List<TaskCompletionSource> waiting, int most)
     {
         var woken = waiting.Take(most).ToArray();

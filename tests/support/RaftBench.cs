@@ -1,8 +1,9 @@
 using System.Text;
 using Vigil.Raft;
 using Vigil.Seams;
+using Vigil.Sim.Harness.Suites.Raft;
 
-namespace Vigil.Sim.Harness.Suites.Raft;
+namespace Vigil.Tests.Support;
 
 /// <summary>A Raft cluster that only does what it is told, for tests and stories.</summary>
 /// <remarks>

@@ -1,7 +1,7 @@
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Scheduling;
 
-namespace Vigil.Sim.Strategies.Exhaust;
+namespace Vigil.Tests.Support;
 
 /// <summary>Chooses steps uniformly at random; all other choices are 0, as in an exhaustive search.</summary>
 internal sealed class RandomOrder(ulong seed) : IChooser
