@@ -18,9 +18,16 @@ internal static class Budget
     /// <summary>The deliberate bug that properties run with; empty for none.</summary>
     public static string Mutant { get; } = Environment.GetEnvironmentVariable(TestVariables.Mutant) ?? "";
 
+    private static ulong Multiplier => ReadNumber(TestVariables.Scale) switch
+    {
+        null => 1,
+        { } factor and >= 1 and <= 10_000 => factor,
+        _ => throw new InvalidOperationException($"{TestVariables.Scale} must be a whole number from 1 to 10000."),
+    };
+
     public static SweepOptions Scale(SweepOptions options)
     {
-        var executions = ReadNumber(TestVariables.Executions) ?? (ulong)options.Executions;
+        var executions = ReadNumber(TestVariables.Executions) ?? ((ulong)options.Executions * Multiplier);
         var seed = MovedSeed ?? options.Seed;
         var seconds = ReadNumber(TestVariables.Seconds);
         var (shard, shards) = ReadShard();
@@ -47,7 +54,7 @@ internal static class Budget
     public static int SchedulesFor(int usual) =>
         ReadNumber(TestVariables.Executions) is { } executions
             ? (int)Math.Clamp((double)usual * executions / 10_000, 1, 1_000_000)
-            : usual;
+            : usual * (int)Multiplier;
 
     /// <summary>The variables besides the seed that repeat a run of a property, each as NAME=value.</summary>
     /// <param name="mutant">The deliberate bug that is switched on; empty for none.</param>
@@ -56,6 +63,7 @@ internal static class Budget
         string[] variables =
         [
             $"{TestVariables.Executions}={ReadNumber(TestVariables.Executions)}",
+            $"{TestVariables.Scale}={ReadNumber(TestVariables.Scale)}",
             $"{TestVariables.Mutant}={mutant}",
         ];
         return [.. variables.Where(static one => !one.EndsWith('='))];

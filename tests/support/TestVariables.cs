@@ -7,8 +7,13 @@ internal static class TestVariables
     public const string Seed = "VIGIL_SIM_SEED";
 
     /// <summary>
-    /// The number of executions in each sweep. It also scales the schedules of each FsCheck case: 10000 keeps their
-    /// number, and 20000 doubles it.
+    /// A multiplier, such as <c>10</c>, for the executions of each sweep and for the schedules of each FsCheck case.
+    /// </summary>
+    public const string Scale = "VIGIL_SIM_SCALE";
+
+    /// <summary>
+    /// A fixed number of executions for each sweep, however expensive the sweep is. It also multiplies the schedules of
+    /// each FsCheck case by its value divided by 10,000. It overrides <c>VIGIL_SIM_SCALE</c>.
     /// </summary>
     public const string Executions = "VIGIL_SIM_EXECUTIONS";
 
