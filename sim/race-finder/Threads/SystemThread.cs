@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using System.Text;
 using Microsoft.Win32.SafeHandles;
 
 namespace Vigil.Sim.Control;
@@ -18,18 +19,30 @@ internal abstract partial class SystemThread
 
     private sealed partial class LinuxThread : SystemThread
     {
-        private readonly int _id = GetThreadId();
+        private const int MaxLinkBytes = 64;
+
+        private readonly string _folder = FindFolder();
 
         public override void AwaitExit()
         {
-            while (Access($"/proc/self/task/{_id}", mode: 0) == 0)
+            while (Access(_folder, mode: 0) == 0)
             {
                 _ = Yield();
             }
         }
 
-        [LibraryImport("libc", EntryPoint = "gettid")]
-        private static partial int GetThreadId();
+        /// <summary>Finds the thread's folder without <c>gettid</c>, which glibc has only from version 2.30.</summary>
+        private static string FindFolder()
+        {
+            Span<byte> target = stackalloc byte[MaxLinkBytes];
+            var length = ReadLink("/proc/thread-self", target, target.Length);
+            return length > 0
+                ? $"/proc/{Encoding.ASCII.GetString(target[..(int)length])}"
+                : throw new IOException("/proc/thread-self can't be read. Mount /proc to use the race finder.");
+        }
+
+        [LibraryImport("libc", EntryPoint = "readlink", StringMarshalling = StringMarshalling.Utf8)]
+        private static partial nint ReadLink(string path, Span<byte> target, nint size);
 
         [LibraryImport("libc", EntryPoint = "access", StringMarshalling = StringMarshalling.Utf8)]
         private static partial int Access(string path, int mode);
