@@ -19,6 +19,9 @@ internal sealed class ControlledFramework
 
     private ControlledFramework(string root) => Root = root;
 
+    /// <summary>The platform in the name of a copy's folder.</summary>
+    public static string Platform => RuntimeInformation.RuntimeIdentifier;
+
     /// <summary>The root folder, for DOTNET_ROOT.</summary>
     public string Root { get; }
 
@@ -79,6 +82,7 @@ internal sealed class ControlledFramework
                 }
 
                 await MakeAsync(runtime, root, precompiles, onStep, stop);
+                UnusedFrameworks.Delete(cache, runtime, TimeProvider.System.GetUtcNow(), onStep);
             }
 
             return new ControlledFramework(root);
@@ -96,7 +100,7 @@ internal sealed class ControlledFramework
     /// The folder of the framework in a cache: a different one for each release of .NET and of the hooks.
     /// </summary>
     internal static string RootIn(string cache, InstalledRuntime runtime) =>
-        Path.Combine(cache, $"{runtime.Version}-{RuntimeInformation.RuntimeIdentifier}-{Release(runtime)}");
+        Path.Combine(cache, $"{runtime.Version}-{Platform}-{Release(runtime)}");
 
     /// <summary>Identifies the hooks, and the installation that the framework links to.</summary>
     private static string Release(InstalledRuntime runtime)
