@@ -66,11 +66,53 @@ internal abstract class PropertyTestCaseBase : XunitTestCase
             var timer = new ExecutionTimer();
             var withLog = Array.ConvertAll(
                 ConstructorArguments, value => value is TestOutputHelper or Func<TestOutputHelper> ? log : value);
-            await aggregator.RunAsync(
-                () => timer.AggregateAsync(() => TestCase.RunPropertyAsync(TestMethod, withLog, log, aggregator)));
+            var entered = new Stack<BeforeAfterTestAttribute>();
+            await aggregator.RunAsync(() => timer.AggregateAsync(() =>
+            {
+                foreach (var attribute in FindBeforeAfterAttributes())
+                {
+                    attribute.Before(TestMethod);
+                    entered.Push(attribute);
+                }
+
+                return WithinTimeoutAsync(() => TestCase.RunPropertyAsync(TestMethod, withLog, log, aggregator));
+            }));
+            foreach (var attribute in entered)
+            {
+                aggregator.Run(() => attribute.After(TestMethod));
+            }
+
             var output = log.Output;
             log.Uninitialize();
             return Tuple.Create(timer.Total, output);
+        }
+
+        /// <summary>Lists the attributes that surround all executions of the property, in the order of xunit.</summary>
+        private IEnumerable<BeforeAfterTestAttribute> FindBeforeAfterAttributes()
+        {
+            var collection = TestCase.TestMethod.TestClass.TestCollection.CollectionDefinition?.ToRuntimeType();
+            ICustomAttributeProvider?[] scopes = [collection, TestClass, TestMethod, TestClass.Assembly];
+            return scopes
+                .SelectMany(static scope => scope?.GetCustomAttributes(typeof(BeforeAfterTestAttribute), true) ?? [])
+                .Cast<BeforeAfterTestAttribute>();
+        }
+
+        /// <summary>Fails after the test's timeout. As in xunit, the abandoned test isn't stopped.</summary>
+        private async Task WithinTimeoutAsync(Func<Task> run)
+        {
+            if (TestCase.Timeout <= 0)
+            {
+                await run();
+                return;
+            }
+
+            var running = Task.Run(run);
+            if (await Task.WhenAny(running, Task.Delay(TestCase.Timeout)) != running)
+            {
+                throw new TestTimeoutException(TestCase.Timeout);
+            }
+
+            await running;
         }
     }
 }
