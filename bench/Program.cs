@@ -6,9 +6,6 @@ switch (args)
 {
     case ["versus", .. var rest]:
         return await VersusCommand.RunAsync(rest);
-    case ["floor", .. var flags]:
-        await FloorServer.RunAsync(flags);
-        return 0;
     case ["durable", .. var rest]:
         return await DurableCommand.RunAsync(rest);
     case ["budget", var vigil] when File.Exists(vigil):

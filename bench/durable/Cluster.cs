@@ -56,14 +56,6 @@ internal sealed class Cluster : IDisposable
     public static Cluster OfVigilWith(Plan plan, IReadOnlyList<string> variables) =>
         new(plan.Folder, members: 1, ["env", .. variables, "dotnet", plan.Vigil, "serve"], []);
 
-    /// <summary>Starts a <see cref="Versus.FloorServer"/> with the runtime settings of Vigil.</summary>
-    public static Cluster OfFloor(Plan plan)
-    {
-        var settings = Path.ChangeExtension(plan.Vigil, ".runtimeconfig.json");
-        string[] command = ["dotnet", "exec", "--runtimeconfig", settings, typeof(Cluster).Assembly.Location, "floor"];
-        return new(plan.Folder, members: 1, command, []);
-    }
-
     /// <summary>Starts etcd members.</summary>
     public static Cluster OfEtcd(Plan plan, int members, params IReadOnlyList<string> flags) =>
         new(plan.Folder, members, ["etcd"], flags);

@@ -14,9 +14,6 @@ internal sealed record NamedLoad(string Name, Func<Loads, Task<Figure>> RunAsync
 {
     /// <summary>Whether a higher <see cref="Figure.Value"/> is better.</summary>
     public bool IsRate { get; init; } = true;
-
-    /// <summary>Whether the <see cref="FloorServer"/> can serve the load.</summary>
-    public bool HasFloor { get; init; }
 }
 
 /// <summary>The loads for one server, with values of 256 bytes, through the stubs of gRPC and 10 connections.</summary>
@@ -50,7 +47,7 @@ internal sealed class Loads(Durable.Server server) : IDisposable
     public void Dispose() => Array.ForEach(_channels, channel => channel.Dispose());
 
     private static NamedLoad FanOut(string name, int streams, int watchersEach, int puts) =>
-        new(name, loads => loads.FanOutAsync(streams, watchersEach, puts)) { HasFloor = true };
+        new(name, loads => loads.FanOutAsync(streams, watchersEach, puts));
 
     private static ByteString KeyOf(string text) => ByteString.CopyFromUtf8(text);
 

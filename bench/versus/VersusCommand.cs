@@ -20,22 +20,17 @@ internal static class VersusCommand
 
         var plan = Plan.Of(args[0], args.Length > 1 ? int.Parse(args[1], CultureInfo.InvariantCulture) : 3);
         using Cluster vigil = Cluster.OfVigil(plan, members: 1), etcd = Cluster.OfEtcd(plan, members: 1);
-        using var floor = Cluster.OfFloor(plan);
-        await Task.WhenAll(vigil.AwaitAsync(), etcd.AwaitAsync(), Cluster.ListenAsync(floor.Members[0]));
-        using Loads ours = new(vigil.Members[0]), theirs = new(etcd.Members[0]), bare = new(floor.Members[0]);
-        var floorRows = new List<string>();
+        await Task.WhenAll(vigil.AwaitAsync(), etcd.AwaitAsync());
+        using Loads ours = new(vigil.Members[0]), theirs = new(etcd.Members[0]);
         Console.WriteLine("| load | Vigil | etcd | ratio | Vigil, µs each | etcd, µs each | ratio |");
         Console.WriteLine("| --- | ---: | ---: | ---: | ---: | ---: | ---: |");
         foreach (var load in
             Loads.All.Where(load => args.Length < 3 || load.Name.Contains(args[2], StringComparison.Ordinal)))
         {
-            var rounds = new List<(Figure Vigil, Figure Etcd, Figure Floor)>();
+            var rounds = new List<(Figure Vigil, Figure Etcd)>();
             while (rounds.Count < 2 + plan.Rounds)
             {
-                rounds.Add((
-                    await load.RunAsync(ours),
-                    await load.RunAsync(theirs),
-                    load.HasFloor ? await load.RunAsync(bare) : default));
+                rounds.Add((await load.RunAsync(ours), await load.RunAsync(theirs)));
             }
 
             // The first two warm the servers and the client.
@@ -47,19 +42,6 @@ internal static class VersusCommand
             var costs = rounds.ConvertAll(round => round.Vigil.Cost);
             var toEtcd = Comparison.Cells(costs, rounds.ConvertAll(round => round.Etcd.Cost), isMoreBetter: false);
             Console.WriteLine($"| {load.Name} | {values} | {toEtcd} |");
-            if (load.HasFloor)
-            {
-                var toFloor = Comparison.Cells(costs, rounds.ConvertAll(round => round.Floor.Cost), isMoreBetter: true);
-                floorRows.Add($"| {load.Name} | {toFloor} |");
-            }
-        }
-
-        if (floorRows.Count > 0)
-        {
-            Console.WriteLine();
-            Console.WriteLine("| load | Vigil, µs each | floor, µs each | times the floor |");
-            Console.WriteLine("| --- | ---: | ---: | ---: |");
-            floorRows.ForEach(Console.WriteLine);
         }
 
         return 0;

@@ -13,8 +13,13 @@
 #   job=$(sbatch --parsable --array=1-64 deploy/slurm/sweep.sbatch)
 #   sbatch --dependency=afterok:$job deploy/slurm/merge.sbatch
 #
-# If a task was killed or ran out of time, submit both jobs again: finished shards end at once, and others continue. Add
-# options of the sweep, such as --seed, after sweep.sbatch.
+# Every node needs the .NET 10 runtime. Add options of the sweep, such as --seed, after sweep.sbatch. The result is in
+# vigil-merge-<job>.log and merged.json.
+#
+# If a task is killed, Slurm shows DependencyNeverSatisfied for the merge job. Cancel that job, and submit both jobs
+# again: finished shards end at once, and the other shards continue.
+#
+# deploy/slurm/prove tests these steps on one node. Several nodes with a network file system haven't been tested.
 set -euo pipefail
 
 : "${VIGIL_SWEEP:?set it to the folder of the sweep}"
@@ -27,7 +32,7 @@ if [ "$SLURM_ARRAY_TASK_MIN" != 1 ] || [ "$SLURM_ARRAY_TASK_MAX" != "$SLURM_ARRA
   exit 2
 fi
 
-# srun passes Slurm's signals to the simulator, which then saves its progress. Exit code 1 means a violated property, which the
-# merge job reports; the task itself has succeeded.
+# srun passes Slurm's signals to the simulator, which then saves its progress. Exit code 1 means a violated property,
+# which the merge job reports; the task itself has succeeded.
 srun dotnet "$sim" sweep --shard "$SLURM_ARRAY_TASK_ID/$SLURM_ARRAY_TASK_COUNT" --out "$VIGIL_SWEEP" \
   -n "$VIGIL_EXECUTIONS" "$@" || [ $? -eq 1 ]

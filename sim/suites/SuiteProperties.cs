@@ -52,10 +52,10 @@ internal static class SuiteProperties
         ["Fenced"] = "Each new owner has a higher fencing token.",
         ["FirstInFirstOut"] = "The oldest item of a queue is taken first.",
         ["Observed"] = "An observer of an election sees the values that its leaders proclaimed.",
-        ["Ordered"] = "An observer of an election sees each value once and in order.",
+        ["Ordered"] = "An observer or another stream of a recipe reports each value once and in order.",
         ["Recovered"] = "A start recovers every acknowledged write, or names the damage and changes nothing.",
         ["Released"] = "No claim, barrier or lease outlasts its release.",
-        ["SameRange"] = "The parts of a streamed range add up to one read.",
+        ["SameRange"] = "A streamed or cached range equals one read at its revision.",
         ["Serializable"] = "The commits of transactional memory are serializable.",
     };
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using Vigil.Cli;
 using Vigil.Sim.Cli;
 using Vigil.Sim.Cli.Entry;
 using Vigil.Sim.Framework;
@@ -25,15 +26,22 @@ internal static partial class CommandReference
     public static string Generate()
     {
         var root = SimCommand.Create();
-        string[] commands = [.. ListCommands(root).Select(command => SimCommand.PathOf(command).Trim())];
+        var commands = ListCommands(root).ToLookup(command => SimCommand.MaintainerCommands.Contains(command.Name));
+        string[] names = [.. commands[false].Select(command => SimCommand.PathOf(command).Trim())];
+        var shared = FindSharedOptions(names.Select(name => ReadHelp(root, name)));
         string[] blocks =
         [
             $"<!-- Generated from the code. To update this page, run: {UpdateCommand} -->",
             $"# {Tool} reference",
             $"This page lists the commands, exit codes and environment variables of `{Tool}`. In a clone of the "
                 + $"repository,\n`dotnet run --project sim --` is equivalent to `{Tool}`.",
-            "Commands: " + string.Join(", ", commands.Select(name => $"[{name}](#{name.Replace(' ', '-')})")),
-            .. commands.SelectMany(name => DescribeCommand(root, name)),
+            "Commands: " + string.Join(", ", names.Select(name => $"[{name}](#{name.Replace(' ', '-')})")),
+            .. names.SelectMany(name => DescribeCommand(name, ReadHelp(root, name), shared)),
+            "## Shared options",
+            FormatTable("Option", shared),
+            "## Commands for maintainers",
+            $"For the options of these commands, run `{Tool} <command> --help`.",
+            FormatTable("Command", commands[true].Select(Summarize)),
             "## Exit codes",
             ListConstants("Code", typeof(ExitCodes)),
             "## Environment variables",
@@ -49,11 +57,40 @@ internal static partial class CommandReference
         .Where(command => !command.Hidden)
         .SelectMany(command => ListCommands(command).Prepend(command));
 
+    private static (string Name, string Description) Summarize(Command command) =>
+        (command.Name, HelpPage.FirstClause(command.Description ?? ""));
+
+    /// <summary>Finds the options of several commands. If their meanings differ, the most common is shared.</summary>
+    private static List<(string Name, string Description)> FindSharedOptions(IEnumerable<string> helps) =>
+    [
+        .. helps.SelectMany(help => help.Split('\n'))
+            .Where(line => line.StartsWith("  -", StringComparison.Ordinal))
+            .CountBy(SplitRow)
+            .Where(row => row.Value > 1)
+            .OrderByDescending(row => row.Value)
+            .Select(row => row.Key)
+            .DistinctBy(row => row.Name)
+            .OrderBy(row => LongName(row.Name), StringComparer.Ordinal),
+    ];
+
+    private static string LongName(string label) =>
+        label.Split([' ', ',']).First(word => word.StartsWith("--", StringComparison.Ordinal));
+
+    /// <summary>Formats a table of the help. Shared options are only named.</summary>
+    private static string FormatRows(string title, string[] lines, List<(string Name, string Description)> shared)
+    {
+        var rows = lines.Select(SplitRow).ToLookup(shared.Contains);
+        var sharedNames = string.Join(", ", rows[true].Select(row => $"`{LongName(row.Name)}`"));
+        var own = FormatTable(title, rows[false]);
+        return rows.Contains(true) ? $"{own}\n| {sharedNames} | See [shared options](#shared-options). |" : own;
+    }
+
     /// <summary>Converts each paragraph of a command's help to Markdown.</summary>
-    private static IEnumerable<string> DescribeCommand(RootCommand root, string name)
+    private static IEnumerable<string> DescribeCommand(
+        string name, string help, List<(string Name, string Description)> shared)
     {
         yield return $"## {name}";
-        foreach (var paragraph in ReadHelp(root, name).Split("\n\n"))
+        foreach (var paragraph in help.Split("\n\n"))
         {
             yield return paragraph.Split('\n') switch
             {
@@ -61,8 +98,7 @@ internal static partial class CommandReference
                     $"```text\n{usage[UsageLabel.Length..]}\n```",
                 ["Examples:", .. var examples] =>
                     $"Examples:\n\n```console\n{string.Join('\n', examples.Select(line => line.Trim()))}\n```",
-                [var title, .. var rows] when title.EndsWith(':') =>
-                    FormatTable(title.TrimEnd(':'), rows.Select(SplitRow)),
+                [var title, .. var rows] when title.EndsWith(':') => FormatRows(title.TrimEnd(':'), rows, shared),
                 _ => Escape(paragraph),
             };
         }
@@ -91,7 +127,7 @@ internal static partial class CommandReference
     private static string FormatTable(string title, IEnumerable<(string Name, string Description)> rows)
     {
         var lines = rows.Select(row => $"| `{EscapePipes(row.Name)}` | {EscapePipes(Escape(row.Description))} |");
-        return $"| {title} | Description |\n| --- | --- |\n{string.Join('\n', lines)}";
+        return string.Join('\n', [$"| {title} | Description |", "| --- | --- |", .. lines]);
     }
 
     /// <summary>Escapes the characters that Markdown would interpret, except in code spans.</summary>

@@ -7,7 +7,21 @@ using Xunit.Abstractions;
 
 namespace Vigil.Tests.Etcd;
 
-/// <summary>The bugs in dotnet-etcd's own reconnects that docs/results/other-packages.md lists.</summary>
+/// <summary>Three bugs in the watch reconnects of dotnet-etcd 10.0.0 and 11.0.0.</summary>
+/// <remarks>
+/// <para>
+/// A watch stops without an error. If a stream fails before its response headers arrive, reading it can throw
+/// TaskCanceledException. Watcher.ProcessWatchResponses takes that for its own cancellation, and doesn't reconnect.
+/// </para>
+/// <para>
+/// A reconnect loses the watch's metadata, such as hasleader or a token. WatchManager.HandleConnectionFailure opens the
+/// new stream without headers.
+/// </para>
+/// <para>
+/// A watch that the server canceled for a compaction resumes after a gap. WatchManager keeps the canceled watch and
+/// registers it again, unless the program calls CancelWatch.
+/// </para>
+/// </remarks>
 public sealed class DotnetEtcdTests(ITestOutputHelper output)
 {
     [Theory]

@@ -82,7 +82,7 @@ public sealed class StoredScheduleTests
     {
         if (StoredSchedule.FindProblem(schedule) is { } problem)
         {
-            Assert.Fail($"{problem}\nTo record it again: dotnet run --project sim -- mutants --refresh {folder}");
+            Assert.Fail($"{problem}\nTo record it again: dotnet run --project sim -- bugs --refresh {folder}");
         }
     }
 }

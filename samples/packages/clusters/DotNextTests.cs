@@ -8,14 +8,48 @@ public sealed class DotNextTests
 {
     private static readonly string[] Members = ["http://a", "http://b", "http://c"];
 
+    /// <summary>Fails with 6.12.1: a follower stays behind after a lost response to a snapshot.</summary>
+    /// <remarks>
+    /// <para>
+    /// Cause, in release 6.4.0: RaftCluster.InstallSnapshotAsync rejects a snapshot whose index is already committed.
+    /// The leader then selects the same snapshot again, until it takes a newer snapshot. To reproduce this without the
+    /// simulation, abort the connection of the first InstallSnapshot request after it has been handled.
+    /// </para>
+    /// <para>
+    /// Proposed fix (untested): acknowledge such a snapshot, and reset the election timer.
+    /// </para>
+    /// </remarks>
     [Simulated]
     public Task Reads_are_fresh_during_partitions(SimWorld world) =>
         RunAsync(world, readsMeanwhile: true, new DisturbanceOptions { Patterns = FaultPatterns.All });
 
+    /// <summary>Fails with 6.12.1: a read barrier on a follower misses an acknowledged write.</summary>
+    /// <remarks>
+    /// <para>
+    /// Cause: RaftCluster.SynchronizeAsync returns LastCommittedEntryIndex as soon as the member is the leader. A new
+    /// leader knows the commit index only after it has committed an entry of its own term. This hasn't been reproduced
+    /// outside the simulation.
+    /// </para>
+    /// <para>
+    /// Proposed fix (untested): take LastEntryIndex and await ForceReplicationAsync, as the leader's barrier does.
+    /// </para>
+    /// </remarks>
     [Simulated]
     public Task Reads_are_fresh_after_one_kill(SimWorld world) =>
         RunAsync(world, readsMeanwhile: true, new DisturbanceOptions { Kinds = Disturbances.Restart, FaultsMax = 1 });
 
+    /// <summary>Fails with 6.12.1: the crash of one follower loses an acknowledged write.</summary>
+    /// <remarks>
+    /// <para>
+    /// Cause: WriteAheadLog reads the end of the log from a checkpoint file that a background task writes.
+    /// RaftCluster.AppendEntriesAsync doesn't wait for that task. A follower can therefore acknowledge an entry,
+    /// restart without it, and win an election. This hasn't been reproduced outside the simulation.
+    /// </para>
+    /// <para>
+    /// Proposed fix (untested): wait for the checkpoint before a follower responds, and before a leader counts itself
+    /// toward the majority.
+    /// </para>
+    /// </remarks>
     [Simulated]
     public Task No_write_is_lost_while_a_majority_lives(SimWorld world) => RunAsync(
         world,

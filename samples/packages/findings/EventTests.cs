@@ -4,6 +4,17 @@ using Xunit;
 namespace Vigil.Samples.Packages.Findings;
 
 /// <summary>DotNext.Threading 6.12.2: a wait for something that has already happened may never end.</summary>
+/// <remarks>
+/// <para>
+/// Cause, in release 6.4.0: a canceled waiter stays in the queue until its caller has observed the result. While the
+/// queue isn't empty, TryAcquire admits no caller, because RequiresEmptyQueue is true by default. Removing the canceled
+/// waiter calls DrainWaitQueue, which these three classes don't override.
+/// </para>
+/// <para>
+/// Proposed fix (untested): set RequiresEmptyQueue to false for the event and the countdown. For the counter, whose
+/// waiters compete, override DrainWaitQueue, as the locks do.
+/// </para>
+/// </remarks>
 public class EventTests
 {
     [Fact]

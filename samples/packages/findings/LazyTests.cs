@@ -4,6 +4,17 @@ using Xunit;
 namespace Vigil.Samples.Packages.Findings;
 
 /// <summary>DotNext.Threading 6.12.2: if the first caller gives up, all others are canceled, too.</summary>
+/// <remarks>
+/// <para>
+/// Cause, in AsyncLazy.cs of release 6.4.0: the factory starts with the first caller's token (line 92), and the other
+/// callers wait for the same task (line 119). The documentation says that a canceled task is restarted, which is true
+/// only for later callers. This behavior might be intended.
+/// </para>
+/// <para>
+/// Proposed fix: retry in a waiting caller whose own token isn't canceled. Alternatively, cancel the factory only when
+/// no caller is waiting.
+/// </para>
+/// </remarks>
 public class LazyTests
 {
     [Fact]

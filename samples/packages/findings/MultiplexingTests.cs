@@ -4,6 +4,17 @@ using Xunit;
 namespace Vigil.Samples.Packages.Findings;
 
 /// <summary>Nerdbank.Streams 2.14.411: disposing a stream frees a frame that is still being processed.</summary>
+/// <remarks>
+/// <para>
+/// Cause: ReadStreamAsync releases readingSemaphore while the frame is still a slice of the reader's buffer.
+/// V2Formatter.DisposeAsync then disposes the reader, which recycles the buffer. ReadStreamAsync deserializes the
+/// recycled bytes, and Completion faults with an ArgumentOutOfRangeException. The race finder also found this bug in
+/// the package's own test Backpressure_SmallReadsStillMakeProgress.
+/// </para>
+/// <para>
+/// Proposed fix (untested): dispose the reader after ReadStreamAsync has finished.
+/// </para>
+/// </remarks>
 public class MultiplexingTests
 {
     [Fact]

@@ -4,6 +4,19 @@ using Xunit;
 namespace Vigil.Samples.Packages.Findings;
 
 /// <summary>Proto.Actor 1.8.0: the response to a canceled request is delivered to the next caller.</summary>
+/// <remarks>
+/// <para>
+/// Cause, in SharedFuture.cs after release 1.6.0: a response finds its request's slot (line 120). A cancellation then
+/// frees the slot (line 163), and the next request takes it (line 287). Only now does the response read
+/// CompletionSource (line 127). SendSystemMessage and Cancel have the same order of steps. A wrong response also
+/// occurred in a loop on an unmodified runtime. https://github.com/asynkron/protoactor-dotnet/issues/1967 might have
+/// the same cause.
+/// </para>
+/// <para>
+/// Proposed fix (untested): read CompletionSource first, then compare the request's number, and then complete the
+/// source that was read.
+/// </para>
+/// </remarks>
 public class RequestTests
 {
     [Fact]

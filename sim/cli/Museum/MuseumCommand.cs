@@ -141,7 +141,7 @@ internal static class MuseumCommand
         format is not ("simple" or "json") ? $"--write-out: '{format}' is neither simple nor json."
         : seeds < 1 || budget < 1 ? "--seeds and --executions must be at least 1."
         : strategies.Any(Searches.OfCoyote.Contains)
-            ? "--strategy: this command does not support Coyote's strategies. Use the `mutants` command."
+            ? "--strategy: this command does not support Coyote's strategies. Use the `bugs` command."
         : Array.Find(keys, key => KnownEtcdBugs.Find(key) is null) is { } unknown
             ? $"--exhibit: there is no '{unknown}'. Choose one of: "
                 + $"{string.Join(", ", KnownEtcdBugs.All.Select(exhibit => exhibit.Key))}."

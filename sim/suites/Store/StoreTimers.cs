@@ -1,7 +1,6 @@
 using Vigil.Core;
 using Vigil.Model;
 using Vigil.Sim.Harness.Checks.Oracle;
-using Vigil.Sim.Harness.Suites.Requests;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
 

@@ -27,18 +27,17 @@ public sealed class BugHeaderTests
         StringComparison.Ordinal);
 
     [Fact]
-    public void The_docs_list_each_bug_of_etcd_once()
+    public void Each_bug_of_etcd_has_its_own_name_and_a_known_property()
     {
-        var rows = File.ReadLines(Path.Combine(Repository.Root, "docs", "results", "etcd-bugs.md"))
-            .Where(line => line.StartsWith("| `", StringComparison.Ordinal))
-            .Select(line => line.Split('|', StringSplitOptions.TrimEntries)).ToArray();
         Assert.Distinct(KnownEtcdBugs.All.Select(bug => bug.Key).Concat(Impossible.All.Select(bug => bug.Key)));
-        Assert.Equal(KnownEtcdBugs.All.Select(bug => $"`{bug.Key}`"), rows.Select(cells => cells[1]));
         Assert.All(
-            KnownEtcdBugs.All.Zip(rows),
-            row => Assert.Contains(row.First.Title, row.Second[2], StringComparison.Ordinal));
-        Assert.All(
-            rows.SelectMany(cells => cells[4].Split(", ")),
+            KnownEtcdBugs.All.SelectMany(bug => bug.Mutant.Laws),
             law => Assert.Contains(law, Law.All.Select(one => one.Name)));
     }
+
+    [Fact]
+    public void The_docs_state_the_number_of_bugs_of_etcd() => Assert.Contains(
+        $"Of the seeded bugs, {KnownEtcdBugs.All.Count} imitate",
+        File.ReadAllText(Path.Combine(Repository.Root, "docs", "results", "detection.md")),
+        StringComparison.Ordinal);
 }
