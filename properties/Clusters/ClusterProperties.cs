@@ -30,7 +30,8 @@ public sealed class ClusterProperties(ITestOutputHelper output)
 
     [Fact]
     [Trait("Category", "Long")]
-    public void Every_property_holds_on_clusters_under_Coyote_in_a_long_search() => CheckSweep(150, Strategy.CoyoteRandom);
+    public void Every_property_holds_on_clusters_under_Coyote_in_a_long_search() =>
+        CheckSweep(150, Strategy.CoyoteRandom);
 
     /// <summary>Ordered, Unique, Reliable, Resumable, Bookmarkable: whichever member serves or leads.</summary>
     [SeededProperty(MaxTest = Cases)]

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
-using Vigil.Cli;
 using Vigil.Sim.Cli;
 using Vigil.Sim.Cli.Entry;
 using Vigil.Sim.Framework;
@@ -58,7 +57,7 @@ internal static partial class CommandReference
         .SelectMany(command => ListCommands(command).Prepend(command));
 
     private static (string Name, string Description) Summarize(Command command) =>
-        (command.Name, HelpPage.FirstClause(command.Description ?? ""));
+        (command.Name, (command.Description ?? "").Split([". ", ".\n"], StringSplitOptions.None)[0]);
 
     /// <summary>Finds the options of several commands. If their meanings differ, the most common is shared.</summary>
     private static List<(string Name, string Description)> FindSharedOptions(IEnumerable<string> helps) =>

@@ -28,9 +28,9 @@ public sealed class SnippetTests
     [Fact]
     public void The_testing_guides_show_the_code_and_output_of_the_samples() => Assert.Equal(
         [
-            "samples/unchanged/VisitsTests.cs", "samples/unchanged/output.txt", "samples/simulated/AutosaveTests.cs",
-            "samples/simulated/output.txt", "samples/outbox/OutboxTests.cs", "samples/locks/LockTest.cs",
-            "samples/locks/xunit/LockTests.cs", "samples/locks/Program.cs", "samples/locks/output.txt",
+            "samples/simulated/AutosaveTests.cs", "samples/simulated/output.txt", "samples/outbox/OutboxTests.cs",
+            "samples/locks/LockTest.cs", "samples/locks/xunit/LockTests.cs", "samples/locks/Program.cs",
+            "samples/locks/output.txt",
         ],
         Guides.SelectMany(path => MarkdownFile.Read(path).Fences).Select(fence => fence.Source).OfType<string>());
 

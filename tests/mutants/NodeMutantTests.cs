@@ -44,7 +44,7 @@ public sealed class NodeMutantTests
         Assert.NotEqual(0, TwoMemberRemovalTests.CountBroken());
     }
 
-    /// <summary>Forged messages do harm if they are accepted; otherwise `HostilePeerProperties` would prove nothing.</summary>
+    /// <summary>Accepted forgeries do harm. Otherwise, `HostilePeerProperties` would prove nothing.</summary>
     [Fact]
     public void Forged_messages_break_laws_if_proofs_are_not_verified()
     {

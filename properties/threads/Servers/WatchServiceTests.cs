@@ -12,7 +12,8 @@ namespace Vigil.Properties.Threads.Servers;
 public sealed class WatchServiceTests
 {
     [Simulated(Executions = 120)]
-    public Task A_stream_responds_to_every_request_and_delivers_every_revision() => Concurrently.Test(() => new Session())
+    public Task A_stream_responds_to_every_request_and_delivers_every_revision() => Concurrently
+        .Test(() => new Session())
         .Operation(session => session.Put())
         .Operation(Gen.Elements(0, 2), (session, start) => session.CreateAsync(start)).OnThread(1)
         .Operation(session => session.CancelFirstAsync()).OnThread(1)

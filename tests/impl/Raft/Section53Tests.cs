@@ -1,5 +1,4 @@
 using Vigil.Raft;
-using Vigil.Sim.Harness.Suites.Raft;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -2,7 +2,6 @@ using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Suites;
 using Vigil.Sim.Strategies.Estimates;
-using Vigil.Sim.Strategies.Exhaust;
 using Vigil.Tests.Support;
 using Xunit;
 

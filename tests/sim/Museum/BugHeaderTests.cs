@@ -37,7 +37,7 @@ public sealed class BugHeaderTests
 
     [Fact]
     public void The_docs_state_the_number_of_bugs_of_etcd() => Assert.Contains(
-        $"Of the seeded bugs, {KnownEtcdBugs.All.Count} imitate",
+        $"Of the seeded bugs, {KnownEtcdBugs.All.Count()} imitate",
         File.ReadAllText(Path.Combine(Repository.Root, "docs", "results", "detection.md")),
         StringComparison.Ordinal);
 }
