@@ -128,10 +128,10 @@ internal static class Program
                 test = Watchdog.Excuse(() => load().Find(request.Test));
             }
         };
-        var searched = new SearchedTest(request, () => test, tell);
+        var searched = new SearchedTest(request, () => test);
         return request.Omission != Omission.None ? searched.RunOnce()
-            : schedule is null ? searched.Search()
-            : searched.Replay(schedule);
+            : schedule is null ? new TestExploration(request, searched, tell).Search()
+            : new TestReplay(request, searched, tell).Replay(schedule);
     }
 
     /// <summary>Returns a function that loads the tests, with the instrumentation that a request needs.</summary>

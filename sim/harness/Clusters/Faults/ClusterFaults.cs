@@ -41,7 +41,7 @@ internal sealed class ClusterFaults(
             FaultKind.HostilePeer => new HostilePeer(cluster, network, history, process).StrikeAsync(victim, stop),
             FaultKind.PowerCut => CutPowerAsync(fault, stop),
             FaultKind.SlowDisk => HoldAsync(SlowDisk(fault, victim)),
-            FaultKind.FailingDisk when victim.DamageValues() is { } file => RotAsync(fault, member, file, stop),
+            FaultKind.FailingDisk when victim.Damage.Inject() is { } file => RotAsync(fault, member, file, stop),
             FaultKind.FailingDisk => HoldAsync(FailingDisk(victim)),
             FaultKind.FullDisk => HoldAsync(FullDisk(victim)),
             FaultKind.HangingDisk => HoldAsync(HangingDisk(member)),
@@ -146,7 +146,7 @@ internal sealed class ClusterFaults(
             cluster.Kill(member, isSilent: false);
         }
 
-        victim.RestoreValues();
+        victim.Damage.Repair();
         victim.Start();
     }
 

@@ -11,7 +11,6 @@ using Vigil.Server.Node.Members;
 using Vigil.Server.Node.Peers;
 using Vigil.Server.Node.Proofs;
 using Vigil.Server.Starting;
-using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Engine.Disk;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Engine.Scheduling;
@@ -28,10 +27,6 @@ internal sealed class MemberHost
     /// <summary>The name of the task that runs the node's loop.</summary>
     private const string LifeName = "member";
 
-    /// <summary>Methods that wait for another caller or for the disk, without a time limit.</summary>
-    private static readonly string[] Waiting =
-        ["/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign", "/etcdserverpb.Maintenance/Defragment"];
-
     private readonly Scheduler _scheduler;
     private readonly SimNetwork _network;
     private readonly ClusterPlan _plan;
@@ -41,10 +36,7 @@ internal sealed class MemberHost
     private readonly StartCheck _starts;
     private StoreStats? _before;
     private (long LeaderChanges, long SnapshotsInstalled) _countsBefore;
-    private SimServer? _server;
-
-    /// <summary>The file of values that is damaged, its content since then, and the wrong bit; null for none.</summary>
-    private (DiskImage Disk, string Name, byte[] Bytes, int Bit)? _damaged;
+    private (SimServer Server, CallTimeCheck Times)? _listener;
 
     /// <summary>Its own disk while it has an empty one; otherwise null.</summary>
     private DiskImage? _lost;
@@ -62,9 +54,6 @@ internal sealed class MemberHost
 
     /// <summary>Whether this process started together with the other initial members.</summary>
     private bool _startsWithCluster;
-
-    /// <summary>The timestamp of the last call that this process got while joining; null for none.</summary>
-    private long? _lastCallWhileJoining;
 
     /// <summary>Creates a machine that is powered off.</summary>
     /// <param name="scheduler">The scheduler to run on.</param>
@@ -93,6 +82,7 @@ internal sealed class MemberHost
         _starts = new StartCheck(identity.Name, plan.OnBroken);
         Identity = identity;
         Disk = new DiskImage(identity.Name);
+        Damage = new ValueDamage(this, scheduler.Choices);
         HealDisk();
         Process = scheduler.NewProcess(identity.Name, nature.Drift);
         Process.Kill();
@@ -122,6 +112,9 @@ internal sealed class MemberHost
 
     /// <summary>The names of the files of values on the disk.</summary>
     public IReadOnlyList<string> ValueFiles => [.. Disk.Names.Where(name => FileNames.ReadValues(name) is not null)];
+
+    /// <summary>Damages and repairs its value files.</summary>
+    public ValueDamage Damage { get; }
 
     public SimProcess Process { get; private set; }
 
@@ -188,7 +181,6 @@ internal sealed class MemberHost
         Process.EntropyOffset = ServerNames.PlaceOf(Name);
         Process.OnFailure = _plan.OnFailure;
         (_stop, _refusedAtStart) = (new CancellationTokenSource(), Disk.Refused);
-        _lastCallWhileJoining = null;
         _startsWithCluster = _founding is not null && _scheduler.Now == _createdAt;
         _life = Process.Spawn(LifeName, RunAsync);
     }
@@ -234,37 +226,6 @@ internal sealed class MemberHost
         ? DiskFaults.None
         : new DiskFaults { SlowSyncPercent = 100, SlowSync = TimeSpan.FromMilliseconds(_nature.SyncMs) };
 
-    /// <summary>Flips a bit in one of its files of values, or chooses not to.</summary>
-    /// <returns>The file's name; null if nothing was changed.</returns>
-    public string? DamageValues()
-    {
-        var names = ValueFiles;
-        if (_damaged is not null || names.Count == 0 || Below("rot", 2) == 0)
-        {
-            return null;
-        }
-
-        var name = names[Below("rot.file", names.Count)];
-        var bit = Below("rot.bit", 8 * Disk.Read(name).Length);
-        Disk.Flip(name, bit);
-        _damaged = (Disk, name, Disk.Read(name), bit);
-        return name;
-
-        int Below(string site, int bound) => _scheduler.Choices.Next(ChoiceKind.Disk, site, bound);
-    }
-
-    /// <summary>Undoes <see cref="DamageValues"/>, unless the file was deleted since.</summary>
-    public void RestoreValues()
-    {
-        if (_damaged is var (disk, name, bytes, bit) && disk.Names.Contains(name)
-            && disk.Read(name).SequenceEqual(bytes))
-        {
-            disk.Flip(name, bit);
-        }
-
-        _damaged = null;
-    }
-
     /// <summary>Gives the stopped member an empty disk.</summary>
     public void LoseDirectory() => (_lost, Disk) = (Disk, new DiskImage(Name));
 
@@ -295,8 +256,7 @@ internal sealed class MemberHost
     public bool IsInjected(Exception failure, int refused) => failure switch
     {
         IOException => Disk.Refused > refused,
-        StorageException => Disk.Refused > refused
-            || (_damaged is { Name: var name } && failure.Message.Contains(name, StringComparison.Ordinal)),
+        StorageException => Disk.Refused > refused || Damage.Explains(failure),
 
         // A running member may only end for what it needs to apply an entry.
         OutOfMemoryException => _plan.MayLackMemory && (Assembly is null || failure.Message == Operands.Unreadable),
@@ -406,11 +366,12 @@ internal sealed class MemberHost
             },
             _plan.Auth,
             stop);
+        var times = new CallTimeCheck(Name, _plan, process.Clock);
         var server = new SimServer(process)
         {
             OnFailure = _plan.OnFailure,
-            OnAnswered = CheckAnswered,
-            OnLeft = CheckLeft,
+            OnAnswered = times.CheckAnswered,
+            OnLeft = times.CheckLeft,
         };
         var binder = _plan.UsesGateway ? new GatewayCheck(_plan.OnBroken).Before(server) : server;
         if (_plan.Memory is not null)
@@ -437,7 +398,7 @@ internal sealed class MemberHost
             Notes?.OnSnapshotReceived = files.CheckValues;
             server.OnCalled = (method, request) =>
             {
-                _lastCallWhileJoining = node.Status.IsJoining ? process.Clock.GetTimestamp() : _lastCallWhileJoining;
+                times.OnCalled(node.Status.IsJoining);
                 return quota.OnCalled(method, request) + answers.OnCalled(method, request) + files.OnCalled(request);
             };
         }
@@ -455,57 +416,19 @@ internal sealed class MemberHost
         {
             _starts.Admits(running, recovered);
             _network.Listen(server);
-            _server = server;
+            _listener = (server, times);
         }
     }
 
     /// <summary>Reports calls that have been open for longer than the time limit.</summary>
     public void CheckUnanswered()
     {
-        if (IsRunning && _server?.Process == Process)
+        if (IsRunning && _listener is var (server, times) && server.Process == Process)
         {
-            foreach (var (method, took) in _server.Unanswered)
+            foreach (var (method, took) in server.Unanswered)
             {
-                CheckAnswered(method, took);
+                times.CheckAnswered(method, took);
             }
-        }
-    }
-
-    /// <remarks>
-    /// The time limit depends on the method. A promotion makes three requests: to find out whether this member leads,
-    /// whether the learner is ready, and for the change itself. A leader about to be removed may transfer leadership
-    /// first. With authentication, the member may have to catch up before it knows the caller, and a login that races
-    /// with a password change is retried. A joining member also catches up first.
-    /// </remarks>
-    private void CheckAnswered(string method, TimeSpan took)
-    {
-        if (Waiting.Contains(method))
-        {
-            return;
-        }
-
-        var requests = method.EndsWith("Promote", StringComparison.Ordinal) ? 3
-            : method.EndsWith("MemberRemove", StringComparison.Ordinal) ? 2
-            : method.EndsWith("Authenticate", StringComparison.Ordinal) ? 3
-            : 1;
-        requests += _plan.HasUsers ? 1 : 0;
-        requests += _lastCallWhileJoining is { } call && Process.Clock.GetElapsedTime(call) <= took ? 1 : 0;
-        var most = requests * _plan.Node.RequestTimeout;
-
-        // A call may wait for the memory of its request, of its proposal and of its response.
-        most += _plan.Memory is null ? TimeSpan.Zero : 3 * MemoryShare.MaxWait;
-        if (took > most + (2 * _plan.Node.TickInterval))
-        {
-            _plan.OnBroken(Law.Answered, $"{Name} has not responded to {method} for {took.TotalSeconds:0.0} s.");
-        }
-    }
-
-    private void CheckLeft(string method, TimeSpan since)
-    {
-        if (since > _plan.Node.TickInterval)
-        {
-            _plan.OnBroken(
-                Law.Answered, $"{Name} still ran {method} {since.TotalSeconds:0.0} s after its caller had left.");
         }
     }
 
