@@ -7,6 +7,7 @@ using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Runners;
 using Vigil.Sim.Control.Search;
 using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Framework;
 using Vigil.Sim.Testing;
 using Vigil.Sim.Testing.Hosting;

@@ -14,10 +14,10 @@ public sealed class XunitAttributeTests
 
     [EtcdProperty(Executions = 3, Faults = EtcdFaults.None)]
     [Scope]
-    public void A_before_and_after_attribute_surrounds_the_property(SimEtcd etcd)
+    public Task A_before_and_after_attribute_surrounds_the_property(SimEtcd etcd)
     {
-        Assert.NotNull(etcd);
         Assert.Equal(1, s_openScopes);
+        return etcd.SettleAsync();
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 using Vigil.Sim.Concurrency.Results;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Runners;
+using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Concurrency;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using Vigil.Sim.Control;
-using Vigil.Sim.Control.Runners;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Concurrency;

@@ -4,6 +4,7 @@ using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Runners;
 using Vigil.Sim.Control.Workers;
 using Vigil.Sim.Engine.Schedules;
+using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Framework;
 using Vigil.Sim.Strategies;
 

@@ -4,6 +4,7 @@ using Vigil.Cli;
 using Vigil.Sim.Control;
 using Vigil.Sim.Control.Runners;
 using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Strategies;
 
 namespace Vigil.Sim.Cli.RaceFinder;

@@ -1,6 +1,6 @@
 using dnlib.DotNet;
 using Vigil.Sim.Control.Instrumentation;
-using Vigil.Sim.Control.Runners;
+using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control.Races;
 

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Vigil.Sim.Engine.Scheduling;
 using static Vigil.Sim.Control.Runners.KnownAttributes;
 
 namespace Vigil.Sim.Control.Runners;

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Vigil.Sim.Engine.Scheduling;
 using static Vigil.Sim.Control.Runners.KnownAttributes;
 
 namespace Vigil.Sim.Control.Runners;

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control.Runners;
 

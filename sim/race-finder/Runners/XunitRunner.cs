@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json;
+using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Control.Runners;
 

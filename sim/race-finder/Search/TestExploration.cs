@@ -5,6 +5,7 @@ using Vigil.Sim.Control.Races;
 using Vigil.Sim.Control.Reports;
 using Vigil.Sim.Control.Runners;
 using Vigil.Sim.Control.Workers;
+using Vigil.Sim.Engine.Scheduling;
 using Vigil.Sim.Strategies;
 using Vigil.Sim.Testing;
 

@@ -19,8 +19,8 @@ public sealed class BugHeaderTests
     [InlineData("Search: Server\nLaws: Unique\nLaws: Atomic", "5: Laws occurs twice")]
     [InlineData("Search: Locks", "3: This paragraph has no Laws")]
     [InlineData("Search: Locks\nLaws: Recovered", "4: There is no 'Recovered'")]
-    [InlineData("Search: Locks\nLaws: Held\n\nSearch: Locks\nLaws: Held", "6: The bug already has a search")]
-    [InlineData("Search: Locks\nLaws: Held\n\nEtcd: 1", "6: Etcd may occur once, after a search of Server")]
+    [InlineData("Search: Locks\nLaws: Fenced\n\nSearch: Locks\nLaws: Fenced", "6: The bug already has a search")]
+    [InlineData("Search: Locks\nLaws: Fenced\n\nEtcd: 1", "6: Etcd may occur once, after a search of Server")]
     public void An_invalid_header_is_refused_with_its_file_and_line(string fields, string error) => Assert.StartsWith(
         $"Bug.patch:{error}",
         Assert.Throws<FormatException>(() => BugHeader.Parse("Bug.patch", $"What is wrong.\n\n{fields}\n")).Message,

@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Vigil.Sim.Control.Runners;
 using Vigil.Sim.Engine.Scheduling;
 
 namespace Vigil.Sim.Testing.Hosting;

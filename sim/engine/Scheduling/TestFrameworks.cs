@@ -1,6 +1,4 @@
-using Vigil.Sim.Engine.Scheduling;
-
-namespace Vigil.Sim.Control.Runners;
+namespace Vigil.Sim.Engine.Scheduling;
 
 /// <summary>What xunit, NUnit, MSTest and TUnit have in common.</summary>
 internal static class TestFrameworks
