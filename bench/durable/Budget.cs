@@ -17,7 +17,7 @@ internal static class Budget
     /// <returns>Whether all members live within the budget, and each request was served or refused in time.</returns>
     public static async Task<bool> CheckAsync(Plan plan)
     {
-        using var cluster = Cluster.OfVigil(
+        await using var cluster = Cluster.OfVigil(
             plan, members: 3, "--memory-budget", $"{BudgetBytes}", "--quota-backend-bytes", "-1");
         await cluster.AwaitAsync();
         var leader = await cluster.FindLeaderAsync();
@@ -31,16 +31,17 @@ internal static class Budget
             var result = DescribeAsync(run);
             var puts = await DescribeAsync(() => other.PutUntilAsync(result));
             var (text, isInTime) = await result;
-            var peak = cluster.Members.Max(member => member.PeakBytes);
+            var peak = cluster.Members.Max(member => member.PeakMemory);
             text += puts.IsRight ? "" : $"; a put beside it {puts.Text}";
-            text += string.Concat(cluster.Members.Select(member => member.HasEnded ? $"; {member.Name} ENDED" : ""));
+            var ended = cluster.Members.Where(static member => member.EndedBy is not null);
+            text += string.Concat(ended.Select(static member => $"; {member.Name} ENDED"));
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"| {name} | {text} | {Stopwatch.GetElapsedTime(begin).TotalSeconds:0.0} | {peak >> 20} |"));
             isRight &= isInTime && puts.IsRight && peak <= BudgetBytes;
         }
 
-        return isRight && !cluster.Members.Any(member => member.HasEnded);
+        return isRight && cluster.Members.All(static member => member.EndedBy is null);
     }
 
     private static async Task<(string Text, bool IsRight)> DescribeAsync(Func<Task<string>> run)

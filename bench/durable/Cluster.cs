@@ -6,65 +6,84 @@ using Grpc.Net.Client;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Hosting;
+using Vigil.Sim.Audit.Servers;
 
 namespace Vigil.Bench.Durable;
 
-/// <summary>One or three members of the same kind, with a folder that is deleted when they are disposed.</summary>
-internal sealed class Cluster : IDisposable
+/// <summary>Vigil or etcd members with the same flags. Disposing the cluster deletes their data.</summary>
+internal sealed class Cluster : IAsyncDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
+    private static readonly Lazy<ServerProgram> Etcd = new(static () => ServerProgram.Etcd("etcd"));
+
+    private static readonly string[] CommonFlags =
+    [
+        "--heartbeat-interval", "100", "--election-timeout", "1000",
+        "--quota-backend-bytes", "2147483648", "--log-level", "error",
+    ];
+
     private static int _made;
 
-    private readonly DirectoryInfo _folder;
-    private readonly string _initialCluster;
-    private readonly IReadOnlyList<string> _command;
+    private readonly FleetOptions _options;
+    private readonly Fleet _fleet;
 
-    private Cluster(string folder, int members, IReadOnlyList<string> command, IReadOnlyList<string> flags)
+    private Cluster(Plan plan, int members, ServerProgram program, IReadOnlyList<string> flags)
     {
-        _folder = Directory.CreateDirectory(
-            Path.Combine(folder, $"{Environment.ProcessId}-{Interlocked.Increment(ref _made)}"));
-        _command = command;
-        Members = [.. Enumerable.Range(0, members).Select(i => Create($"{(char)('a' + i)}", flags))];
-        _initialCluster = string.Join(',', Members.Select(member => $"{member.Name}={member.PeerUrl}"));
+        var folder = Path.Combine(plan.Folder, $"{Environment.ProcessId}-{Interlocked.Increment(ref _made)}");
+        _options = new FleetOptions(program.WithFlags([.. CommonFlags, .. flags]), members, folder)
+        {
+            IsTemporary = true,
+        };
+        _fleet = Fleet.Create(_options);
         foreach (var member in Members)
         {
             Start(member);
         }
     }
 
-    public IReadOnlyList<Server> Members { get; }
+    public IReadOnlyList<MemberProcess> Members => _fleet.Processes;
 
-    /// <summary>Whether clients connect over TLS.</summary>
-    public bool IsSecure { get; set; }
+    /// <summary>The URL at which clients connect over TLS; null if they don't use TLS.</summary>
+    public string? SecureUrl { get; set; }
 
     /// <summary>The token of a user with all permissions; null without authentication.</summary>
     public string? Token { get; private set; }
 
     /// <summary>The parent folder of the members' directories.</summary>
-    public string Folder => _folder.FullName;
+    public string Folder => _options.Directory;
 
-    public IReadOnlyList<string> Urls => [.. Members.Select(member => member.Url)];
+    public IReadOnlyList<string> Urls => _fleet.Urls;
 
     /// <summary>The processor time used by all members.</summary>
-    public TimeSpan Used => Members.Aggregate(TimeSpan.Zero, (sum, member) => sum + member.Used);
+    public TimeSpan Used => Members.Aggregate(TimeSpan.Zero, (sum, member) => sum + member.CpuTime);
 
     /// <summary>Starts Vigil members.</summary>
     public static Cluster OfVigil(Plan plan, int members, params IReadOnlyList<string> flags) =>
-        new(plan.Folder, members, ["dotnet", plan.Vigil, "serve"], flags);
+        new(plan, members, ServerProgram.Vigil(plan.Vigil), flags);
 
     /// <summary>Starts a Vigil member with these environment variables, each as <c>name=value</c>.</summary>
-    public static Cluster OfVigilWith(Plan plan, IReadOnlyList<string> variables) =>
-        new(plan.Folder, members: 1, ["env", .. variables, "dotnet", plan.Vigil, "serve"], []);
+    public static Cluster OfVigilWith(Plan plan, IReadOnlyList<string> variables)
+    {
+        var program = ServerProgram.Vigil(plan.Vigil);
+        return new(plan, members: 1, program with { Command = ["env", .. variables, .. program.Command] }, []);
+    }
 
     /// <summary>Starts etcd members.</summary>
     public static Cluster OfEtcd(Plan plan, int members, params IReadOnlyList<string> flags) =>
-        new(plan.Folder, members, ["etcd"], flags);
+        new(plan, members, Etcd.Value, flags);
 
-    /// <summary>Creates a server of the same kind in this folder, which is not started.</summary>
-    public Server Create(string name, params IReadOnlyList<string> flags) =>
-        new(_command, name, Path.Combine(Folder, name), FreePorts(), flags);
-
-    public void Start(Server member) => member.Start(_initialCluster);
+    /// <summary>Adds a learner to a cluster of one member, and starts the learner. The caller disposes it.</summary>
+    public async Task<MemberProcess> AddLearnerAsync()
+    {
+        var (url, peerUrl) = (Addresses.Local(Ports.Next()), Addresses.Local(Ports.Next()));
+        await using var client = VigilChannel.Connect(Urls);
+        await client.AddMemberAsync([peerUrl], isLearner: true, CancellationToken.None);
+        var members = $"{Members[0].Place.Cluster},b={peerUrl}";
+        var learner = new MemberProcess(
+            _options, new MemberPlace("b", Path.Combine(Folder, "b"), url, peerUrl, peerUrl, members, "existing"));
+        Start(learner);
+        return learner;
+    }
 
     /// <summary>Waits until every member answers a read that needs a leader.</summary>
     public async Task AwaitAsync()
@@ -76,7 +95,7 @@ internal sealed class Cluster : IDisposable
     }
 
     /// <summary>Polls a member without measurable pauses until it answers a linearizable read.</summary>
-    public static async Task AwaitAsync(Server member)
+    public static async Task AwaitAsync(MemberProcess member)
     {
         using var timeout = new CancellationTokenSource(Timeout);
         await ListenAsync(member);
@@ -96,7 +115,7 @@ internal sealed class Cluster : IDisposable
     }
 
     /// <summary>Polls a member without measurable pauses until it accepts connections.</summary>
-    public static async Task ListenAsync(Server member)
+    public static async Task ListenAsync(MemberProcess member)
     {
         using var timeout = new CancellationTokenSource(Timeout);
         while (!await IsListeningAsync(member))
@@ -128,66 +147,36 @@ internal sealed class Cluster : IDisposable
     }
 
     /// <summary>Finds the leader.</summary>
-    public async Task<Server> FindLeaderAsync()
+    public async Task<MemberProcess> FindLeaderAsync()
     {
         while (true)
         {
-            foreach (var member in Members)
+            if (await _fleet.FindLeaderAsync() is { } leader)
             {
-                using var client = VigilChannel.Connect(member.Url);
-                var status = await client.GetStatusAsync(CancellationToken.None);
-                if (status.Leader == status.Header.MemberId)
-                {
-                    return member;
-                }
+                return Members[leader];
             }
         }
     }
 
-    public void Dispose()
-    {
-        foreach (var member in Members)
-        {
-            member.Dispose();
-        }
+    public ValueTask DisposeAsync() => _fleet.DisposeAsync();
 
-        _folder.Delete(recursive: true);
+    private static void Start(MemberProcess member)
+    {
+        member.ErrorWritten += line => Console.Error.WriteLine($"{member.Name}: {line}");
+        member.Start();
     }
 
-    private static async Task<bool> IsListeningAsync(Server member)
+    private static async Task<bool> IsListeningAsync(MemberProcess member)
     {
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(IPAddress.Loopback, member.Port);
+            await socket.ConnectAsync(IPAddress.Loopback, new Uri(member.Url).Port);
             return true;
         }
         catch (SocketException)
         {
             return false;
-        }
-    }
-
-    /// <summary>The first of three consecutive free ports below the range for outgoing connections.</summary>
-    private static int FreePorts()
-    {
-        while (true)
-        {
-            var port = Random.Shared.Next(2500, 7500) * 4;
-            try
-            {
-                using var first = new TcpListener(IPAddress.Loopback, port);
-                using var second = new TcpListener(IPAddress.Loopback, port + 1);
-                using var third = new TcpListener(IPAddress.Loopback, port + 2);
-                first.Start();
-                second.Start();
-                third.Start();
-                return port;
-            }
-            catch (SocketException)
-            {
-                // One of these ports is in use; try the next ones.
-            }
         }
     }
 }

@@ -13,8 +13,8 @@ internal static class Elections
     {
         Console.WriteLine("| from SIGKILL to the leader to a write | vigil, ms | etcd, ms | ratio |");
         Console.WriteLine("| --- | ---: | ---: | ---: |");
-        using var ours = Cluster.OfVigil(plan, 3);
-        using var theirs = Cluster.OfEtcd(plan, 3);
+        await using var ours = Cluster.OfVigil(plan, 3);
+        await using var theirs = Cluster.OfEtcd(plan, 3);
         var (vigil, etcd) = (new List<double>(), new List<double>());
         for (var round = 0; round < 3 * plan.Rounds; round++)
         {
@@ -38,7 +38,7 @@ internal static class Elections
             .Select(member => VigilChannel.Connect(member.Url)).ToArray();
         await Task.WhenAll(others.Select(client => client.PutAsync("probe", "before", CancellationToken.None)));
         using var stop = new CancellationTokenSource();
-        leader.Kill();
+        await leader.KillAsync();
         var start = Stopwatch.GetTimestamp();
 
         // Concurrently, because a request sent to the dead leader is answered late or never.
@@ -53,7 +53,7 @@ internal static class Elections
         await stop.CancelAsync();
         await Task.WhenAll(probes);
         await Task.WhenAll(others.Select(client => client.DisposeAsync().AsTask()));
-        cluster.Start(leader);
+        leader.Start();
         return await first.Task;
 
         async Task ProbeAsync(VigilClient client)

@@ -34,7 +34,7 @@ internal static class FirstCalls
     private static async Task<double[]> MeasureAsync(Func<Cluster> start)
     {
         var begin = Stopwatch.GetTimestamp();
-        using var cluster = start();
+        await using var cluster = start();
         await Cluster.ListenAsync(cluster.Members[0]);
         var listens = Stopwatch.GetElapsedTime(begin).TotalMilliseconds;
         using var channel = GrpcChannel.ForAddress(cluster.Urls[0]);

@@ -2,11 +2,12 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Net.Client;
 using Vigil.Api;
+using Vigil.Sim.Audit.Servers;
 
 namespace Vigil.Bench.Durable;
 
 /// <summary>Writes and reads many numbered keys on one member.</summary>
-internal sealed class Keys(Server member) : IDisposable
+internal sealed class Keys(MemberProcess member) : IDisposable
 {
     private const int Writers = 8;
 

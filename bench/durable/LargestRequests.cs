@@ -5,13 +5,14 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vigil.Api;
+using Vigil.Sim.Audit.Servers;
 
 namespace Vigil.Bench.Durable;
 
 /// <summary>Each kind of request at its largest, for a member that gets keys with values of 100 KB.</summary>
 /// <param name="member">The member.</param>
 /// <param name="keys">The number of keys, a multiple of 40. The last quarter has a lease.</param>
-internal sealed class LargestRequests(Server member, int keys) : IDisposable
+internal sealed class LargestRequests(MemberProcess member, int keys) : IDisposable
 {
     private const int ValueBytes = 100_000;
     private const int TxnOpsMax = 128;

@@ -5,6 +5,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Vigil.Api;
+using Vigil.Sim.Audit.Servers;
 
 namespace Vigil.Bench.Durable;
 
@@ -34,7 +35,7 @@ internal static partial class Load
     }
 
     private static async Task<(int Count, TimeSpan Elapsed)> RunAsync(
-        Cluster cluster, Server member, int clients, int valueBytes)
+        Cluster cluster, MemberProcess member, int clients, int valueBytes)
     {
         var body = Path.Combine(cluster.Folder, $"put-{member.Name}");
         await File.WriteAllBytesAsync(body, Frame(new PutRequest
@@ -48,7 +49,7 @@ internal static partial class Load
             "-t1", $"-c{connections}", $"-m{clients / connections}", $"-D{Seconds}", "-d", body,
             "-H", "content-type: application/grpc", "-H", "te: trailers",
             .. cluster.Token is { } token ? ["-H", $"token: {token}"] : Array.Empty<string>(),
-            $"{(cluster.IsSecure ? member.SecureUrl : member.Url)}/etcdserverpb.KV/Put",
+            $"{cluster.SecureUrl ?? member.Url}/etcdserverpb.KV/Put",
         ];
         var printed = await PrintedAsync(arguments);
         var count = Number(Succeeded().Match(printed), printed);

@@ -46,7 +46,7 @@ internal static class Memory
         }
         finally
         {
-            all.ForEach(one => one.Cluster.Dispose());
+            await Task.WhenAll(all.Select(static one => one.Cluster.DisposeAsync().AsTask()));
         }
     }
 
@@ -80,7 +80,7 @@ internal static class Memory
             await Task.Delay(TimeSpan.FromSeconds(5));
         }
 
-        row.Megabytes.Add(cluster.Members[0].Megabytes);
+        row.Megabytes.Add(cluster.Members[0].Memory / 1_000_000);
     }
 
     private static async Task<long> DeleteAsync(Cluster cluster)

@@ -39,7 +39,7 @@ internal static class Observing
         }
         finally
         {
-            clusters.ForEach(cluster => cluster.Dispose());
+            await Task.WhenAll(clusters.Select(static cluster => cluster.DisposeAsync().AsTask()));
         }
     }
 

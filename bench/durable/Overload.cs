@@ -28,7 +28,7 @@ internal static class Overload
     /// <returns>Whether the members stayed within the budget, failed no request, and delivered all events.</returns>
     public static async Task<bool> CheckAsync(Plan plan, bool sharesConnection)
     {
-        using var cluster = Cluster.OfVigil(
+        await using var cluster = Cluster.OfVigil(
             plan, members: 3, "--memory-budget", $"{BudgetBytes}", "--quota-backend-bytes", "-1");
         await cluster.AwaitAsync();
         using var channel =
@@ -51,7 +51,7 @@ internal static class Overload
 
         var written = (await kv.PutAsync(new() { Key = LastKey })).Header.Revision - 1;
         var received = await watched.WaitAsync(TimeSpan.FromMinutes(3));
-        var exits = cluster.Members.Count(static member => member.HasEnded);
+        var exits = cluster.Members.Count(static member => member.EndedBy is not null);
         Console.WriteLine($"The watcher received {received} of {written} revisions. {exits} members exited.");
         return isRight && received == written && exits == 0;
     }
@@ -106,7 +106,7 @@ internal static class Overload
         var failures = errors.OfType<string>()
             .Where(static error => error != EtcdErrors.RequestTooManyRequests.Message).ToList();
         var rejected = Clients - served - failures.Count;
-        var peak = cluster.Members.Max(static member => member.PeakBytes);
+        var peak = cluster.Members.Max(static member => member.PeakMemory);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"| {name} | {served} | {rejected} | {failures.Count} | {seconds:0.0} | {catchUp:0.0} | {peak >> 20} |"));
@@ -128,7 +128,7 @@ internal static class Overload
     {
         string[] causes = ["leader_changes", "snapshots_installed", "memory_shortages", "_failures"];
         using var http = new HttpClient();
-        foreach (var member in cluster.Members.Where(static member => !member.HasEnded))
+        foreach (var member in cluster.Members.Where(static member => member.EndedBy is null))
         {
             var metrics = await http.GetStringAsync(new Uri($"{member.Url}/metrics"));
             foreach (var line in metrics.Split('\n').Where(line => !line.StartsWith('#') && causes.Any(line.Contains)))

@@ -5,6 +5,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vigil.Api;
+using Vigil.Sim.Audit.Servers;
 
 namespace Vigil.Bench.Durable;
 
@@ -12,7 +13,7 @@ namespace Vigil.Bench.Durable;
 /// <param name="member">The member.</param>
 /// <param name="isJson">Whether to use the JSON gateway.</param>
 /// <param name="shared">Has one HTTP/2 connection to each member; null if the client has its own connection.</param>
-internal sealed class OverloadClient(Server member, bool isJson, HttpMessageHandler? shared) : IDisposable
+internal sealed class OverloadClient(MemberProcess member, bool isJson, HttpMessageHandler? shared) : IDisposable
 {
     private static readonly JsonFormatter Json = new(JsonFormatter.Settings.Default.WithPreserveProtoFieldNames(true));
 

@@ -15,8 +15,8 @@ internal static class Puts
         Console.WriteLine("| --- | ---: | ---: | ---: | ---: | ---: | ---: |");
         foreach (var members in sizes)
         {
-            using var ours = Cluster.OfVigil(plan, members);
-            using var theirs = Cluster.OfEtcd(plan, members);
+            await using var ours = Cluster.OfVigil(plan, members);
+            await using var theirs = Cluster.OfEtcd(plan, members);
             await WarmUpAsync(ours);
             await WarmUpAsync(theirs);
             foreach (var clients in (int[])[1, 16, 100])

@@ -22,16 +22,16 @@ internal static class Recovery
 
     private static async Task<double> MeasureAsync(Cluster fresh, int entries, int rounds)
     {
-        using var cluster = fresh;
+        await using var cluster = fresh;
         var member = cluster.Members[0];
         await cluster.AwaitAsync();
         await Puts.FillAsync(cluster.Urls, entries);
         var times = new List<double>();
         for (var round = 0; round < rounds; round++)
         {
-            member.Kill();
+            await member.KillAsync();
             var start = Stopwatch.GetTimestamp();
-            cluster.Start(member);
+            member.Start();
             await Cluster.AwaitAsync(member);
             times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
         }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Vigil.Sim.Audit.Servers;
 
 namespace Vigil.Bench.Durable;
 
@@ -26,10 +27,12 @@ internal static class Securing
     private static async Task<List<double>> MeasureAsync(
         Plan plan, Func<Plan, int, IReadOnlyList<string>, Cluster> make)
     {
-        List<Cluster> clusters = [make(plan, 1, []), make(plan, 1, ["--auto-tls"]), make(plan, 1, [])];
+        var secureUrl = $"https://127.0.0.1:{Ports.Next()}";
+        string[] tls = ["--auto-tls", "--listen-client-urls", "{client}," + secureUrl];
+        List<Cluster> clusters = [make(plan, 1, []), make(plan, 1, tls), make(plan, 1, [])];
         try
         {
-            clusters[1].IsSecure = true;
+            clusters[1].SecureUrl = secureUrl;
             foreach (var cluster in clusters)
             {
                 await cluster.AwaitAsync();
@@ -53,7 +56,7 @@ internal static class Securing
         }
         finally
         {
-            clusters.ForEach(cluster => cluster.Dispose());
+            await Task.WhenAll(clusters.Select(static cluster => cluster.DisposeAsync().AsTask()));
         }
     }
 }

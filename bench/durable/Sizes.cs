@@ -3,6 +3,7 @@ using System.Globalization;
 using Grpc.Core;
 using Vigil.Client;
 using Vigil.Client.Hosting;
+using Vigil.Sim.Audit.Servers;
 
 namespace Vigil.Bench.Durable;
 
@@ -38,7 +39,7 @@ internal static class Sizes
     public static async Task ShowLargeAsync(Plan plan)
     {
         const int Count = 2 * Million;
-        using var cluster = Cluster.OfVigil(plan, members: 1, "--quota-backend-bytes", "-1");
+        await using var cluster = Cluster.OfVigil(plan, members: 1, "--quota-backend-bytes", "-1");
         var member = cluster.Members[0];
         await cluster.AwaitAsync();
         Console.WriteLine("| two million keys of 10 KB | seconds | MB of memory afterwards |");
@@ -53,10 +54,7 @@ internal static class Sizes
             }
         });
         await ShowAsync("watch all changes from the first revision", member, keys => keys.CatchUpAsync(Count));
-        await using var client = VigilChannel.Connect(member.Url);
-        using var learner = cluster.Create("b", "--initial-cluster-state", "existing");
-        await client.AddMemberAsync([learner.PeerUrl], isLearner: true, CancellationToken.None);
-        learner.Start($"{member.Name}={member.PeerUrl},{learner.Name}={learner.PeerUrl}");
+        using var learner = await cluster.AddLearnerAsync();
         await ShowAsync("send it to a new member; memory of that one", learner, async _ =>
         {
             await Cluster.ListenAsync(learner);
@@ -67,6 +65,8 @@ internal static class Sizes
             }
         });
     }
+
+    private static long Megabytes(MemberProcess member) => member.Memory / 1_000_000;
 
     private static async Task<bool> HasSizeAsync(VigilClient member, long bytes)
     {
@@ -81,31 +81,31 @@ internal static class Sizes
         }
     }
 
-    private static async Task ShowAsync(string what, Server member, Func<Keys, Task> work)
+    private static async Task ShowAsync(string what, MemberProcess member, Func<Keys, Task> work)
     {
         using var keys = new Keys(member);
         var begin = Stopwatch.GetTimestamp();
         await work(keys);
         var seconds = Stopwatch.GetElapsedTime(begin).TotalSeconds;
         Console.WriteLine(
-            string.Create(CultureInfo.InvariantCulture, $"| {what} | {seconds:0.0} | {member.Megabytes:n0} |"));
+            string.Create(CultureInfo.InvariantCulture, $"| {what} | {seconds:0.0} | {Megabytes(member):n0} |"));
     }
 
     private static async Task<List<(string What, double Value)>> MeasureAsync(Cluster fresh)
     {
-        using var cluster = fresh;
+        await using var cluster = fresh;
         var member = cluster.Members[0];
         await cluster.AwaitAsync();
         using Keys keys = new(member), other = new(member);
-        var empty = member.Megabytes;
+        var empty = Megabytes(member);
         await keys.MeasurePutsAsync(Seconds / 2);
         List<(string, double)> rows =
         [
             ("MB when empty", empty),
             ("fill, keys a second", await keys.FillAsync(Million, 256)),
-            ("MB when filled", member.Megabytes),
+            ("MB when filled", Megabytes(member)),
             ("worst put p99.9 in the next minute, ms", await MeasureWorstPutsAsync(keys)),
-            ("MB before the lists", member.Megabytes),
+            ("MB before the lists", Megabytes(member)),
         ];
         var (puts, lists) = (keys.MeasurePutsAsync(Seconds), new List<double>());
         while (!puts.IsCompleted)
@@ -120,7 +120,7 @@ internal static class Sizes
             await other.ListAsync(list % 9 * 100_000, 100_000);
         }
 
-        rows.Add(("MB after at least 50 lists", member.Megabytes));
+        rows.Add(("MB after at least 50 lists", Megabytes(member)));
         foreach (var first in (int[])[0, Million - 1000])
         {
             lists.Clear();
@@ -138,8 +138,8 @@ internal static class Sizes
         await again.MeasurePutsAsync(Seconds / 2);
         await freeing.FreeAsync(Million / 2);
         rows.Add(("put p99.9 while half of the keys are freed, ms", await again.MeasurePutsAsync(Seconds)));
-        rows.Add(("MB after that", member.Megabytes));
-        var files = new DirectoryInfo(cluster.Folder).EnumerateFiles("*", SearchOption.AllDirectories);
+        rows.Add(("MB after that", Megabytes(member)));
+        var files = new DirectoryInfo(member.Place.Data).EnumerateFiles("*", SearchOption.AllDirectories);
         rows.Add(("MB on the disk after that", files.Sum(file => file.Exists ? file.Length : 0) / 1e6));
         return rows;
     }
@@ -158,9 +158,9 @@ internal static class Sizes
     private static async Task<double> RestartAsync(Cluster cluster)
     {
         var member = cluster.Members[0];
-        member.Kill();
+        await member.KillAsync();
         var begin = Stopwatch.GetTimestamp();
-        cluster.Start(member);
+        member.Start();
         await Cluster.AwaitAsync(member);
         return Stopwatch.GetElapsedTime(begin).TotalMilliseconds;
     }

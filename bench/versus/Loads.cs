@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vigil.Api;
+using Vigil.Sim.Audit.Servers;
 
 namespace Vigil.Bench.Versus;
 
@@ -17,7 +18,7 @@ internal sealed record NamedLoad(string Name, Func<Loads, Task<Figure>> RunAsync
 }
 
 /// <summary>The loads for one server, with values of 256 bytes, through the stubs of gRPC and 10 connections.</summary>
-internal sealed class Loads(Durable.Server server) : IDisposable
+internal sealed class Loads(MemberProcess server) : IDisposable
 {
     private const int Keys = 10_000;
     private static readonly TimeSpan Time = TimeSpan.FromSeconds(2);
@@ -181,9 +182,9 @@ internal sealed class Loads(Durable.Server server) : IDisposable
     /// <param name="work">Returns the number of its operations.</param>
     private async Task<Figure> MeasureAsync(Func<Task<int>> work)
     {
-        var (used, begin) = (server.Used, Stopwatch.GetTimestamp());
+        var (used, begin) = (server.CpuTime, Stopwatch.GetTimestamp());
         var count = await work();
         var seconds = Stopwatch.GetElapsedTime(begin).TotalSeconds;
-        return new Figure(count / seconds, (server.Used - used).TotalMicroseconds / count);
+        return new Figure(count / seconds, (server.CpuTime - used).TotalMicroseconds / count);
     }
 }

@@ -19,7 +19,7 @@ internal static class VersusCommand
         }
 
         var plan = Plan.Of(args[0], args.Length > 1 ? int.Parse(args[1], CultureInfo.InvariantCulture) : 3);
-        using Cluster vigil = Cluster.OfVigil(plan, members: 1), etcd = Cluster.OfEtcd(plan, members: 1);
+        await using Cluster vigil = Cluster.OfVigil(plan, members: 1), etcd = Cluster.OfEtcd(plan, members: 1);
         await Task.WhenAll(vigil.AwaitAsync(), etcd.AwaitAsync());
         using Loads ours = new(vigil.Members[0]), theirs = new(etcd.Members[0]);
         Console.WriteLine("| load | Vigil | etcd | ratio | Vigil, µs each | etcd, µs each | ratio |");

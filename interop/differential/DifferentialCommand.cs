@@ -1,3 +1,6 @@
+using Vigil.Sim.Audit.Servers;
+using Vigil.Tests.Support;
+
 namespace Vigil.Interop.Differential;
 
 /// <summary>Sends the same requests to a real etcd and to Vigil, and prints where their answers differ.</summary>
@@ -12,19 +15,22 @@ internal static class DifferentialCommand
             return 2;
         }
 
-        using var etcd = await Server.StartAsync("etcd", args[0], isEtcd: true);
-        var version = await etcd.ReadVersionAsync();
+        await using var etcd = await Fleet.StartAsync(FleetOptions.Temporary(ServerProgram.Etcd(args[0]), members: 1));
+        using var toEtcd = Direct.Channel(etcd.Urls[0]);
+        var version = (await etcd.Operator(0).GetStatusAsync(CancellationToken.None)).Version;
         var questions = Question.ReadAll(
             args.Length == 3 ? args[2] : Path.Combine(AppContext.BaseDirectory, "questions.txt"), version);
-        using var vigil = await Server.StartAsync("vigil", args[1], isEtcd: false);
+        await using var vigil =
+            await Fleet.StartAsync(FleetOptions.Temporary(ServerProgram.Vigil(args[1]), members: 1));
+        using var toVigil = Direct.Channel(vigil.Urls[0]);
         var failed = 0;
         foreach (var question in questions)
         {
             var differs = false;
             for (var round = 1; round <= question.Rounds; round++)
             {
-                var expected = await question.PutToAsync(etcd);
-                var actual = await question.PutToAsync(vigil);
+                var expected = await question.PutToAsync(toEtcd.CreateCallInvoker());
+                var actual = await question.PutToAsync(toVigil.CreateCallInvoker());
                 if (expected == actual)
                 {
                     continue;

@@ -70,7 +70,7 @@ internal sealed partial record Question(
 
     /// <summary>Sends the question to a server.</summary>
     /// <returns>The responses or the error, as one line.</returns>
-    public async Task<string> PutToAsync(Server server)
+    public async Task<string> PutToAsync(CallInvoker server)
     {
         var requests = Requests.Select(request => ToBytes(request, Call.InputType)).ToArray();
         var type = (Call.IsClientStreaming, Call.IsServerStreaming) switch
@@ -88,7 +88,7 @@ internal sealed partial record Question(
             switch (type)
             {
                 case MethodType.DuplexStreaming:
-                    using (var call = server.Invoker.AsyncDuplexStreamingCall(method, null, options))
+                    using (var call = server.AsyncDuplexStreamingCall(method, null, options))
                     {
                         foreach (var request in requests)
                         {
@@ -100,14 +100,14 @@ internal sealed partial record Question(
 
                     break;
                 case MethodType.ServerStreaming:
-                    using (var call = server.Invoker.AsyncServerStreamingCall(method, null, options, requests[0]))
+                    using (var call = server.AsyncServerStreamingCall(method, null, options, requests[0]))
                     {
                         await ReadAsync(call.ResponseStream, answers);
                     }
 
                     break;
                 default:
-                    using (var call = server.Invoker.AsyncUnaryCall(method, null, options, requests[0]))
+                    using (var call = server.AsyncUnaryCall(method, null, options, requests[0]))
                     {
                         answers.Add(Show(await call.ResponseAsync));
                     }

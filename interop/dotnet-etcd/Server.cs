@@ -1,5 +1,5 @@
+using System.Diagnostics;
 using Vigil.Sim.Audit.Servers;
-using Vigil.Tests.Support;
 
 namespace Vigil.Interop.DotnetEtcd;
 
@@ -31,8 +31,12 @@ internal sealed class Server : IDisposable
     /// <summary>Starts a server and returns once it serves.</summary>
     private ServerProcess Launch()
     {
-        var process = new ServerProcess([_program, "serve", "--listen-client-urls", Url], Console.Error.WriteLine);
-        return process.FirstLine.Result is { } line && line.Contains("serves", StringComparison.Ordinal)
+        string[] words = [.. ServerProcess.CommandFor(_program), "serve", "--listen-client-urls", Url];
+        var firstLine = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var process = new ServerProcess(
+            new ProcessStartInfo(words[0], words[1..]), line => firstLine.TrySetResult(line), Console.Error.WriteLine);
+        var hasPrinted = Task.WaitAny(firstLine.Task, process.WaitForExitAsync(CancellationToken.None)) == 0;
+        return hasPrinted && firstLine.Task.Result.Contains("serves", StringComparison.Ordinal)
             ? process
             : throw new InvalidOperationException($"{_program} did not begin to serve.");
     }

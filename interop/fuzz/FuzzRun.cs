@@ -24,7 +24,7 @@ internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
     public async Task<int> RunAsync()
     {
         var table = new FuzzTable();
-        using var fleet = await Fleet.StartAsync(options.Server);
+        await using var targets = await Targets.StartAsync(options.Server);
         output.WriteLine($"seed {options.Seed}: {Number(options.Messages)} messages from {Number(options.From)} on");
         var watch = Stopwatch.StartNew();
         var said = TimeSpan.Zero;
@@ -33,10 +33,10 @@ internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
         for (var at = options.From; at < end; at += MaxBatch)
         {
             var count = Math.Min(MaxBatch, end - at);
-            if (await BatchAsync(fleet, new Sender(table), at, count, ++batches) is { } wrong)
+            if (await BatchAsync(targets, new Sender(table), at, count, ++batches) is { } wrong)
             {
                 output.WriteLine($"WRONG after messages {at} to {at + count - 1}: {wrong}");
-                table.Write(output, fleet);
+                table.Write(output, targets);
                 await NarrowAsync(at, count);
                 return 1;
             }
@@ -46,11 +46,11 @@ internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
                 said = watch.Elapsed;
                 output.WriteLine(
                     $"  {Number(at + count - options.From)} messages, {said.TotalSeconds:F0} s, the most memory"
-                    + $" {fleet.Members.Max(member => member.Memory) >> 20} MiB");
+                    + $" {targets.Members.Max(member => member.Memory) >> 20} MiB");
             }
         }
 
-        table.Write(output, fleet);
+        table.Write(output, targets);
         output.WriteLine(
             $"{Number(options.Messages)} messages in {watch.Elapsed.TotalSeconds:F0} s, seed {options.Seed}:"
             + " all members serve, agree, and have logged nothing that they should not");
@@ -59,11 +59,11 @@ internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
 
     private static string Number(int number) => number.ToString("N0", CultureInfo.InvariantCulture);
 
-    private async Task<string?> BatchAsync(Fleet fleet, Sender sender, int at, int count, int batches)
+    private async Task<string?> BatchAsync(Targets targets, Sender sender, int at, int count, int batches)
     {
-        var messages = Enumerable.Range(at, count).Select(i => FuzzMessage.Of(options.Seed, i, fleet)).ToArray();
+        var messages = Enumerable.Range(at, count).Select(i => FuzzMessage.Of(options.Seed, i, targets)).ToArray();
         await sender.SendAsync(messages);
-        return await fleet.CheckAsync(LinesAtFirst + (batches * LinesOfBatch), MaxBytes);
+        return await targets.CheckAsync(LinesAtFirst + (batches * LinesOfBatch), MaxBytes);
     }
 
     /// <summary>
@@ -89,8 +89,8 @@ internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
             }
         }
 
-        using var fleet = await Fleet.StartAsync(options.Server);
-        var first = FuzzMessage.Of(options.Seed, at, fleet);
+        await using var targets = await Targets.StartAsync(options.Server);
+        var first = FuzzMessage.Of(options.Seed, at, targets);
         output.WriteLine(count == 1
             ? $"message {at}, {first.Kind} of {first.Call.Path} to {(first.IsForPeers ? "peers" : "clients")}:"
             : $"no half of {count} messages alone does it; the first is");
@@ -107,8 +107,8 @@ internal sealed class FuzzRun(FuzzOptions options, TextWriter output)
 
     private async Task<bool> IsWrongAsync(int at, int count)
     {
-        using var fleet = await Fleet.StartAsync(options.Server);
-        var wrong = await BatchAsync(fleet, new Sender(new FuzzTable()), at, count, batches: 1);
+        await using var targets = await Targets.StartAsync(options.Server);
+        var wrong = await BatchAsync(targets, new Sender(new FuzzTable()), at, count, batches: 1);
         output.WriteLine($"  {count} messages from {at}: {wrong ?? "nothing wrong"}");
         return wrong is not null;
     }

@@ -27,7 +27,7 @@ internal sealed class FuzzTable
         }
     }
 
-    public void Write(TextWriter output, Fleet fleet)
+    public void Write(TextWriter output, Targets targets)
     {
         output.WriteLine($"{"port",-8}{"wrong in",-10}{"messages",10}{"ended",10}{"reset",10}{"closed",10}{"left",10}");
         lock (_gate)
@@ -40,7 +40,7 @@ internal sealed class FuzzTable
             }
         }
 
-        foreach (var member in fleet.Members)
+        foreach (var member in targets.Members)
         {
             output.WriteLine(
                 $"{member.Name,-8}{member.Memory >> 20} MiB of memory, at most {member.MaxMemory >> 20};"

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using System.Text;
+using Vigil.Sim.Audit.Servers;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -9,39 +9,23 @@ namespace Vigil.Scenarios.Cluster;
 /// <summary>Runs <c>vigil serve</c> in a separate process, which can be killed.</summary>
 internal sealed class VigilProcess : IDisposable
 {
-    private const int SigTerm = 15;
-
-    private readonly Process _process;
+    private readonly ServerProcess _process;
     private readonly StringBuilder _output = new();
     private readonly StringBuilder _errors = new();
-    private readonly TaskCompletionSource<bool> _serves = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _serves = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private VigilProcess(
         IEnumerable<string> arguments,
         IReadOnlyDictionary<string, string>? variables = null,
         int? maxOpenFiles = null)
     {
-        var start = new ProcessStartInfo(maxOpenFiles is null ? "dotnet" : "/bin/sh")
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        if (maxOpenFiles is not null)
-        {
-            start.ArgumentList.Add("-c");
-            start.ArgumentList.Add($"ulimit -n {maxOpenFiles}; exec dotnet \"$@\"");
-            start.ArgumentList.Add("sh");
-        }
-
         // The gate names the packed program, which is compiled ahead of time.
-        start.ArgumentList.Add(
-            Environment.GetEnvironmentVariable(TestVariables.Server)
-            ?? typeof(Vigil.Cli.VigilCommand).Assembly.Location);
-        start.ArgumentList.Add("serve");
-        foreach (var argument in arguments)
-        {
-            start.ArgumentList.Add(argument);
-        }
+        var server = Environment.GetEnvironmentVariable(TestVariables.Server)
+            ?? typeof(Vigil.Cli.VigilCommand).Assembly.Location;
+        string[] serve = [server, "serve", .. arguments];
+        var start = maxOpenFiles is null
+            ? new ProcessStartInfo("dotnet", serve)
+            : new ProcessStartInfo("/bin/sh", ["-c", $"ulimit -n {maxOpenFiles}; exec dotnet \"$@\"", "sh", .. serve]);
 
         // Saves memory and threads, as three members and a test share few cores.
         start.Environment["DOTNET_gcServer"] = "0";
@@ -51,13 +35,7 @@ internal sealed class VigilProcess : IDisposable
             start.Environment[name] = value;
         }
 
-        _process = new Process { StartInfo = start, EnableRaisingEvents = true };
-        _process.OutputDataReceived += (_, line) => Add(_output, line.Data);
-        _process.ErrorDataReceived += (_, line) => Add(_errors, line.Data);
-        _process.Exited += (_, _) => _serves.TrySetResult(false);
-        _process.Start();
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        _process = new ServerProcess(start, AddOutput, line => Add(_errors, line));
     }
 
     /// <summary>Everything that it has written to stdout so far.</summary>
@@ -82,9 +60,10 @@ internal sealed class VigilProcess : IDisposable
 
     private static async Task<VigilProcess> ServingAsync(string[] arguments, VigilProcess process)
     {
-        if (!await process._serves.Task.WaitAsync(Deadline.Token))
+        var exit = process.ExitAsync();
+        if (await Task.WhenAny(process._serves.Task, exit) == exit)
         {
-            var exitCode = await process.ExitAsync();
+            var exitCode = await exit;
             Assert.Fail(
                 $"vigil serve {string.Join(' ', arguments)}: exit {exitCode}\n{process.Output}{process.Errors}");
         }
@@ -102,38 +81,30 @@ internal sealed class VigilProcess : IDisposable
     /// <summary>Stops it gracefully with SIGTERM, and returns its exit code.</summary>
     public Task<int> TerminateAsync()
     {
-        Assert.Equal(0, Kill(_process.Id, SigTerm));
+        Assert.Null(_process.ExitCode);
+        _process.Terminate();
         return ExitAsync();
     }
 
     /// <summary>Waits until it ends.</summary>
-    public async Task<int> ExitAsync()
-    {
-        await _process.WaitForExitAsync(Deadline.Token);
-        return _process.ExitCode;
-    }
+    public Task<int> ExitAsync() => _process.WaitForExitAsync(Deadline.Token);
 
-    public void Dispose()
+    public void Dispose() => _process.Dispose();
+
+    private void AddOutput(string line)
     {
-        if (!_process.HasExited)
+        Add(_output, line);
+        if (line.StartsWith("The data are in ", StringComparison.Ordinal))
         {
-            _process.Kill();
-            _process.WaitForExit();
+            _serves.TrySetResult();
         }
-
-        _process.Dispose();
     }
 
-    private void Add(StringBuilder text, string? line)
+    private static void Add(StringBuilder text, string line)
     {
         lock (text)
         {
-            text.Append(line).Append(line is null ? "" : "\n");
-        }
-
-        if (text == _output && line is not null && line.StartsWith("The data are in ", StringComparison.Ordinal))
-        {
-            _serves.TrySetResult(true);
+            text.Append(line).Append('\n');
         }
     }
 
@@ -144,7 +115,4 @@ internal sealed class VigilProcess : IDisposable
             return text.ToString();
         }
     }
-
-    [DllImport("libc", EntryPoint = "kill")]
-    private static extern int Kill(int process, int signal);
 }

@@ -1,4 +1,3 @@
-using Vigil.Seams;
 using Vigil.Sim.Audit.Rounds;
 using Vigil.Sim.Audit.Servers;
 using Vigil.Sim.Audit.Stories;
@@ -10,8 +9,8 @@ namespace Vigil.Sim.Audit;
 /// </summary>
 internal sealed class AuditTarget
 {
-    /// <summary>Null when the members are already running, in which case no ports are drawn either.</summary>
-    private readonly (ServerProgram Program, IEntropy Entropy)? _own;
+    /// <summary>Null when the members are already running.</summary>
+    private readonly ServerProgram? _own;
     private readonly IReadOnlyList<string> _urls;
     private readonly string _directory;
     private readonly bool _mayWipe;
@@ -19,11 +18,7 @@ internal sealed class AuditTarget
     private int _rounds;
 
     private AuditTarget(
-        (ServerProgram Program, IEntropy Entropy)? own,
-        IReadOnlyList<string> urls,
-        string directory,
-        bool mayWipe,
-        RoundOptions options)
+        ServerProgram? own, IReadOnlyList<string> urls, string directory, bool mayWipe, RoundOptions options)
     {
         _own = own;
         _urls = urls;
@@ -45,13 +40,8 @@ internal sealed class AuditTarget
     /// <param name="program">The program to start.</param>
     /// <param name="directory">The directory for the members' data and logs; created if it does not exist.</param>
     /// <param name="options">How to judge rounds.</param>
-    /// <param name="entropy">
-    /// Draws the ports. It is independent of the seed, so that two audits with the same seed don't use the same
-    /// ports.
-    /// </param>
-    public static AuditTarget Of(
-        ServerProgram program, string directory, RoundOptions options, IEntropy entropy) =>
-        new((program, entropy), [], directory, mayWipe: false, options) { Name = program.Name };
+    public static AuditTarget Of(ServerProgram program, string directory, RoundOptions options) =>
+        new(program, [], directory, mayWipe: false, options) { Name = program.Name };
 
     /// <summary>Creates a target of members that are already running.</summary>
     /// <param name="urls">The client URLs.</param>
@@ -68,7 +58,7 @@ internal sealed class AuditTarget
     public async Task<RoundResult> RunAsync(AuditPlan story, CancellationToken stop = default)
     {
         stop.ThrowIfCancellationRequested();
-        if (_own is not var (program, entropy))
+        if (_own is not { } program)
         {
             var running = new RunningServers(_urls);
             await using (running)
@@ -81,11 +71,14 @@ internal sealed class AuditTarget
         }
 
         var directory = Path.Combine(_directory, $"round-{++_rounds}");
-        var hasDisks = story.Faults.Any(fault => fault.Kind == AuditFaultKind.FreezeDisk);
+        var members = new FleetOptions(program.WithSettings(story.Settings), story.Members, directory)
+        {
+            HasPeerProxies = true,
+            HasDisks = story.Faults.Any(fault => fault.Kind == AuditFaultKind.FreezeDisk),
+        };
         try
         {
-            var fleet = await Fleet.StartAsync(
-                program, story.Members, story.Settings, directory, entropy, hasDisks, stop: stop);
+            var fleet = await Fleet.StartAsync(members, stop);
             RoundResult result;
             await using (fleet)
             {
@@ -135,6 +128,6 @@ internal sealed class AuditTarget
                 + "an audit needs members of one version. Specify one program.");
         }
 
-        Name = $"{_own?.Program.Name ?? "a server"} {versions.FirstOrDefault()}".TrimEnd();
+        Name = $"{_own?.Name ?? "a server"} {versions.FirstOrDefault()}".TrimEnd();
     }
 }

@@ -16,13 +16,13 @@ internal sealed record FuzzMessage(int Number, int Port, bool IsForPeers, FuzzKi
     public (string Name, string Value)? Header { get; private init; }
 
     /// <summary>Creates the message with a given number.</summary>
-    public static FuzzMessage Of(int seed, int number, Fleet fleet)
+    public static FuzzMessage Of(int seed, int number, Targets targets)
     {
         var random = new Random(Mix(seed, number));
         var isForPeers = random.Next(10) < 3;
-        var place = isForPeers || random.Next(3) == 0 ? random.Next(1, fleet.Members.Count) : 0;
-        var member = fleet.Members[place];
-        var names = new Names(fleet.ClusterId, member.Id, [.. fleet.Members.Select(one => one.Id)]);
+        var place = isForPeers || random.Next(3) == 0 ? random.Next(1, targets.Members.Count) : 0;
+        var member = targets.Members[place];
+        var names = new Names(targets.ClusterId, member.Id, [.. targets.Members.Select(one => one.Id)]);
         var kind = random.Next(20) switch
         {
             < 3 => FuzzKind.Frames,

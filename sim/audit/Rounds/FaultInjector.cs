@@ -100,10 +100,10 @@ internal sealed class FaultInjector(
         var process = servers.ProcessOf(member)
             ?? throw new AuditException("Members given by --endpoints can't be paused. Omit --endpoints.");
         _isAway[member] = true;
-        process.Pause();
+        process.Current?.Pause();
         var record = Note($"SIGSTOP to {process.Name}", FaultEffect.Lasts, [member]);
         await WaitForEndAsync(fault);
-        process.Resume();
+        process.Current?.Resume();
         _isAway[member] = false;
         history.EndFault(record, $"SIGCONT to {process.Name}");
     }

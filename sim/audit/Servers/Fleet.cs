@@ -1,12 +1,8 @@
-using Vigil.Seams;
-using Vigil.Sim.Audit.Stories;
 using Vigil.Sim.Audit.Wires;
 
 namespace Vigil.Sim.Audit.Servers;
 
-/// <summary>
-/// Members that run as processes owned by the audit, each with its own directory, and proxies between them.
-/// </summary>
+/// <summary>A cluster of real processes on this machine. Each member has its own directory and log.</summary>
 internal sealed class Fleet : AuditServers
 {
     /// <summary>
@@ -19,58 +15,43 @@ internal sealed class Fleet : AuditServers
 
     private const int MaxStarts = 3;
 
-    private readonly ServerProgram _program;
-    private readonly IReadOnlyDictionary<Setting, int> _settings;
+    private readonly FleetOptions _options;
     private readonly MemberProcess[] _processes;
-    private readonly MemberPlace[] _places;
     private readonly TcpProxy[] _peers;
-    private readonly IEntropy _entropy;
     private readonly List<LoopDisk> _disks = [];
     private int _replaced;
 
-    private Fleet(
-        ServerProgram program, IReadOnlyDictionary<Setting, int> settings, string directory, int[] ports, int[] peers,
-        IEntropy entropy)
+    private Fleet(FleetOptions options, int[] ports, int[] peerPorts)
         : base([.. ports.Select(Addresses.Local)])
     {
-        _program = program;
-        _settings = settings;
-        _entropy = entropy;
-        var count = ports.Length;
-        _peers = [.. Enumerable.Range(0, count).Select(i => Proxy(i, peers[i]))];
-        var cluster = string.Join(
-            ',', Enumerable.Range(0, count).Select(i => $"{NameOf(i)}=http://{_peers[i].Address}"));
-        _places =
-        [
-            .. Enumerable.Range(0, count).Select(i => new MemberPlace(
-                NameOf(i), Path.Combine(directory, NameOf(i)), Addresses.Local(ports[i]), Addresses.Local(peers[i]),
-                $"http://{_peers[i].Address}", cluster, "new")),
-        ];
-        _processes =
-        [
-            .. _places.Select(place => new MemberProcess(place.Name, Path.Combine(directory, place.Name + ".log"))),
-        ];
+        _options = options;
+        _peers = options.HasPeerProxies ? [.. peerPorts.Select((port, i) => Proxy(i, port))] : [];
+        string[] peerUrls = [.. peerPorts.Select(Addresses.Local)];
+        var advertised = options.HasPeerProxies ? [.. _peers.Select(peer => $"http://{peer.Address}")] : peerUrls;
+        var cluster = string.Join(',', advertised.Select((url, i) => $"{NameOf(i)}={url}"));
+        _processes = [.. Enumerable.Range(0, Count).Select(i => new MemberProcess(options, PlaceOf(i)))];
+
+        MemberPlace PlaceOf(int i) => new(
+            NameOf(i), Path.Combine(options.Directory, NameOf(i)), Urls[i], peerUrls[i], advertised[i], cluster, "new");
     }
 
     /// <summary>Starts all members and waits until they serve requests; on other ports if one is taken.</summary>
     /// <exception cref="AuditException">
     /// A member exits, does not serve in time, or has an unexpected version.
     /// </exception>
-    public static async Task<Fleet> StartAsync(
-        ServerProgram program, int members, IReadOnlyDictionary<Setting, int> settings, string directory,
-        IEntropy entropy, bool hasDisks = false, Func<int>? nextPort = null, CancellationToken stop = default)
+    public static async Task<Fleet> StartAsync(FleetOptions options, CancellationToken stop = default)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var fleet = Create(program, members, settings, directory, entropy, nextPort);
+            var fleet = Create(options);
             try
             {
-                if (hasDisks)
+                if (options.HasDisks)
                 {
                     await fleet.MountAsync();
                 }
 
-                await Task.WhenAll(Enumerable.Range(0, members).Select(fleet.RestartAsync)).WaitAsync(stop);
+                await Task.WhenAll(Enumerable.Range(0, fleet.Count).Select(fleet.RestartAsync)).WaitAsync(stop);
                 return fleet;
             }
             catch (OperationCanceledException)
@@ -88,7 +69,8 @@ internal sealed class Fleet : AuditServers
                     throw;
                 }
 
-                foreach (var data in fleet._places.Select(static place => place.Data).Where(Directory.Exists))
+                var directories = fleet._processes.Select(static member => member.Place.Data);
+                foreach (var data in directories.Where(Directory.Exists))
                 {
                     Directory.Delete(data, recursive: true);
                 }
@@ -97,15 +79,12 @@ internal sealed class Fleet : AuditServers
     }
 
     /// <summary>Creates the members without starting them.</summary>
-    public static Fleet Create(
-        ServerProgram program, int members, IReadOnlyDictionary<Setting, int> settings, string directory,
-        IEntropy entropy, Func<int>? nextPort = null)
+    public static Fleet Create(FleetOptions options)
     {
-        nextPort ??= Ports.Next;
-        Directory.CreateDirectory(directory);
-        int[] ports = [.. Enumerable.Range(0, members).Select(_ => nextPort())];
-        int[] peers = [.. Enumerable.Range(0, members).Select(_ => nextPort())];
-        return new Fleet(program, settings, directory, ports, peers, entropy);
+        Directory.CreateDirectory(options.Directory);
+        int[] ports = [.. Enumerable.Range(0, options.Members).Select(_ => options.NextPort())];
+        int[] peerPorts = [.. Enumerable.Range(0, options.Members).Select(_ => options.NextPort())];
+        return new Fleet(options, ports, peerPorts);
     }
 
     /// <summary>The members' processes.</summary>
@@ -113,22 +92,6 @@ internal sealed class Fleet : AuditServers
 
     /// <inheritdoc/>
     public override LoopDisk? DiskOf(int member) => _disks.ElementAtOrDefault(member);
-
-    /// <summary>Gives each member a disk that can be frozen. Must be called before they are started.</summary>
-    /// <exception cref="AuditException">Root privileges or loop devices are missing.</exception>
-    public async Task MountAsync()
-    {
-        foreach (var place in _places)
-        {
-            _disks.Add(await LoopDisk.MountAsync(place.Data));
-        }
-
-        for (var i = 0; i < _places.Length; i++)
-        {
-            // Not the root of the file system, which contains lost+found.
-            _places[i] = _places[i] with { Data = Path.Combine(_places[i].Data, "data") };
-        }
-    }
 
     /// <inheritdoc/>
     public override IReadOnlyList<string> Logs => [.. _processes.Select(process => process.Log.Path)];
@@ -138,7 +101,7 @@ internal sealed class Fleet : AuditServers
         Logs.ToDictionary(static path => Path.GetFileName(path), File.ReadAllText);
 
     /// <inheritdoc/>
-    public override bool IsUp(int member) => _processes[member].IsUp;
+    public override bool IsUp(int member) => _processes[member].Current is not null;
 
     /// <inheritdoc/>
     public override MemberProcess? ProcessOf(int member) => _processes[member];
@@ -165,14 +128,14 @@ internal sealed class Fleet : AuditServers
     public override async Task RestartAsync(int member)
     {
         var process = _processes[member];
-        process.Start(_program.Start(_places[member], _settings));
+        process.Start();
         var begin = TimeProvider.System.GetTimestamp();
-        while (process.IsUp)
+        while (IsUp(member))
         {
             if (process.EndedBy is { } code)
             {
-                throw new AuditException($"Member {process.Name} of {_program.Name} exited at startup with code "
-                    + $"{code}. Its log, {process.Log.Path}, ends with:\n{process.Log.LastLines}");
+                throw new AuditException($"Member {process.Name} of {_options.Program.Name} exited at startup with "
+                    + $"code {code}. Its log, {process.Log.Path}, ends with:\n{process.Log.LastLines}");
             }
 
             if (await ServesAsync(member))
@@ -182,7 +145,7 @@ internal sealed class Fleet : AuditServers
 
             if (TimeProvider.System.GetElapsedTime(begin) > Timeout)
             {
-                throw new AuditException($"Member {process.Name} of {_program.Name} does not serve "
+                throw new AuditException($"Member {process.Name} of {_options.Program.Name} does not serve "
                     + $"{Timeout.TotalSeconds} s after it was started. Its log, {process.Log.Path}, ends with:\n"
                     + process.Log.LastLines);
             }
@@ -194,20 +157,20 @@ internal sealed class Fleet : AuditServers
     /// <inheritdoc/>
     public override async Task ReplaceAsync(int member)
     {
+        var place = _processes[member].Place;
         var by = Enumerable.Range(0, Count).First(other => other != member && IsUp(other));
         var list = await Operator(by).ListMembersAsync(CancellationToken.None);
-        var old = list.Members.First(one => one.PeerURLs.Contains(_places[member].AdvertisedUrl));
+        var old = list.Members.First(one => one.PeerURLs.Contains(place.AdvertisedUrl));
         await ChangeAsync(
             by,
             () => Operator(by).RemoveMemberAsync(old.ID, CancellationToken.None),
             now => now.Members.All(one => one.ID != old.ID));
         await KillAsync(member);
-        var place = _places[member];
         await ChangeAsync(
             by,
             () => Operator(by).AddMemberAsync([place.AdvertisedUrl], isLearner: false, CancellationToken.None),
             now => now.Members.Any(one => one.PeerURLs.Contains(place.AdvertisedUrl)));
-        _places[member] = place with { Data = $"{place.Data}-{++_replaced}", State = "existing" };
+        _processes[member].Place = place with { Data = $"{place.Data}-{++_replaced}", State = "existing" };
         await RestartAsync(member);
     }
 
@@ -235,6 +198,10 @@ internal sealed class Fleet : AuditServers
         }
 
         Array.ForEach(_peers, peer => peer.Dispose());
+        if (_options.IsTemporary)
+        {
+            Directory.Delete(_options.Directory, recursive: true);
+        }
     }
 
     /// <summary>
@@ -263,6 +230,19 @@ internal sealed class Fleet : AuditServers
         }
     }
 
+    /// <summary>Gives each member a disk that can be frozen. Must be called before they are started.</summary>
+    /// <exception cref="AuditException">Root privileges or loop devices are missing.</exception>
+    private async Task MountAsync()
+    {
+        foreach (var member in _processes)
+        {
+            _disks.Add(await LoopDisk.MountAsync(member.Place.Data));
+
+            // Not the root of the file system, which contains lost+found.
+            member.Place = member.Place with { Data = Path.Combine(member.Place.Data, "data") };
+        }
+    }
+
     private async Task<bool> ServesAsync(int member)
     {
         try
@@ -277,9 +257,8 @@ internal sealed class Fleet : AuditServers
 
     private TcpProxy Proxy(int member, int port) => new(
         NameOf(member), new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, port), Links,
-        (theirs, ours) => Enumerable.Range(0, Count).FirstOrDefault(
-            i => _processes[i].Id is { } id && SocketOwners.Find(theirs.Port, ours.Port, [id]) is not null, -1) is var i
-            && i >= 0
-            ? NameOf(i)
-            : "");
+        (theirs, ours) => Array.Find(_processes, source => Owns(source, theirs.Port, ours.Port))?.Name ?? "");
+
+    private static bool Owns(MemberProcess member, int fromPort, int toPort) =>
+        member.Current is { } process && SocketOwners.Find(fromPort, toPort, [process.Id]) is not null;
 }

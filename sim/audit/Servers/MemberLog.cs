@@ -43,12 +43,12 @@ internal sealed class MemberLog(string path) : IDisposable
         }
     }
 
-    /// <summary>Adds a line. Null, which marks the end of a process's output, is ignored.</summary>
-    public void Write(string? line)
+    /// <summary>Adds a line.</summary>
+    public void Write(string line)
     {
         lock (_gate)
         {
-            if (line is null || _isClosed)
+            if (_isClosed)
             {
                 return;
             }

@@ -1,109 +1,92 @@
-using System.Diagnostics;
-using System.Runtime.InteropServices;
+using System.ComponentModel;
 
 namespace Vigil.Sim.Audit.Servers;
 
-/// <summary>One member: its log, which persists, and its current process. Thread-safe.</summary>
-/// <param name="name">The member's name.</param>
-/// <param name="logPath">The path of the log file; new lines are appended.</param>
-internal sealed class MemberProcess(string name, string logPath) : IDisposable
+/// <summary>A real member. Its addresses, data directory and log outlive each of its processes.</summary>
+/// <param name="options">The program to run, and the directory for the log file.</param>
+/// <param name="place">The addresses and the data directory.</param>
+internal sealed class MemberProcess(FleetOptions options, MemberPlace place) : IDisposable
 {
-    private const int Stop = 19;
-    private const int Continue = 18;
+    private ServerProcess? _process;
+    private bool _isUp;
 
-    private Process? _process;
+    /// <summary>Occurs for each line of the standard error.</summary>
+    public event Action<string>? ErrorWritten;
+
+    /// <summary>The addresses and the data directory for the next start.</summary>
+    public MemberPlace Place { get; set; } = place;
 
     /// <summary>The member's name.</summary>
-    public string Name => name;
+    public string Name => Place.Name;
+
+    /// <summary>The client URL.</summary>
+    public string Url => Place.Url;
 
     /// <summary>The member's log.</summary>
-    public MemberLog Log { get; } = new(logPath);
+    public MemberLog Log { get; } = new(Path.Combine(options.Directory, place.Name + ".log"));
 
-    /// <summary>True between a start and a kill.</summary>
-    public bool IsUp { get; private set; }
+    /// <summary>The process between a start and a kill; otherwise null.</summary>
+    public ServerProcess? Current => _isUp ? _process : null;
 
-    /// <summary>Whether the process is stopped by SIGSTOP.</summary>
-    public bool IsPaused { get; private set; }
+    /// <summary>The exit code if the process exited without being killed; otherwise null.</summary>
+    public int? EndedBy => Current?.ExitCode;
 
-    /// <summary>The process ID; null when there is no process.</summary>
-    public int? Id => IsUp ? _process?.Id : null;
+    /// <summary>The CPU time of the current process.</summary>
+    public TimeSpan CpuTime => Current?.CpuTime ?? TimeSpan.Zero;
 
-    /// <summary>The exit code if the process ended without being killed; otherwise null.</summary>
-    public int? EndedBy => IsUp && _process is { HasExited: true } process ? process.ExitCode : null;
+    /// <summary>The resident memory of the current process, in bytes.</summary>
+    public long Memory => Current?.Memory ?? 0;
+
+    /// <summary>The peak resident memory of the current process, in bytes.</summary>
+    public long PeakMemory => Current?.PeakMemory ?? 0;
 
     /// <summary>Starts a process on the member's existing data.</summary>
     /// <exception cref="AuditException">The program does not exist.</exception>
-    public void Start(ProcessStartInfo command)
+    public void Start()
     {
-        _process?.Dispose();
-        _process = new Process { StartInfo = command };
-        _process.OutputDataReceived += (_, line) => Log.Write(line.Data);
-        _process.ErrorDataReceived += (_, line) => Log.Write(line.Data);
+        EndProcess();
+        var command = options.Program.CommandFor(Place);
         try
         {
-            _process.Start();
+            _process = new ServerProcess(command, Log.Write, WriteError);
         }
-        catch (System.ComponentModel.Win32Exception failure)
+        catch (Win32Exception failure)
         {
-            _process.Dispose();
-            _process = null;
             throw new AuditException($"{command.FileName} can't be started: {failure.Message}. "
                 + "Specify the path of a program that serves etcd's protocol.", failure);
         }
 
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
-        IsUp = true;
-        IsPaused = false;
+        _isUp = true;
     }
 
-    /// <summary>Sends SIGKILL.</summary>
+    /// <summary>Sends SIGKILL, and waits until the process has exited.</summary>
     public async Task KillAsync()
     {
-        IsUp = false;
+        _isUp = false;
         if (_process is { } process)
         {
             process.Kill();
-            await process.WaitForExitAsync();
+            await process.WaitForExitAsync(CancellationToken.None);
         }
-    }
-
-    /// <summary>Sends SIGSTOP.</summary>
-    public void Pause()
-    {
-        IsPaused = true;
-        Signal(Stop);
-    }
-
-    /// <summary>Sends SIGCONT.</summary>
-    public void Resume()
-    {
-        IsPaused = false;
-        Signal(Continue);
     }
 
     /// <summary>Kills the process and closes the log.</summary>
     public void Dispose()
     {
-        IsUp = false;
-        if (_process is { } process)
-        {
-            process.Kill();
-            process.WaitForExit();
-            process.Dispose();
-        }
-
+        EndProcess();
         Log.Dispose();
     }
 
-    [DllImport("libc", EntryPoint = "kill", SetLastError = true, ExactSpelling = true)]
-    private static extern int Kill(int process, int signal);
-
-    private void Signal(int signal)
+    private void EndProcess()
     {
-        if (_process is { HasExited: false } process)
-        {
-            _ = Kill(process.Id, signal);
-        }
+        _isUp = false;
+        _process?.Dispose();
+        _process = null;
+    }
+
+    private void WriteError(string line)
+    {
+        Log.Write(line);
+        ErrorWritten?.Invoke(line);
     }
 }

@@ -50,25 +50,17 @@ internal sealed record ServerProgram(
     }
 
     /// <summary>Vigil, given the path of its program or assembly.</summary>
-    public static ServerProgram Vigil(string path)
+    public static ServerProgram Vigil(string path) => new(
+        "vigil",
+        [.. ServerProcess.CommandFor(path), "serve", .. Serve, "--log-level", "warn"],
+        new Dictionary<Setting, string[]> { [Setting.ProgressMs] = ["--watch-progress-notify-interval", "{}ms"] })
     {
-        string[] program = path.EndsWith(".dll", StringComparison.Ordinal) ? ["dotnet", path] : [path];
-        return new ServerProgram(
-            "vigil",
-            [
-                .. program, "serve", .. Serve, "--log-level", "warn",
+        IsVigil = true,
+    };
 
-                // Small values, so that logs are compacted and members that were away receive snapshots.
-                "--snapshot-bytes", "262144", "--snapshot-catchup-entries", "200",
-            ],
-            new Dictionary<Setting, string[]>
-            {
-                [Setting.ProgressMs] = ["--watch-progress-notify-interval", "{}ms"],
-            })
-        {
-            IsVigil = true,
-        };
-    }
+    /// <summary>Vigil with a short Raft log, so that members that were away receive snapshots.</summary>
+    public static ServerProgram VigilWithShortLog(string path) =>
+        Vigil(path).WithFlags("--snapshot-bytes", "262144", "--snapshot-catchup-entries", "200");
 
     /// <summary>Another server, given its command line.</summary>
     /// <exception cref="AuditException">A placeholder is missing that must differ between members.</exception>
@@ -86,23 +78,21 @@ internal sealed record ServerProgram(
         return new ServerProgram(Path.GetFileName(words[0]), words, new Dictionary<Setting, string[]>());
     }
 
+    /// <summary>Appends flags, which override earlier flags and can contain placeholders.</summary>
+    public ServerProgram WithFlags(params IEnumerable<string> flags) => this with { Command = [.. Command, .. flags] };
+
+    /// <summary>Appends the flags of the settings that the program supports.</summary>
+    public ServerProgram WithSettings(IReadOnlyDictionary<Setting, int> settings) => WithFlags(
+        from setting in settings
+        from flag in Settings.GetValueOrDefault(setting.Key, [])
+        select flag.Replace("{}", setting.Value.ToString(CultureInfo.InvariantCulture), StringComparison.Ordinal));
+
     /// <summary>Returns the command that starts a member.</summary>
-    public ProcessStartInfo Start(MemberPlace place, IReadOnlyDictionary<Setting, int> settings)
+    public ProcessStartInfo CommandFor(MemberPlace place)
     {
-        string[] flags =
-        [
-            .. settings.Where(setting => Settings.ContainsKey(setting.Key)).SelectMany(setting => Settings[setting.Key]
-                .Select(flag => flag.Replace(
-                    "{}", setting.Value.ToString(CultureInfo.InvariantCulture), StringComparison.Ordinal))),
-        ];
         string[] values =
             [place.Name, place.Data, place.Url, place.PeerUrl, place.AdvertisedUrl, place.Cluster, place.State];
-        string[] words = [.. Command.Select(Fill), .. flags];
-        return new ProcessStartInfo(words[0], words[1..])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        return new ProcessStartInfo(Fill(Command[0]), Command.Skip(1).Select(Fill));
 
         string Fill(string word)
         {
@@ -149,7 +139,7 @@ internal sealed record ServerProgram(
 /// <param name="Url">The client URL.</param>
 /// <param name="PeerUrl">The URL at which it listens for peers.</param>
 /// <param name="AdvertisedUrl">
-/// The peer URL that it advertises, which is a proxy in front of <paramref name="PeerUrl"/>.
+/// The peer URL that it advertises, which can be a proxy in front of <paramref name="PeerUrl"/>.
 /// </param>
 /// <param name="Cluster">The initial members.</param>
 /// <param name="State">The initial cluster state: <c>new</c>, or <c>existing</c> for a member that joins.</param>

@@ -1,4 +1,3 @@
-using Vigil.Seams;
 using Vigil.Sim.Engine.Choices;
 
 namespace Vigil.Sim.Audit.Stories;
@@ -8,15 +7,12 @@ namespace Vigil.Sim.Audit.Stories;
 /// same stories.
 /// </summary>
 /// <param name="seed">The seed; equal seeds draw equal numbers.</param>
-internal sealed class StoryRandom(ulong seed) : IEntropy
+internal sealed class StoryRandom(ulong seed)
 {
     private readonly RandomWalk _walk = new(seed);
 
-    /// <inheritdoc/>
-    public int Next(string site, int bound) => _walk.Choose(ChoiceKind.Workload, site, bound);
-
     /// <summary>A number from 0 to <paramref name="bound"/>, exclusive.</summary>
-    public int Next(int bound) => Next("story", bound);
+    public int Next(int bound) => _walk.Choose(ChoiceKind.Workload, "story", bound);
 
     /// <summary>True with the given probability in percent.</summary>
     public bool Chance(int percent) => Next(100) < percent;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using Vigil.Seams.Hosting;
 using Vigil.Sim.Audit;
 using Vigil.Sim.Audit.Files;
 using Vigil.Sim.Audit.Rounds;
@@ -70,10 +69,10 @@ internal static class AuditDiffCommand
         var options = new RoundOptions();
         var etcd = AuditTarget.Of(
             ServerProgram.Etcd(TargetOptions.Program("--etcd", parsed.GetRequiredValue(Etcd))),
-            Path.Combine(directory, "etcd"), options, new OsEntropy());
+            Path.Combine(directory, "etcd"), options);
         var vigil = AuditTarget.Of(
-            ServerProgram.Vigil(TargetOptions.Program("--vigil", parsed.GetRequiredValue(Vigil))),
-            Path.Combine(directory, "vigil"), options, new OsEntropy());
+            ServerProgram.VigilWithShortLog(TargetOptions.Program("--vigil", parsed.GetRequiredValue(Vigil))),
+            Path.Combine(directory, "vigil"), options);
         var given = (parsed.GetValue(Files) ?? []).Select(path => StoryFile.Read(path)).ToArray();
         var stories = given.Length > 0 ? given :
         [

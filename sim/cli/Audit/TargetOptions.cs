@@ -91,7 +91,7 @@ internal static class TargetOptions
         ServerProgram?[] programs =
         [
             parsed.GetValue(Etcd) is { } etcd ? ServerProgram.Etcd(Program("--etcd", etcd)) : null,
-            parsed.GetValue(Vigil) is { } vigil ? ServerProgram.Vigil(Program("--vigil", vigil)) : null,
+            parsed.GetValue(Vigil) is { } vigil ? ServerProgram.VigilWithShortLog(Program("--vigil", vigil)) : null,
             parsed.GetValue(Server) is { } server ? ServerProgram.Other(server) : null,
         ];
         var program = programs.OfType<ServerProgram>().ToArray();
@@ -121,7 +121,7 @@ internal static class TargetOptions
         Array.ForEach(endpoints, url => Addresses.Of(url));
         return endpoints.Length > 0
             ? AuditTarget.Of(endpoints, parsed.GetValue(Wipe), options)
-            : AuditTarget.Of(program[0], Data(parsed), options, new OsEntropy());
+            : AuditTarget.Of(program[0], Data(parsed), options);
     }
 
     /// <summary>Returns the full path of a program.</summary>

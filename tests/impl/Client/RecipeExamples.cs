@@ -6,10 +6,8 @@ using Vigil.Client;
 using Vigil.Client.Caching;
 using Vigil.Client.Concurrency;
 using Vigil.Client.Hosting;
-using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.Audit.Stories;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -32,8 +30,7 @@ public sealed class RecipeExamples
         try
         {
             var program = ServerProgram.Etcd(Tool.PathOf(Tool.Etcd));
-            await using var etcd = await Fleet.StartAsync(
-                program, members: 1, new Dictionary<Setting, int>(), folder.FullName, new OsEntropy());
+            await using var etcd = await Fleet.StartAsync(new FleetOptions(program, Members: 1, folder.FullName));
             (_url, _isRunning) = (etcd.Urls[0], true);
 
             // Debian's etcd answers progress requests before it has delivered earlier events (#15220).

@@ -2,10 +2,8 @@ using System.Diagnostics;
 using Vigil.Cli;
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.Audit.Stories;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -59,10 +57,8 @@ internal sealed class EtcdMember : IAsyncDisposable
 
     private static async Task<EtcdMember> StartAsync(EtcdMember member, string[] flags)
     {
-        var program = ServerProgram.Etcd(Tool.PathOf(Tool.Etcd));
-        member._fleet = await Fleet.StartAsync(
-            program with { Command = [.. program.Command, .. flags] }, members: 1, new Dictionary<Setting, int>(),
-            member._folder.FullName, new OsEntropy());
+        var program = ServerProgram.Etcd(Tool.PathOf(Tool.Etcd)).WithFlags(flags);
+        member._fleet = await Fleet.StartAsync(new FleetOptions(program, Members: 1, member._folder.FullName));
         member.Client.Dispose();
         member.Client = VigilChannel.Connect(member.Url);
         return member;
@@ -77,14 +73,9 @@ internal sealed class EtcdMember : IAsyncDisposable
     /// <summary>Stops etcd with SIGTERM and waits until it has ended.</summary>
     public async Task StopAsync()
     {
-        var process = Process.GetProcessById(
-            Started.Processes[0].Id ?? throw new InvalidOperationException("It is stopped once."));
-        using (var kill = Process.Start(Tool.PathOf(Tool.Bash), ["-c", $"kill {process.Id}"]))
-        {
-            await kill.WaitForExitAsync();
-        }
-
-        await process.WaitForExitAsync();
+        var process = Started.Processes[0].Current ?? throw new InvalidOperationException("It is stopped once.");
+        process.Terminate();
+        await process.WaitForExitAsync(CancellationToken.None);
     }
 
     /// <summary>Saves a snapshot with Vigil's command line.</summary>

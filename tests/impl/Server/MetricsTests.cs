@@ -3,12 +3,10 @@ using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Seams.Hosting;
 using Vigil.Server;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Observing;
 using Vigil.Sim.Audit.Servers;
-using Vigil.Sim.Audit.Stories;
 using Vigil.Tests.Support;
 using Xunit;
 
@@ -85,8 +83,7 @@ public sealed partial class MetricsTests : IAsyncLifetime
     public async Task Metric_types_labels_and_buckets_are_the_same_as_in_etcd()
     {
         await using var etcd = await Fleet.StartAsync(
-            ServerProgram.Etcd(Tool.PathOf(Tool.Etcd)), members: 1, new Dictionary<Setting, int>(), _folder.FullName,
-            new OsEntropy());
+            new FleetOptions(ServerProgram.Etcd(Tool.PathOf(Tool.Etcd)), Members: 1, _folder.FullName));
         await StartTwoAsync();
         var its = (await ReadAsync(etcd.Urls[0])).Families;
         var ours = (await ReadAsync(_hosts[1].Urls[0])).Families;

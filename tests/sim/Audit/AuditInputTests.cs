@@ -48,8 +48,8 @@ public sealed class AuditInputTests : IDisposable
     public async Task A_program_that_can_not_be_started_is_named()
     {
         var program = ServerProgram.Other("/nowhere/server --data {data} --listen {client}");
-        var refused = await Assert.ThrowsAsync<AuditException>(() => Fleet.StartAsync(
-            program, 1, new SortedDictionary<Setting, int>(), _directory.FullName, new StoryRandom(1)));
+        var refused = await Assert.ThrowsAsync<AuditException>(
+            () => Fleet.StartAsync(new FleetOptions(program, 1, _directory.FullName)));
         Assert.Contains("/nowhere/server can't be started", refused.Message, StringComparison.Ordinal);
     }
 
@@ -58,8 +58,8 @@ public sealed class AuditInputTests : IDisposable
     {
         // A program that every machine has: it complains about its arguments and exits.
         var program = ServerProgram.Other("dotnet exec --data={data} --listen={client}");
-        var refused = await Assert.ThrowsAsync<AuditException>(() => Fleet.StartAsync(
-            program, 1, new SortedDictionary<Setting, int>(), _directory.FullName, new StoryRandom(1)));
+        var refused = await Assert.ThrowsAsync<AuditException>(
+            () => Fleet.StartAsync(new FleetOptions(program, 1, _directory.FullName)));
         Assert.Contains("exited at startup", refused.Message, StringComparison.Ordinal);
     }
 
@@ -69,9 +69,11 @@ public sealed class AuditInputTests : IDisposable
     {
         // The first member gets the same port for clients and for peers.
         var (first, assigned) = (Ports.Next(), 0);
-        await using var fleet = await Fleet.StartAsync(
-            ServerProgram.Etcd(Tool.PathOf(Tool.Etcd)), 1, new SortedDictionary<Setting, int>(), _directory.FullName,
-            new StoryRandom(1), nextPort: () => ++assigned <= 2 ? first : Ports.Next());
+        var options = new FleetOptions(ServerProgram.Etcd(Tool.PathOf(Tool.Etcd)), 1, _directory.FullName)
+        {
+            NextPort = () => ++assigned <= 2 ? first : Ports.Next(),
+        };
+        await using var fleet = await Fleet.StartAsync(options);
         Assert.NotNull(Assert.Single(await fleet.StatusAsync()));
         Assert.Equal(4, assigned);
     }
@@ -98,7 +100,8 @@ public sealed class AuditInputTests : IDisposable
     {
         var place = new MemberPlace("b", "/d/b", "http://c", "http://p", "http://q", "b=http://q", "new");
         var settings = new SortedDictionary<Setting, int> { [Setting.ProgressMs] = 500 };
-        var command = ServerProgram.Etcd("/usr/bin/etcd", $"etcd Version: {version}").Start(place, settings);
+        var program = ServerProgram.Etcd("/usr/bin/etcd", $"etcd Version: {version}");
+        var command = program.WithSettings(settings).CommandFor(place);
         Assert.Equal("/usr/bin/etcd", command.FileName);
         Assert.Equal(
             ["--name", "b", "--data-dir", "/d/b"], command.ArgumentList.Take(4));

@@ -32,7 +32,6 @@ public sealed class MemberLogTests : IDisposable
     public void The_last_lines_are_kept()
     {
         Enumerable.Range(0, 100).ToList().ForEach(i => _log.Write($"line {i}"));
-        _log.Write(null);
         Assert.Equal("line 94\nline 95\nline 96\nline 97\nline 98\nline 99", _log.LastLines);
     }
 

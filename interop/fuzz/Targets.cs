@@ -5,57 +5,59 @@ using Vigil.Sim.Audit.Servers;
 namespace Vigil.Interop.Fuzz;
 
 /// <summary>The members that messages are sent to: a single one, and a cluster of three.</summary>
-internal sealed class Fleet : IDisposable
+internal sealed class Targets : IAsyncDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan LogTimeout = TimeSpan.FromMilliseconds(250);
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("fuzz-");
+    private readonly Fleet _single;
+    private readonly Fleet _cluster;
     private int _round;
 
-    private Fleet(string server)
+    private Targets(string server)
     {
-        int[] ports = [.. Enumerable.Range(0, 8).Select(static _ => Ports.Next())];
-        string[] names = ["alone", "a", "b", "c"];
-        string PeerOf(int i) => $"{names[i]}={MemberProcess.Url(ports[(2 * i) + 1])}";
+        // A flood of messages makes calls slow, which is not an error.
+        var program = ServerProgram.Vigil(server).WithFlags("--warning-unary-request-duration", "1h");
+        _single = Fleet.Create(FleetOptions.Temporary(program, members: 1));
+        _cluster = Fleet.Create(FleetOptions.Temporary(program, members: 3));
         Members =
         [
-            .. names.Select((name, i) => new MemberProcess(
-                server,
-                name,
-                _folder.FullName,
-                ports[2 * i],
-                ports[(2 * i) + 1],
-                i == 0 ? PeerOf(0) : string.Join(',', PeerOf(1), PeerOf(2), PeerOf(3)))),
+            new Target("alone", _single.Processes[0]),
+            .. _cluster.Processes.Select(static member => new Target(member.Name, member)),
         ];
     }
 
     /// <summary>All members; the first is the single one.</summary>
-    public IReadOnlyList<MemberProcess> Members { get; }
+    public IReadOnlyList<Target> Members { get; }
 
     /// <summary>The id of the cluster of three.</summary>
     public ulong ClusterId { get; private set; }
 
     /// <summary>Starts all members, and returns once they answer.</summary>
     /// <exception cref="InvalidOperationException">A member doesn't answer.</exception>
-    public static async Task<Fleet> StartAsync(string server)
+    public static async Task<Targets> StartAsync(string server)
     {
-        var fleet = new Fleet(server);
+        var targets = new Targets(server);
         try
         {
-            foreach (var member in fleet.Members)
+            foreach (var member in targets.Members)
             {
-                var list = await fleet.PersistAsync(member, options =>
-                    member.Cluster.MemberListAsync(new Api.MemberListRequest { Linearizable = true }, options));
-                (fleet.ClusterId, member.Id) = (list.Header.ClusterId, list.Header.MemberId);
+                member.Start();
             }
 
-            return fleet;
+            foreach (var member in targets.Members)
+            {
+                var list = await targets.PersistAsync(member, options =>
+                    member.Cluster.MemberListAsync(new Api.MemberListRequest { Linearizable = true }, options));
+                (targets.ClusterId, member.Id) = (list.Header.ClusterId, list.Header.MemberId);
+            }
+
+            return targets;
         }
         catch (RpcException failure)
         {
-            fleet.Dispose();
+            await targets.DisposeAsync();
             throw new InvalidOperationException($"{server} does not answer: {failure.Status}", failure);
         }
     }
@@ -104,17 +106,18 @@ internal sealed class Fleet : IDisposable
         return null;
     }
 
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
         foreach (var member in Members)
         {
             member.Dispose();
         }
 
-        _folder.Delete(recursive: true);
+        await _single.DisposeAsync();
+        await _cluster.DisposeAsync();
     }
 
-    private async Task<string?> CheckAsync(MemberProcess member)
+    private async Task<string?> CheckAsync(Target member)
     {
         var put = new Api.PutRequest
         {
@@ -146,7 +149,7 @@ internal sealed class Fleet : IDisposable
     }
 
     /// <summary>Retries a call, since the leader may legitimately have changed.</summary>
-    private async Task<T> PersistAsync<T>(MemberProcess member, Func<CallOptions, AsyncUnaryCall<T>> call)
+    private async Task<T> PersistAsync<T>(Target member, Func<CallOptions, AsyncUnaryCall<T>> call)
     {
         var last = DateTime.UtcNow + Timeout;
         while (true)
