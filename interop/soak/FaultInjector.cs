@@ -1,3 +1,4 @@
+using Vigil.Sim.Audit;
 using Vigil.Sim.Audit.Servers;
 using Vigil.Sim.Audit.Stories;
 using Vigil.Sim.Harness.Checks.History;
@@ -5,16 +6,10 @@ using Vigil.Sim.Harness.Checks.History;
 namespace Vigil.Interop.Soak;
 
 /// <summary>Applies the fault of each round, and waits for the members to recover before the next.</summary>
-internal sealed class FaultInjector(
-    SoakOptions options,
-    Fleet members,
-    SoakClients clients,
-    HistoryRecorder history,
-    StoryRandom random,
-    Action<string> complain)
+internal sealed class FaultInjector(Fleet members, StoryRandom random)
 {
     /// <summary>How long a cluster may take to recover: far longer than elections and starts take.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     /// <summary>The faults for clusters, in turn, so that a few rounds cover all of them.</summary>
     private static readonly Strike[] OfCluster =
@@ -28,9 +23,7 @@ internal sealed class FaultInjector(
         Strike.KillTwice,
     ];
 
-    private readonly ExecutionHistory _seen = history.Finish(null, converged: false);
-
-    private bool IsAlone => options.Members == 1;
+    private bool IsAlone => members.Count == 1;
 
     /// <summary>All faults so far, each with the time until a write called after it was acknowledged.</summary>
     public List<(Strike Strike, TimeSpan Downtime)> Struck { get; } = [];
@@ -41,45 +34,33 @@ internal sealed class FaultInjector(
     /// <summary>The number of killed processes.</summary>
     public int Kills { get; private set; }
 
-    /// <summary>Runs one round.</summary>
-    /// <returns>A short description of the fault; null if the members didn't recover.</returns>
-    public async Task<string?> RoundAsync(int round)
+    /// <summary>Injects the next fault, and waits until the members have recovered.</summary>
+    /// <param name="history">Records the fault, and shows the writes of the clients.</param>
+    /// <param name="probe">Starts an additional write.</param>
+    /// <returns>A short description of the fault.</returns>
+    /// <exception cref="AuditException">The members did not recover.</exception>
+    public async Task<string> StrikeAsync(HistoryRecorder history, Action probe)
     {
         await Task.Delay(random.Next(IsAlone ? 60 : 1200));
         var strike = IsAlone
             ? random.Next(10) == 0 ? Strike.KillTwice : Strike.KillOne
-            : OfCluster[round % OfCluster.Length];
+            : OfCluster[Struck.Count % OfCluster.Length];
         var victims = await VictimsAsync(strike);
         var names = Names(victims);
         var isPause = strike is Strike.PauseOne or Strike.PauseLeader;
-        var fault = isPause ? Pause(victims[0]) : await KillAsync(victims, names);
-        var write = AwaitWriteAsync(fault);
-        await (isPause ? ResumeAsync(victims[0], fault) : RestartAsync(strike, victims));
-        if (await write is not { } downtime)
-        {
-            complain($"No write was acknowledged within {Timeout.TotalSeconds} s of {strike} of {names}, round "
-                + $"{round + 1}.");
-            return null;
-        }
-
+        var fault = isPause ? Pause(history, victims[0]) : await KillAsync(history, victims, names);
+        var write = AwaitWriteAsync(history.Finish(null, converged: false), fault, probe);
+        await Task.WhenAll(
+            write, isPause ? ResumeAsync(history, victims[0], fault) : RestartAsync(history, strike, victims));
+        var downtime = await write ?? throw new AuditException(
+            $"No write was acknowledged within {Timeout.TotalSeconds} s of {strike} of {names}, round "
+            + $"{Struck.Count + 1}.");
         Struck.Add((strike, downtime));
         return $"{strike} of {names}: {downtime.TotalMilliseconds:n0} ms until a write";
     }
 
-    /// <summary>Whether a member has ended without being killed.</summary>
-    public bool HasUnexpectedExit()
-    {
-        var complaint = members.Complaint();
-        if (complaint is not null)
-        {
-            complain(complaint);
-        }
-
-        return complaint is not null;
-    }
-
     /// <summary>Starts a member and waits until it serves.</summary>
-    public async Task StartAsync(int member)
+    private async Task StartAsync(int member)
     {
         var begin = TimeProvider.System.GetTimestamp();
         await members.RestartAsync(member);
@@ -100,21 +81,21 @@ internal sealed class FaultInjector(
 
     private static string Names(int[] victims) => string.Join(", ", victims.Select(AuditServers.NameOf));
 
-    private FaultRecord Pause(int victim)
+    private FaultRecord Pause(HistoryRecorder history, int victim)
     {
-        members.Processes[victim].Pause();
+        members.Processes[victim].Current?.Pause();
         var name = AuditServers.NameOf(victim);
         return history.Fault($"SIGSTOP to {name}", FaultEffect.Lasts, name);
     }
 
-    private async Task ResumeAsync(int victim, FaultRecord fault)
+    private async Task ResumeAsync(HistoryRecorder history, int victim, FaultRecord fault)
     {
         await Task.Delay(random.Next(1000, 4000));
-        members.Processes[victim].Resume();
+        members.Processes[victim].Current?.Resume();
         history.EndFault(fault, $"SIGCONT to {AuditServers.NameOf(victim)}");
     }
 
-    private async Task<FaultRecord> KillAsync(int[] victims, string names)
+    private async Task<FaultRecord> KillAsync(HistoryRecorder history, int[] victims, string names)
     {
         var killing = victims.Select(members.KillAsync).ToArray();
         Kills += victims.Length;
@@ -124,13 +105,13 @@ internal sealed class FaultInjector(
         return fault;
     }
 
-    private async Task RestartAsync(Strike strike, int[] victims)
+    private async Task RestartAsync(HistoryRecorder history, Strike strike, int[] victims)
     {
         if (strike == Strike.KillTwice)
         {
             _ = members.RestartAsync(victims[0]);
             await Task.Delay(random.Next(500));
-            await KillAsync(victims, $"{Names(victims)}, which was starting");
+            await KillAsync(history, victims, $"{Names(victims)}, which was starting");
         }
 
         // Either the others continue without it for a while, or it returns before they notice its absence.
@@ -143,12 +124,12 @@ internal sealed class FaultInjector(
     }
 
     /// <summary>Waits for an acknowledged write that was called after <paramref name="fault"/>.</summary>
-    private async Task<TimeSpan?> AwaitWriteAsync(FaultRecord fault)
+    private async Task<TimeSpan?> AwaitWriteAsync(ExecutionHistory seen, FaultRecord fault, Action probe)
     {
         var begin = TimeProvider.System.GetTimestamp();
-        while (TimeProvider.System.GetElapsedTime(begin) < Timeout && !HasUnexpectedExit())
+        while (TimeProvider.System.GetElapsedTime(begin) < Timeout && members.Complaint() is null)
         {
-            if (Downtime.After(fault, _seen.Operations) is { } downtime)
+            if (Downtime.After(fault, seen.Operations) is { } downtime)
             {
                 return downtime;
             }
@@ -156,7 +137,7 @@ internal sealed class FaultInjector(
             if (!IsAlone)
             {
                 // Clients still waiting for the old leader's answer don't show whether there is a new one.
-                clients.Probe();
+                probe();
             }
 
             await Task.Delay(IsAlone ? 5 : 25);

@@ -1,4 +1,5 @@
 using Vigil.Model;
+using Vigil.Sim.Audit.Rounds;
 using Vigil.Sim.Harness.Checks.History;
 
 namespace Vigil.Interop.Soak;
@@ -19,7 +20,7 @@ internal static class Losses
         foreach (var watch in history.Watches)
         {
             if (watch is { IsLive: true, Request: { StartRevision: 1, NoPut: false, Range: var range } }
-                && range.Contains(Blob.Utf8("k0")) && range.Contains(Blob.Utf8($"k{StepGenerator.Keys - 1}")))
+                && range.Contains(Blob.Utf8("k0")) && range.Contains(Blob.Utf8($"k{RoundClients.Keys - 1}")))
             {
                 witnesses++;
                 delivered.UnionWith(watch.Items.OfType<WatchEvents>().SelectMany(events => events.Events)

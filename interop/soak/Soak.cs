@@ -1,180 +1,116 @@
-using Vigil.Sim.Audit.Hosting;
+using System.Diagnostics;
+using Vigil.Client;
+using Vigil.Client.Hosting;
+using Vigil.Sim.Audit.Rounds;
 using Vigil.Sim.Audit.Servers;
 using Vigil.Sim.Audit.Stories;
 using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Harness.Workloads;
 
 namespace Vigil.Interop.Soak;
 
-/// <summary>One run: members, clients, rounds and the verdict.</summary>
-internal sealed class Soak
+/// <summary>A soak test: one long audit round, in which clients work until the last fault has been healed.</summary>
+/// <remarks>Each member has one additional client, a prober, that measures when the member accepts writes.</remarks>
+internal sealed class Soak(SoakOptions options, Fleet members, Action<string> print) : IRoundDriver
 {
-    private static readonly TimeSpan Healing = TimeSpan.FromSeconds(60);
+    /// <summary>After this many operations clients slow down, to limit the oracle's memory in a long run.</summary>
+    private const int OperationsAtFullSpeed = 150_000;
 
-    private readonly SoakOptions _options;
-    private readonly Action<string> _print;
-    private readonly HistoryRecorder _history;
-    private readonly ExecutionHistory _seen;
-    private readonly List<Violation> _violations = [];
-    private readonly List<string> _complaints = [];
-    private readonly Lane _lane;
-    private readonly long _start = TimeProvider.System.GetTimestamp();
-    private long? _finalRevision;
+    private readonly Stopwatch _clock = new();
+    private readonly List<Task> _probes = [];
+    private readonly FaultInjector _faults = new(members, new StoryRandom(unchecked((ulong)options.Seed)));
+    private bool _isOver;
 
-    public Soak(SoakOptions options, Lane lane, Action<string> print)
+    /// <summary>Starts the members, runs the test and checks the history.</summary>
+    public static async Task<SoakResult> RunAsync(SoakOptions options, Action<string> print)
     {
-        _options = options;
-        _lane = lane;
-        _print = print;
-        _history = lane.NewHistory();
-        _seen = _history.Finish(null, converged: false);
+        var settings = new Dictionary<Setting, int> { [Setting.ProgressMs] = 500 };
+        var program = ServerProgram.VigilWithShortLog(options.Server).WithSettings(settings);
+        await using var members = await Fleet.StartAsync(new FleetOptions(program, options.Members, options.DataDir));
+        var workers = Enumerable.Range(0, options.Clients).Select(i => new AuditClient([]) { First = i });
+        var probers = members.Urls.Select((_, i) => new AuditClient([]) { First = i, KnowsOne = true });
+        var soak = new Soak(options, members, print);
+        var round = await Round.RunAsync(
+            new AuditPlan(members.Count, [.. workers, .. probers], []),
+            members,
+            new RoundOptions { Driver = soak, IsStrict = true, Timeout = FaultInjector.Timeout },
+            CancellationToken.None);
+        return new SoakResult(round, soak._faults, soak._clock.Elapsed, members.Logs);
     }
 
-    private TimeSpan Elapsed => TimeProvider.System.GetElapsedTime(_start);
-
-    /// <summary>Runs everything; must be called on the lane.</summary>
-    public async Task<SoakResult> RunAsync()
+    /// <inheritdoc/>
+    public VigilClient Connect(int client, string[] urls)
     {
-        var random = new StoryRandom(unchecked((ulong)_options.Seed));
-        await using var members = Fleet.Create(
-            ServerProgram.Vigil(_options.Server),
-            _options.Members,
-            new SortedDictionary<Setting, int> { [Setting.ProgressMs] = 500 },
-            _options.DataDir,
-            random);
-        await using var clients = new SoakClients(
-            _options, members, _lane, _history, (law, text) => _violations.Add(new Violation(law, text)));
-        var striker = new FaultInjector(_options, members, clients, _history, random, _complaints.Add);
-        await Task.WhenAll(Enumerable.Range(0, members.Count).Select(striker.StartAsync));
-        striker.Starts.Clear();
-        var work = clients.RunAsync();
-        var rounds = await DoRoundsAsync(striker);
-        await clients.StopAsync();
-        await work;
-        var worked = Elapsed;
-        var hasConverged = _complaints.Count == 0 && await ConvergeAsync(clients, members);
-        _history.End();
-        await clients.StopWatchesAsync();
-        var history = _history.Finish(_finalRevision, hasConverged);
-        var begin = TimeProvider.System.GetTimestamp();
-        var verdict = new HistoryOracle(new OracleOptions { SingleMember = _options.Members == 1 }).Judge(history);
-        return new SoakResult
+        var calls = client < options.Clients
+            ? new VigilClientOptions
+            {
+                AttemptsMax = 40,
+                BackoffMax = TimeSpan.FromMilliseconds(100),
+                RequireLeader = client % 3 == 1,
+                MergeWatches = client % 4 == 3,
+            }
+            : new VigilClientOptions { AttemptsMax = 1, RequestTimeout = TimeSpan.FromSeconds(3) };
+        var channel = new VigilChannelOptions
         {
-            Options = _options,
-            History = history,
-            Verdict = verdict,
-            Violations = [.. _violations, .. verdict.Violations],
-            Complaints = _complaints,
-            Rounds = rounds,
-            Kills = striker.Kills,
-            Struck = striker.Struck,
-            Starts = striker.Starts,
-            Losses = Losses.Count(history),
-            Worked = worked,
-            Judged = TimeProvider.System.GetElapsedTime(begin),
-            Logs = members.Logs,
+            KeepAliveTime = TimeSpan.FromSeconds(2),
+            KeepAliveTimeout = TimeSpan.FromSeconds(2),
+            ReconnectPauseMax = TimeSpan.FromMilliseconds(50),
         };
+        return VigilChannel.Connect(urls, calls, channel);
     }
 
-    private async Task<int> DoRoundsAsync(FaultInjector striker)
+    /// <inheritdoc/>
+    public async Task RunAsync(RoundClients clients, HistoryRecorder history)
     {
-        var every = _options.Members == 1 ? Math.Max(1, _options.Rounds / 5) : 1;
-        for (var round = 0; round < _options.Rounds; round++)
+        _clock.Start();
+        var seen = history.Finish(null, converged: false);
+        Task[] work = [.. Enumerable.Range(0, options.Clients).Select(client => WorkAsync(clients, client, seen))];
+        try
         {
-            if (Elapsed > _options.Time)
-            {
-                return round;
-            }
-
-            var began = (Count: _seen.Operations.Count, At: Elapsed);
-            if (await striker.RoundAsync(round) is not { } what)
-            {
-                return round;
-            }
-
-            if ((round + 1) % every == 0)
-            {
-                var rate = (_seen.Operations.Count - began.Count) / (Elapsed - began.At).TotalSeconds;
-                _print($"{Elapsed.TotalSeconds,5:n1} s  round {round + 1}/{_options.Rounds}  {what}; {rate:n0} ops/s, "
-                    + $"{striker.Kills} kills, {_seen.Operations.Count:n0} operations");
-            }
+            await InjectFaultsAsync(clients, history, seen);
         }
-
-        return _options.Rounds;
-    }
-
-    /// <summary>Two final writes change every key, and every live watch must deliver them.</summary>
-    private async Task<bool> ConvergeAsync(SoakClients clients, Fleet members)
-    {
-        var begin = TimeProvider.System.GetTimestamp();
-        while (TimeProvider.System.GetElapsedTime(begin) < Healing)
+        finally
         {
-            var puts = await clients.TakeAsync(StepGenerator.LastPuts);
-            var deletes = await clients.TakeAsync(StepGenerator.LastDeletes);
-            if (puts is not { IsOk: true, Response: { } put } || deletes is not { IsOk: true, Response: { } delete })
-            {
-                continue;
-            }
-
-            while (!_seen.Watches.All(watch => IsTold(watch, put.Revision, delete.Revision))
-                && TimeProvider.System.GetElapsedTime(begin) < Healing)
-            {
-                await Task.Delay(20);
-            }
-
-            // A write with an unknown outcome may still have been applied, so read the revision again.
-            _finalRevision = await clients.ReadRevisionAsync();
-            if (_finalRevision == delete.Revision)
-            {
-                await CompareAsync(members, delete.Revision);
-                return true;
-            }
-        }
-
-        if (_finalRevision is null)
-        {
-            _complaints.Add($"Nobody answered for {Healing.TotalSeconds} s after the last round.");
-        }
-
-        return _finalRevision is not null;
-    }
-
-    private async Task CompareAsync(Fleet members, long revision)
-    {
-        var begin = TimeProvider.System.GetTimestamp();
-        while (true)
-        {
-            var hashes = await members.HashAsync(revision);
-            if (hashes.All(hash => hash is not null) && hashes.Distinct().Count() == 1)
-            {
-                return;
-            }
-
-            if (TimeProvider.System.GetElapsedTime(begin) > Healing)
-            {
-                _complaints.Add($"Members differ at revision {revision}: {string.Join(", ", hashes)}.");
-                return;
-            }
-
-            await Task.Delay(100);
+            _isOver = true;
+            clients.Hurry();
+            await Task.WhenAll([.. work, .. _probes]);
+            _clock.Stop();
         }
     }
 
-    private static bool IsTold(WatchRecord watch, long put, long delete)
+    private async Task WorkAsync(RoundClients clients, int client, ExecutionHistory seen)
     {
-        var request = watch.Request;
-        if (!watch.IsLive || (request.NoPut && request.NoDelete) || request.StartRevision > put)
+        var random = new StoryRandom(unchecked((ulong)options.Seed + (ulong)client));
+        var steps = new StepGenerator(random, isCluster: members.Count > 1);
+        await clients.TakeAsync(client, steps.Everything());
+        while (!_isOver)
         {
-            return true;
+            await clients.TakeAsync(client, steps.Next());
+            await Task.Delay(random.Next(seen.Operations.Count < OperationsAtFullSpeed ? 4 : 200));
         }
+    }
 
-        var upTo = request.NoDelete ? put : delete;
-        return watch.Items.Count > 0 && watch.Items[^1] switch
+    private async Task InjectFaultsAsync(RoundClients clients, HistoryRecorder history, ExecutionHistory seen)
+    {
+        var printsEvery = members.Count == 1 ? Math.Max(1, options.Rounds / 5) : 1;
+        var timeLimit = options.Time ?? TimeSpan.MaxValue;
+        for (var round = 1; round <= options.Rounds && _clock.Elapsed <= timeLimit; round++)
         {
-            WatchEvents events => events.HeaderRevision,
-            WatchProgress progress => progress.HeaderRevision,
-            WatchCreated { HeaderRevision: var created } when request.StartRevision == 0 => created,
-            _ => 0,
-        } >= upTo;
+            var (operationsBefore, begin) = (seen.Operations.Count, _clock.Elapsed);
+            var fault = await _faults.StrikeAsync(history, () => Probe(clients));
+            if (round % printsEvery == 0)
+            {
+                var rate = (seen.Operations.Count - operationsBefore) / (_clock.Elapsed - begin).TotalSeconds;
+                print($"{_clock.Elapsed.TotalSeconds,5:n1} s  round {round}/{options.Rounds}  {fault}; "
+                    + $"{rate:n0} ops/s, {_faults.Kills} kills, {seen.Operations.Count:n0} operations");
+            }
+        }
+    }
+
+    /// <summary>Puts through the next member in turn, independently of the clients' work.</summary>
+    private void Probe(RoundClients clients)
+    {
+        var prober = options.Clients + (_probes.Count % members.Count);
+        _probes.Add(clients.TakeAsync(prober, new PutStep(_probes.Count % RoundClients.Keys, PrevKv: false)));
     }
 }

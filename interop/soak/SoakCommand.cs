@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Vigil.Sim.Audit.Files;
-using Vigil.Sim.Audit.Hosting;
+using Vigil.Sim.Audit.Rounds;
 using Vigil.Sim.Harness.Clusters;
 
 namespace Vigil.Interop.Soak;
@@ -95,12 +95,11 @@ internal static class SoakCommand
             DataDir = Path.GetFullPath(directory ?? Path.Combine(Path.GetTempPath(), $"soak-{Environment.ProcessId}")),
             Server = server,
         };
-        Directory.CreateDirectory(options.DataDir);
-        var result = await RunAsync(options, line => (output == "json" ? Console.Error : Console.Out).WriteLine(line));
+        var result = await Soak.RunAsync(options, (output == "json" ? Console.Error : Console.Out).WriteLine);
         Console.Write(output == "json" ? SoakTable.WriteJson(result) + "\n" : "\n" + SoakTable.Write(result));
         if (!result.Holds)
         {
-            await PrintAsync(result);
+            await PrintAsync(result.Round, options.DataDir, result.Logs);
             return Broken;
         }
 
@@ -112,17 +111,9 @@ internal static class SoakCommand
         return Held;
     }
 
-    private static async Task<SoakResult> RunAsync(SoakOptions options, Action<string> print)
+    private static async Task PrintAsync(RoundResult result, string directory, IReadOnlyList<string> logs)
     {
-        using var lane = new Lane();
-        SoakResult? result = null;
-        await lane.Spawn("soak", async () => result = await new Soak(options, lane, print).RunAsync());
-        return result ?? throw new InvalidOperationException("A run ends with a result.");
-    }
-
-    private static async Task PrintAsync(SoakResult result)
-    {
-        var path = Path.Combine(result.Options.DataDir, "history.json");
+        var path = Path.Combine(directory, "history.json");
         await HistoryFile.WriteAsync(path, result.History, result.Violations, result.Complaints);
         var last = result.Violations.FirstOrDefault(violation => violation.Seq is not null)?.Seq ?? long.MaxValue;
         var lines = HistoryTrace.Lines(result.History, result.Violations).Where(line => line.Seq <= last);
@@ -136,6 +127,6 @@ internal static class SoakCommand
             await Console.Error.WriteLineAsync(what);
         }
 
-        await Console.Error.WriteLineAsync($"history  {path}\nlogs     {string.Join(", ", result.Logs)}");
+        await Console.Error.WriteLineAsync($"history  {path}\nlogs     {string.Join(", ", logs)}");
     }
 }

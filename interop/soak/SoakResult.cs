@@ -1,46 +1,23 @@
-using Vigil.Sim.Harness.Checks.History;
-using Vigil.Sim.Harness.Checks.Oracle;
+using Vigil.Sim.Audit.Rounds;
 
 namespace Vigil.Interop.Soak;
 
 /// <summary>The result of a run.</summary>
-internal sealed record SoakResult
+/// <param name="Round">The history and its verdict.</param>
+/// <param name="Faults">The faults that were injected.</param>
+/// <param name="Worked">How long the clients worked.</param>
+/// <param name="Logs">The paths of the members' logs.</param>
+internal sealed record SoakResult(RoundResult Round, FaultInjector Faults, TimeSpan Worked, IReadOnlyList<string> Logs)
 {
-    public required SoakOptions Options { get; init; }
-
-    public required ExecutionHistory History { get; init; }
-
-    public required Verdict Verdict { get; init; }
-
-    /// <summary>All violations of laws.</summary>
-    public required IReadOnlyList<Violation> Violations { get; init; }
-
-    /// <summary>Other problems, such as a member that ended or a cluster that didn't recover.</summary>
-    public required IReadOnlyList<string> Complaints { get; init; }
-
-    public required int Rounds { get; init; }
-
-    public required int Kills { get; init; }
-
-    public required IReadOnlyList<(Strike Strike, TimeSpan Downtime)> Struck { get; init; }
-
-    public required IReadOnlyList<TimeSpan> Starts { get; init; }
-
     /// <summary>See <see cref="Losses.Count"/>.</summary>
-    public required int? Losses { get; init; }
-
-    public required TimeSpan Worked { get; init; }
-
-    public required TimeSpan Judged { get; init; }
-
-    public required IReadOnlyList<string> Logs { get; init; }
+    public int? LostPuts { get; } = Losses.Count(Round.History);
 
     /// <summary>Whether everything is correct.</summary>
-    public bool Holds => Violations.Count == 0 && Complaints.Count == 0 && !Verdict.IsUndecided && Losses is null or 0;
+    public bool Holds => Round.Holds && !Round.Verdict.IsUndecided && LostPuts is null or 0;
 
     /// <summary>The verdict in a few words.</summary>
-    public string Word => Violations.Count > 0 ? $"BROKEN: {Violations[0].Law}"
-        : Losses > 0 ? "BROKEN: acknowledged puts are gone"
-        : Complaints.Count > 0 ? "FAILED"
-        : Verdict.IsUndecided ? "undecided" : "all properties passed";
+    public string Word => Round.Violations.Count > 0 ? $"BROKEN: {Round.Violations[0].Law}"
+        : LostPuts > 0 ? "BROKEN: acknowledged puts are gone"
+        : Round.Complaints.Count > 0 ? "FAILED"
+        : Round.Verdict.IsUndecided ? "undecided" : "all properties passed";
 }

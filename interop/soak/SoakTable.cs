@@ -10,29 +10,29 @@ internal static class SoakTable
     /// <summary>The rows of the table.</summary>
     public static IReadOnlyList<(string Name, string Value)> Rows(SoakResult result)
     {
-        var operations = result.History.Operations.Where(one => one.Client != Operation.TheStore).ToList();
+        var operations = result.Round.History.Operations.Where(one => one.Client != Operation.TheStore).ToList();
         var rows = new List<(string, string)>
         {
-            ("members", Number(result.Options.Members)),
-            ("rounds", Number(result.Rounds)),
-            ("kills", Number(result.Kills)),
+            ("members", Number(result.Round.Story.Members)),
+            ("rounds", Number(result.Faults.Struck.Count)),
+            ("kills", Number(result.Faults.Kills)),
             ("operations ok", Number(operations.Count(one => one.Outcome.IsOk))),
             ("operations rejected", Number(operations.Count(one => one.Outcome.Error is not null))),
             ("operations of unknown outcome", Number(operations.Count(one => one.Outcome.IsUnknown))),
-            ("revisions", Number(result.Verdict.LastRevision)),
-            ("watches", Number(result.History.Watches.Count)),
-            ("watch events", Number(result.Verdict.Events)),
-            ("reconnects of watches", Number(result.History.Watches.Sum(Reconnects))),
-            ("acknowledged puts lost", result.Losses is { } lost ? Number(lost) : "no watch saw everything"),
-            ("from SIGKILL or SIGSTOP to a write", Spread(result.Struck.Select(one => one.Downtime))),
+            ("revisions", Number(result.Round.Verdict.LastRevision)),
+            ("watches", Number(result.Round.History.Watches.Count)),
+            ("watch events", Number(result.Round.Verdict.Events)),
+            ("reconnects of watches", Number(result.Round.History.Watches.Sum(Reconnects))),
+            ("acknowledged puts lost", result.LostPuts is { } lost ? Number(lost) : "no watch saw everything"),
+            ("from SIGKILL or SIGSTOP to a write", Spread(result.Faults.Struck.Select(one => one.Downtime))),
         };
-        foreach (var strike in result.Struck.GroupBy(one => one.Strike).OrderBy(group => group.Key))
+        foreach (var strike in result.Faults.Struck.GroupBy(one => one.Strike).OrderBy(group => group.Key))
         {
             rows.Add(($"  {strike.Key}, {strike.Count()} times", Spread(strike.Select(one => one.Downtime))));
         }
 
-        rows.Add(("from the start of a process to serving", Spread(result.Starts)));
-        rows.Add(("worked for", $"{Seconds(result.Worked)}; checked in {Seconds(result.Judged)}"));
+        rows.Add(("from the start of a process to serving", Spread(result.Faults.Starts)));
+        rows.Add(("worked for", $"{Seconds(result.Worked)}; checked in {Seconds(result.Round.Time - result.Worked)}"));
         rows.Add(("verdict", result.Word));
         return rows;
     }

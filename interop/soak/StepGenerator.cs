@@ -1,3 +1,4 @@
+using Vigil.Sim.Audit.Rounds;
 using Vigil.Sim.Audit.Stories;
 using Vigil.Sim.Harness.Workloads;
 
@@ -8,10 +9,7 @@ namespace Vigil.Interop.Soak;
 /// <param name="isCluster">Whether members may lag, so that serializable reads differ from linearizable ones.</param>
 internal sealed class StepGenerator(StoryRandom random, bool isCluster)
 {
-    /// <summary>
-    /// The simulator's clients name keys by one digit; the last digit is needed for the end of ranges.
-    /// </summary>
-    public const int Keys = 9;
+    private const int Keys = RoundClients.Keys;
 
     /// <summary>The maximum number of watches per client, each of which keeps its events until the end.</summary>
     private const int MaxWatches = 16;
@@ -24,12 +22,6 @@ internal sealed class StepGenerator(StoryRandom random, bool isCluster)
         _watches++;
         return new WatchStep(0, Keys, int.MaxValue) { PrevKv = true, ProgressNotify = true };
     }
-
-    /// <summary>Puts all keys, so that every live watch for puts must deliver an event.</summary>
-    public static TxnStep LastPuts { get; } = new(0, TxnCondition.None, [.. Enumerable.Range(0, Keys)], [], false);
-
-    /// <summary>Deletes all keys, so that every live watch for deletes must deliver an event.</summary>
-    public static DeleteStep LastDeletes { get; } = new(0, Keys, true);
 
     public ScriptStep Next()
     {

@@ -30,7 +30,8 @@ internal sealed class Round
         _history = lane.NewHistory();
         _seen = _history.Finish(null, converged: false);
         _fail = Fail;
-        _clients = new RoundClients(story, servers, first, lane, _history, (law, text) => _fail(law, text));
+        _clients = new RoundClients(
+            story, servers, first, options.Driver, lane, _history, (law, text) => _fail(law, text));
     }
 
     /// <summary>Runs a round.</summary>
@@ -99,29 +100,34 @@ internal sealed class Round
 
     private async Task WorkAsync()
     {
-        var faults = new FaultInjector(_story, _servers, _clients, _history).RunAsync();
-        var work = _clients.RunAsync();
         try
         {
-            // After the time limit, the faults still have to be ended.
-            if (await Task.WhenAny(work, Task.Delay(TimeSpan.FromSeconds(_story.SecondsMax))) != work)
-            {
-                _clients.Stop();
-            }
-
-            _clients.Hurry();
-            await faults;
+            await (_options.Driver?.RunAsync(_clients, _history) ?? RunStoryAsync());
         }
         catch (AuditException failure)
         {
             _complaints.Add(failure.Message);
         }
 
-        await work;
         if (_servers.Complaint() is { } ended)
         {
             _complaints.Add(ended);
         }
+    }
+
+    private async Task RunStoryAsync()
+    {
+        var faults = new FaultInjector(_story, _servers, _clients, _history).RunAsync();
+        var work = _clients.RunAsync();
+
+        // After the time limit, the faults still have to be ended.
+        if (await Task.WhenAny(work, Task.Delay(TimeSpan.FromSeconds(_story.SecondsMax))) != work)
+        {
+            _clients.Stop();
+        }
+
+        _clients.Hurry();
+        await Task.WhenAll(work, faults);
     }
 
     /// <summary>

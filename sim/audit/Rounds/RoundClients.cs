@@ -18,7 +18,7 @@ internal sealed class RoundClients : IAsyncDisposable
     /// The number of keys that are written at the end. Stories may use only these, so that every watch receives a
     /// final event.
     /// </summary>
-    private const int Keys = 9;
+    public const int Keys = 9;
 
     /// <summary>
     /// How long a client waits for the creation of its watches, some of which are neither created nor refused.
@@ -38,6 +38,7 @@ internal sealed class RoundClients : IAsyncDisposable
     /// <param name="story">The story with their scripts.</param>
     /// <param name="servers">The servers to connect to.</param>
     /// <param name="first">The member that each client connects to first.</param>
+    /// <param name="driver">Creates the connections of the story's clients; null for the default options.</param>
     /// <param name="lane">The thread that they run on.</param>
     /// <param name="history">Records what they observe.</param>
     /// <param name="fail">Called for violations that the history does not show.</param>
@@ -45,6 +46,7 @@ internal sealed class RoundClients : IAsyncDisposable
         AuditPlan story,
         AuditServers servers,
         IReadOnlyList<int> first,
+        IRoundDriver? driver,
         Lane lane,
         HistoryRecorder history,
         Action<Law, string> fail)
@@ -75,21 +77,8 @@ internal sealed class RoundClients : IAsyncDisposable
             [
                 .. Enumerable.Range(place, count).Select(i => servers.UrlFor(name, i % servers.Count)),
             ];
-            var connected = VigilChannel.Connect(
-                urls,
-                new VigilClientOptions
-                {
-                    AttemptsMax = 40,
-                    BackoffMax = TimeSpan.FromMilliseconds(100),
-                    RequireLeader = client.RequiresLeader,
-                },
-                new VigilChannelOptions
-                {
-                    // etcd disconnects clients that ping more often than every five seconds.
-                    KeepAliveTime = TimeSpan.FromSeconds(6),
-                    KeepAliveTimeout = TimeSpan.FromSeconds(4),
-                    ReconnectPauseMax = TimeSpan.FromMilliseconds(50),
-                });
+            var isOfStory = number < story.Clients.Count;
+            var connected = driver is not null && isOfStory ? driver.Connect(number, urls) : Connect(client, urls);
             var stream = GrpcChannel.ForAddress(urls[0], new GrpcChannelOptions
             {
                 HttpHandler = new SocketsHttpHandler { UseProxy = false },
@@ -114,6 +103,9 @@ internal sealed class RoundClients : IAsyncDisposable
     /// <summary>Runs the scripts of all clients.</summary>
     public Task RunAsync() =>
         Task.WhenAll(_all.Select((client, i) => _lane.Spawn("client", () => RunAsync(client, i))));
+
+    /// <summary>Runs one step on one of the story's clients.</summary>
+    public Task TakeAsync(int client, ScriptStep step) => _all[client].TakeAsync(step);
 
     /// <summary>Stops the clients after their current steps.</summary>
     public void Stop() => _isOver = true;
@@ -173,6 +165,22 @@ internal sealed class RoundClients : IAsyncDisposable
         _streams.ForEach(stream => stream.Dispose());
         return ValueTask.CompletedTask;
     }
+
+    private static VigilClient Connect(AuditClient client, string[] urls) => VigilChannel.Connect(
+        urls,
+        new VigilClientOptions
+        {
+            AttemptsMax = 40,
+            BackoffMax = TimeSpan.FromMilliseconds(100),
+            RequireLeader = client.RequiresLeader,
+        },
+        new VigilChannelOptions
+        {
+            // etcd disconnects clients that ping more often than every five seconds.
+            KeepAliveTime = TimeSpan.FromSeconds(6),
+            KeepAliveTimeout = TimeSpan.FromSeconds(4),
+            ReconnectPauseMax = TimeSpan.FromMilliseconds(50),
+        });
 
     private async Task<Outcome> TakeAsync(ScriptStep step)
     {
