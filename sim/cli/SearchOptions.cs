@@ -38,7 +38,7 @@ internal static class SearchOptions
 
     public static readonly Option<string> Mutant = new("--mutant", "--bug")
     {
-        Description = "The name of a seeded bug to enable. The seeded bugs are in sim/mutants/patches.",
+        Description = "The name of a seeded bug to enable, from sim/mutants/patches. --bug is a synonym.",
         DefaultValueFactory = static _ => "",
         HelpName = "name",
     };
