@@ -7,20 +7,13 @@ namespace Vigil.Sim.Control;
 /// <summary>A controlled thread: it runs only while it has the turn.</summary>
 internal sealed class ControlledThread(string name)
 {
-    /// <summary>
-    /// The number of checks before the thread blocks: the turn often comes back within a microsecond.
-    /// </summary>
-    private const int Polls = 30;
-
     /// <summary>A thread that has caught the end of its execution this often is taken to do so for ever.</summary>
     private const int MaxEnds = 100;
 
     [ThreadStatic]
     private static ControlledThread? s_current;
 
-    private readonly object _gate = new();
-    private bool _hasTurn;
-    private bool _sleeps;
+    private readonly Turn _turn = new();
     private int _ends;
     private Action? _whileParked;
 
@@ -131,17 +124,7 @@ internal sealed class ControlledThread(string name)
         Watchdog.WaitUntil(() => Thread?.Join(1) != false || Volatile.Read(ref _ends) >= MaxEnds, timeout);
 
     /// <summary>Gives it the turn. The caller must stop running steps.</summary>
-    public void Wake()
-    {
-        lock (_gate)
-        {
-            _hasTurn = true;
-            if (_sleeps)
-            {
-                Monitor.Pulse(_gate);
-            }
-        }
-    }
+    public void Wake() => _turn.Give();
 
     /// <summary>Runs something on this thread, which stays parked, such as the exit from a lock.</summary>
     /// <param name="caller">The thread that has the turn.</param>
@@ -170,30 +153,10 @@ internal sealed class ControlledThread(string name)
     /// <summary>Blocks until it has the turn.</summary>
     public void Park()
     {
-        for (WaitForWake(); _whileParked is { } work; WaitForWake())
+        for (_turn.Take(); _whileParked is { } work; _turn.Take())
         {
             _whileParked = null;
             work();
-        }
-    }
-
-    private void WaitForWake()
-    {
-        for (var i = 0; i < Polls && !Volatile.Read(ref _hasTurn); i++)
-        {
-            Thread.SpinWait(20);
-        }
-
-        lock (_gate)
-        {
-            while (!_hasTurn)
-            {
-                _sleeps = true;
-                Monitor.Wait(_gate);
-                _sleeps = false;
-            }
-
-            _hasTurn = false;
         }
     }
 }

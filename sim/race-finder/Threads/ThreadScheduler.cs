@@ -83,6 +83,9 @@ internal sealed class ThreadScheduler(
     /// <summary>Lets a test wait until no other work can run.</summary>
     public IdleWaits Idle => field ??= new IdleWaits(scheduler, Pool);
 
+    /// <summary>The CPU of the execution; null before the execution runs.</summary>
+    public CpuAffinity? Affinity { get; private set; }
+
     private BusyClock Busy => field ??= new BusyClock(scheduler, OnClockJump);
 
     /// <summary>Called during a step. Queued work makes a test concurrent, even if it later runs inline.</summary>
@@ -99,6 +102,7 @@ internal sealed class ThreadScheduler(
     /// <exception cref="UncontrolledException">A thread did not end with the execution.</exception>
     public bool Run()
     {
+        using var affinity = Affinity = new CpuAffinity();
         NewWorker().Wake();
         SpareThreads.Prepare();
         _over.Wait();
@@ -440,6 +444,7 @@ internal sealed class ThreadScheduler(
 
     private void Work(ControlledThread me)
     {
+        Affinity?.PinCurrentThread();
         ControlledThread.Current = me;
         me.Park();
         try

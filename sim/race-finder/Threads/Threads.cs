@@ -157,6 +157,7 @@ internal sealed class Threads(ThreadScheduler scheduler)
             return Controller.Passes;
         }
 
+        scheduler.Affinity?.PinCurrentThread();
         ControlledThread.Current = me;
         me.Park();
         if (scheduler.IsOver)

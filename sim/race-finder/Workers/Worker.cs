@@ -229,6 +229,9 @@ internal sealed class Worker(string host)
         start.Environment.TryAdd("DOTNET_EnableWriteXorExecute", "0");
         start.Environment.TryAdd("DOTNET_gcConcurrent", "0");
 
+        // By default, .NET optimizes a method after 30 calls, and so every method that an execution calls once.
+        start.Environment.TryAdd("DOTNET_TC_CallCountThreshold", "0x200");
+
         // No change of a file is reported anyway, and a host would take milliseconds to watch its settings.
         start.Environment.TryAdd("DOTNET_hostBuilder__reloadConfigOnChange", "false");
         start.Environment.TryAdd("DOTNET_GCHeapHardLimit", MaxHeap);
