@@ -126,7 +126,11 @@ internal static class Overload
     /// <summary>Prints the counters of the events that can make a write fail.</summary>
     private static async Task PrintCausesAsync(Cluster cluster)
     {
-        string[] causes = ["leader_changes", "snapshots_installed", "memory_shortages", "_failures"];
+        string[] causes =
+        [
+            "leader_changes", "snapshots_installed", "memory_shortages", "_failures", "slow_apply",
+            "wal_fsync_duration_seconds",
+        ];
         using var http = new HttpClient();
         foreach (var member in cluster.Members.Where(static member => member.EndedBy is null))
         {

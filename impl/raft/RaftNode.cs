@@ -142,8 +142,10 @@ internal sealed class RaftNode
     public bool HearsNobody =>
         !Conf.IsVoter(Id) && _electionElapsed > 0 && _electionElapsed % _options.ElectionTicks == 0;
 
-    /// <summary>Whether the node has heard from its leader since the last tick.</summary>
-    public bool HasJustHeardLeader => Role == RaftRole.Follower && Leader != 0 && _electionElapsed == 0;
+    /// <summary>
+    /// Whether no tick has passed since the node began to wait: for its leader, for votes, or for a quorum.
+    /// </summary>
+    public bool HasJustResetTimer => _electionElapsed == 0;
 
     private bool IsPromotable => Conf.IsVoter(Id) && _log.Pending is null;
 

@@ -281,19 +281,8 @@ internal sealed class NodeLoop
 
     private void Count(int ticks)
     {
-        // The ticks of a stall came before the messages that were just read, so they aren't silence of the leader.
-        var raftTicks = Raft.HasJustHeardLeader ? 1 : ticks;
         _ticks += ticks;
-        for (var i = 0; i < raftTicks; i++)
-        {
-            Raft.Tick();
-            if (Raft.HearsNobody)
-            {
-                // This member does not campaign, so nobody would ever tell it that it was removed.
-                Links.Greet();
-            }
-        }
-
+        TickRaft(ticks);
         Reads.Retry(_ticks);
         Leadership.Tick(_ticks);
         AbsentAlarms.Tick(_ticks);
@@ -303,6 +292,29 @@ internal sealed class NodeLoop
 
         // Others take the attributes for proof that this member has had entries on its disk.
         Attributes.ProposeIfUnknown(Leadership.IsKnown && Raft.Log.Applied > RaftNode.FoundingIndex);
+    }
+
+    /// <remarks>
+    /// The ticks of a stall came before the messages that were just read, and before the messages that Raft now
+    /// sends. If a message or a tick resets the election timer, the other ticks aren't silence of the other members.
+    /// </remarks>
+    private void TickRaft(int ticks)
+    {
+        var raftTicks = Raft.HasJustResetTimer ? 1 : ticks;
+        for (var i = 0; i < raftTicks; i++)
+        {
+            Raft.Tick();
+            if (Raft.HearsNobody)
+            {
+                // This member does not campaign, so nobody would ever tell it that it was removed.
+                Links.Greet();
+            }
+
+            if (Raft.HasJustResetTimer)
+            {
+                return;
+            }
+        }
     }
 
     private async Task DoAsync(Ready ready)

@@ -19,6 +19,7 @@ internal static class LastingFaultTest
         ("StalledFollower", StableLeaderScenarios.StallFollowerAsync),
         ("Return", LaggingMemberScenarios.ReturnAsync),
         ("LeaderLoss", LeaderLossScenario.RunAsync),
+        ("SlowDisks", StableLeaderScenarios.WriteToSlowDisksAsync),
     ];
 
     /// <summary>The scenarios by name.</summary>

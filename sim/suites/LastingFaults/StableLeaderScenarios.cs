@@ -49,6 +49,32 @@ internal static class StableLeaderScenarios
         }
     }
 
+    /// <summary>All disks are slow while clients write, but each sync takes less than the election timeout.</summary>
+    public static async Task WriteToSlowDisksAsync(SimWorld world)
+    {
+        var cluster = await ClusterSteps.StartAsync(world, new WorldOptions { Members = 3, HasShortTicks = true });
+        RequireStableLeader(cluster);
+
+        var tenth = cluster.Options.ElectionTimeout / 10;
+        foreach (var member in cluster.Members)
+        {
+            var syncTime = (5 + world.Choose("sync", 4)) * tenth;
+            cluster.Log($"a sync of {member.Name} takes {syncTime.TotalMilliseconds} ms");
+            var disk = member.Machine.Disk;
+            disk.Faults = disk.Faults with { SlowSyncPercent = 100, SlowSync = syncTime };
+        }
+
+        var leader = cluster.Elected;
+        List<Task> puts = [];
+        foreach (var _ in world.Repeat("put", 12))
+        {
+            puts.Add(cluster.TryPutAsync(leader, "k"));
+            await world.Delay((1 + world.Choose("pause", 10)) * tenth);
+        }
+
+        await Task.WhenAll(puts);
+    }
+
     private static void RequireStableLeader(ModeledCluster cluster)
     {
         var leader = cluster.Elected;
