@@ -77,9 +77,11 @@ internal static class Budget
             return null;
         }
 
-        return text.StartsWith("0x", StringComparison.OrdinalIgnoreCase)
-            ? ulong.Parse(text.AsSpan(2), NumberStyles.HexNumber, CultureInfo.InvariantCulture)
-            : ulong.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture);
+        var isHexadecimal = text.StartsWith("0x", StringComparison.OrdinalIgnoreCase);
+        var (digits, style) = isHexadecimal ? (text[2..], NumberStyles.HexNumber) : (text, NumberStyles.None);
+        return ulong.TryParse(digits, style, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw new InvalidOperationException($"{name} must be a whole number, but is '{text}'.");
     }
 
     private static (ulong Shard, ulong Shards) ReadShard()
