@@ -9,6 +9,9 @@ namespace Vigil.Sim.Cli;
 /// <summary>The options shared by the commands that search, with their validation.</summary>
 internal static class SearchOptions
 {
+    /// <summary>Where to find the names of the seeded bugs. A user of the installed tool has no such folder.</summary>
+    public const string SeededBugsHint = "The seeded bugs are in sim/mutants/patches of Vigil's repository.";
+
     public static readonly Option<int> Executions = new("--executions", "-n")
     {
         Description = "The number of executions.",
@@ -38,7 +41,7 @@ internal static class SearchOptions
 
     public static readonly Option<string> Mutant = new("--mutant", "--bug")
     {
-        Description = "The name of a seeded bug to enable, from sim/mutants/patches. --bug is a synonym.",
+        Description = $"The name of a seeded bug to enable. --bug is a synonym. {SeededBugsHint}",
         DefaultValueFactory = static _ => "",
         HelpName = "name",
     };

@@ -100,7 +100,7 @@ internal static class ExhaustCommand
             if ((mutants is null || scopes.Count == 0) && searched.Count == 0)
             {
                 Console.Error.WriteLine(
-                    $"--mutant: there is no '{mutant}' here. The seeded bugs are in sim/mutants/patches. "
+                    $"--mutant: there is no '{mutant}' here. {SearchOptions.SeededBugsHint} "
                     + $"The seeded bugs for Raft are: {string.Join(", ", ScopeBugs.OfRaft)}.");
                 return ExitCodes.Unusable;
             }

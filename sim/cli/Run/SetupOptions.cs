@@ -82,7 +82,7 @@ internal static class SetupOptions
         if (!DeliberateBugs.Exists(name))
         {
             var suggestion = Spelling.Suggestion(name, DeliberateBugs.All.Select(static bug => bug.Name));
-            return $"there is no '{name}'{suggestion}. The seeded bugs are in sim/mutants/patches.";
+            return $"there is no '{name}'{suggestion}. {SearchOptions.SeededBugsHint}";
         }
 
         try
