@@ -7,10 +7,10 @@ namespace Vigil.Storage;
 internal sealed class DiskSpace(
     IDisk disk, AtomicFileWriter atomicWriter, StorageOptions options, Func<(long Free, long Total)> read)
 {
-    /// <summary>ERROR_DISK_FULL and ERROR_HANDLE_DISK_FULL on Windows; ENOSPC and EDQUOT elsewhere.</summary>
-    private static readonly int[] FullErrors = OperatingSystem.IsWindows()
-        ? [unchecked((int)0x80070070), unchecked((int)0x80070027)]
-        : [28, OperatingSystem.IsMacOS() ? 69 : 122];
+    /// <summary>ENOSPC, EDQUOT of Linux and of macOS, ERROR_DISK_FULL, and ERROR_HANDLE_DISK_FULL.</summary>
+    /// <remarks>All are accepted on every system, because the simulated disk always reports ENOSPC.</remarks>
+    private static readonly int[] FullErrors =
+        [28, 122, 69, unchecked((int)0x80070070), unchecked((int)0x80070027)];
 
     private volatile bool _hasReserve;
 

@@ -14,7 +14,9 @@ internal static class Shell
 
     private static string? QuoteAlike(string text) =>
         text is [not '=', ..] && text.All(static c => char.IsAsciiLetterOrDigit(c) || "/:.-_+=".Contains(c)) ? text
+#pragma warning disable RS0030 // The quoting of a printed command doesn't affect an execution.
         : OperatingSystem.IsWindows() && FitsDoubleQuotesOnWindows(text) ? $"\"{text}\""
+#pragma warning restore RS0030
 
         // In single quotes, fish has escapes for a backslash and a quote, and PowerShell also ends at curly ones.
         : !text.Any("'‘’\n".Contains) && !HasEscape(text) ? $"'{text}'"

@@ -1,4 +1,5 @@
 using Vigil.Seams;
+using Vigil.Storage;
 using Xunit;
 
 namespace Vigil.Tests.Impl.Storage.Disk;
@@ -21,6 +22,7 @@ internal static class RoomLaws
             var failure = await Assert.ThrowsAsync<IOException>(
                 async () => await file.WriteAsync(0, new byte[100_000]));
             Assert.Equal(Full, failure.HResult);
+            Assert.True(DiskSpace.IsFull(failure), "The store doesn't recognize the failure as a full disk.");
             Assert.Contains("No space left on device", failure.Message, StringComparison.Ordinal);
             await file.WriteAsync(0, Bytes);
             await file.SyncAsync();
