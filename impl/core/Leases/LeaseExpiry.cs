@@ -34,16 +34,28 @@ public sealed class LeaseExpiry : IDisposable
             this,
             Timeout.InfiniteTimeSpan,
             Timeout.InfiniteTimeSpan);
-        lessor.Granted += SetTimer;
-        SetTimer();
+        lessor.Granted += SetTimerUnlessPausing;
+        SetTimerUnlessPausing();
     }
 
     /// <summary>Stops revoking leases.</summary>
     public void Dispose()
     {
-        _lessor.Granted -= SetTimer;
+        _lessor.Granted -= SetTimerUnlessPausing;
         _timer.Dispose();
     }
+
+    /// <summary>Gets the due time of the timer for the next deadline.</summary>
+    private static TimeSpan DueTimeFor(TimeSpan? sleep) => sleep switch
+    {
+        null => Timeout.InfiniteTimeSpan,
+
+        // Each grant sets the timer again. With any delay, frequent grants would postpone an expired lease forever.
+        { Ticks: 0 } => TimeSpan.Zero,
+
+        // Timers round down to whole milliseconds, so add one to not wake too early.
+        { } time => time > LongestSleep ? LongestSleep : time + TimeSpan.FromMilliseconds(1),
+    };
 
     private void Expire()
     {
@@ -51,25 +63,19 @@ public sealed class LeaseExpiry : IDisposable
         lock (_gate)
         {
             _isPausing = ended == _lessor.LeasesAtOnce;
+            _timer.Change(DueTimeFor(_isPausing ? Pause : _lessor.UntilDue()), Timeout.InfiniteTimeSpan);
         }
-
-        SetTimer();
     }
 
-    private void SetTimer()
+    /// <summary>A pause isn't restarted, because frequent grants would make it last forever.</summary>
+    private void SetTimerUnlessPausing()
     {
         lock (_gate)
         {
-            var sleep = _isPausing ? Pause : _lessor.UntilDue();
-            if (sleep is null)
+            if (!_isPausing)
             {
-                _timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-                return;
+                _timer.Change(DueTimeFor(_lessor.UntilDue()), Timeout.InfiniteTimeSpan);
             }
-
-            // Timers round down to whole milliseconds, so add one to not wake too early.
-            var due = sleep > LongestSleep ? LongestSleep : sleep.Value + TimeSpan.FromMilliseconds(1);
-            _timer.Change(due, Timeout.InfiniteTimeSpan);
         }
     }
 }

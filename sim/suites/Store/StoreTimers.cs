@@ -1,5 +1,6 @@
 using Vigil.Core;
 using Vigil.Model;
+using Vigil.Sim.Engine.Choices;
 using Vigil.Sim.Harness.Checks.Oracle;
 using Vigil.Sim.Harness.Workloads;
 using Vigil.Sim.Testing;
@@ -12,6 +13,9 @@ namespace Vigil.Sim.Harness.Suites.Store;
 /// </summary>
 internal sealed class StoreTimers : IDisposable
 {
+    /// <summary>The ID of the lease that a busy program grants and revokes. No other call uses this ID.</summary>
+    private const long BusyLease = 0x7e57;
+
     private static readonly int[] LeaseSeconds = [2, 5, 600, 200_000];
     private static readonly int[] WaitsMs = [1, 999, 2_000, 5_000, 420_000, 3_600_000];
     private static readonly int[] PeriodSeconds = [600, 3_600, 10_800];
@@ -19,8 +23,15 @@ internal sealed class StoreTimers : IDisposable
     /// <summary>Leases that are due together end in groups, with a pause after each.</summary>
     private static readonly TimeSpan MaxOverdue = TimeSpan.FromSeconds(2);
 
+    /// <summary>The time between the calls of a busy program, which is shorter than that pause.</summary>
+    private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan LongestBusyWait = TimeSpan.FromSeconds(5);
+
     private readonly SimWorld _world;
     private readonly WorkloadRandom _draw;
+
+    /// <summary>Draws what stored schedules may lack.</summary>
+    private readonly WorkloadRandom _more;
     private readonly WatchableStore _store;
     private readonly Func<State> _model;
     private readonly Action<Request, bool> _change;
@@ -47,6 +58,7 @@ internal sealed class StoreTimers : IDisposable
         SimWorld world, WorkloadRandom draw, WatchableStore store, Func<State> model, Action<Request, bool> change)
     {
         (_world, _draw, _store, _model, _change) = (world, draw, store, model, change);
+        _more = new WorkloadRandom(world.Scheduler.Choices, ChoiceKind.Addition);
         _lessor = new Lessor(store, world.Clock, world.Test);
         _expiry = new LeaseExpiry(_lessor, world.Clock);
         _retention = draw.Chance("keeps a period", 50)
@@ -71,9 +83,17 @@ internal sealed class StoreTimers : IDisposable
     public async Task WaitAsync(Action interrupt)
     {
         _revisions[Now] = _model().Revision;
-        _store.Lock.OnReleased = OnReleased;
-        await _world.Delay(TimeSpan.FromMilliseconds(_draw.OneOf("wait", WaitsMs)));
-        _store.Lock.OnReleased = null;
+        var left = TimeSpan.FromMilliseconds(_draw.OneOf("wait", WaitsMs));
+        var isBusy = left <= LongestBusyWait && _more.Chance("stays busy", 50);
+        while (isBusy && left > BusyInterval)
+        {
+            await PassAsync(BusyInterval);
+            left -= BusyInterval;
+            Grant(BusyLease, seconds: 600);
+            Revoke(BusyLease);
+        }
+
+        await PassAsync(left);
         foreach (var (id, lease) in _leases)
         {
             Require(Now <= lease.End + MaxOverdue, Law.LeaseEnds, $"lease {id} has outlived its end at {lease.End}");
@@ -81,6 +101,13 @@ internal sealed class StoreTimers : IDisposable
 
         var due = Droppable(Now - _maxLag);
         Require(_store.CompactRevision >= due, Law.HistoryKept, $"the history below revision {due} is still kept");
+
+        async Task PassAsync(TimeSpan time)
+        {
+            _store.Lock.OnReleased = OnReleased;
+            await _world.Delay(time);
+            _store.Lock.OnReleased = null;
+        }
 
         void OnReleased()
         {
@@ -121,9 +148,10 @@ internal sealed class StoreTimers : IDisposable
     private long Droppable(TimeSpan at) =>
         _revisions.LastOrDefault(one => one.Key <= at - _retention.Period).Value - _retention.Revisions;
 
-    private void Grant(long id)
+    private void Grant(long id) => Grant(id, _draw.OneOf("lease seconds", LeaseSeconds));
+
+    private void Grant(long id, int seconds)
     {
-        var seconds = _draw.OneOf("lease seconds", LeaseSeconds);
         var isGranted = _lessor.Grant(id, seconds).IsOk;
         _change(new LeaseGrantRequest(id, seconds), isGranted);
         if (isGranted)
