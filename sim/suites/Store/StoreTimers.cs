@@ -23,7 +23,7 @@ internal sealed class StoreTimers : IDisposable
     /// <summary>Leases that are due together end in groups, with a pause after each.</summary>
     private static readonly TimeSpan MaxOverdue = TimeSpan.FromSeconds(2);
 
-    /// <summary>The time between the calls of a busy program, which is shorter than that pause.</summary>
+    /// <summary>The time between the calls of a busy program. It is less than the pause between expirations.</summary>
     private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan LongestBusyWait = TimeSpan.FromSeconds(5);
 
