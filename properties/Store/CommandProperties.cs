@@ -127,6 +127,25 @@ public sealed class CommandProperties
         }
     });
 
+    /// <summary>Compaction moves versions to later segments, so it can reorder the changes of one revision.</summary>
+    [SeededProperty(MaxTest = 60)]
+    public Property A_store_loaded_from_reordered_segments_delivers_the_same_events() =>
+        Prop.ForAll(Sequences, Gen.Elements(1, 200, 2000).ToArbitrary(), (test, segmentBytes) =>
+        {
+            var scale = StoreScale.Small with { SegmentBytes = segmentBytes };
+            var store = new WatchableStore(new StoreOptions { Scale = scale });
+            foreach (var command in test.Value)
+            {
+                store.Apply(command);
+            }
+
+            var expected = Deliver(store);
+            var manifest = store.Checkpoint();
+            store.Install(store.Build(manifest with { Segments = [.. manifest.Segments.Reverse()] }));
+
+            Assert.Equal(expected, Deliver(store));
+        });
+
     private static Arbitrary<Case<T>> Cases<T>(Gen<T> values) => values.Select(value => new Case<T>(value)).Shrinking();
 
     /// <summary>Compares the events by their fields, which is much faster than as JSON.</summary>
