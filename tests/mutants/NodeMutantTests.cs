@@ -25,6 +25,13 @@ public sealed class NodeMutantTests
         Assert.Equal(0, NodeTests.CountMembersAfterJoin());
     }
 
+    [Fact]
+    public void A_contact_link_that_opens_without_a_pause_is_caught()
+    {
+        using var bug = ActiveMutant.SwitchOn("ReopenContactAtOnce");
+        Assert.StartsWith("BacksOff: ", ContactLinkTests.ReplaceContactLinks()?.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("HashAnyHistory")]
     [InlineData("BelieveAnybody")]

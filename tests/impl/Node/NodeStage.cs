@@ -26,6 +26,7 @@ internal sealed class NodeStage
     private readonly MemberHost _host;
     private readonly SimProcess _test;
     private readonly SimNetwork _network;
+    private readonly Dictionary<StagedPeer, SimProcess> _peerProcesses = [];
 
     /// <param name="voters">The number of initial members, including the node.</param>
     /// <param name="secret">The members' shared peer secret; null for none.</param>
@@ -61,7 +62,9 @@ internal sealed class NodeStage
         Peers = [.. founders.Skip(1).Select(founder => new StagedPeer(founding.IdOf(founder), identity.MemberId))];
         for (var i = 0; i < Peers.Count; i++)
         {
-            var server = new SimServer(_scheduler.NewProcess(founders[i + 1].Name)) { OnFailure = plan.OnFailure };
+            var process = _scheduler.NewProcess(founders[i + 1].Name);
+            _peerProcesses.Add(Peers[i], process);
+            var server = new SimServer(process) { OnFailure = plan.OnFailure };
             Api.Peers.Peer.BindService(server, Peers[i]);
             Peers[i].OnAnswer = Say;
             network.Listen(server);
@@ -118,6 +121,14 @@ internal sealed class NodeStage
         _host.Kill(isSilent: false);
         _host.Start();
         await UntilAsync(() => _host.Node is not null);
+    }
+
+    /// <summary>Kills another member's process, so that the node can't connect to that member.</summary>
+    public void Kill(StagedPeer peer)
+    {
+        var process = _peerProcesses[peer];
+        process.Kill();
+        _network.Killed(process, isSilent: false);
     }
 
     /// <summary>Stops the node gracefully.</summary>

@@ -10,9 +10,14 @@ namespace Vigil.Sim.Harness.Clusters.Servers;
 /// Checks how often a member connects to another one. It must back off when the connection fails, or a member that is
 /// down would keep all others busy.
 /// </summary>
+/// <remarks>
+/// With a peer secret, the link for messages and the link for contacts share a connection. Each link backs off
+/// independently, and is identified by the name of its task.
+/// </remarks>
 internal sealed class ConnectionPace(SimProcess process, TimeSpan pause, Action<Law, string> fail) : Interceptor
 {
-    private long? _begunAt;
+    /// <summary>The start time of the latest stream of each link.</summary>
+    private readonly Dictionary<string, long> _begunAt = new(StringComparer.Ordinal);
 
     /// <inheritdoc/>
     public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
@@ -21,7 +26,9 @@ internal sealed class ConnectionPace(SimProcess process, TimeSpan pause, Action<
     {
         if (context.Method.Name == nameof(Peer.PeerClient.Send))
         {
-            if (_begunAt is { } before && process.Clock.GetElapsedTime(before) <= pause - SimClock.Tick)
+            var link = process.Scheduler.Current?.Name ?? process.Name;
+            if (_begunAt.TryGetValue(link, out var before)
+                && process.Clock.GetElapsedTime(before) <= pause - SimClock.Tick)
             {
                 fail(
                     Law.BacksOff,
@@ -30,7 +37,7 @@ internal sealed class ConnectionPace(SimProcess process, TimeSpan pause, Action<
                     + $"{pause.TotalMilliseconds} ms.");
             }
 
-            _begunAt = process.Clock.GetTimestamp();
+            _begunAt[link] = process.Clock.GetTimestamp();
         }
 
         return continuation(context);
