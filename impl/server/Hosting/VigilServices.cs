@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
@@ -34,7 +35,7 @@ public static class VigilServices
     /// Map the services with <see cref="VigilEndpoints.MapVigil"/>, and configure Kestrel to listen for HTTP/2. Your
     /// host decides where Kestrel listens. <see cref="VigilServerOptions.ListenClientUrls"/> determines only the URLs
     /// that the member advertises. The member adjusts Kestrel's HTTP/2 windows to its memory. A stream window that you
-    /// have set stays unchanged.
+    /// have set stays unchanged. The member also adds middleware that keeps Kestrel from losing HTTP/2 responses.
     /// </para>
     /// <para>
     /// If the host has already registered a <see cref="TimeProvider"/>, an <see cref="IEntropy"/> or an
@@ -65,6 +66,7 @@ public static class VigilServices
         AddGrpc(services);
 
         AddSockets(services);
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, ReusedStreams>());
         services.AddSingleton<MalformedCalls>();
         services.AddSingleton<OutOfMemoryCalls>();
         services.AddSingleton<MemoryReporter>();
