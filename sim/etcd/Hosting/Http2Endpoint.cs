@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using Vigil.Server.Hosting.Http2;
 using Vigil.Sim.Engine.Network;
 using Vigil.Sim.Testing;
 
@@ -36,7 +37,11 @@ internal sealed class Http2Endpoint(SimWorld world, MachineProcess process) : IH
     }
 
     /// <inheritdoc/>
-    public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
+    public HttpContext CreateContext(IFeatureCollection contextFeatures)
+    {
+        ReusedStreams.ClearMark(contextFeatures);
+        return new DefaultHttpContext(contextFeatures);
+    }
 
     /// <inheritdoc/>
     public Task ProcessRequestAsync(HttpContext context) =>

@@ -1,13 +1,12 @@
 using System.Reflection;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Vigil.Server.Hosting.Http2;
 
-/// <summary>Keeps Kestrel from losing a response on an HTTP/2 stream that it has reused. Thread-safe.</summary>
+/// <summary>Keeps Kestrel from losing a response on an HTTP/2 stream that it has reused.</summary>
 /// <remarks>
 /// <para>
 /// A window update can schedule a stream for writing just after its response is complete. Kestrel then removes the
@@ -35,19 +34,20 @@ internal sealed class ReusedStreams : IStartupFilter
     {
         app.Use(static serve => context =>
         {
-            ClearMark(context);
+            ClearMark(context.Features);
             return serve(context);
         });
         next(app);
     };
 
+    /// <summary>Clears the mark of a request's stream. Call it before the request is served.</summary>
     /// <remarks>
     /// The request has not written anything yet, so it has no write to lose. If the stream is still in the queue, it
     /// may be queued twice. Kestrel skips an entry of a completed stream.
     /// </remarks>
-    private static void ClearMark(HttpContext context)
+    public static void ClearMark(IFeatureCollection request)
     {
-        var stream = context.Features.Get<IHttpResetFeature>();
+        var stream = request.Get<IHttpResetFeature>();
         if (IsScheduledField?.FieldType == typeof(bool)
             && StreamType?.IsInstanceOfType(stream) == true
             && OutputField?.GetValue(stream) is { } output)
