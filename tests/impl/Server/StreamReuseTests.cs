@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
-using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
