@@ -1,4 +1,5 @@
 using Vigil.Sim.Testing;
+using Vigil.Sim.Testing.Hosting;
 using Xunit;
 
 namespace Vigil.Tests.Sim.Testing;
@@ -85,4 +86,68 @@ public sealed class UnobservedTests
             await world.Delay(TimeSpan.FromSeconds(10));
         }
     }).Failure);
+
+    /// <summary>The machines start in turn, and each discards a task that fails. Some are killed at the end.</summary>
+    [Theory]
+    [InlineData(new[] { true }, null)]
+    [InlineData(new[] { true, false }, "shop1")]
+    [InlineData(new[] { false, true }, "shop0")]
+    [InlineData(new[] { false, false }, "shop0")]
+    public void The_verdict_does_not_depend_on_when_garbage_is_collected(bool[] isKilled, string? reported)
+    {
+        for (var collectAt = 0; collectAt <= 4; collectAt++)
+        {
+            var result = Simulation.Run(seed: 1, Few, world => DiscardAndKillAsync(world, isKilled, collectAt));
+            Assert.Equal(reported, result.Failure?.Message.Split(',')[0]);
+        }
+    }
+
+    /// <summary>The finalizers of two tasks run in no specified order, so that order must not decide.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void The_first_exception_of_a_step_is_reported(int collectedFirst)
+    {
+        var failure = Simulation.Run(seed: 1, Few, async world =>
+        {
+            var tasks = FailTwice();
+            await world.Delay(TimeSpan.FromSeconds(1));
+            tasks.RemoveAt(collectedFirst);
+            Findings.Collect();
+            tasks.Clear();
+        }).Failure;
+        Assert.Contains("first", failure?.Message, StringComparison.Ordinal);
+    }
+
+    private static List<Task> FailTwice() => [FailAsync("first"), FailAsync("second")];
+
+    private static async Task FailAsync(string message)
+    {
+        await Task.CompletedTask;
+        throw new InvalidOperationException(message);
+    }
+
+    private static async Task DiscardAndKillAsync(SimWorld world, bool[] isKilled, int collectAt)
+    {
+        var killed = new List<SimMachine>();
+        for (var second = 0; second <= 4; second++)
+        {
+            if (second < isKilled.Length)
+            {
+                var machine = world.Start($"shop{second}", PlaceOrderAsync);
+                if (isKilled[second])
+                {
+                    killed.Add(machine);
+                }
+            }
+
+            await world.Delay(TimeSpan.FromSeconds(1));
+            if (second == collectAt)
+            {
+                Findings.Collect();
+            }
+        }
+
+        killed.ForEach(static machine => machine.Kill());
+    }
 }

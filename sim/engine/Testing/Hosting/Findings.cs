@@ -9,7 +9,7 @@ namespace Vigil.Sim.Testing.Hosting;
 /// </summary>
 /// <remarks>
 /// Some are found only after the execution has ended, by the garbage collector or on another thread. This object
-/// therefore does not reference the execution, which could not be collected otherwise. Thread-safe.
+/// therefore does not reference the execution until it has found an unobserved exception. Thread-safe.
 /// </remarks>
 /// <param name="tracksExceptions">Whether to look for unobserved exceptions too.</param>
 internal sealed class Findings(bool tracksExceptions)
@@ -31,7 +31,8 @@ internal sealed class Findings(bool tracksExceptions)
     private readonly bool _tracksExceptions = tracksExceptions;
     private readonly Lock _lock = new();
     private readonly Thread _thread = Thread.CurrentThread;
-    private (int Step, Broken Broken)? _unobserved;
+    private readonly List<(Origin Origin, Broken Broken)> _unobserved = [];
+    private int _throws;
     private volatile Broken? _escape;
     private volatile string? _woken;
     private long _pooled;
@@ -53,19 +54,27 @@ internal sealed class Findings(bool tracksExceptions)
     public Broken? Escape => _escape;
 
     /// <summary>The first exception of a task that was collected unobserved; null when none is known yet.</summary>
+    /// <remarks>
+    /// Read this property after the execution has ended. A task can be collected before or after its process is killed,
+    /// and the result must be the same.
+    /// </remarks>
     public Broken? UnobservedException
     {
         get
         {
             lock (_lock)
             {
-                return _unobserved?.Broken;
+                return _unobserved
+                    .Where(static found => found.Origin.Lane.Process.IsAlive)
+                    .OrderBy(static found => found.Origin.Order)
+                    .Select(static found => found.Broken)
+                    .FirstOrDefault();
             }
         }
     }
 
     /// <summary>True when the execution threw an exception, which may turn out to be unobserved.</summary>
-    public bool HasThrown { get; private set; }
+    public bool HasThrown => _throws > 0;
 
     /// <summary>
     /// Describes a continuation that a step queued to the pool, and that may belong to this execution or to code
@@ -130,10 +139,9 @@ internal sealed class Findings(bool tracksExceptions)
 
     private static void Threw(Exception failure)
     {
-        if (s_scheduler is { Current: { } lane } scheduler && s_findings is { _tracksExceptions: true } findings)
+        if (s_scheduler is { Current: { } lane } && s_findings is { _tracksExceptions: true } findings)
         {
-            findings.HasThrown = true;
-            Origins.TryAdd(failure, new Origin(findings, lane, scheduler.Steps));
+            Origins.TryAdd(failure, new Origin(findings, lane, Order: findings._throws++));
         }
     }
 
@@ -155,15 +163,13 @@ internal sealed class Findings(bool tracksExceptions)
     private void Add(Origin origin, Exception failure, string where)
     {
         var type = failure.GetType().Name;
+        var broken = new Broken(
+            Broken.Unobserved + type,
+            $"{origin.Lane.Process.Name}, {origin.Lane.Name}: {type}: {failure.Message} It was thrown in "
+                + $"{where}, and nothing awaited the failed task.");
         lock (_lock)
         {
-            if (_unobserved is not { } known || origin.Step < known.Step)
-            {
-                _unobserved = (origin.Step, new Broken(
-                    Broken.Unobserved + type,
-                    $"{origin.Lane.Process.Name}, {origin.Lane.Name}: {type}: {failure.Message} It was thrown in "
-                        + $"{where}, and nothing awaited the failed task."));
-            }
+            _unobserved.Add((origin, broken));
         }
     }
 
@@ -205,5 +211,5 @@ internal sealed class Findings(bool tracksExceptions)
         }
     }
 
-    private sealed record Origin(Findings Findings, Lane Lane, int Step);
+    private sealed record Origin(Findings Findings, Lane Lane, int Order);
 }
