@@ -10,6 +10,7 @@ using Microsoft.Extensions.Options;
 using Vigil.Api;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
+using Vigil.Server.Hosting.Http2;
 using Vigil.Server.Hosting.Transport;
 using Vigil.Server.Memory;
 using Vigil.Sim.Audit.Wires;
@@ -40,6 +41,7 @@ internal sealed record NetworkStage(CallInvoker Client, Machine Machine, Action 
         builder.WebHost.ConfigureKestrel(static kestrel =>
             kestrel.Listen(IPAddress.Loopback, 0, static listen => listen.Protocols = HttpProtocols.Http2));
         builder.Services.AddGrpc();
+        builder.Services.AddSingleton<IStartupFilter, ReusedStreams>();
         builder.Services.AddSingleton(service.Calls);
         builder.Services.AddSingleton(service.Streams);
         await using var app = builder.Build();
