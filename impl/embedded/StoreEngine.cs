@@ -2,6 +2,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Seams;
+using Vigil.Seams.Hosting;
 using Vigil.Server;
 using Vigil.Server.Auth;
 using Vigil.Server.Memory;
@@ -354,7 +355,7 @@ internal sealed class StoreEngine : IAsyncDisposable
 
     private void Fail(Exception failure)
     {
-        Interlocked.CompareExchange(ref _failure, failure, null);
+        Interlocked.CompareExchange(ref _failure, DirectoryOwnershipException.In(failure) ?? failure, null);
         EndWaits();
         _stopping.Cancel();
     }

@@ -1,5 +1,6 @@
 using Vigil.Raft;
 using Vigil.Seams;
+using Vigil.Seams.Hosting;
 
 namespace Vigil.Storage;
 
@@ -63,6 +64,9 @@ internal sealed class LogStore : IDisposable
 
     /// <summary>Sets the size at which WAL segments are closed. Call it between appends.</summary>
     public void LimitSegments(long bytes) => _log.SegmentBytes = bytes;
+
+    /// <inheritdoc cref="HeldDirectory.Verify"/>
+    public void VerifyDirectory() => (_lock as HeldDirectory)?.Verify();
 
     /// <summary>Adapts a store that was just opened to the size and the free space of its disk.</summary>
     public async ValueTask PrepareSpaceAsync()

@@ -34,5 +34,6 @@ internal readonly record struct FileCall(string Name, nint A, nint B, nint C, ni
 
     public string SecondPath => Read(B);
 
-    private static string Read(nint text) => System.IO.Path.GetFullPath(Marshal.PtrToStringUTF8(text) ?? "");
+    private static string Read(nint text) =>
+        SystemFiles.Resolve(System.IO.Path.GetFullPath(Marshal.PtrToStringUTF8(text) ?? ""));
 }

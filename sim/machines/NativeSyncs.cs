@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using dnlib.DotNet;
 using dnlib.DotNet.Emit;
 using Vigil.Sim.Control.Races;
@@ -7,7 +8,7 @@ namespace Vigil.Sim.Control.Machines;
 
 /// <summary>
 /// Calls of the C library's <c>fsync</c>. Careful programs make them, since .NET can't sync a directory; a disk that
-/// did not see them would lose their files.
+/// did not see them would lose their files. Vigil's own call of <c>statvfs</c> also measures the machine's disk.
 /// </summary>
 internal static class NativeSyncs
 {
@@ -21,7 +22,8 @@ internal static class NativeSyncs
     /// <summary>Redirects the calls in the code of a method.</summary>
     /// <param name="code">The code.</param>
     /// <param name="sync"><see cref="SharedAccess.Sync"/>.</param>
-    public static void Redirect(IList<Instruction> code, IMethod sync)
+    /// <param name="measure"><see cref="SharedAccess.MeasureSpace"/>.</param>
+    public static void Redirect(IList<Instruction> code, IMethod sync, IMethod measure)
     {
         for (var i = 0; i < code.Count; i++)
         {
@@ -31,6 +33,11 @@ internal static class NativeSyncs
             {
                 code[i].Operand = sync;
                 i = SharedUseWriter.Insert(code, i, [OpCodes.Box.ToInstruction(file.Type.ToTypeDefOrRef())]);
+            }
+            else if (code[i].Operand is MethodDef { ImplMap.Name.String: "statvfs" } native
+                && new SigComparer().Equals(native.MethodSig, measure.MethodSig))
+            {
+                code[i].Operand = measure;
             }
         }
     }
@@ -45,5 +52,22 @@ internal static class NativeSyncs
         Marshal.SetLastPInvokeError(Marshal.GetLastSystemError());
         GC.KeepAlive(file);
         return result;
+    }
+
+    /// <inheritdoc cref="SharedAccess.MeasureSpace"/>
+    public static unsafe int MeasureSpace(string path, long[] status)
+    {
+        var space = stackalloc long[3];
+        fixed (byte* text = Encoding.UTF8.GetBytes($"{path}\0"))
+        {
+            if (Controller.Current?.NativeCall("GetSpaceInfoForMountPoint", (nint)text, (nint)space, 0, 0, 0) != 0)
+            {
+                return SystemFiles.MeasureSpace(path, status);
+            }
+        }
+
+        // The two sizes of a block, and the numbers of all, free and available blocks.
+        (status[0], status[1], status[2], status[3], status[4]) = (1, 1, space[2], space[1], space[0]);
+        return 0;
     }
 }

@@ -19,6 +19,14 @@ internal static unsafe partial class SystemFiles
     /// <summary>The path of an open file, with a suffix if the file was deleted.</summary>
     public static string LastPathOf(nint file) => new FileInfo($"{Descriptors}/{file}").LinkTarget ?? "";
 
+    /// <summary>Replaces the descriptor at the start of a path, if there is one, with its present path.</summary>
+    public static string Resolve(string path) =>
+        path.Split('/', count: 6) is ["", "proc", "self", "fd", var number, .. var rest]
+        && int.TryParse(number, CultureInfo.InvariantCulture, out var file)
+        && PathOf(file) is { Length: > 0 } target
+            ? Path.Join([target, .. rest])
+            : path;
+
     /// <summary>Closes a descriptor that no handle owns any more.</summary>
     public static void Close(nint file) => new SafeFileHandle(file, ownsHandle: true).Dispose();
 
@@ -48,7 +56,7 @@ internal static unsafe partial class SystemFiles
         foreach (var entry in Directory.GetFileSystemEntries(Descriptors))
         {
             var file = int.Parse(Path.GetFileName(entry), CultureInfo.InvariantCulture);
-            if (PathOf(file).StartsWith($"{folder}/", StringComparison.Ordinal))
+            if ($"{PathOf(file)}/".StartsWith($"{folder}/", StringComparison.Ordinal))
             {
                 _ = Lock(file, Unlock);
             }
@@ -72,6 +80,10 @@ internal static unsafe partial class SystemFiles
     /// <summary>fsync(2).</summary>
     [LibraryImport("libc", EntryPoint = "fsync")]
     public static partial int Sync(int file);
+
+    /// <summary>statvfs(3).</summary>
+    [LibraryImport("libc", EntryPoint = "statvfs", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int MeasureSpace(string path, [Out] long[] status);
 
     [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);

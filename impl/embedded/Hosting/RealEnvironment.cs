@@ -26,7 +26,7 @@ internal static class RealEnvironment
 
         var disk = await OpenDirectoryAsync(directory);
         await CheckLockAsync(disk);
-        var environment = Instance with { Storage = new() { ReadDisk = () => FileDisk.SpaceOf(disk.Name) } };
+        var environment = Instance with { Storage = new() { ReadDisk = disk.MeasureSpace } };
         return new VigilStore(await StoreEngine.OpenAsync(disk, options, environment, cancellationToken));
     }
 
@@ -60,16 +60,10 @@ internal static class RealEnvironment
         {
             (await disk.LockAsync())?.Dispose();
         }
-        catch (IOException e) when (!DiskSpace.IsFull(e))
+        catch (IOException e) when (!DiskSpace.IsFull(e) && e is not DirectoryOwnershipException)
         {
             throw new IOException(
                 $"{disk.Name} can't be written: {e.Message.TrimEnd('.')}. To only read the store, set ReadOnly.", e);
-        }
-
-        // The server logs a warning in this case. A library has no place where a warning is certain to be seen.
-        if (disk.LockTrouble is { } trouble)
-        {
-            throw new IOException($"{trouble}. A second process could destroy the data. Use a local file system.");
         }
     }
 
@@ -77,6 +71,6 @@ internal static class RealEnvironment
     {
         var path = Path.GetFullPath(directory);
         var disk = Directory.Exists(path) ? new FileDisk(path) : throw ReadOnlyLog.NoStore(path);
-        return disk.TryLockShared(out var held) ? new ReadOnlyLog(disk, held) : throw Refusals.InUse(disk);
+        return new ReadOnlyLog(disk, disk.TryLock(isShared: true) ?? throw Refusals.InUse(disk));
     }
 }

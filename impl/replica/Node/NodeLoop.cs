@@ -187,6 +187,8 @@ internal sealed class NodeLoop
         var ticks = Math.Min(Interlocked.Exchange(ref _newTicks, 0), _options.ElectionTicks);
         if (ticks > 0)
         {
+            // Without this, an idle member would go on serving data that an operator has replaced.
+            Storage.VerifyDirectory();
             Count(ticks);
         }
     }

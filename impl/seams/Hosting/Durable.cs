@@ -38,7 +38,7 @@ internal static class Durable
         {
             if (error != Interrupted)
             {
-                throw Failure($"{path} can't be synced", error);
+                throw SystemCalls.Failure($"{path} can't be synced", error);
             }
         }
     }
@@ -53,13 +53,7 @@ internal static class Durable
             return;
         }
 
-        var descriptor = SystemCalls.Open(path, flags: 0);
-        if (descriptor < 0)
-        {
-            throw Failure($"{path} can't be opened to be synced", Marshal.GetLastPInvokeError());
-        }
-
-        using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
+        using var handle = SystemCalls.OpenDirectory(path);
         Sync(handle, path);
     }
 
@@ -120,7 +114,7 @@ internal static class Durable
         if (!SystemCalls.FlushFileBuffers(directory)
             && Marshal.GetLastPInvokeError() is var error and not (InvalidFunction or NotSupported))
         {
-            throw Failure($"{path} can't be synced", error);
+            throw SystemCalls.Failure($"{path} can't be synced", error);
         }
     }
 
@@ -130,22 +124,12 @@ internal static class Durable
     /// </summary>
     private static SafeFileHandle OpenDirectoryOnWindows(string path)
     {
-        const int AddFile = 2, AddSubdirectory = 4, BackupSemantics = 0x0200_0000;
-        const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
-
-        // Without the prefix, a path is limited to 260 characters.
-        var extendedPath = Path.GetFullPath(path) switch
-        {
-            ['\\', '\\', '?' or '.', '\\', ..] device => device,
-            ['\\', '\\', .. var share] => $@"\\?\UNC\{share}",
-            var local => $@"\\?\{local}",
-        };
+        const int AddFile = 2, AddSubdirectory = 4;
 
         var error = 0;
         foreach (var access in (ReadOnlySpan<int>)[AddFile, AddSubdirectory])
         {
-            var directory = SystemCalls.CreateFile(
-                extendedPath, access, ShareAll, security: 0, FileMode.Open, BackupSemantics, template: 0);
+            var directory = SystemCalls.OpenOnWindows(path, access, FileShare.ReadWrite | FileShare.Delete);
             if (!directory.IsInvalid)
             {
                 return directory;
@@ -155,7 +139,7 @@ internal static class Durable
             directory.Dispose();
         }
 
-        throw Failure($"{path} can't be opened to be synced", error);
+        throw SystemCalls.Failure($"{path} can't be opened to be synced", error);
     }
 
     /// <summary>Whether an error is EINVAL, ENOTTY, ENOTSUP or EOPNOTSUPP.</summary>
@@ -179,13 +163,5 @@ internal static class Durable
         }
 
         return SystemCalls.Fsync(file) >= 0 ? 0 : Marshal.GetLastPInvokeError();
-    }
-
-    /// <summary>Creates an exception with the <see cref="Exception.HResult"/> that .NET uses for the error.</summary>
-    private static IOException Failure(string what, int error)
-    {
-        const int Win32Failure = unchecked((int)0x8007_0000);
-        var result = OperatingSystem.IsWindows() ? Win32Failure | error : error;
-        return new($"{what}: {Marshal.GetPInvokeErrorMessage(error)}", result);
     }
 }

@@ -4,16 +4,17 @@ namespace Vigil.Seams.Hosting;
 
 /// <summary>Implements <see cref="IDisk"/> with a directory in the real file system.</summary>
 /// <remarks>
+/// <para>
 /// This type is thread-safe. Sync, rename and delete operations do not block the calling thread, and they cannot occupy
 /// all threads of the thread pool.
+/// </para>
+/// <para>
+/// If the directory is moved, replaced or deleted while it is locked, every sync and every operation on its names
+/// throws an <see cref="IOException"/>. The same applies if an open file is replaced or deleted after it was written.
+/// </para>
 /// </remarks>
 public sealed class FileDisk : IDisk
 {
-    /// <summary>
-    /// Locked while a process uses the directory. Not visible through <see cref="IDisk"/>, and never deleted.
-    /// </summary>
-    private const string LockFile = "lock";
-
     /// <summary>The directory that Linux creates in the root of a file system, which may be a data directory.</summary>
     internal const string LostAndFound = "lost+found";
 
@@ -22,6 +23,9 @@ public sealed class FileDisk : IDisk
 
     private readonly string _path;
     private readonly BlockingCalls _syncs = new();
+
+    /// <summary>The latest lock; null if the directory was never locked.</summary>
+    private volatile HeldDirectory? _held;
 
     /// <summary>Initializes a new instance of the <see cref="FileDisk"/> class for a directory.</summary>
     /// <param name="path">
@@ -40,103 +44,62 @@ public sealed class FileDisk : IDisk
     /// <inheritdoc/>
     public string Name => _path;
 
-    /// <summary>
-    /// Gets the reason why <see cref="LockAsync"/> could not really lock the directory, or <see langword="null"/> if
-    /// there was no problem.
-    /// </summary>
-    /// <remarks>
-    /// Some file systems do not support locks. On such a file system, <see cref="LockAsync"/> still returns a lock
-    /// object, but the directory is not protected from other processes.
-    /// </remarks>
-    public string? LockTrouble { get; private set; }
-
     /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<string>> ListAsync() => RunAsync<IReadOnlyList<string>>(() =>
+    public ValueTask<IReadOnlyList<string>> ListAsync() => AccessAsync<IReadOnlyList<string>>(static directory =>
     [
-        .. Directory.EnumerateFiles(_path)
+        .. Directory.EnumerateFiles(directory)
             .Select(path => Path.GetFileName(path))
-            .Where(name => name != LockFile)
+            .Where(name => name != HeldDirectory.LockFile)
             .Order(StringComparer.Ordinal),
     ]);
 
     /// <inheritdoc/>
-    public ValueTask<IDiskFile> OpenAsync(string name, bool create) => RunAsync<IDiskFile>(() =>
+    public ValueTask<IDiskFile> OpenAsync(string name, bool create) => AccessAsync<IDiskFile>(directory =>
     {
-        var path = PathOf(name);
-        if (create && !File.Exists(path))
+        if (create && !File.Exists(PathOf(directory, name)))
         {
-            Make(path);
+            CreatePrivate(PathOf(directory, name));
         }
 
-        return new FileDiskFile(Open(path), path, _syncs);
+        // .NET reports errors with the path that opened the file, so it is the path that the user knows.
+        var path = PathOf(_path, name);
+        return new FileDiskFile(Open(path), path, _syncs, _held);
     });
 
     /// <inheritdoc/>
     public ValueTask RenameAsync(string from, string to) =>
-        RunAsync(() => File.Move(PathOf(from), PathOf(to), overwrite: true));
+        AccessAsync(directory => File.Move(PathOf(directory, from), PathOf(directory, to), overwrite: true));
 
     /// <inheritdoc/>
-    public ValueTask DeleteAsync(string name) => RunAsync(() => File.Delete(PathOf(name)));
+    public ValueTask DeleteAsync(string name) => AccessAsync(directory => File.Delete(PathOf(directory, name)));
 
     /// <inheritdoc/>
-    public ValueTask SyncAsync() => RunAsync(() => Durable.SyncDirectory(_path));
+    public ValueTask SyncAsync() => AccessAsync(directory =>
+    {
+        Durable.SyncDirectory(directory);
+        _held?.Verify();
+    });
 
     /// <inheritdoc/>
     /// <remarks>
-    /// This method takes an advisory lock on a file. The operating system releases the lock when the process exits for
-    /// any reason.
+    /// This method takes advisory locks on the directory and on its file <c>lock</c>. The operating system releases
+    /// them when the process exits for any reason. The method throws an <see cref="IOException"/> if the file system
+    /// does not support locks.
     /// </remarks>
-    public ValueTask<IDisposable?> LockAsync() => RunAsync<IDisposable?>(() =>
-    {
-        var path = Path.Combine(_path, LockFile);
-        try
-        {
-            if (!File.Exists(path))
-            {
-                Make(path);
-            }
+    public async ValueTask<IDisposable?> LockAsync() => await BlockingCalls.RunAsync(() => TryLock(isShared: false));
 
-            var file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            LockTrouble = FileLock.Take(file, path);
-            return file;
-        }
-        catch (IOException e) when (FileLock.IsHeld(e))
-        {
-            return null;
-        }
-    });
+    /// <summary>Locks the directory. Returns null if a conflicting lock is held.</summary>
+    /// <param name="isShared">Whether the lock excludes only writers. Nothing is written in that case.</param>
+    internal HeldDirectory? TryLock(bool isShared) =>
+        Refused(() => HeldDirectory.TryTake(_path, isShared)) is { } held ? _held = held : null;
 
-    /// <summary>Locks the directory against writers, without writing. Returns false if a writer has it.</summary>
-    /// <param name="held">The lock; null if there is no lock file, as in a copy that was never opened.</param>
-    internal bool TryLockShared(out IDisposable? held)
-    {
-        var path = Path.Combine(_path, LockFile);
-        held = null;
-        try
-        {
-            if (File.Exists(path))
-            {
-                var file = Refused(() => File.OpenHandle(path));
-                LockTrouble = FileLock.Take(file, path, isShared: true);
-                held = file;
-            }
-
-            return true;
-        }
-        catch (IOException e) when (FileLock.IsHeld(e))
-        {
-            return false;
-        }
-    }
-
-    /// <summary>The bytes that this user may still write to a directory's file system, and its size.</summary>
-    /// <remarks>Network shares on Windows and some FUSE file systems report no size. They count as empty.</remarks>
-    internal static (long Free, long Total) SpaceOf(string path) => Refused(() =>
+    /// <summary>The bytes that this user may still write to the directory's file system, and its size.</summary>
+    /// <remarks>Some FUSE file systems report no size. They count as empty.</remarks>
+    internal (long Free, long Total) MeasureSpace()
     {
         const long Unknown = 1L << 60;
-        var drive = path.StartsWith(@"\\", StringComparison.Ordinal) ? null : new DriveInfo(path);
-        return drive is { TotalSize: > 0 and var total } ? (drive.AvailableFreeSpace, total) : (Unknown, Unknown);
-    });
+        return Access(SpaceOf) is { Total: > 0 } space ? space : (Unknown, Unknown);
+    }
 
     /// <summary>Whether tools or operating systems put this name into directories that count as empty.</summary>
     internal static bool IsIncidental(string name) => name.StartsWith('.')
@@ -155,8 +118,72 @@ public sealed class FileDisk : IDisk
         return true;
     });
 
-    private static async ValueTask<T> RunAsync<T>(Func<T> action) =>
-        await BlockingCalls.RunAsync(() => Refused(action));
+    /// <summary>
+    /// Creates an empty file with access for its owner only, regardless of the directory's permissions.
+    /// </summary>
+    internal static void CreatePrivate(string path)
+    {
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.OpenOrCreate,
+            Access = FileAccess.ReadWrite,
+            Share = FileShare.ReadWrite | FileShare.Delete,
+        };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        new FileStream(path, options).Dispose();
+    }
+
+    /// <remarks>
+    /// <see cref="DriveInfo"/> measures the drive's root on Windows, even for a mounted folder. On Linux, it multiplies
+    /// by the preferred size of a transfer instead of the size of a block.
+    /// </remarks>
+    private static (long Free, long Total) SpaceOf(string directory)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            var path = SystemCalls.Extend(directory + Path.DirectorySeparatorChar);
+            return SystemCalls.GetDiskFreeSpace(path, out var available, out var total, out _)
+                ? (available, total)
+                : throw SystemCalls.Failure($"The free space of {directory} can't be read");
+        }
+
+        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
+        {
+            var status = new long[14];
+            return SystemCalls.Statvfs(directory, status) == 0
+                && status is [_, var blockBytes, var blocks, _, var availableBlocks, ..]
+                ? (BytesOf(availableBlocks, blockBytes), BytesOf(blocks, blockBytes))
+                : throw SystemCalls.Failure($"The free space of {directory} can't be read");
+        }
+
+        var drive = new DriveInfo(directory);
+        return (drive.AvailableFreeSpace, drive.TotalSize);
+
+        // Some network file systems report a size that doesn't fit in 63 bits.
+        static long BytesOf(long blocks, long blockBytes) =>
+            long.CreateSaturating((Int128)unchecked((ulong)blocks) * blockBytes);
+    }
+
+    private async ValueTask AccessAsync(Action<string> operation) => await AccessAsync(directory =>
+    {
+        operation(directory);
+        return true;
+    });
+
+    private async ValueTask<T> AccessAsync<T>(Func<string, T> operation) =>
+        await BlockingCalls.RunAsync(() =>
+        {
+            _held?.Verify();
+            return Access(operation);
+        });
+
+    /// <summary>Runs an operation with a path that leads to the directory.</summary>
+    private T Access<T>(Func<string, T> operation) =>
+        Refused(() => _held is { } held ? held.Access(operation) : operation(_path));
 
     /// <summary>Converts exceptions, so that callers only need to handle <see cref="IOException"/>.</summary>
     private static T Refused<T>(Func<T> action)
@@ -185,26 +212,8 @@ public sealed class FileDisk : IDisk
         }
     }
 
-    /// <summary>
-    /// Creates an empty file with access for its owner only, regardless of the directory's permissions.
-    /// </summary>
-    private static void Make(string path)
-    {
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.OpenOrCreate,
-            Access = FileAccess.ReadWrite,
-            Share = FileShare.ReadWrite | FileShare.Delete,
-        };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        new FileStream(path, options).Dispose();
-    }
-
-    private string PathOf(string name) => name.Length > 0 && name == Path.GetFileName(name) && name != LockFile
-        ? Path.Combine(_path, name)
-        : throw new ArgumentException($"'{name}' is not the name of a file in a directory.", nameof(name));
+    private static string PathOf(string directory, string name) =>
+        name.Length > 0 && name == Path.GetFileName(name) && name != HeldDirectory.LockFile
+            ? Path.Combine(directory, name)
+            : throw new ArgumentException($"'{name}' is not the name of a file in a directory.", nameof(name));
 }

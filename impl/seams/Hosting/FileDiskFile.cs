@@ -3,8 +3,11 @@ using Microsoft.Win32.SafeHandles;
 namespace Vigil.Seams.Hosting;
 
 /// <summary>An open file of a <see cref="FileDisk"/>.</summary>
-internal sealed class FileDiskFile(SafeFileHandle handle, string path, BlockingCalls syncs) : IDiskFile
+internal sealed class FileDiskFile(SafeFileHandle handle, string path, BlockingCalls syncs, HeldDirectory? directory)
+    : IDiskFile
 {
+    private bool _isWritten;
+
     public long Length => RandomAccess.GetLength(handle);
 
     public async ValueTask<int> ReadAsync(long offset, Memory<byte> buffer)
@@ -38,14 +41,40 @@ internal sealed class FileDiskFile(SafeFileHandle handle, string path, BlockingC
     /// <remarks>Synchronous, because writing to the system's cache takes less time than switching threads.</remarks>
     public ValueTask WriteAsync(long offset, ReadOnlyMemory<byte> bytes)
     {
+        BeginWriting();
         FileDisk.Refused(() => RandomAccess.Write(handle, bytes.Span, offset));
         return ValueTask.CompletedTask;
     }
 
-    public ValueTask SyncAsync() =>
-        new(syncs.RunFrequentAsync(() => FileDisk.Refused(() => Durable.Sync(handle, path))));
+    /// <remarks>The check follows the sync, so no write is acknowledged that the next start wouldn't find.</remarks>
+    public ValueTask SyncAsync() => new(syncs.RunFrequentAsync(() =>
+    {
+        FileDisk.Refused(() => Durable.Sync(handle, path));
+        directory?.Verify();
+    }));
 
-    public ValueTask TruncateAsync(long length) => FileDisk.RunAsync(() => RandomAccess.SetLength(handle, length));
+    public ValueTask TruncateAsync(long length) => FileDisk.RunAsync(() =>
+    {
+        BeginWriting();
+        RandomAccess.SetLength(handle, length);
+    });
 
-    public void Dispose() => handle.Dispose();
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _isWritten, false))
+        {
+            directory?.Untrack(path);
+        }
+
+        handle.Dispose();
+    }
+
+    private void BeginWriting()
+    {
+        if (!_isWritten)
+        {
+            directory?.Track(path, handle);
+            _isWritten = true;
+        }
+    }
 }

@@ -13,6 +13,7 @@ internal static class FileLock
     private const int Shared = 1;
     private const int Exclusive = 2;
     private const int WithoutWaiting = 4;
+    private const int Unlock = 8;
 
     /// <summary>The errors for a file that another process has locked: EWOULDBLOCK, and a sharing violation.</summary>
     private const int HeldOnLinux = 11;
@@ -20,7 +21,7 @@ internal static class FileLock
     private const int HeldOnWindows = unchecked((int)0x80070020);
 
     /// <summary>Locks an open file until it is closed.</summary>
-    /// <param name="file">The file, opened for writing.</param>
+    /// <param name="file">The file or directory.</param>
     /// <param name="path">The file's path, for messages.</param>
     /// <param name="isShared">Whether others may have a shared lock on it.</param>
     /// <returns>Null, or why the file can't be locked: some network file systems have no locks.</returns>
@@ -44,6 +45,18 @@ internal static class FileLock
 
         file.Dispose();
         throw new IOException(message, error);
+    }
+
+    /// <summary>Unlocks and closes a file.</summary>
+    /// <remarks>Closing isn't enough while a child process that is starting has a copy of the descriptor.</remarks>
+    public static void Release(SafeFileHandle file)
+    {
+        if (!OperatingSystem.IsWindows() && !file.IsClosed)
+        {
+            _ = SystemCalls.Flock(file, Unlock);
+        }
+
+        file.Dispose();
     }
 
     /// <summary>Whether a file could not be opened or locked because another process has locked it.</summary>

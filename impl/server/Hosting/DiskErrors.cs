@@ -1,3 +1,4 @@
+using Vigil.Seams.Hosting;
 using Vigil.Storage;
 
 namespace Vigil.Server.Hosting;
@@ -17,6 +18,11 @@ internal static class DiskErrors
     /// <param name="failure">The exception as it was thrown.</param>
     public static string Explain(string? directory, Exception failure)
     {
+        if (DirectoryOwnershipException.In(failure) is { } unowned)
+        {
+            return unowned.Message;
+        }
+
         var cause = CausesOf(failure).Last().Message.TrimEnd('.');
         var (problem, remedy) =
             DiskSpace.IsFull(failure) ? ($"the disk of --data-dir {directory} is full", "free some disk space")

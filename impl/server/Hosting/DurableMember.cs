@@ -1,6 +1,5 @@
 using Vigil.Raft;
 using Vigil.Seams;
-using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting.Tls;
 using Vigil.Server.Node;
 using Vigil.Server.Node.Machine;
@@ -84,7 +83,7 @@ internal sealed class DurableMember : IDisposable
         try
         {
             var found = await MemberDirectory.IdentityAsync(disk);
-            var storageOptions = new StorageOptions { ReadDisk = () => FileDisk.SpaceOf(disk.Name) };
+            var storageOptions = new StorageOptions { ReadDisk = disk.MeasureSpace };
             Recovered recovered;
             IReadOnlyList<Api.Member> knownPeers = [];
             IReadOnlyList<ulong> forcedOut = [];
@@ -147,7 +146,7 @@ internal sealed class DurableMember : IDisposable
             };
             return new DurableMember(IdentityOf(identity, options), log, peers, found is null)
             {
-                Warnings = [.. WarningsOf(options.Cluster, recovered, knownPeers), .. MemberDirectory.WarningsOf(disk)],
+                Warnings = [.. WarningsOf(options.Cluster, recovered, knownPeers)],
                 ForcedOut = forcedOut,
             };
         }

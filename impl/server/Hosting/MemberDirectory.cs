@@ -12,7 +12,7 @@ internal static class MemberDirectory
     /// <summary>Opens the directory; creates it with access for its owner only if it does not exist.</summary>
     /// <exception cref="StartException">There can't be a directory with this path.</exception>
     /// <exception cref="IOException">The disk failed or is full.</exception>
-    public static IDisk Open(string path)
+    public static FileDisk Open(string path)
     {
         try
         {
@@ -45,11 +45,6 @@ internal static class MemberDirectory
             _ => $"{cause.Message.TrimEnd('.')}; specify a --data-dir that this user may write to",
         };
     }
-
-    /// <summary>What to warn about once the directory is opened; usually empty.</summary>
-    public static IEnumerable<string> WarningsOf(IDisk disk) => disk is FileDisk { LockTrouble: { } trouble }
-        ? [$"{trouble}. Nothing prevents a second process from using this --data-dir, which would destroy the data"]
-        : [];
 
     /// <summary>The ids of the member that the directory belongs to; null if it is empty.</summary>
     /// <exception cref="StartException">The directory contains other data.</exception>

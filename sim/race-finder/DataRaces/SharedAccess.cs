@@ -70,6 +70,12 @@ public static class SharedAccess
     /// <returns>0, or -1 for an error.</returns>
     public static int Sync(object file) => NativeSyncs.Sync(file);
 
+    /// <summary>Called instead of the C library's <c>statvfs</c>.</summary>
+    /// <param name="path">A path in the file system.</param>
+    /// <param name="status">Receives the structure, as 64-bit words.</param>
+    /// <returns>0, or -1 for an error.</returns>
+    public static int MeasureSpace(string path, long[] status) => NativeSyncs.MeasureSpace(path, status);
+
     /// <summary>Called before an operation that does not report which objects it accesses.</summary>
     /// <param name="what">A code for the objects that the operation can access.</param>
     public static void Leaving(int what) => (Controller.Current as Hooks)?.Leaving((Outside)what);

@@ -23,6 +23,7 @@ internal sealed class SharedUseWriter
     private readonly IMethod _created;
     private readonly IMethod _serving;
     private readonly IMethod _sync;
+    private readonly IMethod _measure;
     private readonly PackagePatches _patches;
     private readonly CodeOwner _owner;
     private readonly OutsideWriter? _outside;
@@ -38,6 +39,7 @@ internal sealed class SharedUseWriter
         _created = Import(nameof(SharedAccess.Created));
         _serving = Import(nameof(SharedAccess.Serving));
         _sync = Import(nameof(SharedAccess.Sync));
+        _measure = Import(nameof(SharedAccess.MeasureSpace));
         _patches = new PackagePatches(importer);
         _typeOf = importer.Import(typeof(Type).GetMethod(nameof(Type.GetTypeFromHandle)));
         _outside = tellsAll ? new OutsideWriter(importer) : null;
@@ -170,7 +172,7 @@ internal sealed class SharedUseWriter
             Insert(all, 0, [OpCodes.Ldarg_1.ToInstruction(), OpCodes.Call.ToInstruction(_serving)]);
         }
 
-        NativeSyncs.Redirect(all, _sync);
+        NativeSyncs.Redirect(all, _sync, _measure);
         _patches.Apply(method);
         body.OptimizeMacros();
         body.OptimizeBranches();

@@ -64,7 +64,7 @@ public sealed class DiskTests
     [Theory]
     [Trait("Category", "Tools")]
     [InlineData(nameof(SystemLaws.A_watch_position_that_is_not_durable_is_not_saved))]
-    [InlineData(nameof(SystemLaws.A_file_system_without_locks_is_used_with_a_warning))]
+    [InlineData(nameof(SystemLaws.A_file_system_without_locks_is_rejected))]
     [InlineData(nameof(SystemLaws.A_database_that_etcd_uses_is_not_read))]
     public void On_a_real_disk(string law) => DiskProcess.RunPreloaded(Find(law));
 

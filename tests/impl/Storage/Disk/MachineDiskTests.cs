@@ -65,6 +65,7 @@ public sealed class MachineDiskTests
         world.Machines[0].LimitDisk(freeBytes: 100);
         file.Write(new byte[60]);
         Assert.Equal(40, new DriveInfo(Environment.CurrentDirectory).AvailableFreeSpace);
+        Assert.Equal(40, new FileDisk("data").MeasureSpace().Free);
         Assert.Throws<IOException>(() => file.Write(new byte[60]));
 
         var begin = Environment.TickCount64;

@@ -1,6 +1,7 @@
 using Vigil.Cli;
 using Vigil.Cli.Commands;
 using Vigil.Client.Hosting;
+using Vigil.Embedded;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Server.Hosting.Migration;
@@ -26,16 +27,19 @@ internal static class SystemLaws
     }
 
     /// <summary>The error is ENOSYS, which Lustre gives when it is mounted without locks.</summary>
-    public static async Task A_file_system_without_locks_is_used_with_a_warning(string folder)
+    public static async Task A_file_system_without_locks_is_rejected(string folder)
     {
         await File.WriteAllTextAsync(Path.Combine(folder, "lock"), "38");
-        var disk = MemberDirectory.Open(Path.Combine(folder, "data"));
-        using var held = await disk.LockAsync();
-        Assert.NotNull(held);
-        Assert.StartsWith(
-            $"{folder}/data/lock can't be locked: Function not implemented. ",
-            Assert.Single(MemberDirectory.WarningsOf(disk)),
-            StringComparison.Ordinal);
+        var path = Path.Combine(folder, "data");
+        var library = await Assert.ThrowsAnyAsync<IOException>(() => VigilStore.OpenAsync(path));
+        var server = await Assert.ThrowsAsync<StartException>(
+            () => VigilHost.StartAsync(new VigilServerOptions { DataDir = path }, default));
+        Assert.All(
+            [library.Message, server.Message],
+            message => Assert.Equal(
+                $"{path} can't be locked: Function not implemented. A second process could destroy the data. Put {path}"
+                + " on a file system that supports locks",
+                message));
     }
 
     public static async Task A_database_that_etcd_uses_is_not_read(string folder)
