@@ -6,6 +6,7 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.Harness.Suites.Embedded;
 
 /// <summary>With retention, history and disk use stay bounded, however short the runs of the program are.</summary>
+/// <remarks>A wall clock that is behind may lengthen the history, but must never shorten it.</remarks>
 internal sealed class RetentionTest
 {
     /// <summary>The property that a store keeps the history that it must retain, and little more.</summary>
@@ -25,7 +26,7 @@ internal sealed class RetentionTest
     private readonly int _valueBytes;
 
     /// <summary>The revisions at which each run began and ended. A run takes almost no time.</summary>
-    private readonly List<(DateTimeOffset At, long First, long Last)> _runs = [];
+    private readonly List<Run> _runs = [];
 
     public RetentionTest(SimWorld world)
     {
@@ -40,11 +41,16 @@ internal sealed class RetentionTest
 
     private EmbeddedApp App => _store.App;
 
+    private bool IsClockRight => App.ClockLag == TimeSpan.Zero;
+
     /// <summary>Runs one execution.</summary>
     public async Task RunAsync()
     {
         foreach (var _ in _world.Repeat("run", 4 + _random.Below("runs", 10)))
         {
+            // A clock is recognizably behind if an earlier run has recorded a later time.
+            var isSlow = App.Options.RetainFor is not null && _runs.Count > 0 && _random.Chance("slow clock", 25);
+            App.ClockLag = isSlow ? TimeSpan.FromDays(_random.OneOf("days behind", [365, 30])) : TimeSpan.Zero;
             await _store.RunAsync(UseAsync);
             await _world.Delay(Period * _random.OneOf("pause", [0.7, 0, 0.2, 3]));
         }
@@ -65,8 +71,12 @@ internal sealed class RetentionTest
             await _world.Delay(TimeSpan.FromMilliseconds(1));
         }
 
-        _runs.Add((_world.Clock.GetUtcNow(), first, store.CurrentRevision));
+        _runs.Add(new Run(_world.Clock.GetUtcNow(), first, store.CurrentRevision, IsClockRight));
         CheckHistory(store, MaxLag);
+        if (!IsClockRight && _random.Chance("clock is corrected", 50))
+        {
+            App.Process.Clock.Jump(App.ClockLag);
+        }
     }
 
     private void CheckHistory(VigilStore store, int allowedLag)
@@ -74,7 +84,8 @@ internal sealed class RetentionTest
         // After a kill, only the next run can record the time of the last writes.
         var (least, most) = App.Options.RetainRevisions is { } retained
             ? (store.CurrentRevision - retained - allowedLag, Math.Max(0, store.CurrentRevision - retained))
-            : (LastRunBefore(1.1 * Period).First, LastRunBefore(Period).Last);
+            : (RunsBefore(1.1 * Period).LastOrDefault(run => run.IsClockRight && IsClockRight).First,
+                RunsBefore(Period).LastOrDefault().Last);
         if (store.CompactRevision < least || store.CompactRevision > most)
         {
             _world.Fail(
@@ -94,6 +105,7 @@ internal sealed class RetentionTest
         }
     }
 
-    private (DateTimeOffset At, long First, long Last) LastRunBefore(TimeSpan age) =>
-        _runs.FindLast(run => _world.Clock.GetUtcNow() - run.At >= age);
+    private IEnumerable<Run> RunsBefore(TimeSpan age) => _runs.Where(run => _world.Clock.GetUtcNow() - run.At >= age);
+
+    private readonly record struct Run(DateTimeOffset At, long First, long Last, bool IsClockRight);
 }

@@ -32,6 +32,9 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
     /// <summary>The limits that the next process can measure.</summary>
     public MachineLimits Limits { get; set; } = MachineLimits.Large;
 
+    /// <summary>How far the wall clock of the next process is behind when the process starts.</summary>
+    public TimeSpan ClockLag { get; set; }
+
     /// <summary>The store's thresholds; null for the thresholds of the world.</summary>
     public StoreScale? Scale { get; init; }
 
@@ -62,6 +65,7 @@ internal sealed class EmbeddedApp(Scheduler scheduler, WorldOptions world, Actio
     {
         _process = scheduler.NewProcess(Name);
         _process.OnFailure = Failed;
+        _process.Clock.Jump(-ClockLag);
         (_engine, Store, IsStopping, _diskErrorsAtStart) = (null, null, false, Disk.Refused);
         return _process.Spawn("open", async () =>
         {
