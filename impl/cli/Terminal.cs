@@ -5,11 +5,17 @@ internal sealed record Terminal(Stream In, Stream Out, TextWriter Error)
 {
     private static readonly byte[] NewLine = [(byte)'\n'];
 
+    /// <summary>Whether a person types the input, so that it doesn't end by itself.</summary>
+    public bool IsTyped { get; private init; }
+
     public static Terminal OfProcess() =>
         new(
             Console.OpenStandardInput(),
             new BufferedStream(new ProcessOutput(Console.OpenStandardOutput())),
-            Console.Error);
+            Console.Error)
+        {
+            IsTyped = !Console.IsInputRedirected,
+        };
 
     /// <param name="text">The text as <see cref="ByteText"/>; bytes that are not UTF-8 are written unchanged.</param>
     public void WriteLine(string text) => WriteLine(ByteText.ToBytes(text).Span);

@@ -22,17 +22,13 @@ internal static class AlarmCommand
         ClientFlags flags,
         Func<VigilClient, CancellationToken, Task<AlarmResponse>> send)
     {
-        var arguments = Positionals.None();
+        var arguments = Positionals.None($"alarm {name} command accepts no arguments");
         var command = new Command(name, Examples.Append(description, $"vigil alarm {name}"));
         arguments.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
         {
             var printer = flags.Printer(parsed, terminal);
-            if (arguments.Read(parsed).Count > 0)
-            {
-                throw CliException.BadArguments($"alarm {name} command accepts no arguments");
-            }
-
+            arguments.Read(parsed);
             using var client = flags.Connect(parsed);
             printer.Alarm(await send(client, cancellationToken));
             return ExitCodes.Success;

@@ -66,7 +66,9 @@ internal static class DowngradeCommand
         string name, string description, DowngradeAction action, Terminal terminal, ClientFlags flags)
     {
         var takesVersion = action != DowngradeAction.Cancel;
-        var arguments = takesVersion ? new Positionals("target-version", "Such as 3.5") : Positionals.None();
+        var arguments = takesVersion
+            ? new Positionals("target-version", "Such as 3.5")
+            : Positionals.None("too many arguments");
         var command = new Command(
             name, Examples.Append(description, $"vigil downgrade {name}{(takesVersion ? " 3.5" : "")}"));
         arguments.AddTo(command);

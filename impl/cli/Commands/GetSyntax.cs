@@ -11,7 +11,8 @@ internal sealed class GetSyntax : IRequestSyntax
 {
     private readonly Positionals _arguments = new(
         "<key> [<range_end>]",
-        "The key; with range_end, all keys from key up to, but not including, range_end");
+        "The key; with range_end, all keys from key up to, but not including, range_end",
+        maxCount: 2);
     private readonly Option<bool> _prefix = Flag.Create("--prefix", "All keys with this prefix");
     private readonly Option<bool> _fromKey = Flag.Create(
         "--from-key", "All keys greater than or equal to this one, by byte value");

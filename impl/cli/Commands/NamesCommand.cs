@@ -19,7 +19,7 @@ internal sealed class NamesCommand(string group, Terminal terminal, ClientFlags 
     public Command Create(string name, string description, string names, string complaint, Send send)
     {
         var count = names.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length;
-        var arguments = count == 0 ? Positionals.None() : new Positionals(names, "The names, in this order");
+        var arguments = count == 0 ? Positionals.None(complaint) : new Positionals(names, "The names, in this order");
         var command = new Command(
             name, Examples.Append(description, $"vigil {group} {name} {names}".TrimEnd()));
         arguments.AddTo(command);

@@ -12,7 +12,8 @@ internal sealed class PutSyntax : IRequestSyntax
 
     private readonly Positionals _arguments = new(
         "<key> [<value>]",
-        "The key and its value; if you omit the value, it is read from stdin");
+        "The key and its value; if you omit the value, it is read from stdin",
+        maxCount: 2);
     private readonly Option<bool> _prevKv = Flag.Create("--prev-kv", "Show the key as it was before the put");
     private readonly Option<bool> _ignoreValue = Flag.Create("--ignore-value", "Keep the current value");
     private readonly Option<bool> _ignoreLease = Flag.Create("--ignore-lease", "Keep the current lease");

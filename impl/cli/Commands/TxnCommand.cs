@@ -7,7 +7,7 @@ internal static class TxnCommand
 {
     public static Command Create(Terminal terminal, ClientFlags flags)
     {
-        var arguments = Positionals.None();
+        var arguments = Positionals.None("txn command does not accept argument");
         var interactive = Flag.Create("--interactive", "Prompt for each part", "-i");
         var command = new Command("txn", Examples.Append(
             "Runs requests in one transaction. The command reads three parts from stdin: the comparisons, the requests"
@@ -18,11 +18,7 @@ internal static class TxnCommand
         command.Options.Add(interactive);
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            if (arguments.Read(parsed).Count > 0)
-            {
-                throw CliException.BadArguments("txn command does not accept argument");
-            }
-
+            arguments.Read(parsed);
             var printer = flags.Printer(parsed, terminal);
             using var client = flags.Connect(parsed);
             using var lines = new ByteLines(terminal.In);

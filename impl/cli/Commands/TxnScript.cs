@@ -6,6 +6,7 @@ namespace Vigil.Cli.Commands;
 /// <summary>
 /// Reads a transaction in etcdctl's format: three parts with one item per line, each followed by an empty line.
 /// </summary>
+/// <remarks>Unlike etcdctl, it rejects all input that would not become a part of the transaction.</remarks>
 internal sealed class TxnScript(TextReader lines, Terminal terminal, bool isInteractive)
 {
     private readonly SortedDictionary<string, IRequestSyntax> _requests = new(StringComparer.Ordinal)
@@ -15,22 +16,28 @@ internal sealed class TxnScript(TextReader lines, Terminal terminal, bool isInte
         ["del"] = new DelSyntax(),
     };
 
+    private int _lineNumber;
+
     public TxnRequest Read()
     {
         var txn = new TxnRequest();
-        txn.Compare.Add(ReadPart("compares:", TxnCompare.Parse));
-        txn.Success.Add(ReadPart("success requests (get, put, del):", ParseRequest));
-        txn.Failure.Add(ReadPart("failure requests (get, put, del):", ParseRequest));
-
-        // An empty line too many ends a part early. etcdctl ignores the rest, runs nothing and prints SUCCESS.
-        if (txn.Success.Count == 0 && !isInteractive && ReadRest() is { } line)
+        try
         {
-            throw new CliException(
-                $"invalid txn request: {line} follows the third part; put one empty line after each part",
-                ExitCodes.InvalidInput);
-        }
+            txn.Compare.Add(ReadPart("compares:", TxnCompare.Parse));
+            txn.Success.Add(ReadPart("success requests (get, put, del):", ParseRequest));
+            txn.Failure.Add(ReadPart("failure requests (get, put, del):", ParseRequest));
 
-        return txn;
+            // One empty line too many ends a part early. Someone who types has nothing more to send.
+            return !terminal.IsTyped && ReadRest() is { } line
+                ? throw new CliException(
+                    $"invalid txn request: {line} follows the third part; put one empty line after each part",
+                    ExitCodes.InvalidInput)
+                : txn;
+        }
+        catch (CliException e) when (_lineNumber > 0)
+        {
+            throw new CliException($"{e.Message} (line {_lineNumber})", e.ExitCode);
+        }
     }
 
     /// <summary>The next line that is not empty; null at the end of the input.</summary>
@@ -39,10 +46,17 @@ internal sealed class TxnScript(TextReader lines, Terminal terminal, bool isInte
         string? line;
         do
         {
-            line = lines.ReadLine()?.Trim();
+            line = ReadLine();
         }
         while (line is "");
         return line;
+    }
+
+    private string? ReadLine()
+    {
+        var line = lines.ReadLine();
+        _lineNumber++;
+        return line?.Trim();
     }
 
     private IEnumerable<T> ReadPart<T>(string prompt, Func<string, T> parse)
@@ -53,7 +67,7 @@ internal sealed class TxnScript(TextReader lines, Terminal terminal, bool isInte
             terminal.Out.Flush();
         }
 
-        while (lines.ReadLine()?.Trim() is { Length: > 0 } line)
+        while (ReadLine() is { Length: > 0 } line)
         {
             yield return parse(line);
         }
@@ -70,8 +84,10 @@ internal sealed class TxnScript(TextReader lines, Terminal terminal, bool isInte
         var command = new Command(words[0]);
         syntax.AddTo(command);
         var parsed = VigilCommand.Parse(command, words[1..]);
+
+        // A put without a value must not take the rest of the transaction as its value.
         return parsed.Errors.Count == 0
-            ? syntax.Read(parsed, terminal)
+            ? syntax.Read(parsed, terminal with { In = Stream.Null })
             : throw new CliException($"invalid txn request: {line}", ExitCodes.InvalidInput);
     }
 }

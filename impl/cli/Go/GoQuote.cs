@@ -34,16 +34,15 @@ internal static partial class GoQuote
 
     /// <summary>Replaces the escapes in a quoted text; <c>\xff</c> becomes a single byte.</summary>
     /// <param name="inner">The text between the quotes.</param>
-    /// <returns>
-    /// The text as <see cref="ByteText"/>. A character after a backslash that is not an escape stands for itself.
-    /// </returns>
+    /// <returns>The text as <see cref="ByteText"/>.</returns>
+    /// <exception cref="CliException">A backslash doesn't begin a valid escape.</exception>
     public static string Unquote(string inner) => Escape().Replace(inner, match => Unescape(match.Value));
 
     private static string Unescape(string escape) => (escape.Length, escape[1]) switch
     {
         (4, 'x') => $"{ByteText.Of((byte)Number(escape[2..], radix: 16))}",
         (4, _) => $"{ByteText.Of((byte)Number(escape[1..], radix: 8))}",
-        (6 or 10, _) => Rune.TryCreate(Number(escape[2..], radix: 16), out var rune) ? $"{rune}" : escape,
+        (6 or 10, _) when Rune.TryCreate(Number(escape[2..], radix: 16), out var rune) => $"{rune}",
         (_, 'a') => "\a",
         (_, 'b') => "\b",
         (_, 'f') => "\f",
@@ -51,7 +50,10 @@ internal static partial class GoQuote
         (_, 'r') => "\r",
         (_, 't') => "\t",
         (_, 'v') => "\v",
-        (_, var other) => $"{other}",
+        (_, '\\' or '"' or '\'') => escape[1..],
+        _ => throw new CliException(
+            $@"invalid escape {ByteText.Show(escape)} in double quotes; write \\ for a backslash",
+            ExitCodes.InvalidInput),
     };
 
     private static int Number(string digits, int radix) => Convert.ToInt32(digits, radix);

@@ -27,7 +27,8 @@ internal static class RolePermissionCommands
         new Positionals(
             "<role> <type> <key> [<range_end>]",
             "The role, its permission, and the key; with range_end, all keys from key up to, but not including,"
-            + " range_end"),
+            + " range_end",
+            maxCount: 4),
         keyAt: 2,
         "role grant command requires role name, permission type, and key [endkey] as its argument",
         terminal,
@@ -51,7 +52,8 @@ internal static class RolePermissionCommands
             "vigil role revoke-permission reader app/ --prefix")),
         new Positionals(
             "<role> <key> [<range_end>]",
-            "The role, and the key; with range_end, all keys from key up to, but not including, range_end"),
+            "The role, and the key; with range_end, all keys from key up to, but not including, range_end",
+            maxCount: 3),
         keyAt: 1,
         "role revoke-permission command requires role name and key [endkey] as its argument",
         terminal,

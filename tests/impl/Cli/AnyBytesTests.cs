@@ -30,7 +30,7 @@ public sealed class AnyBytesTests : IDisposable
     [InlineData("""\xc3\xbc😀\xff""", "c3bcf09f9880ff")]
     [InlineData("""\xff\x41\101\377""", "ff4141ff")]
     [InlineData("""\u00fc\U0001F600""", "c3bcf09f9880")]
-    [InlineData("""\a\b\f\n\r\t\v\\\"\x""", "07080c0a0d090b5c2278")]
+    [InlineData("""\a\b\f\n\r\t\v\\\"x""", "07080c0a0d090b5c2278")]
     public void Escape_sequences_are_the_same_as_in_Go(string inner, string bytes) =>
         Assert.Equal(bytes, Convert.ToHexStringLower(ByteText.ToBytes(GoQuote.Unquote(inner)).Span));
 
