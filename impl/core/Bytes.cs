@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Serialization;
+using Vigil.Seams;
 
 namespace Vigil.Core;
 
@@ -64,13 +65,15 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     internal static Bytes Slice(byte[] array, int offset, int length) => new(offset, length, array);
 
     /// <summary>Creates a byte string by encoding <paramref name="text"/> as UTF-8.</summary>
+    /// <exception cref="EncoderFallbackException">The text contains a lone surrogate.</exception>
     public static Bytes Utf8(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return Wrap(Encoding.UTF8.GetBytes(text));
+        return Wrap(Utf8Text.Encode(text));
     }
 
     /// <summary>Converts <paramref name="text"/> to a byte string by encoding it as UTF-8.</summary>
+    /// <exception cref="EncoderFallbackException">The text contains a lone surrogate.</exception>
     public static implicit operator Bytes(string text) => Utf8(text);
 
     /// <summary>Converts an array or a span to a byte string by copying it.</summary>
@@ -155,11 +158,10 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     }
 
     /// <summary>Decodes the content as UTF-8.</summary>
-    /// <remarks>
-    /// A string that you stored is returned unchanged. Bytes that are not valid UTF-8 become U+FFFD, so use
-    /// <see cref="Span"/> for binary data.
-    /// </remarks>
-    public string ToStringUtf8() => Encoding.UTF8.GetString(Span);
+    /// <exception cref="DecoderFallbackException">
+    /// The content is not valid UTF-8. Use <see cref="Span"/> for binary data, or <see cref="ToString"/> to display it.
+    /// </exception>
+    public string ToStringUtf8() => Utf8Text.Decode(Span);
 
     /// <summary>Converts the content to a string.</summary>
     /// <returns>

@@ -10,6 +10,7 @@ public sealed partial class VigilStore
 {
     /// <summary>Reads the value of a key as UTF-8 text.</summary>
     /// <returns>The value, or <see langword="null"/> if the key does not exist.</returns>
+    /// <exception cref="System.Text.DecoderFallbackException">The value is not valid UTF-8.</exception>
     public Task<string?> GetStringAsync(Bytes key, CancellationToken cancellationToken = default)
     {
         var request = new RangeOp(KeyRange.Exact(ValidKey(key)));

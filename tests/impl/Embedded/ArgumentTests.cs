@@ -1,3 +1,4 @@
+using System.Text;
 using Vigil.Core;
 using Vigil.Embedded;
 using Xunit;
@@ -10,6 +11,20 @@ public sealed class ArgumentTests : IDisposable
     private readonly VigilStore _store = VigilStore.CreateInMemory();
 
     public void Dispose() => _store.Dispose();
+
+    [Fact]
+    public async Task Text_is_never_converted_with_loss()
+    {
+        await using var store = VigilStore.CreateInMemory();
+        await store.PutAsync("latin1", new byte[] { 0x43, 0x61, 0x66, 0xE9 });
+
+        var decoding = await Assert.ThrowsAsync<DecoderFallbackException>(() => store.GetStringAsync("latin1"));
+        var encoding = await Assert.ThrowsAsync<EncoderFallbackException>(() => store.PutAsync("key\ud800", "v"));
+
+        Assert.Contains("0xE9 at offset 3", decoding.Message, StringComparison.Ordinal);
+        Assert.Contains("U+D800 at index 3", encoding.Message, StringComparison.Ordinal);
+        Assert.Equal(@"Caf\xe9", $"{Assert.Single((await store.GetAsync(KeyRange.All)).Kvs).Value}");
+    }
 
     [Fact]
     public void Every_form_converts_to_a_copy()
