@@ -31,7 +31,7 @@ internal sealed class Server : IDisposable
     /// <summary>Starts a server and returns once it serves.</summary>
     private ServerProcess Launch()
     {
-        string[] words = [.. ServerProcess.CommandFor(_program), "serve", "--listen-client-urls", Url];
+        string[] words = [.. ServerProcess.CommandFor(_program), "serve", "--in-memory", "--listen-client-urls", Url];
         var firstLine = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var process = new ServerProcess(
             new ProcessStartInfo(words[0], words[1..]), line => firstLine.TrySetResult(line), Console.Error.WriteLine);

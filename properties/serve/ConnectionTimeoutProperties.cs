@@ -41,7 +41,8 @@ public sealed class ConnectionTimeoutProperties
     {
         var urls = $"http://0.0.0.0:{PlainPort},https://0.0.0.0:{TlsPort},"
             + $"http://0.0.0.0:{SharedPort},https://0.0.0.0:{SharedPort}";
-        return ServeMember.VigilAsync(process, ["serve", "--auto-tls", $"--listen-client-urls={urls}", .. flags]);
+        return ServeMember.VigilAsync(
+            process, ["serve", "--in-memory", "--auto-tls", $"--listen-client-urls={urls}", .. flags]);
     }
 
     private static async Task RequireClosedAsync(string host, int port, byte[] sent, int seconds)

@@ -16,7 +16,7 @@ public class EtcdTests
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseTestServer();
         builder.Logging.ClearProviders();
-        builder.Services.AddVigil();
+        builder.Services.AddVigil(options => options.InMemory = true);
         await using var app = builder.Build();
         app.MapVigil();
         await app.StartAsync();

@@ -19,7 +19,7 @@ public static class ColorsApp
             kestrel.Listen(System.Net.IPAddress.Loopback, webPort);
             kestrel.Listen(System.Net.IPAddress.Loopback, clientPort, listen => listen.Protocols = HttpProtocols.Http2);
         });
-        builder.Services.AddVigil(options => options.Name = "colors");
+        builder.Services.AddVigil(options => options.InMemory = true);
 
         var app = builder.Build();
         app.MapVigil();

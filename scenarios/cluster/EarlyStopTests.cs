@@ -27,6 +27,7 @@ public sealed class EarlyStopTests
         watcher.EnableRaisingEvents = true;
         using var server = VigilProcess.Start(
             new Dictionary<string, string> { ["TMPDIR"] = temporary.Path },
+            "--in-memory",
             "--listen-client-urls",
             "http://127.0.0.1:0");
         await reached.Task.WaitAsync(Deadline.Token);

@@ -47,8 +47,8 @@ public sealed class StartRefusalTests : IDisposable
 
     [Fact]
     public Task Cluster_flags_require_a_data_directory() => RefusedAsync(
-        "--initial-cluster needs --data-dir: specify --data-dir, or omit --initial-cluster",
-        "--initial-cluster", "default=http://h:1");
+        "--initial-cluster is for a durable member: omit either --initial-cluster or --in-memory",
+        "--in-memory", "--initial-cluster", "default=http://h:1");
 
     [Fact]
     public async Task A_directory_with_foreign_files_is_left_unchanged()

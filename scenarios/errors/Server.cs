@@ -40,6 +40,7 @@ internal sealed class Server : IAsyncDisposable
     public static async Task<Server> StartAsync(ServerLimits limits) => new(await VigilHost.StartAsync(
         new VigilServerOptions
         {
+            InMemory = true,
             ListenClientUrls = ["http://127.0.0.1:0"],
             Limits = limits,
             Store = new StoreOptions { TxnOpsMax = 4 },

@@ -23,8 +23,9 @@ internal sealed class GatewayServer : IAsyncDisposable
     /// <summary>The origin of pages that the server itself delivers.</summary>
     public string Origin => _host.Urls[0];
 
-    public static async Task<GatewayServer> StartAsync(VigilServerOptions options) =>
-        new(await VigilHost.StartAsync(options with { ListenClientUrls = ["http://127.0.0.1:0"] }, default));
+    public static async Task<GatewayServer> StartAsync(VigilServerOptions options) => new(
+        await VigilHost.StartAsync(
+            options with { InMemory = true, ListenClientUrls = ["http://127.0.0.1:0"] }, default));
 
     /// <summary>Repeats a recorded request.</summary>
     /// <returns>The status and the response, in the recorded format.</returns>

@@ -118,7 +118,8 @@ internal sealed class RestoreSyntax
     }
 
     private string DirectoryOf(ParseResult parsed, string name) =>
-        Path.GetFullPath(parsed.GetValue(_dataDir) is { Length: > 0 } directory ? directory : $"{name}.etcd");
+        Path.GetFullPath(
+            parsed.GetValue(_dataDir) is { Length: > 0 } given ? given : ServeClusterSyntax.DefaultDirectory(name));
 
     private static bool IsWritten(ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
 

@@ -100,7 +100,7 @@ internal static class ConfigFile
 
         return yaml.Documents switch
         {
-            // A full disk or a failed template leaves such a file. Without data-dir all data would be in memory.
+            // A full disk or a failed template leaves such a file. The member would start in another directory.
             [] or [{ RootNode: YamlMappingNode { Children.Count: 0 } }] => throw CliException.BadFlag(
                 $"{path} has no settings; write at least one, such as data-dir, or omit --config-file"),
             [{ RootNode: YamlMappingNode root }] => [.. root.Children.SelectMany(child => Read(path, child, names))],
@@ -155,7 +155,7 @@ internal static class ConfigFile
         {
             throw CliException.BadFlag(
                 $"{path}, line {child.Key.Start.Line}: data-dir has no value; specify a directory, or remove the line"
-                + " to keep all data in memory only");
+                + " to use the default");
         }
 
         if (value.Length == 0 || names.Find(flag) is not { } known)

@@ -8,8 +8,12 @@ internal sealed class ServeClusterSyntax
 {
     private readonly Option<string> _dataDir = new("--data-dir")
     {
-        Description = "The directory for the member's WAL, snapshots and values; without it, all data is kept only in"
-            + " memory",
+        Description = "The directory for the member's WAL, snapshots and values; the default is <name>.etcd, as in"
+            + " etcd",
+    };
+    private readonly Option<bool> _inMemory = new("--in-memory")
+    {
+        Description = "Keep all data only in memory, and lose it on exit; for tests and caches",
     };
     private readonly Option<string> _peerUrls = ServeFlag.Text(
         "--listen-peer-urls", "The URLs to listen on for other members, separated by commas", "http://127.0.0.1:2380");
@@ -95,28 +99,32 @@ internal sealed class ServeClusterSyntax
             command.Options.Add(option);
         }
 
-        // Without a data directory these are accepted and have no effect, since there are no other members.
+        command.Options.Add(_inMemory);
+
+        // In memory, these are accepted and have no effect, since there are no other members.
         command.Options.Add(_strict);
         command.Options.Add(_learners);
         command.Options.Add(_force);
     }
 
+    /// <param name="parsed">The command line.</param>
+    /// <param name="name">The member's name.</param>
     /// <returns>Null if all data is kept in memory.</returns>
-    /// <exception cref="CliException">A flag is invalid, or requires a data directory and there is none.</exception>
-    public (string DataDir, ClusterOptions Cluster)? Read(ParseResult parsed)
+    /// <exception cref="CliException">A flag is invalid, or needs a disk although the data is in memory.</exception>
+    public (string DataDir, ClusterOptions Cluster)? Read(ParseResult parsed, string name)
     {
-        if (parsed.GetValue(_dataDir) is not { } directory)
+        if (parsed.GetValue(_inMemory))
         {
-            return All.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } needless
+            return All.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } conflicting
                 ? throw new CliException(
-                    $"{needless.Name} needs --data-dir: specify --data-dir, or omit {needless.Name}")
+                    $"{conflicting.Name} is for a durable member: omit either {conflicting.Name} or {_inMemory.Name}")
                 : null;
         }
 
+        var directory = parsed.GetValue(_dataDir) ?? DefaultDirectory(name);
         if (directory.Length == 0)
         {
-            throw CliException.BadFlag(
-                "--data-dir is empty; specify a directory, or omit it to keep all data in memory");
+            throw CliException.BadFlag($"--data-dir is empty; specify a directory, or use {_inMemory.Name} instead");
         }
 
         return (Path.GetFullPath(directory), new ClusterOptions
@@ -142,6 +150,9 @@ internal sealed class ServeClusterSyntax
                 : ServeFlag.Duration(_check.Name, check),
         });
     }
+
+    /// <summary>The data directory of a member for which none is specified.</summary>
+    internal static string DefaultDirectory(string name) => $"{name}.etcd";
 
     internal static string[] Split(string flag, string text, int exitCode = ExitCodes.BadFlag) =>
         text.Split(',', StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } urls

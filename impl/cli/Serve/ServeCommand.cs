@@ -19,9 +19,9 @@ internal static class ServeCommand
     {
         var syntax = new ServeSyntax();
         var command = new Command(Name, Examples.Append(
-            "Serves the etcd API until Ctrl+C or SIGTERM. The data is stored in --data-dir, or only in memory without"
-            + " that flag",
+            "Serves the etcd API until Ctrl+C or SIGTERM. The data is stored in --data-dir",
             "vigil serve",
+            "vigil serve --in-memory",
             "vigil serve --data-dir /var/lib/vigil",
             "vigil serve --data-dir b --name b --listen-client-urls http://10.0.0.2:2379 \\\n"
             + "    --listen-peer-urls http://10.0.0.2:2380 \\\n"

@@ -44,7 +44,7 @@ internal sealed class ServeSyntax
         "--cors", "The origins of web pages that may call the JSON gateway, separated by commas; * for all", "*",
         helpName: "origins");
     private readonly Option<string> _logLevel = ServeFlag.Text(
-        "--log-level", "The level of logging to stderr: none, error, warn, info or debug", "error");
+        "--log-level", "The level of logging to stderr: none, error, warn, info or debug", "warn");
     private readonly Option<string> _logFormat = ServeFlag.Text(
         "--log-format", "The format of log lines: console (text) or json", "console");
     private readonly Option<string?> _config = new("--config-file")
@@ -68,7 +68,7 @@ internal sealed class ServeSyntax
         helpName: "count");
     private readonly Option<long> _quota = ServeFlag.Number(
         "--quota-backend-bytes",
-        "Maximum size of keys, values and history, in bytes; 0 means 8 GiB with --data-dir and 2 GiB without it; a"
+        "Maximum size of keys, values and history, in bytes; 0 means 8 GiB, or 2 GiB with --in-memory; a"
         + " negative value means no limit",
         0L);
     private readonly Option<long> _budget = ServeFlag.Number(
@@ -110,7 +110,7 @@ internal sealed class ServeSyntax
 
     public VigilServerOptions Read(ParseResult parsed)
     {
-        var durable = _cluster.Read(parsed);
+        var durable = _cluster.Read(parsed, parsed.GetRequiredValue(_name));
         var (clientTls, peerTls) = _tls.Read(parsed);
         var (quota, budget) = (parsed.GetValue(_quota), ReadBudget(parsed));
         var watchBytes = ServeFlag.AtLeastOne(_watchBytes.Name, parsed.GetValue(_watchBytes));
@@ -125,6 +125,7 @@ internal sealed class ServeSyntax
             SendEtcdSnapshots = parsed.GetValue(_snapshots),
             Cors = ReadOrigins(parsed.GetRequiredValue(_cors)),
             DataDir = durable?.DataDir,
+            InMemory = durable is null,
             Cluster = (durable?.Cluster ?? new ClusterOptions()) with { Tls = peerTls },
             Tls = clientTls,
             Http = _http.Read(parsed),

@@ -39,7 +39,7 @@ internal static class WarmUp
         {
             var url = $"unix://{Path.Combine(folder.FullName, "s")}";
             await using var host = await VigilHost.StartAsync(
-                new VigilServerOptions { ListenClientUrls = [url] }, cancellationToken);
+                new VigilServerOptions { InMemory = true, ListenClientUrls = [url] }, cancellationToken);
             using var timeout = LongTimers.CancelAfter(Timeout, TimeProvider.System);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
             await CallAsync(url, either.Token);

@@ -71,8 +71,8 @@ public sealed class VigilHost : IAsyncDisposable
 
     /// <summary>Starts an in-memory server for a test, on a free port of the loopback address.</summary>
     /// <param name="cancellationToken">A token that cancels the startup.</param>
-    public static Task<VigilHost> StartForTestAsync(CancellationToken cancellationToken = default) =>
-        StartAsync(new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, cancellationToken);
+    public static Task<VigilHost> StartForTestAsync(CancellationToken cancellationToken = default) => StartAsync(
+        new VigilServerOptions { InMemory = true, ListenClientUrls = ["http://127.0.0.1:0"] }, cancellationToken);
 
     private static async Task<VigilHost> BeginAsync(VigilServerOptions options, CancellationToken cancellationToken)
     {

@@ -46,14 +46,19 @@ public sealed record VigilServerOptions
     /// </remarks>
     public bool SendEtcdSnapshots { get; set; }
 
-    /// <summary>
-    /// Gets or sets the directory for the member's write-ahead log (WAL) and snapshots, or <see langword="null"/> to
-    /// keep all data in memory.
-    /// </summary>
-    /// <remarks>The directory is created if it does not exist.</remarks>
+    /// <summary>Gets or sets the directory for the member's write-ahead log (WAL) and snapshots.</summary>
+    /// <remarks>
+    /// The directory is created if it does not exist. You must set either this property or <see cref="InMemory"/>.
+    /// </remarks>
     public string? DataDir { get; set; }
 
-    /// <summary>Gets or sets the cluster configuration, which is ignored unless <see cref="DataDir"/> is set.</summary>
+    /// <summary>
+    /// Gets or sets a value that indicates whether the server keeps its data only in memory, and loses it when it stops.
+    /// </summary>
+    /// <remarks>An in-memory server can't be a member of a cluster.</remarks>
+    public bool InMemory { get; set; }
+
+    /// <summary>Gets or sets the cluster configuration, which requires <see cref="DataDir"/>.</summary>
     public ClusterOptions Cluster { get; set; } = new();
 
     /// <summary>

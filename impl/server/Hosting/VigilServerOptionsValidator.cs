@@ -9,6 +9,7 @@ internal sealed class VigilServerOptionsValidator : IValidateOptions<VigilServer
     public ValidateOptionsResult Validate(string? name, VigilServerOptions options)
     {
         var checks = new Checks();
+        checks.HasStorage(options);
         checks.AtLeast(1, options.ListenClientUrls.Count);
         checks.AtLeast(1, options.Name.Length);
         checks.AtLeast(1, options.Store.TxnOpsMax);
@@ -47,6 +48,28 @@ internal sealed class VigilServerOptionsValidator : IValidateOptions<VigilServer
 
         public ValidateOptionsResult Result =>
             _failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(_failures);
+
+        public void HasStorage(VigilServerOptions options)
+        {
+            const string Options = nameof(VigilServerOptions);
+            var isClustered = options.Cluster is { InitialCluster: not null } or { AdvertisePeerUrls: not null }
+                or { InitialClusterState: InitialClusterState.Existing } or { ForceNewCluster: true };
+            var failure = options switch
+            {
+                { InMemory: false, DataDir: null or "" } =>
+                    $"{Options}.DataDir is not set: specify a directory, or set InMemory to keep the data only until"
+                    + " the server stops.",
+                { InMemory: true, DataDir: not null } => $"{Options} has both DataDir and InMemory: set only one.",
+                { InMemory: true } when isClustered =>
+                    $"{Options}.Cluster describes a cluster, whose members need a disk: set DataDir instead of"
+                    + " InMemory.",
+                _ => null,
+            };
+            if (failure is not null)
+            {
+                _failures.Add(failure);
+            }
+        }
 
         public void IsEtcds(string version)
         {

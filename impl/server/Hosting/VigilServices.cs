@@ -49,8 +49,8 @@ public static class VigilServices
     /// </remarks>
     /// <param name="services">The service collection of the host.</param>
     /// <param name="configure">
-    /// A delegate that configures the options, or <see langword="null"/> for an in-memory member with the default
-    /// options.
+    /// A delegate that configures the options, or <see langword="null"/> if they are configured elsewhere. The host
+    /// starts only if <see cref="VigilServerOptions.DataDir"/> or <see cref="VigilServerOptions.InMemory"/> is set.
     /// </param>
     /// <returns>The same service collection, so that calls can be chained.</returns>
     public static IServiceCollection AddVigil(

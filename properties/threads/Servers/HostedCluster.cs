@@ -40,7 +40,7 @@ internal sealed class HostedCluster : IAsyncDisposable
         {
             var options = new VigilServerOptions { Name = $"m{index}", ListenClientUrls = ["http://127.0.0.1:0"] };
             configure(options, index, _folder);
-            return VigilHost.StartAsync(options, default);
+            return VigilHost.StartAsync(options with { InMemory = options.DataDir is null }, default);
         }
     }
 

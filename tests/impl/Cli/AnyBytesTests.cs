@@ -132,8 +132,7 @@ public sealed class AnyBytesTests : IDisposable
         Assert.StartsWith("Error: unknown flag: -u\\xff\n", errors, StringComparison.Ordinal);
     }
 
-    private Task<VigilHost> StartAsync() => VigilHost.StartAsync(
-        new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
+    private Task<VigilHost> StartAsync() => VigilHost.StartForTestAsync(_timeout.Token);
 
     /// <returns>The output is decoded as Latin-1.</returns>
     private static async Task<(int Code, string Output, string Errors)> RunAsync(

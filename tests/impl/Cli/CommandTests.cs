@@ -146,8 +146,7 @@ public sealed class CommandTests
         Assert.EndsWith($"\nAPI version: {served}\n", output, StringComparison.Ordinal);
     }
 
-    private static Task<VigilHost> StartAsync() => VigilHost.StartAsync(
-        new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, CancellationToken.None);
+    private static Task<VigilHost> StartAsync() => VigilHost.StartForTestAsync();
 
     private static async Task PutAsync(VigilHost host, params string[] keys)
     {

@@ -112,7 +112,7 @@ public sealed class FailureTests : IDisposable
     [Theory]
     [InlineData(1, false, "version")]
     [InlineData(1, true, "version", "--debug")]
-    [InlineData(8, true, "serve", "--listen-client-urls", "http://127.0.0.1:0")]
+    [InlineData(8, true, "serve", "--in-memory", "--listen-client-urls", "http://127.0.0.1:0")]
     public async Task An_unexpected_exception_is_reported_as_a_bug(int code, bool isTraced, params string[] words)
     {
         var errors = await TryAsync(new InvalidOperationException("one\ntwo"), code, words);
@@ -134,8 +134,7 @@ public sealed class FailureTests : IDisposable
         return errors.ToString();
     }
 
-    private Task<VigilHost> StartAsync() => VigilHost.StartAsync(
-        new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
+    private Task<VigilHost> StartAsync() => VigilHost.StartForTestAsync(_timeout.Token);
 
     private sealed class FailingOutput(Exception failure) : MemoryStream
     {

@@ -26,8 +26,7 @@ public sealed class FlagTests
     public async Task A_boolean_flag_takes_its_value_only_after_an_equals_sign(string printed, params string[] words)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
+        await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         var data = new[] { ("a", "a"), ("ab", "ab"), ("true", "yes"), ("get", "word"), ("--prefix=true", "dash") };
         foreach (var (key, value) in data)
         {

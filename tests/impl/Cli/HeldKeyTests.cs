@@ -18,8 +18,7 @@ public sealed class HeldKeyTests : IDisposable
     [InlineData("elect: session expired", "elect", "a", "me")]
     public async Task Losing_the_session_while_waiting_is_an_error(string message, params string[] words)
     {
-        await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
+        await using var host = await VigilHost.StartForTestAsync(_timeout.Token);
         using var client = VigilChannel.Connect(host.Urls[0]);
         await using var session = await Session.OpenAsync(client, _timeout.Token);
         await using var held = await new DistributedMutex(session, "a").LockAsync(_timeout.Token);
@@ -49,7 +48,7 @@ public sealed class HeldKeyTests : IDisposable
             cd "$(mktemp -d)"
             trap 'kill -KILL $server; rm -r "$PWD"' EXIT
             export ETCDCTL_ENDPOINTS="unix://$PWD/socket"
-            dotnet "$program" serve --listen-client-urls "$ETCDCTL_ENDPOINTS" > log & server=$!
+            dotnet "$program" serve --in-memory --listen-client-urls "$ETCDCTL_ENDPOINTS" > log & server=$!
             until [ -s log ]; do sleep 0.1; done
 
             dotnet "$program" lock a -- sh -c 'echo runs; until [ -e go ]; do sleep 0.1; done; echo done' > work &

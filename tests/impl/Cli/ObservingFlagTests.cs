@@ -72,6 +72,7 @@ public sealed class ObservingFlagTests
         await using var collector = await CollectAsync(url, exports.Writer);
         var options = new VigilServerOptions
         {
+            InMemory = true,
             ListenClientUrls = ["http://127.0.0.1:0"],
             Logging = logging => logging.SetMinimumLevel(level).AddProvider(log),
         };

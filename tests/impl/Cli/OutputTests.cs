@@ -15,8 +15,7 @@ public sealed class OutputTests
     public async Task A_streaming_command_ends_at_the_first_event_after_its_pipe_closed(string command)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
+        await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         using var client = VigilChannel.Connect(host.Urls[0]);
         await client.PutAsync("a", "0", timeout.Token);
         await client.PutAsync("e/1", "0", timeout.Token);

@@ -14,8 +14,7 @@ public sealed class PasswordTests
     public async Task The_password_is_read_once_for_any_number_of_connections()
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(100));
-        await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
+        await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         using var client = VigilChannel.Connect(host.Urls[0]);
         await client.AddUserAsync("root", "right", timeout.Token);
         await client.GrantRoleAsync("root", "root", timeout.Token);
@@ -40,8 +39,7 @@ public sealed class PasswordTests
     public async Task A_byte_order_mark_is_skipped_in_a_transaction_and_refused_in_a_password()
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(100));
-        await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
+        await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         var (code, output, errors) = await VigilShell.RunAsync(
             host.Urls[0],
             """

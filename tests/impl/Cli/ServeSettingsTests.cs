@@ -21,6 +21,16 @@ public sealed class ServeSettingsTests : IDisposable
     public void Flags_have_the_same_syntax_as_in_Go(string line) =>
         Assert.Equal("a", ServeReading.Of(line).Options.Name);
 
+    [Theory]
+    [InlineData("--max-txn-ops 5", "default.etcd")]
+    [InlineData("--name a", "a.etcd")]
+    [InlineData("--in-memory", null)]
+    public void A_member_is_durable_unless_memory_is_requested(string line, string? directory)
+    {
+        var options = ServeReading.Of(line).Options;
+        Assert.Equal((directory is null, directory), (options.InMemory, Path.GetFileName(options.DataDir)));
+    }
+
     [Fact]
     public void A_flag_overrides_its_environment_variable()
     {
@@ -159,7 +169,8 @@ public sealed class ServeSettingsTests : IDisposable
     [InlineData("--listen-client-urls=", 2, "--listen-client-urls is empty")]
     [InlineData("--data-dir=", 2, "--data-dir is empty")]
     [InlineData("--data-dir /x --initial-cluster-state old", 2, "invalid argument \"old\" for \"--initial-cluster-st")]
-    [InlineData("--initial-cluster a=http://h:1", 1, "--initial-cluster needs --data-dir")]
+    [InlineData("--in-memory --initial-cluster a=http://h:1", 1, "--initial-cluster is for a durable member")]
+    [InlineData("--in-memory --data-dir /x", 1, "--data-dir is for a durable member")]
     public void Invalid_settings_are_refused_with_the_reason(string line, int code, string complaint)
     {
         var failure = Assert.Throws<CliException>(() => ServeReading.Of(line));

@@ -13,8 +13,7 @@ public sealed class WarmUpTests
     public async Task The_warm_up_changes_neither_data_nor_metrics()
     {
         await WarmUp.RunAsync(CancellationToken.None);
-        var options = new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] };
-        await using var host = await VigilHost.StartAsync(options, CancellationToken.None);
+        await using var host = await VigilHost.StartForTestAsync();
         using var http = Direct.Http();
         var metrics = await http.GetStringAsync(new Uri($"{host.Urls[0]}/metrics"));
         Assert.Contains("etcd_mvcc_put_total 0\n", metrics, StringComparison.Ordinal);

@@ -11,7 +11,8 @@ namespace Vigil.Tests.Impl.Client;
 /// <summary>Callers may block on a result: the library never needs the caller's context to complete a call.</summary>
 public sealed class BlockedCallerTests
 {
-    private static readonly VigilServerOptions Server = new() { ListenClientUrls = ["http://127.0.0.1:0"] };
+    private static readonly VigilServerOptions Server =
+        new() { InMemory = true, ListenClientUrls = ["http://127.0.0.1:0"] };
 
     [Theory]
     [InlineData(false)]

@@ -16,8 +16,7 @@ public sealed class FailureTraceTests
     public async Task A_refused_call_and_a_refused_cache_keep_their_stack_traces()
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
+        await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         using var channel = Direct.Channel(host.Urls[0]);
         var auth = new Auth.AuthClient(channel);
         await auth.UserAddAsync(new AuthUserAddRequest { Name = "root", Password = "r" });

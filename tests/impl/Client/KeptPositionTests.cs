@@ -16,8 +16,7 @@ public sealed class KeptPositionTests : IDisposable
     public async Task A_watch_resumes_after_the_last_processed_response()
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
+        await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         await using var client = VigilChannel.Connect(host.Urls[0]);
         await client.PutAsync("orders/1", "new", timeout.Token);
 

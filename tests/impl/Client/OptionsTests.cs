@@ -103,6 +103,7 @@ public sealed class OptionsTests
         await using var host = await VigilHost.StartAsync(
             new VigilServerOptions
             {
+                InMemory = true,
                 ListenClientUrls = ["http://127.0.0.1:0"],
                 Limits = new ServerLimits { ProgressInterval = Long },
             },

@@ -27,8 +27,7 @@ public sealed class ProxyTests : IDisposable
     public async Task Plain_text_connections_bypass_the_proxy(string variable)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
+        await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         string[] flags = ["--endpoints", host.Urls[0], "--command-timeout", "30s"];
         using var put = Vigil(variable, [.. flags, "put", "greeting", "hello"]);
         Assert.Equal((0, "OK\n", ""), put.End());

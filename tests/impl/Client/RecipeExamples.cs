@@ -206,6 +206,7 @@ public sealed class RecipeExamples
         await using var door = await VigilHost.StartAsync(
             new VigilServerOptions
             {
+                InMemory = true,
                 ListenClientUrls = ["http://127.0.0.1:0"],
                 AdvertiseClientUrls = [_url],
             },
@@ -234,8 +235,7 @@ public sealed class RecipeExamples
     private async Task RunAsync(Func<VigilClient, CancellationToken, Task> use)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        await using var host = _isRunning ? null : await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, timeout.Token);
+        await using var host = _isRunning ? null : await VigilHost.StartForTestAsync(timeout.Token);
         _url = host?.Urls[0] ?? _url;
         await using var client = VigilChannel.Connect(_url);
         await client.DeleteAsync(KeySelector.All, timeout.Token);

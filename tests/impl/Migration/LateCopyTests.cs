@@ -77,8 +77,8 @@ public sealed class LateCopyTests
         Assert.Equal("a", Assert.Single(arrived.Kvs).Key.ToStringUtf8());
     }
 
-    private static Task<VigilHost> StartAsync(CancellationToken cancellationToken) => VigilHost.StartAsync(
-        new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, cancellationToken);
+    private static Task<VigilHost> StartAsync(CancellationToken cancellationToken) =>
+        VigilHost.StartForTestAsync(cancellationToken);
 
     /// <summary>Delays the first transaction while its sender is told that the connection broke.</summary>
     private sealed class SlowNetwork : Interceptor

@@ -171,7 +171,7 @@ public sealed class MirrorTests
     }
 
     private static Task<VigilHost> StartAsync(CancellationToken token, string url = "http://127.0.0.1:0") =>
-        VigilHost.StartAsync(new VigilServerOptions { ListenClientUrls = [url] }, token);
+        VigilHost.StartAsync(new VigilServerOptions { InMemory = true, ListenClientUrls = [url] }, token);
 
     private static async Task<IEnumerable<string>> KeysAsync(
         VigilClient client, string prefix, CancellationToken token) =>

@@ -133,6 +133,7 @@ public sealed class AdvisoryTests : IAsyncLifetime
             (_tls.Authority.Issue("server"), _tls.Authority.Issue("good"), _tls.Authority.Issue("revoked"));
         var options = new VigilServerOptions
         {
+            InMemory = true,
             ListenClientUrls = ["https://127.0.0.1:0"],
             Http = new HttpOptions { ListenClientHttpUrls = ["https://127.0.0.1:0"] },
             Tls = new TlsOptions

@@ -25,7 +25,8 @@ public sealed class AuditOutputTests : IDisposable
     public async Task Lines_follow_what_the_server_prints_to_the_same_file()
     {
         var file = Path.Combine(_folder.FullName, "output");
-        using var server = Serve($"exec dotnet \"$0\" serve --listen-client-urls {_url} --audit-log stdout >{file}");
+        using var server = Serve(
+            $"exec dotnet \"$0\" serve --in-memory --listen-client-urls {_url} --audit-log stdout >{file}");
         server.Await(() => File.Exists(file) && File.ReadLines(file).Count() == 3);
         await PutAsync();
         server.Signal("TERM");
@@ -43,7 +44,8 @@ public sealed class AuditOutputTests : IDisposable
     [Trait("Category", "Tools")]
     public async Task Lines_are_lost_and_counted_when_the_reader_of_the_output_has_left()
     {
-        using var server = Serve($"dotnet \"$0\" serve --listen-client-urls {_url} --audit-log stdout | head -n 2");
+        using var server = Serve(
+            $"dotnet \"$0\" serve --in-memory --listen-client-urls {_url} --audit-log stdout | head -n 2");
         await server.ReadLineAsync();
         await server.ReadLineAsync();
         using var http = Direct.Http();

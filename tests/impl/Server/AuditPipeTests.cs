@@ -27,6 +27,7 @@ public sealed class AuditPipeTests : IAsyncLifetime
         _host = await VigilHost.StartAsync(
             new VigilServerOptions
             {
+                InMemory = true,
                 ListenClientUrls = ["http://127.0.0.1:0"],
                 Observing = new ObservingOptions { AuditLog = $"/proc/self/fd/{_pipe.GetClientHandleAsString()}" },
             },

@@ -180,6 +180,7 @@ public sealed class AuditTests : IAsyncLifetime
     private async Task StartAsync(ObservingOptions observing) => _host = await VigilHost.StartAsync(
         new VigilServerOptions
         {
+            InMemory = true,
             ListenClientUrls = ["http://127.0.0.1:0"],
             Auth = new AuthOptions { BcryptCost = 4 },
             Observing = observing,

@@ -224,6 +224,7 @@ public sealed class AuthTests : IAsyncLifetime
         var host = await VigilHost.StartAsync(
             options with
             {
+                InMemory = options.DataDir is null,
                 ListenClientUrls = isSecure ? options.ListenClientUrls : ["http://127.0.0.1:0"],
                 Auth = options.Auth with { BcryptCost = 4 },
             },

@@ -16,8 +16,7 @@ public sealed class BackupTests
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         var token = timeout.Token;
-        var options = new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] };
-        await using var host = await VigilHost.StartAsync(options, token);
+        await using var host = await VigilHost.StartForTestAsync(token);
         await using var client = VigilChannel.Connect(
             [host.Urls[0]], new VigilClientOptions(), new VigilChannelOptions());
         await client.PutAsync("db/password", "overwritten", token);

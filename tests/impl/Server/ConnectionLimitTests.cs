@@ -324,7 +324,7 @@ public sealed class ConnectionLimitTests : IAsyncLifetime
                 ClientListener.Use(listen, http, time, minPingPause);
             });
         });
-        builder.Services.AddVigil();
+        builder.Services.AddVigil(options => options.InMemory = true);
         var app = builder.Build();
         app.MapVigil();
         await app.StartAsync(_timeout.Token);

@@ -22,8 +22,7 @@ public sealed class HostingTests
     public async Task A_server_can_be_started_and_stopped_in_process()
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        var options = new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] };
-        await using var host = await VigilHost.StartAsync(options, timeout.Token);
+        await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         await using var client = VigilChannel.Connect(host.Urls[0]);
         await client.PutAsync("greeting", "hello", timeout.Token);
 
@@ -39,7 +38,7 @@ public sealed class HostingTests
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel =>
             kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
-        builder.Services.AddVigil(options => options.Name = "embedded");
+        builder.Services.AddVigil(options => options.InMemory = true);
         await using var app = builder.Build();
         app.MapVigil();
         await app.StartAsync(timeout.Token);
@@ -103,17 +102,39 @@ public sealed class HostingTests
     public void AddVigil_refuses_invalid_options_by_name()
     {
         var refusal = Assert.Throws<OptionsValidationException>(
-            () => Build(options => options.Limits = new ServerLimits { WatchStreamsMax = 0 }));
+            () => Build(options => (options.InMemory, options.Limits) = (true, new() { WatchStreamsMax = 0 })));
         Assert.Equal("VigilServerOptions.Limits.WatchStreamsMax must be at least 1, but is 0.", refusal.Message);
     }
 
     [Fact]
     public async Task VigilHost_refuses_invalid_options_by_name()
     {
-        var options = new VigilServerOptions { Limits = new ServerLimits { WatchStreamsMax = 0 } };
+        var options = new VigilServerOptions { InMemory = true, Limits = new ServerLimits { WatchStreamsMax = 0 } };
         var refusal = await Assert.ThrowsAsync<StartException>(
             () => VigilHost.StartAsync(options, CancellationToken.None));
         Assert.Equal("VigilServerOptions.Limits.WatchStreamsMax must be at least 1, but is 0.", refusal.Message);
+    }
+
+    [Theory]
+    [InlineData(false, null, null, "DataDir is not set: specify a directory, or set InMemory")]
+    [InlineData(false, null, "a=http://127.0.0.1:1", "DataDir is not set")]
+    [InlineData(true, "data", null, "has both DataDir and InMemory")]
+    [InlineData(true, null, "a=http://127.0.0.1:1", "describes a cluster, whose members need a disk")]
+    public async Task A_server_uses_memory_only_on_request(bool inMemory, string? data, string? members, string cause)
+    {
+        var options = new VigilServerOptions();
+        Configure(options);
+
+        Exception[] rejections =
+        [
+            await Assert.ThrowsAsync<StartException>(() => VigilHost.StartAsync(options, default)),
+            Assert.Throws<OptionsValidationException>(() => Build(Configure)),
+        ];
+
+        Assert.All(rejections, rejection => Assert.Contains(cause, rejection.Message, StringComparison.Ordinal));
+
+        void Configure(VigilServerOptions set) =>
+            (set.InMemory, set.DataDir, set.Cluster) = (inMemory, data, new() { InitialCluster = members });
     }
 
     internal static WebApplication Build(Action<VigilServerOptions> configure)

@@ -224,6 +224,7 @@ public sealed class JwtTests : IAsyncLifetime
         var host = await VigilHost.StartAsync(
             new VigilServerOptions
             {
+                InMemory = true,
                 ListenClientUrls = ["http://127.0.0.1:0"],
                 Auth = new AuthOptions { BcryptCost = 4, Jwt = jwt },
             },

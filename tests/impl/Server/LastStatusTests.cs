@@ -22,8 +22,7 @@ public sealed class LastStatusTests : IAsyncLifetime
 
     private VigilHost Host => _host ?? throw new InvalidOperationException("The server has not started.");
 
-    public async Task InitializeAsync() => _host = await VigilHost.StartAsync(
-        new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
+    public async Task InitializeAsync() => _host = await VigilHost.StartForTestAsync(_timeout.Token);
 
     public async Task DisposeAsync()
     {
@@ -67,7 +66,7 @@ public sealed class LastStatusTests : IAsyncLifetime
     [InlineData(true)]
     public async Task A_client_that_closes_its_connection_below_a_watch_gets_an_ordinary_end(bool isEmbedded)
     {
-        await using var app = HostingTests.Build(static _ => { });
+        await using var app = HostingTests.Build(static options => options.InMemory = true);
         await app.StartAsync(_timeout.Token);
         for (var i = 0; i < Rounds; i++)
         {
@@ -104,6 +103,7 @@ public sealed class LastStatusTests : IAsyncLifetime
         await using var host = await VigilHost.StartAsync(
             new VigilServerOptions
             {
+                InMemory = true,
                 ListenClientUrls = ["http://127.0.0.1:0"],
                 Http = new HttpOptions { PingInterval = TimeSpan.FromSeconds(1) },
             },

@@ -31,7 +31,8 @@ public sealed class LauncherTests
     {
         var address = $"127.0.0.1:{Ports.Next()}";
         string[] urls = [$"http://{address}", $"https://{address}"];
-        var options = new VigilServerOptions { ListenClientUrls = urls, Tls = new() { IsSelfSigned = true } };
+        var options = new VigilServerOptions { InMemory = true, ListenClientUrls = urls };
+        options.Tls = new() { IsSelfSigned = true };
         await using var host = await VigilHost.StartAsync(options, default);
         var trusting = new VigilChannelOptions { Tls = new VigilTlsOptions { SkipVerification = true } };
         await using var secure = VigilChannel.Connect([urls[1]], new VigilClientOptions(), trusting);
@@ -66,7 +67,7 @@ public sealed class LauncherTests
     [InlineData(4 << 20)]
     public void A_host_gets_a_connection_window_for_all_waiting_requests(int? streamWindow)
     {
-        var services = new ServiceCollection().AddLogging().AddVigil();
+        var services = new ServiceCollection().AddLogging().AddVigil(options => options.InMemory = true);
         services.Configure<KestrelServerOptions>(kestrel => kestrel.Limits.Http2.InitialStreamWindowSize =
             streamWindow ?? kestrel.Limits.Http2.InitialStreamWindowSize);
         using var provider = services.BuildServiceProvider();

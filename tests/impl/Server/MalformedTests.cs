@@ -217,6 +217,7 @@ public sealed class MalformedTests : IDisposable
     private Task<VigilHost> StartAsync() => VigilHost.StartAsync(
         new VigilServerOptions
         {
+            InMemory = true,
             ListenClientUrls = ["http://127.0.0.1:0"],
             Logging = logging =>
             {

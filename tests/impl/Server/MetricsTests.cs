@@ -133,7 +133,8 @@ public sealed partial class MetricsTests : IAsyncLifetime
     public async Task A_failing_gauge_does_not_hide_other_metrics()
     {
         using var log = new LogLines();
-        await using var services = new ServiceCollection().AddLogging(log.AllTo).AddVigil().BuildServiceProvider();
+        await using var services = new ServiceCollection().AddLogging(log.AllTo)
+            .AddVigil(options => options.InMemory = true).BuildServiceProvider();
         var page = services.GetRequiredService<MetricsPage>();
         var meter = Instruments.Of(services.GetRequiredService<IMeterFactory>());
         meter.CreateObservableGauge("first", static long () => throw new IOException("Too many open files"));
@@ -212,7 +213,8 @@ public sealed partial class MetricsTests : IAsyncLifetime
     private async Task<VigilHost> StartAsync(VigilServerOptions options)
     {
         var host = await VigilHost.StartAsync(
-            options with { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
+            options with { InMemory = options.DataDir is null, ListenClientUrls = ["http://127.0.0.1:0"] },
+            _timeout.Token);
         _hosts.Add(host);
         return host;
     }

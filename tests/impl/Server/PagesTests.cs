@@ -193,11 +193,11 @@ public sealed class PagesTests : IAsyncLifetime
         for (var i = 0; i < 2; i++)
         {
             await using var host = await VigilHost.StartAsync(
-                new VigilServerOptions { ListenClientUrls = [$"unix://{path}"] }, _timeout.Token);
+                new VigilServerOptions { InMemory = true, ListenClientUrls = [$"unix://{path}"] }, _timeout.Token);
             await using var client = VigilChannel.Connect($"unix://{path}");
             await client.PutAsync("greeting", "hello", _timeout.Token);
             var refusal = await Assert.ThrowsAsync<ListenException>(() => VigilHost.StartAsync(
-                new VigilServerOptions { ListenClientUrls = [$"unix://{path}"] }, _timeout.Token));
+                new VigilServerOptions { InMemory = true, ListenClientUrls = [$"unix://{path}"] }, _timeout.Token));
             Assert.Contains("another server listens there, or the file", refusal.Message, StringComparison.Ordinal);
             await client.PutAsync("greeting", "hello", _timeout.Token);
             await host.DisposeAsync();
@@ -223,7 +223,8 @@ public sealed class PagesTests : IAsyncLifetime
     }
 
     private async Task StartAsync(VigilServerOptions options) => _host = await VigilHost.StartAsync(
-        options with { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
+        options with { InMemory = options.DataDir is null, ListenClientUrls = ["http://127.0.0.1:0"] },
+        _timeout.Token);
 
     private async Task<(HttpStatusCode Status, string Body)> GetAsync(string page)
     {

@@ -28,6 +28,7 @@ public sealed class PasswordTests : IAsyncLifetime
         _host = await VigilHost.StartAsync(
             new VigilServerOptions
             {
+                InMemory = true,
                 ListenClientUrls = ["http://127.0.0.1:0"],
                 Auth = new AuthOptions { BcryptCost = 4 },
             },

@@ -92,6 +92,7 @@ public sealed class RangeStreamTests
     {
         var options = new VigilServerOptions
         {
+            InMemory = true,
             ListenClientUrls = ["http://127.0.0.1:0"],
             Limits = new ServerLimits { RequestBytesMax = 16 * 1024 },
         };

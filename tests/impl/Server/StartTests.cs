@@ -48,7 +48,7 @@ public sealed class StartTests : IDisposable
         await client.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
         var taken = $"{client.Client.LocalEndPoint}";
         var refusal = await Assert.ThrowsAsync<ListenException>(() => VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = [$"http://{taken}"] }, CancellationToken.None));
+            new VigilServerOptions { InMemory = true, ListenClientUrls = [$"http://{taken}"] }, default));
         Assert.Equal(
             $"can't listen on http://{taken}: the port is in use, by another server or by an outgoing connection; stop"
             + $" that process (ss -tanp 'sport = :{taken.Split(':')[1]}' shows it), or specify another"

@@ -74,7 +74,7 @@ public sealed class StreamReuseTests
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel =>
             kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
-        builder.Services.AddVigil();
+        builder.Services.AddVigil(options => options.InMemory = true);
         var app = builder.Build();
         app.Use(next => context =>
         {

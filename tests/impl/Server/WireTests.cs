@@ -23,8 +23,8 @@ public sealed class WireTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        var options = new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"], Logging = _log.To };
-        _host = await VigilHost.StartAsync(options, _timeout.Token);
+        var options = new VigilServerOptions { InMemory = true, ListenClientUrls = ["http://127.0.0.1:0"] };
+        _host = await VigilHost.StartAsync(options with { Logging = _log.To }, _timeout.Token);
         _channel = Direct.Channel(_host.Urls[0]);
     }
 

@@ -115,7 +115,7 @@ public sealed class ClientCertificateTests : IAsyncLifetime
         var names = new Names();
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
-        builder.Services.AddVigil();
+        builder.Services.AddVigil(options => options.InMemory = true);
         builder.Services.AddGrpc(grpc => grpc.Interceptors.Add<Names>());
         builder.Services.AddSingleton(names);
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen =>

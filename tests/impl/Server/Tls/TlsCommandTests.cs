@@ -50,8 +50,7 @@ public sealed class TlsCommandTests : IAsyncLifetime
     [Fact]
     public async Task Connecting_with_https_to_a_plain_text_server_is_explained()
     {
-        await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _server.Token);
+        await using var host = await VigilHost.StartForTestAsync(_server.Token);
         var url = host.Urls[0].Replace("http", "https", StringComparison.Ordinal);
         var (_, _, errors) = await RunAsync(["--endpoints", url, "get", "k"]);
         Assert.Contains("write its endpoint with http://", errors, StringComparison.Ordinal);
@@ -74,7 +73,8 @@ public sealed class TlsCommandTests : IAsyncLifetime
         _server.Authority.Issue("server");
         _server.Authority.Issue("other");
         var found = flags.Select(flag => flag.Contains('.') && flag[0] != 'T' ? $"{_server.Folder}/{flag}" : flag);
-        var (code, _, errors) = await RunAsync(["serve", "--listen-client-urls", "https://127.0.0.1:0", .. found]);
+        var (code, _, errors) = await RunAsync(
+            ["serve", "--in-memory", "--listen-client-urls", "https://127.0.0.1:0", .. found]);
 
         // The exit code 2 tells a supervisor that a restart can't help.
         Assert.Equal(reason.StartsWith("invalid argument", StringComparison.Ordinal) ? 2 : 1, code);

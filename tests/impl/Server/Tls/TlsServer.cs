@@ -46,6 +46,7 @@ internal sealed class TlsServer : IAsyncDisposable
         _host = await VigilHost.StartAsync(
             new VigilServerOptions
             {
+                InMemory = true,
                 ListenClientUrls = ["https://127.0.0.1:0"],
                 Tls = more?.Invoke(tls) ?? tls,
                 Logging = Log.To,

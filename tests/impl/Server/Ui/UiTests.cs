@@ -21,6 +21,7 @@ public sealed class UiTests : IAsyncLifetime
     public async Task InitializeAsync() => _host = await VigilHost.StartAsync(
         new VigilServerOptions
         {
+            InMemory = true,
             ListenClientUrls = ["http://127.0.0.1:0"],
             Auth = new AuthOptions { BcryptCost = 4 },
         },
