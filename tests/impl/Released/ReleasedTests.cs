@@ -1,6 +1,4 @@
 using System.CommandLine;
-using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Vigil.Cli;
 using Vigil.Samples.Locks;
 using Vigil.Sim.Cli.Entry;
@@ -14,8 +12,7 @@ namespace Vigil.Tests.Impl.Released;
 
 /// <summary>
 /// What users of released builds have goes on working: their command lines, and the files in the folders that are named
-/// after the commits that wrote them. <c>.ci/released</c> builds and runs their programs, and
-/// <c>properties/Corpus</c> has the schedules that their sweeps wrote.
+/// after the commits that wrote them. <c>.ci/released</c> runs these tests, and the released programs.
 /// </summary>
 [Trait("Category", "Slow")]
 public sealed class ReleasedTests
@@ -77,35 +74,6 @@ public sealed class ReleasedTests
         var (exitCode, output, _) = SimProcessRun.Run("replay", Path.Combine(Folder, $"{name}.schedule.json"));
         Assert.Equal(1, exitCode);
         Assert.Contains("BROKEN", output, StringComparison.Ordinal);
-    }
-
-    /// <summary>The samples of each release, as they were written for it.</summary>
-    [Theory]
-    [Trait("Category", "Long")]
-    [InlineData("51b6af34", "client")]
-    [InlineData("51b6af34", "embedded")]
-    [InlineData("6c0211c8", "client")]
-    [InlineData("6c0211c8", "embedded")]
-    [InlineData("6cfd5b81", "client")]
-    [InlineData("6cfd5b81", "embedded")]
-    [InlineData("dfc5e06c", "client")]
-    [InlineData("dfc5e06c", "embedded")]
-    [InlineData("1effb062", "client")]
-    [InlineData("1effb062", "embedded")]
-    public void A_released_program_still_compiles(string release, string sample)
-    {
-        const string Usings = "global using System; global using System.Collections.Generic; global using System.Linq; "
-            + "global using System.Threading; global using System.Threading.Tasks;";
-        var assemblies = (string?)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES") ?? "";
-        var compilation = CSharpCompilation.Create(
-            sample,
-            [
-                CSharpSyntaxTree.ParseText(File.ReadAllText(Path.Combine(Folder, release, $"{sample}.txt"))),
-                CSharpSyntaxTree.ParseText(Usings),
-            ],
-            assemblies.Split(Path.PathSeparator).Select(path => MetadataReference.CreateFromFile(path)),
-            new CSharpCompilationOptions(OutputKind.ConsoleApplication));
-        Assert.Empty(compilation.GetDiagnostics().Where(found => found.Severity == DiagnosticSeverity.Error));
     }
 
     /// <summary>The first word of a command line that today's program does not know; null if it knows all.</summary>
