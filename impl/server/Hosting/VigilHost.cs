@@ -166,7 +166,7 @@ public sealed class VigilHost : IAsyncDisposable
             listeners.Bind(kestrel);
         });
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromSeconds(5));
-        builder.Services.AddVigil();
+        VigilServices.AddMember(builder.Services);
         builder.Services.AddOptions<SocketTransportOptions>()
             .Configure<MemoryPlan>(static (sockets, memory) => sockets.MaxReadBufferSize = memory.WindowBytes);
         builder.Services.AddSingleton<IConnectionListenerFactory>(

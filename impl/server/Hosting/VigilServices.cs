@@ -59,6 +59,12 @@ public static class VigilServices
         services.AddOptions<VigilServerOptions>().Configure(options => configure?.Invoke(options)).ValidateOnStart();
         services.TryAddEnumerable(
             ServiceDescriptor.Singleton<IValidateOptions<VigilServerOptions>, VigilServerOptionsValidator>());
+        return AddMember(services);
+    }
+
+    /// <summary>Adds a member whose options the caller registers and validates.</summary>
+    internal static IServiceCollection AddMember(IServiceCollection services)
+    {
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<IEntropy, OsEntropy>();
         services.TryAddSingleton<ISpawner, PoolSpawner>();

@@ -106,8 +106,8 @@ public sealed class ServeSettingsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", 2L << 30, 0, 256 << 20)]
-    [InlineData("--memory-budget 1073741824", 2L << 30, 1 << 30, 128 << 20)]
+    [InlineData("--in-memory", 2L << 30, 0, 256 << 20)]
+    [InlineData("--in-memory --memory-budget 1073741824", 2L << 30, 1 << 30, 128 << 20)]
     [InlineData("--data-dir /x --memory-budget 4294967296", 8L << 30, 4L << 30, 256 << 20)]
     public void The_limits_follow_from_the_directory_and_the_memory_budget(
         string line, long quota, long budget, long buffers)
