@@ -162,6 +162,15 @@ public sealed class WatchStream : IDisposable
     [Obsolete("Count the responses that were read instead.")]
     public int NoticesCount => UnreadCount;
 
+    /// <summary>Returns the ranges of the current watchers.</summary>
+    internal IReadOnlyList<KeyRange> ListRanges()
+    {
+        using (_lock.Enter())
+        {
+            return [.. Watchers.Values.Select(static watcher => watcher.Options.Range)];
+        }
+    }
+
     /// <summary>Reads the next response, if one is available.</summary>
     /// <returns>
     /// <see langword="true"/> if a response was read; <see langword="false"/> if all responses up to the store's

@@ -12,6 +12,8 @@ namespace Vigil.Server.Auth;
 /// <remarks>Changed only in the order of the log; may be read from any thread.</remarks>
 internal sealed class AuthStore(TimeProvider time, TimeSpan tokenTtl)
 {
+    /// <summary>Called after each change, before the next entry is applied. Guarded by itself.</summary>
+    private readonly HashSet<Action> _subscribers = [];
     private volatile AuthState _state = AuthState.Initial;
     private volatile bool _isBehind;
     private volatile CancellationTokenSource _enabling = new();
@@ -38,6 +40,24 @@ internal sealed class AuthStore(TimeProvider time, TimeSpan tokenTtl)
     /// <param name="who">The user; null if unauthenticated.</param>
     /// <param name="store">See <see cref="AuthCheck"/>.</param>
     public AuthCheck Check(AuthInfo? who, WatchableStore? store = null) => new(_state, who, store);
+
+    /// <summary>Calls an action after each change of the state, before any later entry is applied.</summary>
+    public void Subscribe(Action changed)
+    {
+        lock (_subscribers)
+        {
+            _subscribers.Add(changed);
+        }
+    }
+
+    /// <summary>Removes an action. A change that is being applied can still call it.</summary>
+    public void Unsubscribe(Action changed)
+    {
+        lock (_subscribers)
+        {
+            _subscribers.Remove(changed);
+        }
+    }
 
     /// <summary>Applies a change, or a login.</summary>
     /// <param name="change">The change, which contains the user that requests it.</param>
@@ -76,6 +96,11 @@ internal sealed class AuthStore(TimeProvider time, TimeSpan tokenTtl)
 
     private void Set(AuthState state)
     {
+        if (ReferenceEquals(state, _state))
+        {
+            return;
+        }
+
         var isTurnedOn = state.IsEnabled && !_state.IsEnabled;
         _state = state;
         if (isTurnedOn)
@@ -84,6 +109,14 @@ internal sealed class AuthStore(TimeProvider time, TimeSpan tokenTtl)
             _enabling = new CancellationTokenSource();
             enabling.Cancel();
         }
+
+        Action[] subscribers;
+        lock (_subscribers)
+        {
+            subscribers = [.. _subscribers];
+        }
+
+        Array.ForEach(subscribers, static changed => changed());
     }
 
     private ApplyResult Login(AuthState state, AuthInfo? who, string token, bool isOld)

@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Seams;
+using Vigil.Server.Auth;
 using Vigil.Server.Mapping;
 using Vigil.Server.Memory;
 
@@ -65,12 +66,13 @@ internal sealed class WatchService : Watch.WatchBase
         ServerCallContext context)
     {
         var leaderless = _member.LeaderlessFor(context);
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(
-            context.CancellationToken, _stopping, leaderless);
         var memory = new ResponseMemory(_member.Memory, context) { MaxWait = Timeout.InfiniteTimeSpan };
         using var stream = _member.Store.OpenStream(_member.Limits.WatchesPerStreamMax, memory: memory);
+        using var guard = new ReadGuard(_member.Auth, who: null, stream.ListRanges);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(
+            context.CancellationToken, _stopping, leaderless, guard.Revoked);
         var ticks = new ProgressTicks(stream, _member.Limits, _time, _entropy, Observer);
-        var session = new WatchSession(stream, ticks, _member, context, ending);
+        var session = new WatchSession(stream, ticks, guard, _member, context, ending);
         await session.RunAsync(requestStream, new WatchSender(stream, memory, _member, responseStream, Observer));
 
         if (context.CancellationToken.IsCancellationRequested && !_stopping.IsCancellationRequested)
@@ -79,7 +81,7 @@ internal sealed class WatchService : Watch.WatchBase
             return;
         }
 
-        if (session.Failure is { } failure)
+        if ((guard.Failure ?? session.Failure) is { } failure)
         {
             ExceptionDispatchInfo.Throw(failure);
         }

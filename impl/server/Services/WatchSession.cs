@@ -18,15 +18,13 @@ namespace Vigil.Server;
 internal sealed class WatchSession(
     WatchStream stream,
     ProgressTicks ticks,
+    ReadGuard guard,
     LocalMember member,
     ServerCallContext context,
     CancellationTokenSource ending)
 {
     /// <summary>The loop for progress notifications; null while no watch requests them.</summary>
     private Task? _ticking;
-
-    /// <summary>Ends the stream when authentication is enabled, since the caller may not be authenticated.</summary>
-    private CancellationTokenRegistration? _enabling;
 
     /// <summary>Whether the client sent too many requests without reading the responses.</summary>
     public bool IsOverrun { get; private set; }
@@ -51,7 +49,6 @@ internal sealed class WatchSession(
         }
         finally
         {
-            _enabling?.Dispose();
             if (_ticking is not null)
             {
                 ending.Cancel();
@@ -124,41 +121,36 @@ internal sealed class WatchSession(
 
     private async ValueTask CreateAsync(WatchCreateRequest request)
     {
-        var options = request.ToStore();
-        _enabling ??= member.Auth.Enabling.Register(() =>
-        {
-            Failure ??= Authenticator.AuthenticationRequired();
-            ending.Cancel();
-        });
-        var mayNeedPermission = member.Auth.State.IsEnabled || member.Auth.IsBehind;
-        if (mayNeedPermission && await CheckWatchPermissionAsync(options.Range) is { } refusal)
+        if (await TryCreateAsync(request.ToStore()) is { } refusal)
         {
             // etcd sends its error in the format of Go's gRPC package.
             stream.Refuse($"rpc error: code = {refusal.Code} desc = {refusal.Message}");
             return;
         }
 
-        stream.Create(options);
         if (request.ProgressNotify)
         {
             _ticking ??= EndingTogetherAsync(ticks.RunAsync(ending.Token));
         }
     }
 
-    /// <summary>Checks whether the caller may watch a range.</summary>
+    /// <summary>Creates a watch if the caller may read its range.</summary>
     /// <remarks>
-    /// Confirms a read first: a watch is only checked when it is created, so the check must not be based on outdated
-    /// users and roles.
+    /// Confirms a read first, so that the check is not based on outdated users and roles.
     /// </remarks>
     /// <returns>The reason for a refusal; null if the caller has the permission.</returns>
-    private async ValueTask<EtcdError?> CheckWatchPermissionAsync(KeyRange range)
+    private async ValueTask<EtcdError?> TryCreateAsync(WatchOptions options)
     {
         try
         {
-            await member.Cluster.ConfirmReadAsync(ending.Token);
+            AuthInfo? who = null;
+            if (member.Auth.State.IsEnabled || member.Auth.IsBehind)
+            {
+                await member.Cluster.ConfirmReadAsync(ending.Token);
+                who = await member.Authenticator.FindAsync(context);
+            }
 
-            var who = await member.Authenticator.FindAsync(context);
-            return member.Auth.Check(who, member.Store).Read(range);
+            return guard.Admit(who, options.Range, () => stream.Create(options));
         }
         catch (RpcException e) when (EtcdErrors.InvalidAuthToken.Is(e))
         {

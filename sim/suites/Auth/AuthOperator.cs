@@ -56,6 +56,13 @@ internal sealed class AuthOperator(
         await ToggleAsync(isEnabled: true);
     }
 
+    /// <summary>Lets a user without roles read the keys of all requests, so that it has something to lose.</summary>
+    public async Task LetReadAsync(string user, string role)
+    {
+        await ChangeUserRoleAsync(user, role);
+        await ChangePermissionAsync(role, ByteString.CopyFromUtf8("a"), ByteString.CopyFrom(0), PermissionType.Read);
+    }
+
     /// <summary>Makes a change.</summary>
     /// <param name="isCalm">Whether no responses are lost.</param>
     public Task ChangeAsync(bool isCalm)
@@ -100,11 +107,17 @@ internal sealed class AuthOperator(
         var (key, end) = below("leased", 5) == 4
             ? (ByteString.CopyFromUtf8(AuthRequests.Leased), ByteString.Empty)
             : _ranges.Range();
+        return ChangePermissionAsync(role, key, end, granted: null);
+    }
+
+    /// <summary>Changes the permission on a range. Without <paramref name="granted"/>, its type is drawn.</summary>
+    private Task ChangePermissionAsync(string role, ByteString key, ByteString end, PermissionType? granted)
+    {
         var range = new KeyRange(Blob.Wrap(key.ToByteArray()), Blob.Wrap(end.ToByteArray()));
         var allowed = truth.Newest.Roles[role];
         var others = allowed.RemoveAll(known => known.Range == range);
         var takes = others.Count < allowed.Count && below("takes", 2) == 1;
-        var type = (PermissionType)below("type", 3);
+        var type = granted ?? (PermissionType)below("type", 3);
         var permission = new Model.Permission(
             range, Reads: type != PermissionType.Write, Writes: type != PermissionType.Read);
         var next = truth.Newest with

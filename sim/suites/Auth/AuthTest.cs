@@ -44,15 +44,16 @@ internal sealed class AuthTest
             ? TestCredentials.Hmac(AuthTokenClock.Ttl)
             : null;
         var hasLibrary = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "library", 40);
+        var hasStreams = world.Scheduler.Choices.Chance(ChoiceKind.Addition, "streams", 50);
         var cluster = await VigilCluster.StartAsync(world, adapt: plan => plan with
         {
             HasUsers = true,
             Auth = plan.Auth with { TokenTtl = AuthTokenClock.Ttl, JwtKeys = jwt },
         });
-        await new AuthTest(world, cluster, hasJwt: jwt is not null).RunAsync(hasLibrary);
+        await new AuthTest(world, cluster, hasJwt: jwt is not null).RunAsync(hasLibrary, hasStreams);
     }
 
-    private async Task RunAsync(bool hasLibrary)
+    private async Task RunAsync(bool hasLibrary, bool hasStreams)
     {
         var callers = Users.Prepend("root").Select(NewCaller).ToArray();
         var root = new AuthOperator(callers[0], _truth, Member, Below, Fail);
@@ -60,6 +61,11 @@ internal sealed class AuthTest
         using var watch = await WatchAsync();
         var watching = _world.Test.Spawn("anybody", () => ReadToEndAsync(watch));
         await root.BeginAsync(Users, Roles);
+        if (hasStreams)
+        {
+            await root.LetReadAsync(Users[0], Roles[0]);
+        }
+
         await _cluster.CheckAtRestAsync(leases: 1);
         _world.Check(watching.IsCompleted, "Authentication is on, but an unauthenticated client still has a watch.");
         _truth.Settle();
@@ -79,7 +85,10 @@ internal sealed class AuthTest
             }
 
             callers[number].Process = process.Process;
-            return RepeatAsync(actions[number], times);
+            return number == 0 && hasStreams
+                ? new AuthStreams(_world, callers[0], NewCaller(Users[0]), _truth, Member, Fail)
+                    .RunAsync(actions[0], times)
+                : RepeatAsync(actions[number], times);
         });
         await _cluster.CheckAtRestAsync(leases: 1);
         await Task.WhenAll(callers.Zip(

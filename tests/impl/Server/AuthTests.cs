@@ -74,27 +74,97 @@ public sealed class AuthTests : IAsyncLifetime
         await RefusedAsync(EtcdErrors.AuthFailed, client.GetAsync("a/1", Token));
     }
 
-    /// <summary>As in etcd, permissions are checked only when a watch is created.</summary>
-    [Fact]
-    public async Task A_watch_continues_after_its_user_loses_the_permission()
+    [Theory]
+    [InlineData("user delete alice", "etcdserver: permission denied")]
+    [InlineData("user revoke-role alice reader", "etcdserver: permission denied")]
+    [InlineData("role delete reader", "etcdserver: permission denied")]
+    [InlineData("role revoke-permission reader a/ --prefix", "etcdserver: permission denied")]
+    [InlineData("role grant-permission reader write a/ --prefix", "etcdserver: permission denied")]
+    [InlineData("password", "etcdserver: authentication failed")]
+    public async Task A_watch_ends_when_its_user_loses_the_permission(string change, string error)
     {
         var url = await StartAsync(new VigilServerOptions());
         await using var root = await SetUpAsync(url);
         await using var alice = Connect(url, "alice", "secret");
-        var put = await alice.PutAsync("a/1", "1", Token);
-        var watched = new ClientWatchOptions
-        {
-            Key = ByteString.CopyFromUtf8("a/1"),
-            StartRevision = put.Header.Revision + 1,
-        };
+        await root.PutAsync("a/1", "first", Token);
+        var watched = ClientWatchOptions.For("a/1") with { StartRevision = 1 };
         await using var events = alice.WatchAsync(watched, Token).GetAsyncEnumerator(Token);
-        var first = events.MoveNextAsync();
-        await root.PutAsync("a/1", "2", Token);
-        Assert.True(await first);
-        await root.RevokeRoleAsync("alice", "reader", Token);
-        await RefusedAsync(EtcdErrors.PermissionDenied, alice.GetAsync("a/1", Token));
-        await root.PutAsync("a/1", "3", Token);
         Assert.True(await events.MoveNextAsync());
+
+        if (change == "password")
+        {
+            await root.ChangePasswordAsync("alice", "new", Token);
+        }
+        else
+        {
+            string[] command = ["--endpoints", url, "--user", "root:r", .. change.Split(' ')];
+            Assert.Equal(0, await VigilCommand.RunAsync(command, new(Stream.Null, Stream.Null, TextWriter.Null)));
+        }
+
+        await root.PutAsync("a/1", "second", Token);
+
+        var end = await Assert.ThrowsAnyAsync<RpcException>(async () => await events.MoveNextAsync());
+        Assert.StartsWith(error, end.Status.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_stream_is_interrupted_only_if_one_of_its_current_watches_loses_the_permission()
+    {
+        var url = await StartAsync(new VigilServerOptions());
+        await using var root = await SetUpAsync(url);
+        foreach (var key in (string[])["b", "c"])
+        {
+            await root.AddRoleAsync(key, Token);
+            await root.GrantPermissionAsync(key, Permission.Types.Type.Read, KeySelector.Exactly(key), Token);
+            await root.GrantRoleAsync("alice", key, Token);
+        }
+
+        using var channel = Direct.Channel(url);
+        using var call = new Watch.WatchClient(channel).Watch(await LogInAliceAsync(channel));
+        foreach (var key in (string[])["a/1", "b", "c"])
+        {
+            await call.RequestStream.WriteAsync(new() { CreateRequest = new() { Key = ByteString.CopyFromUtf8(key) } });
+            Assert.False((await NextAsync()).Canceled);
+        }
+
+        await call.RequestStream.WriteAsync(new() { CancelRequest = new() { WatchId = 2 } });
+        Assert.True((await NextAsync()).Canceled);
+        await root.RevokeRoleAsync("alice", "c", Token);
+        await root.PutAsync("b", "first", Token);
+        Assert.Single((await NextAsync()).Events);
+
+        await root.RevokeRoleAsync("alice", "b", Token);
+        await root.PutAsync("b", "second", Token);
+
+        // After this code, a client resumes the watch that is still permitted.
+        var end = await Assert.ThrowsAsync<RpcException>(NextAsync);
+        Assert.Equal(StatusCode.Unavailable, end.StatusCode);
+        Assert.EndsWith(EtcdErrors.PermissionDenied.Message, end.Status.Detail, StringComparison.Ordinal);
+
+        async Task<WatchResponse> NextAsync()
+        {
+            Assert.True(await call.ResponseStream.MoveNext(Token));
+            return call.ResponseStream.Current;
+        }
+    }
+
+    [Fact]
+    public async Task An_election_observer_ends_when_its_user_loses_the_permission()
+    {
+        var url = await StartAsync(new VigilServerOptions());
+        await using var root = await SetUpAsync(url);
+        var lease = await root.GrantLeaseAsync(TimeSpan.FromMinutes(10), Token);
+        var claim = new PutRequest { Key = ByteString.CopyFromUtf8($"a/{lease.ID:x}"), Lease = lease.ID };
+        await root.PutAsync(claim, Token);
+        using var channel = Direct.Channel(url);
+        using var call = new Election.ElectionClient(channel)
+            .Observe(new LeaderRequest { Name = ByteString.CopyFromUtf8("a") }, await LogInAliceAsync(channel));
+        Assert.True(await call.ResponseStream.MoveNext(Token));
+
+        await root.RevokeRoleAsync("alice", "reader", Token);
+        await root.PutAsync(claim, Token);
+
+        await RefusedAsync(EtcdErrors.PermissionDenied, call.ResponseStream.MoveNext(Token));
     }
 
     [Fact]
@@ -217,6 +287,13 @@ public sealed class AuthTests : IAsyncLifetime
 
     private static VigilClient Connect(string url, string user, string password) => VigilChannel.Connect(
         [url], new VigilClientOptions { User = user, Password = password }, new VigilChannelOptions());
+
+    private async Task<CallOptions> LogInAliceAsync(ChannelBase channel)
+    {
+        var login = await new Api.Auth.AuthClient(channel)
+            .AuthenticateAsync(new() { Name = "alice", Password = "secret" }, cancellationToken: Token);
+        return new CallOptions(new Metadata { { "token", login.Token } }, cancellationToken: Token);
+    }
 
     private async Task<string> StartAsync(VigilServerOptions options)
     {
