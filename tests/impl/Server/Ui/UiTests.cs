@@ -5,6 +5,7 @@ using Vigil.Server;
 using Vigil.Server.Hosting;
 using Vigil.Tests.Support;
 using Xunit;
+using static Vigil.Tests.Impl.Server.Ui.UiSteps;
 
 namespace Vigil.Tests.Impl.Server.Ui;
 
@@ -183,6 +184,7 @@ public sealed class UiTests : IAsyncLifetime
         await ShowsAsync(browser, "login-hint", "authentication failed");
         await LogInAsync(browser, "bob", "b");
         await ShowsAsync(browser, "trouble", "permission denied");
+        await ShowsAsync(browser, "tree-hint", "Type a prefix");
         Assert.DoesNotContain("secret", await browser.TextAsync("document.body.innerText"));
         await ClickAsync(browser, "Log bob out");
         await ShowsAsync(browser, "login", "This cluster requires a user");
@@ -190,37 +192,6 @@ public sealed class UiTests : IAsyncLifetime
         await ShowsAsync(browser, "tree", "a");
         await ShowsAsync(browser, "user", "Log root out");
     }
-
-    private static async Task LogInAsync(Browser browser, string user, string password)
-    {
-        await browser.EvaluateAsync(Until("document.getElementById('login').open"));
-        await browser.EvaluateAsync($"document.getElementById('name').value = '{user}'");
-        await browser.EvaluateAsync($"document.getElementById('password').value = '{password}'");
-        await ClickAsync(browser, "Log in");
-    }
-
-    /// <summary>Clicks the button with this text as soon as it is visible.</summary>
-    private static async Task ClickAsync(Browser browser, string text)
-    {
-        var button = "[...document.querySelectorAll('button')]"
-            + $".find(button => button.innerText === '{text}' && button.checkVisibility())";
-        await browser.EvaluateAsync(Until(button));
-        await browser.EvaluateAsync($"{button}.click()");
-    }
-
-    /// <summary>Waits until a part of the page contains all these words.</summary>
-    private static async Task ShowsAsync(Browser browser, string part, params string[] words)
-    {
-        foreach (var word in words)
-        {
-            await browser.EvaluateAsync(Until($"document.getElementById('{part}')?.innerText.includes('{word}')"));
-        }
-    }
-
-    private static string Until(string condition) =>
-        "new Promise((done, fail) => { const begin = Date.now(); (function look() {"
-        + $" if ({condition}) done(); else if (Date.now() - begin < 20000) setTimeout(look, 20);"
-        + " else fail(new Error('It never came, but: ' + document.body.innerText)); })(); })";
 
     private static Google.Protobuf.ByteString Utf8(string text) => Google.Protobuf.ByteString.CopyFromUtf8(text);
 

@@ -3,6 +3,7 @@
 const leasesMax = 200;
 
 async function showMembers() {
+  const { signal } = session;
   const { members = [] } = await call("cluster/member/list");
   const own = await call("maintenance/status");
   members.sort((one, other) => (one.name ?? "").localeCompare(other.name ?? ""));
@@ -12,25 +13,30 @@ async function showMembers() {
       element("th", { scope: "row" }, member.name || "(not started)"), cell(hex(member.ID), "mono"),
       cell(element("span", { class: `tag ${status ? "good" : "warn"}` }, status ? "reachable" : "not reachable from here")),
       cell(member.ID === own.leader ? "leader" : member.isLearner ? "learner" : "follower"),
-      cell(status ? sizeOf(status.dbSize) : ""), cell(status?.raftAppliedIndex ?? "", "mono"),
+      cell(status?.header ? sizeOf(status.dbSize) : ""), cell(status?.raftAppliedIndex ?? "", "mono"),
       cell((member.clientURLs ?? []).join(" "), "mono"),
     ];
   }));
+  signal.throwIfAborted();
   fillTable(byId("member-list"), ["name", "id", "state", "role", "data", "applied", "client URLs"], rows);
   await showAlarms(members);
 }
 
-/** The status of another member, if this browser can reach it. */
+/** The status of another member; empty if it responds but doesn't share its status with this page; otherwise null. */
 async function statusOf(member) {
   for (const at of member.clientURLs ?? []) {
+    const signal = AbortSignal.timeout(2000);
     try {
-      const response = await send("maintenance/status", {}, { at, signal: AbortSignal.timeout(2000) });
-      const status = await response.json();
-      if (response.ok && status.header.member_id === member.ID) {
-        return status;
-      }
+      // Another member is another origin. Unless --cors lists this page, the browser reveals only that it responds.
+      await fetch(`${at}/version`, { mode: "no-cors", signal });
     } catch {
       // The member is down or in a network that this browser can't reach; its row says so.
+      continue;
+    }
+
+    const status = await send("maintenance/status", {}, { at, signal }).then(answer => answer.json()).catch(() => ({}));
+    if (!status.header || status.header.member_id === member.ID) {
+      return status;
     }
   }
 
@@ -60,10 +66,10 @@ async function showLeases() {
   byId("lease-hint").textContent = leases.length === 0 ? "No leases."
     : leases.length > leasesMax ? `${many(leases.length)} in all; the first ${leasesMax} are shown.` : "";
   const rows = await Promise.all(leases.slice(0, leasesMax).map(async ({ ID }) => {
-    const { TTL, grantedTTL, keys = [] } = await call("lease/timetolive", { ID, keys: true });
+    const { TTL = 0, grantedTTL, keys = [] } = await call("lease/timetolive", { ID, keys: true });
     return [
-      element("th", { scope: "row", class: "mono" }, hex(ID)), cell(`${TTL} of ${grantedTTL} s`),
-      cell(keys.map(key => button(nameOf(atob(key)), () => goTo("keys", atob(key)),
+      element("th", { scope: "row", class: "mono" }, hex(ID)), cell(TTL < 0 ? "expired" : `${TTL} of ${grantedTTL} s`),
+      cell(keys.map(key => button(keyNodes(atob(key)), () => goTo("keys", atob(key)),
         { class: "plain" }))),
       cell(button("Revoke…", () => revoke(ID, keys.length), { class: "danger" })),
     ];

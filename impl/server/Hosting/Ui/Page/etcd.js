@@ -1,8 +1,12 @@
 // Calls etcd's JSON gateway. Keys are strings with one character per byte, which gives them etcd's order.
 
 const nameMax = 200;
+const cellMax = 500;
 
 let token = sessionStorage.getItem("token");
+
+/** Aborted when the user changes, so that no call of one user completes or is repeated for another. */
+let session = new AbortController();
 
 const bytesOf = text => Array.from(new TextEncoder().encode(text), byte => String.fromCharCode(byte)).join("");
 const endOf = prefix => {
@@ -30,34 +34,63 @@ function nameOf(key) {
   return name.length > nameMax ? `${name.slice(0, nameMax)}… (${many(name.length)} characters)` : name;
 }
 
+/** A tag that distinguishes escaped bytes from text that looks the same; null for text. */
+const binaryTag = bytes => plainOf(bytes) === null ? element("span", { class: "tag warn binary" }, "binary") : null;
+
+/** The nodes that show a key. */
+const keyNodes = key => [binaryTag(key), nameOf(key)];
+
+/** Shows a value as text or escaped bytes. Of a long value, it shows the start until the user asks for all. */
+function valueNode(value, lengthMax, format = text => text) {
+  const text = format(textOf(value));
+  const node = element("span", {}, binaryTag(value), text.slice(0, lengthMax));
+  if (text.length > lengthMax) {
+    const showAll = () => node.replaceWith(valueNode(value, Infinity, format));
+    node.append(button(`… Show all ${many(value.length)} bytes`, showAll, { class: "plain" }));
+  }
+
+  return node;
+}
+
+const valueCell = value => cell(element("div", {}, valueNode(value, cellMax)), "long");
+
+/** Escapes all bytes other than printable ASCII, and the backslash. */
 const escaped = bytes =>
-  bytes.replace(/[^\x20-\x7e]/g, byte => `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`);
+  bytes.replace(/[^\x20-\x5b\x5d-\x7e]/g, byte => `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`);
 const hex = id => BigInt(id ?? 0).toString(16);
 const many = number => Number(number ?? 0).toLocaleString("en");
 
 /** Calls this server, or one at another address, which gets no token since it can't be trusted. */
 async function send(path, body, options = {}) {
-  const headers = token && !options.at ? { authorization: token } : {};
-  return fetch(`${options.at ?? ""}/v3/${path}`, { method: "POST", body: JSON.stringify(body), headers, ...options });
+  const headers = { ...token && !options.at ? { authorization: token } : {}, ...options.headers };
+  const signal = AbortSignal.any([session.signal, options.signal ?? session.signal]);
+  return fetch(`${options.at ?? ""}/v3/${path}`, { method: "POST", body: JSON.stringify(body), headers, signal });
 }
 
 /** Calls this server, and prompts for a login if that is required. */
 async function call(path, body = {}) {
+  const { signal } = session;
   while (true) {
+    const sent = token;
     const response = await send(path, body);
     const answer = await response.json();
+    signal.throwIfAborted();
     if (response.ok) {
       return answer;
     }
 
     if (!isAboutUser(answer.message)) {
-      throw new Error(answer.message ?? `${path}: ${response.status}`);
+      throw Object.assign(new Error(answer.message ?? `${path}: ${response.status}`), { code: answer.code });
     }
 
-    await logIn();
+    if (token === sent) {
+      await logIn();
+      signal.throwIfAborted();
+    }
   }
 }
 
+const isDenied = error => /permission denied/.test(error.message);
 const isAboutUser = message => /user name is empty|invalid auth token|revision in header is old/.test(message ?? "");
 
 /** Reads a range; its keys and values have one character per byte. */
@@ -78,16 +111,25 @@ function logIn() {
 
 async function promptForLogin() {
   const dialog = byId("login");
+  const previous = sessionStorage.getItem("user");
   byId("login-hint").textContent = "This cluster requires a user and password.";
+
+  // The page keeps its content, such as an unsaved value, only for the same user.
+  byId("main").hidden = true;
   while (true) {
     dialog.showModal();
     await new Promise(done => dialog.addEventListener("close", done, { once: true }));
-    const name = byId("name").value;
-    const response = await send("auth/authenticate", { name, password: byId("password").value }, { headers: {} });
-    const answer = await response.json();
+    const [name, password] = [byId("name").value, byId("password").value];
     byId("password").value = "";
-    if (response.ok) {
+    const answer = await fetch("/v3/auth/authenticate", { method: "POST", body: JSON.stringify({ name, password }) })
+      .then(response => response.json(), error => ({ message: explain(error) }));
+    if (answer.token) {
       remember(name, answer.token);
+      if (previous !== null && previous !== name) {
+        forgetUser();
+      }
+
+      byId("main").hidden = false;
       return;
     }
 

@@ -1,6 +1,6 @@
 // Switches between the views, and shows the state of the cluster.
 
-const stateMs = 5000;
+const stateMs = 3000;
 const views = {
   keys: showKeys,
   watch: () => undefined,
@@ -8,37 +8,51 @@ const views = {
   leases: showLeases,
 };
 
+/** Whether the displayed error is from a refresh, which removes it again when it succeeds. */
+let isRefreshFailing = false;
+
+/** The store and the revision that the last refresh of the tree saw. */
+let refreshed = null;
+
+const explain = error => error instanceof TypeError ? `The server does not respond: ${error.message}` : error.message;
+
+function showTrouble(error, isOfRefresh) {
+  // An abort means that the user has changed.
+  if (error.name !== "AbortError") {
+    byId("trouble").hidden = false;
+    byId("trouble").textContent = explain(error);
+    isRefreshFailing = isOfRefresh;
+  }
+}
+
 /** Runs an action, and shows its error if it fails. */
 async function guarded(work) {
   try {
     byId("trouble").hidden = true;
     await work();
   } catch (error) {
-    byId("trouble").hidden = false;
-    byId("trouble").textContent =
-      error instanceof TypeError ? `The server does not respond: ${error.message}` : error.message;
+    showTrouble(error, false);
   }
 }
 
 /** Puts the view and the key into the address, for links and the browser's history. */
 function goTo(view, key) {
-  location.hash = `${view}/${encodeURIComponent(btoa(key))}`;
+  const hash = `#${view}/${encodeURIComponent(btoa(key))}`;
+  location.hash === hash ? showView() : location.hash = hash;
 }
 
+/** Both parts are loaded even if one fails, since the user may be allowed to read a key but not to list all. */
 async function showKeys(key) {
-  if (key) {
-    await showKey(atob(decodeURIComponent(key)));
-  }
+  await Promise.all([key ? showKey(atob(decodeURIComponent(key))) : refreshKey(), refreshTree()]);
+}
 
-  // After the key, since the user may be allowed to read that one but not to list all.
-  if (byId("tree").childElementCount === 0) {
-    await showTree("");
-  }
+function currentView() {
+  const [view, key] = location.hash.slice(1).split("/");
+  return [Object.hasOwn(views, view) ? view : "keys", key];
 }
 
 function showView() {
-  const [view, key] = location.hash.slice(1).split("/");
-  const name = view in views ? view : "keys";
+  const [name, key] = currentView();
   for (const other of Object.keys(views)) {
     byId(other).hidden = other !== name;
   }
@@ -51,6 +65,20 @@ function showView() {
   guarded(() => views[name](key));
 }
 
+/** Shows the state of the cluster and keeps the current view up to date, for as long as the page is open. */
+async function poll() {
+  const header = await showState();
+  try {
+    await refreshView(header && `${header.cluster_id}/${header.revision}/${token}`);
+    byId("trouble").hidden ||= isRefreshFailing;
+  } catch (error) {
+    showTrouble(error, true);
+  }
+
+  setTimeout(poll, stateMs);
+}
+
+/** Returns the header of the member's status; undefined if there is none. */
 async function showState() {
   const state = byId("state");
   try {
@@ -61,12 +89,50 @@ async function showState() {
     state.textContent = response.ok
       ? [`revision ${many(status.header.revision)}`, sizeOf(status.dbSize), ...errors].join(" · ")
       : status.message;
-  } catch {
-    state.className = "bad";
-    state.textContent = "does not respond";
+    return status.header;
+  } catch (error) {
+    if (error.name !== "AbortError") {
+      state.className = "bad";
+      state.textContent = "does not respond";
+
+      // A connection to a machine that has failed can stay open without delivering anything.
+      watching?.connection?.abort();
+    }
+  }
+}
+
+/** Reloads the current view. The tree is expensive, so it is reloaded only if the store may have changed. */
+async function refreshView(position) {
+  const [name] = currentView();
+  if (name === "keys") {
+    const mayListDiffer = !tree.isDenied && (position === undefined || position !== refreshed);
+    await Promise.all([refreshKey(), mayListDiffer ? refreshTree() : null]);
+    refreshed = position;
+  } else if (!document.activeElement.closest("td, #alarms, dialog")) {
+    // Rebuilding a table would take the focus from its buttons.
+    await views[name]();
+  }
+}
+
+/** Removes everything that the previous user has loaded or typed. */
+function forgetUser() {
+  session.abort();
+  session = new AbortController();
+  endWatch("Stopped.");
+  clearChanges();
+  for (const seen of ["tree", "tree-hint", "value", "member-list", "alarms", "lease-list", "lease-hint"]) {
+    byId(seen).replaceChildren();
   }
 
-  setTimeout(showState, stateMs);
+  byId("question").close("no");
+  byId("question-text").replaceChildren();
+  byId("go").reset();
+  byId("watching").reset();
+  meant = { text: "", key: "" };
+  Object.assign(tree, { prefix: "", selected: null });
+  shown = null;
+  history.replaceState(null, "", `#${currentView()[0]}`);
+  showView();
 }
 
 /** The address's fragment contains the view, so it can't be used to jump to an element. */
@@ -81,15 +147,9 @@ byId("go").addEventListener("submit", event => {
 byId("add").addEventListener("click", () => edit(null));
 byId("user").addEventListener("click", () => {
   remember("", null);
-  endWatch("Stopped.");
-  for (const seen of ["tree", "value", "member-list", "alarms", "lease-list"]) {
-    byId(seen).replaceChildren();
-  }
-
-  byId("changes").tBodies[0].replaceChildren();
-  showView();
+  forgetUser();
 });
 addEventListener("hashchange", showView);
 remember(sessionStorage.getItem("user") ?? "", token);
-showState();
 showView();
+poll();

@@ -3,16 +3,17 @@
 const treeStep = 100;
 const countedMax = 60;
 
-const tree = { prefix: "", selected: null };
+const tree = { prefix: "", selected: null, isDenied: false };
 
 /** The position at which names start in the level of a prefix. */
 const baseOf = prefix => prefix.lastIndexOf("/") + 1;
 
-/** The next entries of a level: folders and keys. */
-async function entriesOf(prefix, from) {
+/** At least the first `count` entries of a level, which are folders and keys, and whether there are more. */
+async function entriesOf(prefix, count) {
   const end = endOf(prefix);
   const entries = [];
-  while (entries.length < treeStep && from !== null) {
+  let from = prefix;
+  while (entries.length < count && from !== null) {
     const found = await range(from, end, { keys_only: true, limit: treeStep });
     let folder = null;
     for (const { key } of found.kvs) {
@@ -26,56 +27,67 @@ async function entriesOf(prefix, from) {
     from = !found.more ? null : folder !== null ? endOf(folder) : `${found.kvs.at(-1).key}\0`;
   }
 
-  return { entries, from };
+  return { entries, hasMore: from !== null };
 }
 
-/** Adds the entries of a level to its list. */
-async function grow(list, prefix, from = prefix) {
-  const { entries, from: rest } = await entriesOf(prefix, from);
-  const items = entries.map(entry => treeItem(entry, prefix));
-  list.append(...items);
-  if (rest !== null) {
-    list.append(moreItem(list, prefix, rest));
+/** Makes a list show the current entries of its level. Existing items keep their focus, and stay open. */
+async function fill(list, prefix) {
+  const turn = list.turn = Symbol();
+  const { entries, hasMore } = await entriesOf(prefix, list.wanted ?? treeStep);
+  if (list.turn !== turn) {
+    return;
   }
 
-  for (const { node, key } of items.map((node, i) => ({ node, ...entries[i] })).filter(item => item.isFolder)
-    .slice(0, countedMax)) {
-    guarded(async () => {
-      const { count } = await range(key, endOf(key), { count_only: true });
-      node.querySelector(".count").textContent = many(count);
-    });
+  const known = new Map([...list.children].map(item => [item.key, item]));
+  const items = entries.map(entry => known.get(entry.key) ?? treeItem(entry, prefix));
+  if (hasMore) {
+    items.push(known.get(undefined) ?? moreItem(list, prefix));
   }
 
-  return items;
+  const kept = new Set(items);
+  [...list.children].filter(item => !kept.has(item)).forEach(item => item.remove());
+  let next = list.firstElementChild;
+  for (const item of items) {
+    item === next ? next = next.nextElementSibling : list.insertBefore(item, next);
+  }
+
+  mark(tree.selected);
+  const first = byId("tree").firstElementChild;
+  if (first && !byId("tree").querySelector("[tabindex='0']")) {
+    first.tabIndex = 0;
+  }
+
+  const folders = items.filter(item => item.isFolder);
+  await Promise.all([
+    ...folders.slice(0, countedMax).map(async item => {
+      const { count } = await range(item.key, endOf(item.key), { count_only: true });
+      item.querySelector(".count").textContent = many(count);
+    }),
+    ...folders.filter(item => item.querySelector("ul")).map(item => fill(item.querySelector("ul"), item.key)),
+  ]);
 }
 
-/** The last item of an incomplete level; the first of the further items takes its place and its focus. */
-function moreItem(list, prefix, from) {
-  let isGrowing = false;
+/** The last item of an incomplete level. The first of the further items takes its focus. */
+function moreItem(list, prefix) {
   const showMore = async () => {
-    if (!isGrowing) {
-      isGrowing = true;
-      try {
-        const [first = item.previousSibling] = await grow(list, prefix, from);
-        item.remove();
-        focusItem(first);
-      } finally {
-        isGrowing = false;
-      }
-    }
+    const count = list.childElementCount - 1;
+    list.wanted = count + treeStep;
+    await fill(list, prefix);
+    const first = list.children[count] ?? list.lastElementChild;
+    first && focusItem(first);
   };
-  const item = element("li", { role: "treeitem", tabindex: "-1" },
+  return element("li", { role: "treeitem", tabindex: "-1" },
     element("div", { class: "row", onclick: () => guarded(showMore) },
       element("span", { class: "sign" }, "⋯"), "more"));
-  return item;
 }
 
 function treeItem({ key, isFolder }, prefix) {
-  const name = nameOf(key.slice(baseOf(prefix)) || key);
+  const part = key.slice(baseOf(prefix)) || key;
   const item = element("li", { role: "treeitem", tabindex: "-1", "aria-expanded": isFolder ? "false" : null,
-    "aria-selected": isFolder ? null : "false", "aria-label": name },
+    "aria-selected": isFolder ? null : "false", "aria-label": nameOf(part) },
     element("div", { class: "row", onclick: () => { focusItem(item); act(item); } },
-      element("span", { class: "sign", "aria-hidden": "true" }, isFolder ? "▸" : "·"), element("span", {}, name),
+      element("span", { class: "sign", "aria-hidden": "true" }, isFolder ? "▸" : "·"),
+      element("span", {}, keyNodes(part)),
       isFolder ? element("span", { class: "count" }) : null));
   item.key = key;
   item.isFolder = isFolder;
@@ -96,7 +108,7 @@ async function act(item) {
   if (opens) {
     const list = element("ul", { role: "group" });
     item.append(list);
-    await guarded(() => grow(list, item.key));
+    await guarded(() => fill(list, item.key));
   }
 }
 
@@ -114,16 +126,33 @@ function mark(key) {
 }
 
 async function showTree(prefix) {
-  tree.prefix = prefix;
-  byId("prefix").value = textOf(prefix);
-  byId("tree").replaceChildren();
-  const items = await grow(byId("tree"), prefix);
-  byId("tree-hint").textContent = items.length > 0 ? "" : prefix ? "No key has this prefix." : "There are no keys yet.";
-  if (items.length > 0) {
-    items[0].tabIndex = 0;
+  if (prefix !== tree.prefix) {
+    tree.prefix = prefix;
+    byId("tree").wanted = treeStep;
+    byId("tree").replaceChildren();
   }
 
-  mark(tree.selected);
+  await refreshTree();
+}
+
+async function refreshTree() {
+  const [list, hint, { prefix }] = [byId("tree"), byId("tree-hint"), tree];
+  try {
+    await fill(list, prefix);
+  } catch (error) {
+    if (isDenied(error) && prefix === tree.prefix) {
+      tree.isDenied = true;
+      list.replaceChildren();
+      hint.textContent = "You may not list all of these keys. Type a prefix that your roles let you read.";
+    }
+
+    throw error;
+  }
+
+  if (prefix === tree.prefix) {
+    tree.isDenied = false;
+    hint.textContent = list.childElementCount > 0 ? "" : prefix ? "No key has this prefix." : "There are no keys yet.";
+  }
 }
 
 /** The usual keys of a tree: arrows, Home and End to navigate, Enter and Space to select. */

@@ -1,36 +1,73 @@
 // Shows a key's value and its history, and changes it without overwriting concurrent changes.
 
 const versionsStep = 10;
+const valueMax = 20000;
+
+/** The displayed key, and the pair that was read last; null while a form or nothing is displayed. */
+let shown = null;
 
 async function showKey(key) {
   mark(key);
-  await guarded(async () => {
-    const { kvs } = await range(key, "");
-    kvs.length === 0 ? showMissing(key) : showValue(kvs[0]);
-  });
+  if (shown?.key !== key) {
+    shown = { key };
+    byId("value").replaceChildren();
+  }
+
+  await refreshKey();
+}
+
+/** Reads the displayed key again, and shows it if it has changed. */
+async function refreshKey() {
+  const mine = shown;
+  if (mine === null) {
+    return;
+  }
+
+  const turn = mine.turn = Symbol();
+  const isCurrent = () => shown === mine && mine.turn === turn;
+  try {
+    const { header, kvs: [kv] } = await range(mine.key, "");
+    const pair = JSON.stringify([header.cluster_id, kv]);
+    if (isCurrent() && pair !== mine.pair) {
+      mine.pair = pair;
+      kv ? showValue(kv) : showMissing(mine.key);
+    }
+  } catch (error) {
+    if (isCurrent()) {
+      mine.pair = null;
+      byId("value").replaceChildren(element("p", { class: "hint" }, "The value can't be read."));
+    }
+
+    throw error;
+  }
 }
 
 function showMissing(key) {
-  byId("value").replaceChildren(element("h2", {}, nameOf(key)), element("p", { class: "hint" }, "This key does not exist."));
+  byId("value").replaceChildren(
+    element("h2", {}, keyNodes(key)),
+    element("p", { class: "hint" }, "This key does not exist. It may have been deleted. ", historyButton(key)));
 }
+
+/** A read can't find the versions before a deletion, but a watch from the first revision can. */
+const historyButton = key => button("Show the full history", () => watchKey(key, "1"), { class: "plain" });
 
 function showValue(kv) {
   const versions = element("tbody");
   byId("value").replaceChildren(
-    element("h2", {}, nameOf(kv.key)),
+    element("h2", {}, keyNodes(kv.key)),
     element("dl", {},
       ["version", kv.version, "changed at revision", kv.mod_revision, "created at", kv.create_revision,
         ...(kv.lease ? ["lease", hex(kv.lease)] : [])]
         .reduce((pairs, part, i, all) => i % 2 ? pairs : [...pairs, [part, all[i + 1]]], [])
         .map(([name, value]) => element("div", {}, element("dt", {}, name), element("dd", {}, String(value))))),
-    element("pre", { tabindex: "0", "aria-label": "Value" }, pretty(kv.value)),
+    element("pre", { tabindex: "0", "aria-label": "Value" }, valueNode(kv.value, valueMax, pretty)),
     element("div", { class: "buttons" },
       isEditable(kv.value) ? button("Change…", () => edit(kv)) : null,
-      button("Watch", () => watchKey(kv.key)),
+      button("Watch", () => watchKey(kv.key, "")),
       button("Delete…", () => remove(kv), { class: "danger" })),
     element("h3", {}, "Versions"),
     element("div", { class: "scroll" }, element("table", { id: "versions" }, versions)));
-  guarded(() => addVersions(versions, kv, versionsStep));
+  addVersions(versions, kv, versionsStep).catch(error => showTrouble(error, false));
 }
 
 /** A text area normalizes line breaks, so a value with mixed ones can't be edited without changing it. */
@@ -40,8 +77,7 @@ function isEditable(value) {
 }
 
 /** Formats JSON without changing its numbers and names; returns anything else unchanged. */
-function pretty(value) {
-  const text = textOf(value);
+function pretty(text) {
   try {
     return /^\s*[{[]/.test(text) && JSON.parse(text) ? indented(text) : text;
   } catch {
@@ -70,8 +106,10 @@ function indented(json) {
 
 /** Adds a version and the ones before it: each is read at the revision before the next one. */
 async function addVersions(rows, kv, left) {
-  rows.append(element("tr", {}, cell(`revision ${kv.mod_revision}`), cell(textOf(kv.value), "long")));
+  rows.append(element("tr", {}, cell(`revision ${kv.mod_revision}`), valueCell(kv.value)));
   if (kv.mod_revision === kv.create_revision) {
+    rows.append(element("tr", {}, element("td", { colspan: "2", class: "hint" },
+      "The key was created here. If it was deleted before, it has earlier versions. ", historyButton(kv.key))));
     return;
   }
 
@@ -104,15 +142,16 @@ async function older(rows, kv, left) {
 /** Shows the form to create a key or to change the displayed one. */
 function edit(kv) {
   const isNew = kv === null;
+  shown = null;
   const name = element("input", { id: "new-key", value: isNew ? textOf(tree.prefix) : null, spellcheck: "false" });
   const area = element("textarea", { id: "new-value", spellcheck: "false", "aria-label": "Value" });
   area.value = isNew ? "" : textOf(kv.value);
   const form = element("form", {},
-    element("h2", {}, isNew ? "Put a key" : nameOf(kv.key)),
+    element("h2", {}, isNew ? "Put a key" : keyNodes(kv.key)),
     isNew ? element("p", {}, element("label", { for: "new-key" }, "Key "), name) : null,
     area,
     element("div", { class: "buttons" }, element("button", { type: "submit", class: "strong" }, "Put"),
-      isNew ? null : button("Cancel", () => showKey(kv.key))));
+      isNew ? null : button("Cancel", () => guarded(() => showKey(kv.key)))));
   form.addEventListener("submit", event => {
     event.preventDefault();
     const key = isNew ? bytesOf(name.value) : kv.key;
@@ -126,8 +165,6 @@ function edit(kv) {
 async function putAs(key, value, revision, lease) {
   const request = { key: btoa(key), value: btoa(value), ...(lease ? { lease } : {}) };
   await changeAs(key, revision, { request_put: request });
-  await showTree(tree.prefix);
-  await showKey(key);
   goTo("keys", key);
 }
 
@@ -135,8 +172,7 @@ async function remove(kv) {
   if (await confirmed("Delete a key", nameOf(kv.key), "Delete")) {
     await guarded(async () => {
       await changeAs(kv.key, kv.mod_revision, { request_delete_range: { key: btoa(kv.key) } });
-      await showTree(tree.prefix);
-      showMissing(kv.key);
+      goTo("keys", kv.key);
     });
   }
 }

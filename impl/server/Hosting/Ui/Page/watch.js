@@ -1,93 +1,166 @@
-// Shows a watch, which resumes where it was after its connection broke.
+// Shows a watch, which resumes where it was after its connection broke. It reports every change that it can't show.
 
-const changesMax = 500;
+const changesMax = 2000;
 const pauseMs = 1000;
+const revisionMax = 2n ** 63n - 1n;
 
+/** The gRPC codes after which a watch is tried again: resource exhausted, and unavailable. */
+const passingCodes = [8, 14];
+
+/** The current watch; null if there is none. */
 let watching = null;
 
-/** Stops the current watch and starts another one. */
-async function beginWatch(key, isBelow, revision) {
-  watching?.abort();
-  const mine = watching = new AbortController();
-  byId("changes").tBodies[0].replaceChildren();
-  byId("start").textContent = "Stop";
-  let next = revision;
-  while (!mine.signal.aborted) {
-    try {
-      next = await followWatch(key, isBelow, next, mine.signal);
-    } catch (error) {
-      if (mine.signal.aborted) {
-        break;
-      }
+/** The number of rows that were removed from the end of the table. */
+let dropped = 0;
 
-      if (error.isFinal) {
-        endWatch(error.message);
+const say = text => { byId("watch-state").textContent = text; };
+
+/** Stops the current watch and starts another one. Revision 0 means from now. */
+async function beginWatch(key, isBelow, revision) {
+  endWatch("Starting the watch…");
+  clearChanges();
+  if (revision > revisionMax) {
+    say(`The revision is too large: the maximum is ${revisionMax}.`);
+    return;
+  }
+
+  // `store` is the header that was seen last, and `last` is the last put that was shown.
+  const watch = watching = { key, isBelow, next: revision, store: null, last: null, connection: null };
+  byId("start").textContent = "Stop";
+  while (watching === watch) {
+    let why = "The connection was lost";
+    try {
+      watch.connection = new AbortController();
+      await verifyStore(watch);
+      await followWatch(watch);
+      continue;
+    } catch (error) {
+      if (watching !== watch) {
         return;
       }
 
-      say("The connection was lost; the watch continues where it stopped.");
-      next = error.next ?? next;
+      if (error.name === "Error") {
+        if (!passingCodes.includes(error.code) && !isAboutUser(error.message)) {
+          endWatch(`The watch has ended: ${error.message}`);
+          return;
+        }
+
+        why = error.message;
+      }
     }
 
+    say(`${why}; the watch continues where it stopped.`);
     await new Promise(done => setTimeout(done, pauseMs));
   }
 }
 
 function endWatch(why) {
-  watching?.abort();
+  watching?.connection?.abort();
   watching = null;
   byId("start").textContent = "Watch";
   say(why);
 }
 
-const say = text => { byId("watch-state").textContent = text; };
+/** Starts again at the first revision if the store has another history, because its revisions mean other changes. */
+async function verifyStore(watch) {
+  const { header } = await range(watch.key || "\0", "", { count_only: true });
+  const isSame = watch.store === null || (header.cluster_id === watch.store.cluster_id
+    && BigInt(header.revision) >= BigInt(watch.store.revision) && await isInHistory(watch.last));
+  watch.connection.signal.throwIfAborted();
+  if (!isSame) {
+    addNotice("The store was reset or restored. The rows below are from its previous history, and the rows above start"
+      + " at the beginning of its current history.");
+    Object.assign(watch, { next: 1n, last: null });
+  }
 
-async function followWatch(key, isBelow, from, signal) {
+  watch.store = header;
+}
+
+/** Whether the store still has a put. After a compaction, it can't tell. */
+async function isInHistory(put) {
+  try {
+    const [kv] = put === null ? [] : (await range(put.key, "", { revision: put.mod_revision })).kvs;
+    return kv?.mod_revision === put?.mod_revision && kv?.value === put?.value;
+  } catch (error) {
+    if (!/compacted/.test(error.message)) {
+      throw error;
+    }
+
+    return true;
+  }
+}
+
+/** Shows the changes of one stream. Returns after a compaction, and throws when the stream ends in any other way. */
+async function followWatch(watch) {
+  const { key, isBelow, connection } = watch;
   const request = {
     key: btoa(key || "\0"),
     range_end: isBelow ? btoa(endOf(key)) : "",
-    start_revision: from ?? "0",
+    start_revision: String(watch.next),
     progress_notify: true,
   };
-  const response = await send("watch", { create_request: request }, { signal });
-  let next = from;
+
+  // A member without a leader must end the stream, because it misses the cluster's changes.
+  const options = { signal: connection.signal, headers: { "grpc-metadata-hasleader": "true" } };
   try {
-    for await (const line of linesOf(response.body)) {
-      const { result, error } = JSON.parse(line);
+    for await (const line of linesOf(await send("watch", { create_request: request }, options))) {
+      connection.signal.throwIfAborted();
+      const answer = JSON.parse(line);
+      const { result, error } = answer;
+      if (result?.compact_revision) {
+        addNotice(`The changes from revision ${watch.next} until revision ${result.compact_revision} were compacted,`
+          + " and can't be shown.");
+        watch.next = BigInt(result.compact_revision);
+        return;
+      }
+
       if (error || result.canceled) {
-        const why = result?.compact_revision
-          ? `Revisions before ${result.compact_revision} were compacted.`
-          : result?.cancel_reason ?? error.message ?? error;
-        if (isAboutUser(why)) {
-          await logIn();
-          return next;
-        }
-
-        throw Object.assign(new Error(why), { isFinal: true });
+        const { message, code } = error?.message ? error : answer;
+        throw Object.assign(new Error(message ?? result.cancel_reason ?? "The server canceled it."), { code });
       }
 
-      if (result.created) {
-        next ??= String(BigInt(result.header.revision) + 1n);
-        say(`Watching ${nameOf(key) || "all keys"} from revision ${next}.`);
-      } else if (!result.events) {
-        // A progress notification: everything up to its revision was delivered, so resume after it.
-        next = String(BigInt(result.header.revision) + 1n);
-      }
-
-      for (const change of result.events ?? []) {
-        addChange(change);
-        next = String(BigInt(change.kv.mod_revision) + 1n);
-      }
+      showResult(watch, result);
     }
-  } catch (error) {
-    throw Object.assign(error, { next });
+  } finally {
+    connection.abort();
   }
 
-  return next;
+  throw new TypeError("The stream has ended.");
 }
 
-async function* linesOf(body) {
-  const reader = body.pipeThrough(new TextDecoderStream()).getReader();
+function showResult(watch, { header, created, events }) {
+  const following = BigInt(header.revision) + 1n;
+  if (following > BigInt(watch.store.revision)) {
+    watch.store = header;
+  }
+
+  if (created) {
+    watch.next ||= following;
+    const waits = watch.next > following ? ` The store is only at revision ${header.revision}.` : "";
+    say(`Watching ${nameOf(watch.key) || "all keys"} from revision ${watch.next}.${waits}`);
+  } else if (!events && following > watch.next) {
+    // A progress notification: everything up to its revision was delivered, so resume after it.
+    watch.next = following;
+  }
+
+  for (const { type, kv } of events ?? []) {
+    const pair = decoded(kv);
+    const what = type === "DELETE" ? "delete" : "put";
+    addRow(cell(kv.mod_revision, "mono"), cell(element("span", { class: `tag ${what}` }, what)),
+      cell(keyNodes(pair.key), "long"), valueCell(pair.value));
+    watch.next = BigInt(kv.mod_revision) + 1n;
+    watch.last = what === "put" ? pair : watch.last;
+  }
+}
+
+/** The lines of a response. Only an error that isn't part of a stream has no final line break. */
+async function* linesOf(response) {
+  if (!response.ok) {
+    yield await response.text();
+    return;
+  }
+
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
   for (let part = await reader.read(); !part.done; part = await reader.read()) {
     const lines = (rest + part.value).split("\n");
@@ -96,26 +169,35 @@ async function* linesOf(body) {
   }
 }
 
-function addChange({ type, kv }) {
-  const known = decoded(kv);
-  const what = type === "DELETE" ? "delete" : "put";
+const addNotice = text => addRow(element("td", { colspan: "4", class: "gap" }, text));
+
+function addRow(...cells) {
   const rows = byId("changes").tBodies[0];
-  rows.prepend(element("tr", {}, cell(kv.mod_revision, "mono"), cell(element("span", { class: `tag ${what}` }, what)),
-    cell(nameOf(known.key), "long"), cell(what === "put" ? textOf(known.value) : "", "long")));
-  while (rows.rows.length > changesMax) {
+  rows.prepend(element("tr", {}, cells));
+  if (rows.childElementCount > changesMax) {
     rows.lastChild.remove();
+    byId("dropped").textContent =
+      `The table shows only the newest ${many(changesMax)} rows. Older rows that are not shown: ${many(++dropped)}.`;
   }
+}
+
+function clearChanges() {
+  dropped = 0;
+  byId("dropped").replaceChildren();
+  byId("changes").tBodies[0].replaceChildren();
 }
 
 /** The exact key behind the field's text, since a field can't contain every byte. */
 let meant = { text: "", key: "" };
 
-function watchKey(key) {
+/** Watches one key from a revision, or from now if the revision is empty. */
+function watchKey(key, revision) {
   byId("watched").value = textOf(key);
   meant = { text: byId("watched").value, key };
   byId("below").checked = false;
+  byId("since").value = revision;
   location.hash = "watch";
-  beginWatch(key, false, null);
+  beginWatch(key, false, BigInt(revision));
 }
 
 byId("watching").addEventListener("submit", event => {
@@ -125,6 +207,6 @@ byId("watching").addEventListener("submit", event => {
   } else {
     const text = byId("watched").value;
     const key = text === meant.text ? meant.key : bytesOf(text);
-    beginWatch(key, byId("below").checked || key === "", byId("since").value || null);
+    beginWatch(key, byId("below").checked || key === "", BigInt(byId("since").value));
   }
 });
