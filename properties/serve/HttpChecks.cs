@@ -106,11 +106,12 @@ internal sealed class HttpChecks(ServeCluster cluster, ServeMember member)
         }
 
         Assert.Equal(HttpStatusCode.NotFound, (await http.SendAsync(Post("nothing", "{}"))).StatusCode);
-        Assert.True(await IsSharedWithAsync(MemberFlags.Origin));
-        Assert.Equal(!flags.Has("cors"), await IsSharedWithAsync("https://other.example"));
+        Assert.Equal(flags.Has("cors"), await IsSharedWithAsync(MemberFlags.Origin));
+        Assert.Equal(HttpStatusCode.Forbidden, (await WithAsync("Origin", "https://other.example")).StatusCode);
         if (flags.Tls is null)
         {
-            Assert.Equal(!flags.Has("host-whitelist"), (await WithAsync("Host", "other.example")).IsSuccessStatusCode);
+            Assert.Equal(flags.Has("host-whitelist"), (await WithAsync("Host", MemberFlags.Host)).IsSuccessStatusCode);
+            Assert.Equal(HttpStatusCode.MisdirectedRequest, (await WithAsync("Host", "other.example")).StatusCode);
         }
         else
         {

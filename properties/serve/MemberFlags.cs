@@ -11,6 +11,7 @@ internal sealed class MemberFlags
 {
     public const int MaxRequestBytes = 128 * 1024;
     public const string Origin = "https://shop.example";
+    public const string Host = "store.example";
 
     private readonly SortedDictionary<string, string> _common = new(StringComparer.Ordinal);
     private readonly string _peerScheme = "http";
@@ -32,7 +33,7 @@ internal sealed class MemberFlags
         Maybe("listen-metrics-urls", "http://0.0.0.0:2381");
         Maybe("audit-log", "audit.log");
         Maybe("cors", Origin);
-        Maybe("host-whitelist", string.Join(',', names));
+        Maybe("host-whitelist", Host);
         Maybe("corrupt-check-time", "17s");
         Maybe("grpc-keepalive-interval", "20s");
         if (world.HasPeerSecret)
@@ -60,6 +61,11 @@ internal sealed class MemberFlags
         {
             Set("peer-auto-tls", "true");
             _peerScheme = "https";
+        }
+
+        if (!world.HasPeerSecret && Tls is null)
+        {
+            Set("peer-allow-unauthenticated", "true");
         }
 
         Set("initial-cluster", string.Join(',', names.Select(name => $"{name}={PeerUrlOf(name)}")));

@@ -72,7 +72,7 @@ public sealed class SlowPeerProperties
         ServeMember.VigilAsync(
             process,
             [
-                "serve", $"--name={name}", "--data-dir=data", "--peer-auto-tls",
+                "serve", $"--name={name}", "--data-dir=data", "--peer-auto-tls", "--peer-allow-unauthenticated",
                 "--listen-client-urls=http://0.0.0.0:2379", $"--advertise-client-urls=http://{name}:2379",
                 "--listen-peer-urls=https://0.0.0.0:2380", $"--initial-advertise-peer-urls=https://{name}:2380",
                 $"--initial-cluster={string.Join(',', members.Select(member => $"{member}=https://{member}:2380"))}",

@@ -92,28 +92,6 @@ public sealed class PeerSecretTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.0.0.0", "a=http://127.0.0.1:1", false)]
-    [InlineData("0.0.0.0", "a=http://127.0.0.1:1,b=http://127.0.0.1:2", true)]
-    [InlineData("127.0.0.1", "a=http://127.0.0.1:1,b=http://127.0.0.1:2", false)]
-    [Trait("Category", "Long")]
-    public async Task An_exposed_peer_port_without_a_secret_causes_a_warning(
-        string listens, string initial, bool isWarned)
-    {
-        var client = TestMember.NewUrl();
-        using var process = await VigilProcess.ServeAsync(
-            "--data-dir", _directory.In("a"), "--name", "a", "--listen-client-urls", client,
-            "--listen-peer-urls", $"http://{listens}:{Ports.Next()}", "--initial-cluster", initial,
-            "--initial-advertise-peer-urls", "http://127.0.0.1:1", "--log-level", "warn");
-
-        // Startup messages are logged before any request is answered.
-        using var http = Direct.Http();
-        await http.GetStringAsync(new Uri($"{client}/livez"), Deadline.Token);
-        await process.TerminateAsync();
-        Assert.Equal(
-            isWarned, process.Errors.Contains("serves anyone who can reach it", StringComparison.Ordinal));
-    }
-
-    [Theory]
     [InlineData(null, "--peer-secret-file can't be read")]
     [InlineData("", "is empty: use at least 16 random bytes")]
     [InlineData(" \n", "is empty: use at least 16 random bytes")]

@@ -13,6 +13,9 @@ public sealed partial class GatewayTests
     {
         Name = "m0",
         AdvertiseClientUrls = ["http://127.0.0.1:10379"],
+
+        // etcd's default, with which its responses were recorded.
+        Cors = ["*"],
     };
 
     /// <summary>The responses of etcd 3.4 that differ from the later ones, which are given here.</summary>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Vigil.Cli.Serve;
 
 namespace Vigil.Cli.Etcd;
 
@@ -49,7 +50,8 @@ internal sealed class ServeSettings
             return settings;
         }
 
-        if (set.Concat(written).Where(given => !IsConfig(given)).ToList() is { Count: > 0 } ignored)
+        var ignored = set.Concat(written).Where(given => !IsConfig(given)).ToList();
+        if (ignored.Count > 0)
         {
             settings._warnings.Add(
                 $"{ConfigFlag} is specified, so these settings are ignored, as in etcd:"
@@ -57,6 +59,13 @@ internal sealed class ServeSettings
         }
 
         settings.Take(ConfigFile.Read(file, names));
+        if (ignored.Find(settings.IsLostProtection) is { } lost)
+        {
+            throw new CliException(
+                $"{lost.Place} would have no effect, because {ConfigFlag} replaces all flags and environment variables:"
+                + $" move the setting to {file}");
+        }
+
         return settings;
     }
 
@@ -78,6 +87,19 @@ internal sealed class ServeSettings
         var at = message.IndexOf(flag, StringComparison.Ordinal);
         var end = at + flag.Length;
         return at >= 0 && (end == message.Length || message[end] is not ('-' or (>= 'a' and <= 'z')));
+    }
+
+    /// <summary>Whether an ignored setting asks for a protection that the effective settings lack.</summary>
+    private bool IsLostProtection(Given ignored)
+    {
+        var known = _names[ignored.Flag];
+        if (ignored.Value.Length == 0 || !ServeHelp.Protecting.Contains(known.Name))
+        {
+            return false;
+        }
+
+        var value = known.IsSwitch ? GoFlags.Truth(ignored.Place, ignored.Value) : ignored.Value;
+        return value != "false" && value != _given.GetValueOrDefault(known.Name)?.Value;
     }
 
     /// <summary>Empty variables count as not set, as in etcd.</summary>

@@ -42,6 +42,10 @@ internal sealed class ServeClusterSyntax
             "A file with a secret of at least 16 bytes that all members share; --listen-peer-urls rejects callers"
             + " without the secret",
     };
+    private readonly Option<bool> _open = Flag.Create(
+        "--peer-allow-unauthenticated",
+        "Allow peer URLs beyond loopback without --peer-secret-file or --peer-trusted-ca-file; anyone who can reach"
+        + " them has full access");
     private readonly Option<int> _heartbeat = ServeFlag.Number(
         "--heartbeat-interval", "Milliseconds between the leader's heartbeats; use the same value on all members", 100,
         helpName: "ms");
@@ -102,6 +106,7 @@ internal sealed class ServeClusterSyntax
         command.Options.Add(_inMemory);
 
         // In memory, these are accepted and have no effect, since there are no other members.
+        command.Options.Add(_open);
         command.Options.Add(_strict);
         command.Options.Add(_learners);
         command.Options.Add(_force);
@@ -135,6 +140,7 @@ internal sealed class ServeClusterSyntax
             InitialClusterState = ReadState(parsed.GetRequiredValue(_state)),
             InitialClusterToken = parsed.GetRequiredValue(_token),
             PeerSecretFile = ReadPath(parsed.GetValue(_secret)),
+            AllowUnauthenticatedPeers = parsed.GetValue(_open),
             HeartbeatInterval = TimeSpan.FromMilliseconds(parsed.GetValue(_heartbeat)),
             ElectionTimeout = TimeSpan.FromMilliseconds(parsed.GetValue(_election)),
             SnapshotAfterBytes = ServeFlag.AtLeastOne(_bytes.Name, parsed.GetValue(_bytes)),

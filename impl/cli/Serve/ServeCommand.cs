@@ -24,7 +24,7 @@ internal static class ServeCommand
             "vigil serve --in-memory",
             "vigil serve --data-dir /var/lib/vigil",
             "vigil serve --data-dir b --name b --listen-client-urls http://10.0.0.2:2379 \\\n"
-            + "    --listen-peer-urls http://10.0.0.2:2380 \\\n"
+            + "    --listen-peer-urls http://10.0.0.2:2380 --peer-secret-file /etc/vigil/secret \\\n"
             + "    --initial-cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380",
             "vigil serve --listen-client-urls http://127.0.0.1:2379,http://[::1]:2379",
             "vigil serve --auto-compaction-retention 1h --quota-backend-bytes 2147483648",

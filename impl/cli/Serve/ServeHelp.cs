@@ -11,7 +11,7 @@ internal static class ServeHelp
             + " memory-budget auto-compaction-retention log-level config-file version"),
         ("Cluster", "listen-peer-urls initial-advertise-peer-urls initial-cluster initial-cluster-state"
             + " initial-cluster-token peer-secret-file heartbeat-interval election-timeout corrupt-check-time"
-            + " strict-reconfig-check max-learners force-new-cluster"),
+            + " strict-reconfig-check max-learners force-new-cluster peer-allow-unauthenticated"),
         ("Storage", "auto-compaction-mode snapshot-count snapshot-bytes snapshot-catchup-entries snapshot-etcd-format"),
         ("Logging", "log-format audit-log audit-log-max-bytes audit-log-max-files warning-apply-duration"
             + " warning-unary-request-duration"),
@@ -27,6 +27,11 @@ internal static class ServeHelp
             + " watch-progress-notify-interval grpc-keepalive-min-time grpc-keepalive-interval"
             + " grpc-keepalive-timeout"),
     ];
+
+    /// <summary>The flags that protect a member, and therefore must not be ignored.</summary>
+    public static IEnumerable<string> Protecting =>
+        $"{Array.Find(Groups, static group => group.Title == "Security").Names} peer-secret-file audit-log"
+            .Split(' ').Select(static name => $"--{name}");
 
     /// <summary>Groups the flags in the help of <c>serve</c>.</summary>
     public static void AddTo(Command command)

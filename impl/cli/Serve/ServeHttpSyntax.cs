@@ -16,8 +16,8 @@ internal sealed class ServeHttpSyntax
     };
     private readonly Option<string?> _hosts = new("--host-whitelist")
     {
-        Description = "The host names to accept in plain HTTP/1.1 requests, separated by commas; the default is all"
-            + " names",
+        Description = "The host names to accept in plain HTTP/1.1 requests besides localhost and the advertised"
+            + " names, separated by commas; * for all",
         HelpName = "hosts",
     };
     private readonly Option<uint> _streams = ServeFlag.Number(
@@ -71,7 +71,8 @@ internal sealed class ServeHttpSyntax
         PingTimeout = OrNone(parsed, _timeout, Seconds) is { Ticks: > 0 } time ? time : new HttpOptions().PingTimeout,
     };
 
-    private static string[] List(ParseResult parsed, Option<string?> flag) =>
+    /// <summary>Reads a list whose items are separated by commas.</summary>
+    public static string[] List(ParseResult parsed, Option<string?> flag) =>
         parsed.GetValue(flag)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     private static TimeSpan OrNone(ParseResult parsed, Option<string> flag, Func<string, string, TimeSpan> read) =>

@@ -40,9 +40,11 @@ internal sealed class ServeSyntax
     {
         Description = "Send snapshots to all clients in etcd's format, for backup tools that check or restore them",
     };
-    private readonly Option<string> _cors = ServeFlag.Text(
-        "--cors", "The origins of web pages that may call the JSON gateway, separated by commas; * for all", "*",
-        helpName: "origins");
+    private readonly Option<string?> _cors = new("--cors")
+    {
+        Description = "The other origins whose web pages may call the JSON gateway, separated by commas; * for all",
+        HelpName = "origins",
+    };
     private readonly Option<string> _logLevel = ServeFlag.Text(
         "--log-level", "The level of logging to stderr: none, error, warn, info or debug", "warn");
     private readonly Option<string> _logFormat = ServeFlag.Text(
@@ -123,7 +125,7 @@ internal sealed class ServeSyntax
             Name = parsed.GetRequiredValue(_name),
             EtcdVersion = parsed.GetRequiredValue(_version),
             SendEtcdSnapshots = parsed.GetValue(_snapshots),
-            Cors = ReadOrigins(parsed.GetRequiredValue(_cors)),
+            Cors = ServeHttpSyntax.List(parsed, _cors),
             DataDir = durable?.DataDir,
             InMemory = durable is null,
             Cluster = (durable?.Cluster ?? new ClusterOptions()) with { Tls = peerTls },
@@ -164,10 +166,6 @@ internal sealed class ServeSyntax
 
     /// <inheritdoc cref="ServeObservingSyntax.ReadTraces"/>
     public TraceExport? ReadTraces(ParseResult parsed) => _observing.ReadTraces(parsed);
-
-    /// <summary>An empty list means all origins, as in etcd.</summary>
-    private static string[] ReadOrigins(string text) =>
-        text.Split(',', StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } origins ? origins : ["*"];
 
     /// <summary>A number without a unit means hours or revisions, depending on the mode, as in etcd.</summary>
     private static ICompactionPolicy? ReadPolicy(string mode, string retention)

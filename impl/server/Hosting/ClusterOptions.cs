@@ -63,10 +63,20 @@ public sealed record ClusterOptions
     /// </summary>
     /// <remarks>
     /// The secret must be the same on all members and at least 16 bytes long, not counting surrounding white space. The
-    /// member reads the file at startup. If the value is <see langword="null"/>, the member requires no secret from
-    /// anyone who can reach its peer URL.
+    /// member reads the file at startup. A member with a peer URL beyond loopback needs either this secret or
+    /// <see cref="TlsOptions.TrustedCaFile"/> in <see cref="Tls"/>.
     /// </remarks>
     public string? PeerSecretFile { get; set; }
+
+    /// <summary>
+    /// Gets or sets a value that indicates whether the member can have a peer URL beyond loopback without a secret or
+    /// certificates. The default is <see langword="false"/>.
+    /// </summary>
+    /// <remarks>
+    /// Anyone who can reach such a URL can read and change all data, even if authentication is enabled. Use this option
+    /// if a service mesh or a firewall admits only the members.
+    /// </remarks>
+    public bool AllowUnauthenticatedPeers { get; set; }
 
     /// <summary>
     /// Gets or sets the TLS configuration for <c>https</c> peer URLs, or <see langword="null"/> for no TLS
@@ -149,6 +159,14 @@ public sealed record ClusterOptions
     /// members can catch up. The default is 5,000, and the minimum is 0.
     /// </summary>
     public int KeepEntries { get; set; } = 5000;
+
+    /// <summary>Returns why the member must not serve peers at an address beyond loopback; null if it may.</summary>
+    internal string? FindOpenPeers(string address) =>
+        PeerSecretFile is not null || Tls is { RequiresCertificate: true } || AllowUnauthenticatedPeers
+            ? null
+            : $"anyone who can reach the peer address {address} could read and change all data: give all members"
+                + " --peer-secret-file, or certificates and --peer-trusted-ca-file. If your network admits only"
+                + " members, specify --peer-allow-unauthenticated (ClusterOptions.AllowUnauthenticatedPeers)";
 
     /// <exception cref="StartException">The intervals are invalid or do not fit together.</exception>
     internal void Check()

@@ -1,4 +1,3 @@
-using Vigil.Raft;
 using Vigil.Seams;
 using Vigil.Server.Hosting.Tls;
 using Vigil.Server.Node;
@@ -146,7 +145,7 @@ internal sealed class DurableMember : IDisposable
             };
             return new DurableMember(IdentityOf(identity, options), log, peers, found is null)
             {
-                Warnings = [.. WarningsOf(options.Cluster, recovered, knownPeers)],
+                Warnings = [.. WarningsOf(options.Cluster)],
                 ForcedOut = forcedOut,
             };
         }
@@ -188,35 +187,8 @@ internal sealed class DurableMember : IDisposable
         ? peers
         : new AuthenticatedConnector(peers, secret, new ProofNumbers(time, entropy, member: 0));
 
-    private static IEnumerable<string> WarningsOf(
-        ClusterOptions cluster, Recovered recovered, IReadOnlyList<Api.Member> knownPeers)
-    {
-        if (cluster.PeerSecretFile is { } file)
-        {
-            return PeerSecretFile.CheckPermissions(file) is { } warning ? [warning] : [];
-        }
-
-        // Peers that need a certificate from a trusted authority are authenticated, so there is nothing to warn
-        // about.
-        if (cluster.Tls is { CertFile: not null } and ({ ClientCertAuth: true } or { TrustedCaFile: not null })
-            && cluster.ListenPeerUrls.All(url => url.StartsWith("https:", StringComparison.Ordinal)))
-        {
-            return [];
-        }
-
-        var isAlone = knownPeers.Count == 0
-            && recovered.Snapshot?.Conf is not { Voters.Count: > 1 } and not { Learners.Count: > 0 }
-            && !recovered.Entries.Any(entry => entry.Kind == EntryKind.ConfChange);
-        var open = cluster.ListenPeerUrls.Where(url => !new Uri(url).IsLoopback).ToList();
-        return isAlone || open.Count == 0
-            ? []
-            :
-            [
-                $"The peer port at {string.Join(", ", open)} serves anyone who can reach it: configure all members with"
-                + " --peer-secret-file or with certificates and --peer-trusted-ca-file, or restrict access to the"
-                + " port.",
-            ];
-    }
+    private static IEnumerable<string> WarningsOf(ClusterOptions cluster) =>
+        cluster.PeerSecretFile is { } file && PeerSecretFile.CheckPermissions(file) is { } warning ? [warning] : [];
 
     private static ServerIdentity IdentityOf(StorageIdentity identity, VigilServerOptions options) =>
         new(identity.ClusterId, identity.MemberId)

@@ -21,11 +21,11 @@ public sealed record HttpOptions
     public IReadOnlyList<string> ListenMetricsUrls { get; set; } = [];
 
     /// <summary>
-    /// Gets or sets the host names, without ports, that unencrypted HTTP/1.1 requests are allowed to address.
+    /// Gets or sets additional host names, without ports, that unencrypted HTTP/1.1 requests are allowed to address.
     /// </summary>
     /// <remarks>
-    /// The list protects against DNS rebinding attacks from a browser. An empty list, which is the default, or a list
-    /// that contains <c>*</c> allows all host names.
+    /// IP addresses, <c>localhost</c> and the hosts of the advertised URLs are always allowed. Other names are
+    /// rejected, which protects against DNS rebinding attacks from a browser. <c>*</c> allows all host names.
     /// </remarks>
     public IReadOnlyList<string> HostWhitelist { get; set; } = [];
 

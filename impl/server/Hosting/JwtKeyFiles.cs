@@ -35,9 +35,7 @@ internal static class JwtKeyFiles
         }
 
         var own = options.PrivateKeyFile is { } file ? Read(Own, file, method) : null;
-        var known = options.PublicKeyFile is { } other && !method.StartsWith("HS", default)
-            ? Read(Known, other, method)
-            : own;
+        var known = options.PublicKeyFile is { } other ? Read(Known, other, method) : own;
         if (own is not null && known is not null && !BelongTogether(own, known, method))
         {
             throw new StartException(

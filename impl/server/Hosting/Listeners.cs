@@ -17,7 +17,9 @@ internal sealed class Listeners
 
     /// <summary>Parses the URLs and loads the certificates.</summary>
     /// <exception cref="ListenException">A URL is malformed or not supported.</exception>
-    /// <exception cref="StartException">The certificate for <c>https</c> is missing or can't be used.</exception>
+    /// <exception cref="StartException">
+    /// The certificate for <c>https</c> is missing or can't be used, or a TLS option would not protect its URLs.
+    /// </exception>
     public Listeners(VigilServerOptions options)
     {
         _http = options.Http;
@@ -30,6 +32,16 @@ internal sealed class Listeners
             throw new StartException(
                 $"--listen-peer-urls mixes http and https, {string.Join(", ", options.Cluster.ListenPeerUrls)}: a peer"
                 + " rejected over https could still connect over http; use https for all");
+        }
+
+        CheckProtection(options.Tls, "--", [.. Clients, .. Http], Metrics);
+        CheckProtection(options.Cluster.Tls, "--peer-", Peers, []);
+        if ((options.Tls is { RestrictsEncryption: true } || options.Cluster.Tls is { RestrictsEncryption: true })
+            && !All.Any(static url => url.IsSecure))
+        {
+            throw new StartException(
+                "--cipher-suites, --tls-min-version and --tls-max-version have no effect, because no URL uses TLS: use"
+                + " https URLs, or omit these flags");
         }
 
         _clientTls = TlsOf(options.Tls, "--", [.. Clients, .. Http, .. Metrics]);
@@ -129,7 +141,35 @@ internal sealed class Listeners
     private static ListenUrl[] Parse(string flag, IReadOnlyList<string> urls) =>
         [.. urls.Select(url => ListenUrl.Parse(flag, url))];
 
-    /// <returns>Null if no URL uses TLS; the TLS options are then ignored, as in etcd.</returns>
+    /// <summary>Rejects TLS options that would not protect the URLs that they are for.</summary>
+    /// <param name="tls">The options for clients or for peers.</param>
+    /// <param name="flags">The prefix of their flags.</param>
+    /// <param name="data">The URLs that give access to the data.</param>
+    /// <param name="metrics">The URLs for probes, which can't present a certificate.</param>
+    private static void CheckProtection(
+        TlsOptions? tls, string flags, IReadOnlyList<ListenUrl> data, IReadOnlyList<ListenUrl> metrics)
+    {
+        if (data.FirstOrDefault(static url => !url.IsSecure) is not { } plain)
+        {
+            return;
+        }
+
+        if (tls is { RestrictsCallers: true })
+        {
+            throw new StartException(
+                $"{plain.Flag} has {plain.Url}, where callers need no certificate, although the TLS settings require"
+                + $" one: use {(plain.SocketPath is null ? "https" : "unixs")} for this URL, or remove the URL");
+        }
+
+        if (tls is { HasCertificate: true } && !data.Concat(metrics).Any(static url => url.IsSecure))
+        {
+            throw new StartException(
+                $"{plain.Flag} has only unencrypted URLs, such as {plain.Url}: use https, or omit {flags}cert-file,"
+                + $" {flags}key-file and {flags}auto-tls");
+        }
+    }
+
+    /// <returns>Null if no URL uses TLS.</returns>
     private static ServerTls? TlsOf(TlsOptions? options, string flags, IEnumerable<ListenUrl> urls)
     {
         var hosts = urls.Where(url => url.IsSecure).Select(url => url.Host).ToList();
@@ -144,20 +184,10 @@ internal sealed class Listeners
             yield return term;
         }
 
-        foreach (var (urls, tls) in new[] { (Clients, options.Tls), (Peers, options.Cluster.Tls) })
+        var open = Clients.Concat(Http).Where(url => !url.IsSecure).Select(url => url.Url).ToList();
+        if (open.Count > 0 && options.Tls is { CertFile: not null })
         {
-            var open = urls.Where(url => !url.IsSecure).Select(url => url.Url).ToList();
-            if (open.Count > 0 && tls is { CertFile: not null } or { ClientCertAuth: true })
-            {
-                yield return $"{string.Join(", ", open)} is unencrypted and requires no client certificate: the"
-                    + " specified certificates apply only to https URLs.";
-            }
-
-            if (open.Count < urls.Count && tls is { ClientCertAuth: true, TrustedCaFile: null })
-            {
-                yield return $"{string.Join(", ", urls.Select(url => url.Url))} accepts a certificate from any CA"
-                    + " that this machine trusts: specify a trusted CA file to accept only your own CA.";
-            }
+            yield return $"{string.Join(", ", open)} is unencrypted: the certificate applies only to https URLs.";
         }
     }
 }

@@ -8,7 +8,7 @@ namespace Vigil.Server.Hosting;
 /// <remarks>
 /// <para>
 /// Certificate and key files must be in PEM format. The member checks the files for changes at each new connection, so
-/// you can replace certificates while it runs. Open connections are not affected.
+/// you can replace certificates while it runs. Open connections are not affected, unless their certificate is revoked.
 /// </para>
 /// <para>
 /// If a certificate and its key do not match, for example because only one of the two files has been replaced so far,
@@ -35,19 +35,17 @@ public sealed record TlsOptions
 
     /// <summary>
     /// Gets or sets the path of the file with the trusted certificate authorities (CAs), or <see langword="null"/> to
-    /// use the CAs that the operating system trusts.
+    /// require no client certificates.
     /// </summary>
     /// <remarks>
     /// The member verifies client certificates against these CAs. Setting this option makes client certificates
-    /// required. Between members, the CAs also verify the other member's server certificate.
+    /// required. Between members, the CAs also verify the other member's server certificate. Without this option,
+    /// the CAs that the operating system trusts verify that certificate.
     /// </remarks>
     public string? TrustedCaFile { get; set; }
 
-    /// <summary>Gets or sets a value that indicates whether clients must present a certificate.</summary>
-    /// <remarks>
-    /// As in etcd, setting <see cref="TrustedCaFile"/> also makes a certificate required. The common name of a client
-    /// certificate identifies a user only if this option is <see langword="true"/>.
-    /// </remarks>
+    /// <summary>Gets or sets a value that indicates whether a client's certificate identifies its user.</summary>
+    /// <remarks>The user is the certificate's common name. This option requires <see cref="TrustedCaFile"/>.</remarks>
     public bool ClientCertAuth { get; set; }
 
     /// <summary>
@@ -55,8 +53,9 @@ public sealed record TlsOptions
     /// list.
     /// </summary>
     /// <remarks>
-    /// The member rejects clients whose certificate is revoked. As in etcd, neither the signature nor the expiration
-    /// date of the list is checked.
+    /// The member rejects clients whose certificate is revoked, and closes their open connections within 5 seconds.
+    /// This option requires <see cref="TrustedCaFile"/>. As in etcd, neither the signature nor the expiration date of
+    /// the list is checked.
     /// </remarks>
     public string? CrlFile { get; set; }
 
@@ -64,13 +63,16 @@ public sealed record TlsOptions
     /// Gets or sets the common name that the remote party's certificate must have, or <see langword="null"/> to allow
     /// any common name.
     /// </summary>
-    /// <remarks>This option can't be combined with <see cref="AllowedHostName"/>.</remarks>
+    /// <remarks>
+    /// This option requires <see cref="TrustedCaFile"/>, and can't be combined with <see cref="AllowedHostName"/>.
+    /// </remarks>
     public string? AllowedCommonName { get; set; }
 
     /// <summary>
     /// Gets or sets the host name that the remote party's certificate must be valid for, or <see langword="null"/> to
     /// allow any host name.
     /// </summary>
+    /// <remarks>This option requires <see cref="TrustedCaFile"/>.</remarks>
     public string? AllowedHostName { get; set; }
 
     /// <summary>
@@ -110,4 +112,18 @@ public sealed record TlsOptions
     /// option is not supported on Windows.
     /// </remarks>
     public IReadOnlyList<string> CipherSuites { get; set; } = [];
+
+    /// <summary>Whether a listener with these options demands a client certificate.</summary>
+    internal bool RequiresCertificate => TrustedCaFile is not null;
+
+    /// <summary>Whether any option limits who can connect.</summary>
+    internal bool RestrictsCallers =>
+        RequiresCertificate || ClientCertAuth || (CrlFile ?? AllowedCommonName ?? AllowedHostName) is not null;
+
+    /// <summary>Whether any option concerns the member's own certificate.</summary>
+    internal bool HasCertificate => IsSelfSigned || (CertFile ?? KeyFile) is not null;
+
+    /// <summary>Whether any option limits the TLS versions or the cipher suites.</summary>
+    internal bool RestrictsEncryption =>
+        CipherSuites.Count > 0 || Protocols != (SslProtocols.Tls12 | SslProtocols.Tls13);
 }

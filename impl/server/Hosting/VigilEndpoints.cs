@@ -1,3 +1,4 @@
+using System.Net;
 using Grpc.AspNetCore.Server;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -8,6 +9,7 @@ using Microsoft.Extensions.Options;
 using Vigil.Server.Concurrency;
 using Vigil.Server.Hosting.Gateway;
 using Vigil.Server.Hosting.Observing;
+using Vigil.Server.Hosting.Pages;
 using Vigil.Server.Hosting.Tls;
 using Vigil.Server.Hosting.Transport;
 using Vigil.Server.Node.Peers;
@@ -54,11 +56,20 @@ public static class VigilEndpoints
     /// <summary>
     /// Reserves a listener for other members. Connections to this listener can reach only the peer service.
     /// </summary>
-    /// <remarks>Keep the listener on a network that only the members can access.</remarks>
     /// <param name="listen">The listener, which must serve HTTP/2.</param>
     /// <returns>The same listener, so that calls can be chained.</returns>
+    /// <exception cref="StartException">
+    /// The listener is reachable beyond loopback, and the <see cref="ClusterOptions"/> don't authenticate peers.
+    /// </exception>
     public static ListenOptions UseVigilPeers(this ListenOptions listen)
     {
+        var cluster = listen.ApplicationServices.GetRequiredService<IOptions<VigilServerOptions>>().Value.Cluster;
+        if (listen.IPEndPoint is { } at && !IPAddress.IsLoopback(at.Address)
+            && cluster.FindOpenPeers($"{at}") is { } problem)
+        {
+            throw new StartException(problem);
+        }
+
         listen.Use(next => connection =>
         {
             connection.Features.Set(new PeerListener());
@@ -104,12 +115,19 @@ public static class VigilEndpoints
         var malformed = routes.ServiceProvider.GetRequiredService<MalformedCalls>();
         var calls = routes.ServiceProvider.GetRequiredService<CallWatch>();
         var metered = routes.ServiceProvider.GetRequiredService<MeteredCalls>();
+        var options = routes.ServiceProvider.GetRequiredService<IOptions<VigilServerOptions>>().Value;
+        var (web, tls) = (new WebAccess(options), isForPeers ? options.Cluster.Tls : options.Tls);
         routes.MapGrpcService<T>().Add(endpoint =>
         {
             var method = isForPeers ? null : endpoint.Metadata.OfType<GrpcMethodMetadata>().FirstOrDefault();
             if (method is not null && endpoint.RequestDelegate is { } grpc)
             {
                 endpoint.RequestDelegate = metered.Around(grpc, method.Method);
+            }
+
+            if (endpoint.RequestDelegate is { } open)
+            {
+                endpoint.RequestDelegate = web.Guard(RequiredCertificates.Guard(open, tls));
             }
 
             PeerListener.Guard(endpoint, isForPeers);

@@ -181,6 +181,7 @@ public sealed class VigilHost : IAsyncDisposable
             provider.GetRequiredService<IOptionsMonitor<LoggerFilterOptions>>(),
             provider.GetRequiredService<IOptions<LoggerFactoryOptions>>())));
         var app = builder.Build();
+        app.Use(new WebAccess(options).Guard);
         PagesListener.Use(app, options.Http);
         app.MapVigil();
         app.MapVigilHealth();

@@ -90,9 +90,9 @@ public sealed record VigilServerOptions
 
     /// <summary>
     /// Gets or sets the CORS origins from which a browser can call the JSON gateway, such as
-    /// <c>https://example.com</c>. The default, <c>*</c>, allows all origins.
+    /// <c>https://example.com</c>. <c>*</c> allows all origins. By default, only the server's own pages can call it.
     /// </summary>
-    public IReadOnlyList<string> Cors { get; set; } = ["*"];
+    public IReadOnlyList<string> Cors { get; set; } = [];
 
     /// <summary>Gets or sets a delegate that configures logging, or <see langword="null"/> for no logging.</summary>
     /// <remarks>Clients receive errors whether or not logging is configured.</remarks>

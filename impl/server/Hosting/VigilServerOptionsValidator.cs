@@ -39,8 +39,29 @@ internal sealed class VigilServerOptionsValidator : IValidateOptions<VigilServer
         checks.AtLeast(1, options.Tls?.SelfSignedYears ?? 1);
         checks.AtLeast(1, options.Cluster.Tls?.SelfSignedYears ?? 1);
         checks.IsEtcds(options.EtcdVersion);
+        checks.AtLeast(1, options.Auth.TokenTtl.Ticks);
+        checks.AtLeast(1, options.Auth.Jwt?.Ttl.Ticks ?? 1);
+        checks.Add(FindIgnoredTokenSetting(options.Auth));
+        checks.Add(FindOpenPeers(options.Cluster));
         return checks.Result;
     }
+
+    private static string? FindIgnoredTokenSetting(AuthOptions auth) => auth.Jwt switch
+    {
+        { } jwt when auth.TokenTtl != new AuthOptions().TokenTtl && auth.TokenTtl != jwt.Ttl =>
+            "--auth-token-ttl has no effect on signed tokens: omit it, and set ttl= in --auth-token",
+        { PublicKeyFile: not null, SignMethod: ['H', 'S', ..] method } =>
+            $"--auth-token has pub-key, but {method} uses only the shared secret in priv-key: omit pub-key",
+        _ => null,
+    };
+
+    /// <remarks>An advertised URL counts too, because a proxy can forward it to a loopback address.</remarks>
+    private static string? FindOpenPeers(ClusterOptions cluster) => cluster.ListenPeerUrls
+        .Concat(cluster.AdvertisePeerUrls ?? [])
+        .Where(static url => Uri.TryCreate(url, UriKind.Absolute, out var uri)
+            && uri is { Scheme: "http" or "https", IsLoopback: false })
+        .Select(cluster.FindOpenPeers)
+        .FirstOrDefault();
 
     private sealed class Checks
     {
@@ -54,7 +75,7 @@ internal sealed class VigilServerOptionsValidator : IValidateOptions<VigilServer
             const string Options = nameof(VigilServerOptions);
             var isClustered = options.Cluster is { InitialCluster: not null } or { AdvertisePeerUrls: not null }
                 or { InitialClusterState: InitialClusterState.Existing } or { ForceNewCluster: true };
-            var failure = options switch
+            Add(options switch
             {
                 { InMemory: false, DataDir: null or "" } =>
                     $"{Options}.DataDir is not set: specify a directory, or set InMemory to keep the data only until"
@@ -64,7 +85,11 @@ internal sealed class VigilServerOptionsValidator : IValidateOptions<VigilServer
                     $"{Options}.Cluster describes a cluster, whose members need a disk: set DataDir instead of"
                     + " InMemory.",
                 _ => null,
-            };
+            });
+        }
+
+        public void Add(string? failure)
+        {
             if (failure is not null)
             {
                 _failures.Add(failure);

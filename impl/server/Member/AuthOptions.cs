@@ -20,7 +20,7 @@ public sealed record AuthOptions
     /// <summary>
     /// Gets the time after which an unused random token expires. The default is 5 minutes, as in etcd.
     /// </summary>
-    /// <remarks>The value must be positive.</remarks>
+    /// <remarks>The value must be positive. For signed tokens, set <see cref="JwtOptions.Ttl"/> instead.</remarks>
     public TimeSpan TokenTtl { get; init; } = CallerOptions.Default.TokenTtl;
 
     /// <summary>Gets the bcrypt cost of password hashes, from 4 to 31. The default is 10, as in etcd.</summary>

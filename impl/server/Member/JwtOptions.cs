@@ -25,7 +25,7 @@ public sealed record JwtOptions
     /// Gets the path of the PEM file with the public key, or <see langword="null"/> to derive the public key from the
     /// private key.
     /// </summary>
-    /// <remarks>This option is ignored for <c>HS256</c>, <c>HS384</c> and <c>HS512</c>.</remarks>
+    /// <remarks>The value must be <see langword="null"/> for <c>HS256</c>, <c>HS384</c> and <c>HS512</c>.</remarks>
     public string? PublicKeyFile { get; init; }
 
     /// <summary>

@@ -40,16 +40,28 @@ public sealed class ServeSettingsTests : IDisposable
         Assert.Empty(ServeReading.Of("--wal-dir= --pre-vote", "ETCD_WAL_DIR=/x\nETCD_PRE_VOTE=false").Warnings);
     }
 
+    [Theory]
+    [InlineData("--client-cert-auth", null, "--client-cert-auth would have no effect")]
+    [InlineData("", "ETCD_PEER_SECRET_FILE=/s", "--peer-secret-file (ETCD_PEER_SECRET_FILE) would have no effect")]
+    [InlineData("--bcrypt-cost=13", null, "--bcrypt-cost would have no effect")]
+    [InlineData("--bcrypt-cost=12 --client-cert-auth=false --cert-file=", null, null)]
+    public void A_configuration_file_does_not_drop_a_protection(string flags, string? variables, string? error)
+    {
+        var line = $"--config-file {Write("bcrypt-cost: 12")} {flags}";
+        var failure = Record.Exception(() => ServeReading.Of(line, variables));
+        Assert.Equal(error, failure?.Message.Split(',')[0]);
+    }
+
     [Fact]
     public void A_configuration_file_replaces_flags_and_variables()
     {
         var file = Write("name: c\nauth-token-ttl: 60\nbcrypt-cost: 12\nenable-grpc-gateway: false\n");
-        var (options, warnings) = ServeReading.Of($"--name a --config-file {file}", "ETCD_AUTO_TLS=maybe");
+        var (options, warnings) = ServeReading.Of($"--name a --config-file {file}", "ETCD_PRE_VOTE=maybe");
         Assert.Equal("c", options.Name);
         Assert.Equal((TimeSpan.FromMinutes(1), 12), (options.Auth.TokenTtl, options.Auth.BcryptCost));
         Assert.False(options.Http.HasJsonGateway);
         Assert.Equal(
-            ["--config-file is specified, so these settings are ignored, as in etcd: ETCD_AUTO_TLS, --name"], warnings);
+            ["--config-file is specified, so these settings are ignored, as in etcd: ETCD_PRE_VOTE, --name"], warnings);
         Assert.Equal("c", ServeReading.Of("--name a", $"ETCD_CONFIG_FILE={file}").Options.Name);
     }
 

@@ -175,7 +175,8 @@ public sealed class PagesTests : IAsyncLifetime
             ("good.example", HttpStatusCode.OK),
             ("GOOD.example:2379", HttpStatusCode.OK),
             ("[::1]:2379", HttpStatusCode.OK),
-            ("127.0.0.1", HttpStatusCode.MisdirectedRequest),
+            ("127.0.0.1", HttpStatusCode.OK),
+            ("other.example", HttpStatusCode.MisdirectedRequest),
         })
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, $"{(hasOwnPlace ? http : Url)}/health");

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting.Observing;
+using Vigil.Server.Hosting.Pages;
 using Vigil.Server.Hosting.Transport;
 using Vigil.Server.Mapping;
 
@@ -21,7 +22,7 @@ internal sealed class JsonGateway
     private const string OldFolder = "/v3beta/";
 
     private readonly OpenStreams _streams;
-    private readonly IReadOnlyList<string> _origins;
+    private readonly WebAccess _access;
     private readonly bool _isOpen;
     private readonly TimeProvider _time;
 
@@ -50,7 +51,7 @@ internal sealed class JsonGateway
         TimeProvider time)
     {
         _time = time;
-        (_streams, _origins, _isOpen) = (streams, options.Value.Cors, options.Value.Http.HasJsonGateway);
+        (_streams, _access, _isOpen) = (streams, new WebAccess(options.Value), options.Value.Http.HasJsonGateway);
         _calls = new Lazy<Task<HttpCalls>>(() => BlockingCalls.RunAsync(() =>
         {
             var calls = new HttpCalls(
@@ -66,7 +67,7 @@ internal sealed class JsonGateway
     /// <summary>Serves a request.</summary>
     public Task ServeAsync(HttpContext http)
     {
-        AddOrigin(http);
+        _access.Share(http);
         var path = http.Request.Path.Value ?? "";
         if (path.StartsWith(OldFolder, StringComparison.Ordinal))
         {
@@ -89,9 +90,8 @@ internal sealed class JsonGateway
         }
 
         return !HttpMethods.IsPost(http.Request.Method) && !http.WebSockets.IsWebSocketRequest
-                ? HttpAnswers.WriteAsync(http, new Status(StatusCode.Unimplemented, "Method Not Allowed"))
-            : MayCall(http.Request) ? _streams.ServeAsync(http, call, one => CallAsync(one, call))
-            : HttpAnswers.WriteAsync(http, StatusCodes.Status403Forbidden, "Origin not allowed\n");
+            ? HttpAnswers.WriteAsync(http, new Status(StatusCode.Unimplemented, "Method Not Allowed"))
+            : _streams.ServeAsync(http, call, one => CallAsync(one, call));
     }
 
     private async Task CallAsync(HttpContext http, string call)
@@ -100,28 +100,5 @@ internal sealed class JsonGateway
         await (http.WebSockets.IsWebSocketRequest
             ? WebSocketCall.ServeAsync(http, calls.Duplex.Contains(call), calls.All[call], _time)
             : calls.All[call](http));
-    }
-
-    /// <summary>
-    /// Whether a web page may call from its origin; true for clients that are not web pages. Browsers send simple
-    /// requests without a preflight request, and only withhold the response from the page.
-    /// </summary>
-    private bool MayCall(HttpRequest request) => request.Headers.Origin is not [{ } origin, ..]
-        || _origins.Contains("*")
-        || _origins.Contains(origin)
-        || (Uri.TryCreate(origin, UriKind.Absolute, out var page) && page.Authority == request.Host.Value);
-
-    /// <summary>Adds the CORS headers that let pages of allowed origins read the response.</summary>
-    private void AddOrigin(HttpContext http)
-    {
-        var origin = _origins.Contains("*") ? "*"
-            : http.Request.Headers.Origin is [{ } from, ..] && _origins.Contains(from) ? from
-            : null;
-        if (origin is not null)
-        {
-            http.Response.Headers.AccessControlAllowHeaders = "accept, content-type, authorization";
-            http.Response.Headers.AccessControlAllowMethods = "POST, GET, OPTIONS, PUT, DELETE";
-            http.Response.Headers.AccessControlAllowOrigin = origin;
-        }
     }
 }

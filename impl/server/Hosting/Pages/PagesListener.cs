@@ -21,33 +21,25 @@ internal sealed class PagesListener
         return next(connection);
     });
 
-    /// <summary>Answers requests for pages before any other middleware.</summary>
+    /// <summary>Answers requests for pages before the endpoints.</summary>
     public static void Use(IApplicationBuilder app, HttpOptions http)
     {
-        var whitelist = new HostWhitelist(http.HostWhitelist);
         var pages = app.ApplicationServices.GetRequiredService<OperatorPages>();
         app.Use(next => context =>
             IsCall(context.Request) ? next(context)
             : http.ListenClientHttpUrls.Count > 0 && context.Features.Get<HandedConnection>() is not null
                 ? WriteAsync(context, Elsewhere)
-            : ServeAsync(context, next, pages, whitelist, http is { HasUi: true, HasJsonGateway: true }));
+            : ServeAsync(context, next, pages, http is { HasUi: true, HasJsonGateway: true }));
     }
 
     /// <summary>Whether a request is a gRPC call; these are the most frequent ones and never for a page.</summary>
     private static bool IsCall(HttpRequest request) =>
         HttpMethods.IsPost(request.Method) && HttpProtocol.IsHttp2(request.Protocol);
 
-    private static async Task ServeAsync(
-        HttpContext context, RequestDelegate next, OperatorPages pages, HostWhitelist whitelist, bool hasUi)
+    private static async Task ServeAsync(HttpContext context, RequestDelegate next, OperatorPages pages, bool hasUi)
     {
         var request = context.Request;
         var isForPages = context.Features.Get<PagesListener>() is not null;
-        if (!isForPages && !request.IsHttps && whitelist.Refuse(request.Host.Value) is { } refusal)
-        {
-            await WriteAsync(context, refusal);
-            return;
-        }
-
         if (hasUi && !isForPages && context.Features.Get<PeerListener>() is null && UiPage.Is(request))
         {
             await UiPage.WriteAsync(context);

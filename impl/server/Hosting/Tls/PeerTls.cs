@@ -47,7 +47,7 @@ internal sealed class PeerTls(TlsOptions options, RenewedFiles<TlsState> files, 
         }
 
         return CertificateCheck.WhyRefused(certificate, chain, errors, host, "--peer-trusted-ca-file")
-            ?? state.FindRevoked(chain)
+            ?? state.FindRevoked(TlsState.SerialsOf(chain))
             ?? (certificate is X509Certificate2 shown ? ServerTls.CheckAllowedName(options, shown) : null);
     }
 }

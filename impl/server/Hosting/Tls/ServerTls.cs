@@ -21,11 +21,12 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
     /// <summary>The time-out of the TLS handshake.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>How often the certificate of an open connection is compared with the revocation list.</summary>
+    private static readonly TimeSpan RevocationInterval = TimeSpan.FromSeconds(5);
+
     private readonly CipherSuitesPolicy? _ciphers = CipherSuites.PolicyOf(options.CipherSuites);
     private readonly HostResolver _resolver = new();
     private readonly CertificateTerm _term = new(options.CertFile, TimeProvider.System);
-
-    private bool AsksForCertificate => options.ClientCertAuth || options.TrustedCaFile is not null;
 
     /// <summary>Loads the certificates.</summary>
     /// <inheritdoc cref="TlsState.Open"/>
@@ -41,23 +42,21 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
     /// <summary>Adds TLS to a listener; middleware added afterwards sees decrypted data.</summary>
     public void Use(ListenOptions listen)
     {
-        var refusals = new TlsRefusals(
-            listen.ApplicationServices.GetRequiredService<ILogger<ServerTls>>(),
-            listen.ApplicationServices.GetRequiredService<TimeProvider>());
+        var time = listen.ApplicationServices.GetRequiredService<TimeProvider>();
+        var refusals = new TlsRefusals(listen.ApplicationServices.GetRequiredService<ILogger<ServerTls>>(), time);
         List<SslApplicationProtocol> protocols = listen.Protocols == HttpProtocols.Http1
             ? [SslApplicationProtocol.Http11]
             : [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11];
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
             HandshakeTimeout = Timeout,
-            OnConnection = hello =>
-                ValueTask.FromResult(Answer(hello.Connection.RemoteEndPoint, protocols, refusals)),
+            OnConnection = hello => ValueTask.FromResult(Answer(hello.Connection, protocols, refusals)),
         });
-        listen.Use(next => connection => AdmitAsync(connection, next, refusals));
+        listen.Use(next => connection => AdmitAsync(connection, next, refusals, time));
     }
 
     private SslServerAuthenticationOptions Answer(
-        EndPoint? client, List<SslApplicationProtocol> protocols, TlsRefusals refusals)
+        ConnectionContext client, List<SslApplicationProtocol> protocols, TlsRefusals refusals)
     {
         var state = files.Read(refusals.Warn);
         if (_term.Look(state.Own.TargetCertificate) is { } warning)
@@ -71,16 +70,17 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
             ApplicationProtocols = protocols,
             EnabledSslProtocols = options.Protocols,
             CipherSuitesPolicy = _ciphers,
-            ClientCertificateRequired = AsksForCertificate,
+            ClientCertificateRequired = options.RequiresCertificate,
             CertificateChainPolicy = CertificateCheck.PolicyOf(state.Authorities),
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
             {
-                var why = AsksForCertificate ? FindProblem(state, certificate, chain, errors) : null;
+                var why = options.RequiresCertificate ? FindProblem(state, certificate, chain, errors) : null;
                 if (why is not null)
                 {
                     refusals.Add($"A connection from {AddressOf(client)} was rejected: it {why}.");
                 }
 
+                client.Features.Set(new CheckedChain(TlsState.SerialsOf(chain), state));
                 return why is null;
             },
 
@@ -93,7 +93,7 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
     private string? FindProblem(
         TlsState state, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
         CertificateCheck.WhyRefused(certificate, chain, errors, host: null, trusted)
-        ?? state.FindRevoked(chain)
+        ?? state.FindRevoked(TlsState.SerialsOf(chain))
         ?? (certificate is X509Certificate2 shown ? CheckAllowedName(options, shown) : null);
 
     /// <summary>Checks the name in a valid certificate against the allowed one.</summary>
@@ -107,10 +107,11 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
         _ => null,
     };
 
-    private async Task AdmitAsync(ConnectionContext connection, ConnectionDelegate next, TlsRefusals refusals)
+    private async Task AdmitAsync(
+        ConnectionContext connection, ConnectionDelegate next, TlsRefusals refusals, TimeProvider time)
     {
         var shown = connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
-        if (shown is not null && AsksForCertificate)
+        if (shown is not null && options.RequiresCertificate)
         {
             if (options.ChecksAddress && connection.RemoteEndPoint is IPEndPoint { Address: var address }
                 && await PeerAddress.CheckAsync(shown, address, _resolver, connection.ConnectionClosed) is { } why)
@@ -122,9 +123,37 @@ internal sealed class ServerTls(TlsOptions options, RenewedFiles<TlsState> files
             connection.Features.Set(new VerifiedClient(ClientCertificate.CommonNameOf(shown)));
         }
 
+        await using var revocation = options.CrlFile is not null && connection.Features.Get<CheckedChain>() is { } chain
+            ? CloseWhenRevoked(connection, chain, refusals, time)
+            : null;
         await next(connection);
     }
 
-    private static string AddressOf(EndPoint? client) =>
-        client is IPEndPoint { Address: var address } ? address.ToString() : "an unknown address";
+    /// <summary>Closes a connection when a new revocation list contains one of its certificates.</summary>
+    private ITimer CloseWhenRevoked(
+        ConnectionContext connection, CheckedChain chain, TlsRefusals refusals, TimeProvider time)
+    {
+        var last = chain.State;
+        return time.CreateTimer(
+            _ =>
+            {
+                var state = files.Read(refusals.Warn);
+                if (!ReferenceEquals(state, last) && state.FindRevoked(chain.Serials) is { } why)
+                {
+                    refusals.Add($"A connection from {AddressOf(connection)} was closed: it {why}.");
+                    connection.Abort();
+                }
+
+                last = state;
+            },
+            state: null,
+            RevocationInterval,
+            RevocationInterval);
+    }
+
+    private static string AddressOf(ConnectionContext client) =>
+        client.RemoteEndPoint is IPEndPoint { Address: var address } ? address.ToString() : "an unknown address";
+
+    /// <summary>The serial numbers of a connection's certificates, and the files that the handshake used.</summary>
+    private sealed record CheckedChain(byte[][] Serials, TlsState State);
 }

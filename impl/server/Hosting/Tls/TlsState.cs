@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Vigil.Seams.Hosting;
@@ -45,13 +46,15 @@ internal sealed record TlsState(
         }
     }
 
-    /// <summary>Finds a revoked certificate in a chain, by serial number only, as in etcd.</summary>
-    /// <param name="chain">The presented certificate and its authorities; null for none.</param>
+    /// <summary>Returns the serial numbers of a presented certificate and its authorities.</summary>
+    public static byte[][] SerialsOf(X509Chain? chain) =>
+        [.. chain?.ChainElements.Select(static part => part.Certificate.SerialNumberBytes.ToArray()) ?? []];
+
+    /// <summary>Finds a revoked certificate, by serial number only, as in etcd.</summary>
     /// <returns>A sentence without its subject; null if none was revoked.</returns>
-    public string? FindRevoked(X509Chain? chain) => chain?.ChainElements
-        .Select(part => part.Certificate)
-        .Where(shown => Revoked is not null && Load(Revoked).RemoveEntry(shown.SerialNumberBytes.Span))
-        .Select(revoked => $"has a certificate that was revoked: {revoked.SerialNumber}")
+    public string? FindRevoked(byte[][] serials) => serials
+        .Where(serial => Revoked is not null && Load(Revoked).RemoveEntry(serial))
+        .Select(static serial => $"has a certificate that was revoked: {Convert.ToHexString(serial)}")
         .FirstOrDefault();
 
     private static string? FindConflict(TlsOptions options, string flags) => options switch
@@ -60,11 +63,16 @@ internal sealed record TlsState(
             $"{flags}cert-file and {flags}key-file must both be specified, or neither",
         { CertFile: null, IsSelfSigned: false } =>
             $"{flags}cert-file and {flags}key-file must be specified when a URL begins with https",
-        { CertFile: null } and ({ TrustedCaFile: not null } or { ClientCertAuth: true } or { CrlFile: not null }) =>
+        { CertFile: null, RestrictsCallers: true } =>
             $"{flags}auto-tls can't verify remote certificates: to do so, specify {flags}cert-file and"
             + $" {flags}key-file",
         { AllowedCommonName: not null, AllowedHostName: not null } =>
             "an allowed common name and an allowed host name are both set: specify only one of them",
+        { RestrictsCallers: true, RequiresCertificate: false } =>
+            $"client certificate authentication, a revocation list and an allowed name need {flags}trusted-ca-file:"
+            + " specify the CA that issues the callers' certificates",
+        { Protocols: not (SslProtocols.Tls12 or SslProtocols.Tls13 or (SslProtocols.Tls12 | SslProtocols.Tls13)) } =>
+            $"TlsOptions.Protocols is {options.Protocols}: specify Tls12, Tls13 or both",
         _ => null,
     };
 

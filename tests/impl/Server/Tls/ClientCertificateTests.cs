@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Microsoft.AspNetCore.Builder;
@@ -79,6 +80,25 @@ public sealed class ClientCertificateTests : IAsyncLifetime
         Assert.Null(await _server.PutAsync(_server.Client(client)));
         _server.Authority.Revoke(isPem: false, client.Cert);
         Assert.NotNull(await _server.PutAsync(_server.Client(client)));
+    }
+
+    [Fact]
+    [Trait("Category", "Slow")]
+    public async Task Revoking_a_client_certificate_ends_its_open_watch()
+    {
+        var own = _server.Authority.Issue("client");
+        var list = _server.Authority.Revoke(isPem: false);
+        await _server.StartAsync(more: tls => Trusting(tls) with { CrlFile = list });
+        using var shown = Seams.Hosting.CertificateFiles.Usable(X509Certificate2.CreateFromPemFile(own.Cert, own.Key));
+        using var channel = Direct.Channel(_server.Url, RawHttp2.AnyCertificate, shown);
+        using var watch = new Api.Watch.WatchClient(channel).Watch();
+        await watch.RequestStream.WriteAsync(new() { CreateRequest = new() });
+        Assert.True(await watch.ResponseStream.MoveNext(_server.Token));
+
+        _server.Authority.Revoke(isPem: false, own.Cert);
+
+        await Assert.ThrowsAsync<RpcException>(() => watch.ResponseStream.MoveNext(_server.Token));
+        Assert.Contains(_server.Log.Lines, line => line.Contains("was closed: it has a certificate that was revoked"));
     }
 
     [Theory]
