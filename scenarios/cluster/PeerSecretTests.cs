@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using Vigil.Client;
 using Vigil.Client.Hosting;
-using Vigil.Sim.Audit.Servers;
 using Vigil.Tests.Support;
 using Xunit;
 

@@ -40,6 +40,7 @@ public sealed partial class SourceTests
             "impl/replica/Node/Peers/Senders.cs",
             "impl/seams/LongTimers.cs",
             "impl/server/Hosting/Observing/AuditLog.cs",
+            "impl/server/Hosting/Tls/ServerTls.cs",
         ],
         InImpl(Timer()));
 
