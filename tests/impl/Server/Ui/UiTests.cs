@@ -169,6 +169,23 @@ public sealed class UiTests : IAsyncLifetime
         AssertQuiet(browser);
     }
 
+    /// <summary>Another member is another origin, which doesn't answer this page's calls.</summary>
+    [Fact]
+    [Trait("Category", "Tools")]
+    public async Task Another_member_is_reachable_without_CORS_until_it_stops()
+    {
+        await using var other = await VigilHost.StartForTestAsync(Token);
+        await using var browser = await Browser.OpenAsync($"{Host.Urls[0]}/ui#members");
+        var status = $"statusOf({{ clientURLs: ['{other.Urls[0]}'] }}).then(status => window.found = status)";
+
+        await browser.EvaluateAsync(status);
+        Assert.Equal("{}", await browser.TextAsync("JSON.stringify(found)"));
+
+        await other.DisposeAsync();
+        await browser.EvaluateAsync(status);
+        Assert.Equal("null", await browser.TextAsync("JSON.stringify(found)"));
+    }
+
     [Fact]
     [Trait("Category", "Tools")]
     public async Task A_logged_in_user_sees_only_permitted_keys()
