@@ -79,7 +79,7 @@ internal sealed class ReadGuard : IDisposable
     private RpcException? FindFailure()
     {
         var check = _auth.Check(_who);
-        if (check.Admin() is null)
+        if (check.Read(KeyRange.All) is null)
         {
             return null;
         }
