@@ -16,7 +16,6 @@ internal sealed class AuthStore(TimeProvider time, TimeSpan tokenTtl)
     private readonly HashSet<Action> _subscribers = [];
     private volatile AuthState _state = AuthState.Initial;
     private volatile bool _isBehind;
-    private volatile CancellationTokenSource _enabling = new();
 
     /// <summary>The current state. Read it only once for each decision.</summary>
     public AuthState State => _state;
@@ -26,12 +25,6 @@ internal sealed class AuthStore(TimeProvider time, TimeSpan tokenTtl)
     /// state here may be outdated; authentication may even seem to be disabled.
     /// </summary>
     public bool IsBehind => _isBehind;
-
-    /// <summary>
-    /// Cancelled when authentication is enabled, and then replaced by a new token. Read it before checking whether
-    /// authentication is enabled: clients that were served without authentication have to reconnect.
-    /// </summary>
-    public CancellationToken Enabling => _enabling.Token;
 
     /// <summary>The tokens of logged-in users.</summary>
     public SimpleTokens Tokens { get; } = new(time, tokenTtl);
@@ -101,15 +94,7 @@ internal sealed class AuthStore(TimeProvider time, TimeSpan tokenTtl)
             return;
         }
 
-        var isTurnedOn = state.IsEnabled && !_state.IsEnabled;
         _state = state;
-        if (isTurnedOn)
-        {
-            var enabling = _enabling;
-            _enabling = new CancellationTokenSource();
-            enabling.Cancel();
-        }
-
         Action[] subscribers;
         lock (_subscribers)
         {

@@ -53,7 +53,7 @@ internal sealed class Claims(
             var claim = await making.WaitAsync(context.CancellationToken);
             var header = claim.IsOldest
                 ? claim.Header
-                : await WhileServedAsync(context, ending => WaitAsync(name, claim, lost, context, ending));
+                : await WhileServedAsync(name, context, ending => WaitAsync(name, claim, lost, context, ending));
             context.CancellationToken.ThrowIfCancellationRequested();
             return (claim, header);
         }
@@ -81,13 +81,17 @@ internal sealed class Claims(
 
     /// <summary>Waits until the caller cancels or this member can't serve the call any more.</summary>
     /// <exception cref="RpcException">
-    /// The member stops, authentication is enabled, or there is no leader and the caller requires one.
+    /// The member stops, the caller may no longer read the name's keys, or there is no leader and the caller requires
+    /// one.
     /// </exception>
-    public async Task<T> WhileServedAsync<T>(ServerCallContext context, Func<CancellationToken, Task<T>> wait)
+    public async Task<T> WhileServedAsync<T>(
+        ByteString name, ServerCallContext context, Func<CancellationToken, Task<T>> wait)
     {
-        var enabling = member.Auth.Enabling;
+        // The wait begins with a read, which checks the current permissions. The guard checks later changes.
+        var who = await WithoutStatusCode(member.Authenticator.FindAsync(context).AsTask());
+        using var guard = new ReadGuard(member.Auth, who, () => [ClaimRequests.RangeOf(name)]);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(
-            context.CancellationToken, stopping, enabling, member.LeaderlessFor(context));
+            context.CancellationToken, stopping, guard.Revoked, member.LeaderlessFor(context));
         try
         {
             return await wait(ending.Token);
@@ -95,8 +99,7 @@ internal sealed class Claims(
         catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
         {
             throw stopping.IsCancellationRequested ? EtcdErrors.Stopped.ToException()
-                : enabling.IsCancellationRequested ? Authenticator.AuthenticationRequired()
-                : EtcdErrors.NoLeader.ToException();
+                : guard.Failure ?? EtcdErrors.NoLeader.ToException();
         }
     }
 

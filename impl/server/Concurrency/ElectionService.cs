@@ -78,7 +78,7 @@ internal sealed class ElectionService(Claims claims) : Election.ElectionBase
     /// </remarks>
     public override Task Observe(
         LeaderRequest request, IServerStreamWriter<LeaderResponse> responseStream, ServerCallContext context) =>
-        claims.WhileServedAsync<bool>(context, async ending =>
+        claims.WhileServedAsync<bool>(request.Name, context, async ending =>
         {
             Api.KeyValue? last = null;
             while (true)

@@ -28,6 +28,7 @@ public sealed class WebAccessTests
         await using var server = await VigilHost.StartAsync(
             new VigilServerOptions
             {
+                InMemory = true,
                 ListenClientUrls = ["http://127.0.0.1:0"],
                 AdvertiseClientUrls = ["http://a.example:2379"],
                 Http = new HttpOptions { ListenMetricsUrls = [metrics] },

@@ -191,6 +191,7 @@ public sealed class UiFreshnessTests : IAsyncLifetime
             new VigilServerOptions
             {
                 ListenClientUrls = [url ?? _url],
+                InMemory = directory is null,
                 DataDir = directory is null ? null : Path.Combine(_folder.FullName, directory),
                 Cluster = directory is null
                     ? new ClusterOptions()
