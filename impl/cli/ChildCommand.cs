@@ -17,9 +17,12 @@ internal sealed class ChildCommand(IReadOnlyList<string> words)
     /// <summary>Runs the process until it exits.</summary>
     /// <param name="environment">Additional environment variables.</param>
     /// <param name="cancellationToken">Stops waiting, without ending the process.</param>
+    /// <param name="kill">Kills the process and its descendants.</param>
     /// <returns>The exit code, and a description of the failure with Go's text; null if it succeeded.</returns>
     public async Task<(int ExitCode, string? Failure)> RunAsync(
-        IReadOnlyDictionary<string, string> environment, CancellationToken cancellationToken)
+        IReadOnlyDictionary<string, string> environment,
+        CancellationToken cancellationToken,
+        CancellationToken kill = default)
     {
         if (FindProgram() is not { } program)
         {
@@ -36,7 +39,16 @@ internal sealed class ChildCommand(IReadOnlyList<string> words)
         {
             using var process = Process.Start(start) ?? throw new Win32Exception();
             process.StandardInput.Close();
-            await process.WaitForExitAsync(cancellationToken);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, kill);
+            try
+            {
+                await process.WaitForExitAsync(either.Token);
+            }
+            catch (OperationCanceledException) when (kill.IsCancellationRequested)
+            {
+                await KillAsync(process);
+            }
+
             return (process.ExitCode, process.ExitCode == 0 ? null : $"exit status {process.ExitCode}");
         }
         catch (Win32Exception) when (!File.Exists(program))
@@ -47,6 +59,22 @@ internal sealed class ChildCommand(IReadOnlyList<string> words)
         {
             return (ExitCodes.Error, $"fork/exec {program}: permission denied");
         }
+    }
+
+    /// <exception cref="CliException">A process belongs to another user.</exception>
+    private static async Task KillAsync(Process process)
+    {
+        try
+        {
+            process.Kill(entireProcessTree: true);
+        }
+        catch (Exception e) when (e is AggregateException or Win32Exception)
+        {
+            throw new CliException(
+                $"process {process.Id} and its children must stop, but can't be killed: {e.Message}");
+        }
+
+        await process.WaitForExitAsync();
     }
 
     private string? FindProgram() =>

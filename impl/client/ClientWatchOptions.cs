@@ -131,13 +131,13 @@ public record ClientWatchOptions
 
     /// <summary>
     /// Gets a value that indicates whether the watch switches to another server when its server has no leader or can't
-    /// serve a linearizable read.
+    /// serve a linearizable read. The default is <see langword="true"/>.
     /// </summary>
     /// <remarks>
-    /// Otherwise, a server that is partitioned from its cluster keeps the watch open but sends no events. This option
-    /// applies even if <see cref="VigilClientOptions.RequireLeader"/> is not set.
+    /// The watch checks its server with one read every 10 seconds. If the value is <see langword="false"/>, the watch
+    /// stays on a server that is partitioned from its cluster, and gets only the changes that this server has.
     /// </remarks>
-    public bool RequireLeader { get; init; }
+    public bool RequireLeader { get; init; } = true;
 
     /// <summary>Is notified of interruptions; null for no notifications.</summary>
     internal IWatchHealth? Health { get; init; }

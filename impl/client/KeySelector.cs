@@ -20,7 +20,7 @@ public readonly record struct KeySelector(ByteString Key, ByteString RangeEnd)
     public static KeySelector Exactly(ReadOnlySpan<byte> key) => new(ByteString.CopyFrom(key), ByteString.Empty);
 
     /// <summary>Selects a single key, the UTF-8 encoding of <paramref name="key"/>.</summary>
-    public static KeySelector Exactly(string key) => new(ByteString.CopyFromUtf8(key), ByteString.Empty);
+    public static KeySelector Exactly(string key) => new(StrictUtf8.Encode(key), ByteString.Empty);
 
     /// <summary>
     /// Selects every key that begins with <paramref name="prefix"/>. An empty prefix selects all keys.
@@ -32,12 +32,12 @@ public readonly record struct KeySelector(ByteString Key, ByteString RangeEnd)
     /// Selects every key that begins with the UTF-8 encoding of <paramref name="prefix"/>. An empty prefix selects all
     /// keys.
     /// </summary>
-    public static KeySelector Prefix(string prefix) => Prefix(ByteString.CopyFromUtf8(prefix).Span);
+    public static KeySelector Prefix(string prefix) => Prefix(StrictUtf8.Encode(prefix).Span);
 
     /// <summary>
     /// Selects the UTF-8 encoding of <paramref name="key"/> and all greater keys. An empty string selects all keys.
     /// </summary>
-    public static KeySelector From(string key) => key.Length == 0 ? All : new(ByteString.CopyFromUtf8(key), Zero);
+    public static KeySelector From(string key) => key.Length == 0 ? All : new(StrictUtf8.Encode(key), Zero);
 
     /// <summary>
     /// Selects the keys from <paramref name="key"/>, inclusive, to <paramref name="end"/>, exclusive.
@@ -49,7 +49,7 @@ public readonly record struct KeySelector(ByteString Key, ByteString RangeEnd)
     /// keys.
     /// </param>
     public static KeySelector Between(string key, string end) =>
-        new(ByteString.CopyFromUtf8(key), ByteString.CopyFromUtf8(end));
+        new(StrictUtf8.Encode(key), StrictUtf8.Encode(end));
 
     /// <summary>Selects the single key that is the UTF-8 encoding of <paramref name="key"/>.</summary>
     public static implicit operator KeySelector(string key) => Exactly(key);

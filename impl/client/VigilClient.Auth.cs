@@ -46,8 +46,8 @@ public sealed partial class VigilClient
         SendAsync(
             new AuthUserAddRequest
             {
-                Name = name,
-                Password = password ?? "",
+                Name = StrictUtf8.Checked(name),
+                Password = StrictUtf8.Checked(password ?? ""),
                 Options = new UserAddOptions { NoPassword = password is null },
             },
             isRead: false,
@@ -61,7 +61,11 @@ public sealed partial class VigilClient
     public Task<AuthUserChangePasswordResponse> ChangePasswordAsync(
         string name, string password, CancellationToken cancellationToken = default) =>
         SendAsync(
-            new AuthUserChangePasswordRequest { Name = name, Password = password },
+            new AuthUserChangePasswordRequest
+            {
+                Name = StrictUtf8.Checked(name),
+                Password = StrictUtf8.Checked(password),
+            },
             isRead: false,
             static (auth, request, options) => auth.UserChangePasswordAsync(request, options),
             cancellationToken);
@@ -71,7 +75,7 @@ public sealed partial class VigilClient
     /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthUserDeleteResponse> DeleteUserAsync(string name, CancellationToken cancellationToken = default) =>
         SendAsync(
-            new AuthUserDeleteRequest { Name = name },
+            new AuthUserDeleteRequest { Name = StrictUtf8.Checked(name) },
             isRead: false,
             static (auth, request, options) => auth.UserDeleteAsync(request, options),
             cancellationToken);
@@ -81,7 +85,7 @@ public sealed partial class VigilClient
     /// <param name="cancellationToken">A token that cancels the call.</param>
     public Task<AuthUserGetResponse> GetUserAsync(string name, CancellationToken cancellationToken = default) =>
         SendAsync(
-            new AuthUserGetRequest { Name = name },
+            new AuthUserGetRequest { Name = StrictUtf8.Checked(name) },
             isRead: true,
             static (auth, request, options) => auth.UserGetAsync(request, options),
             cancellationToken);
@@ -101,7 +105,7 @@ public sealed partial class VigilClient
     public Task<AuthUserGrantRoleResponse> GrantRoleAsync(
         string user, string role, CancellationToken cancellationToken = default) =>
         SendAsync(
-            new AuthUserGrantRoleRequest { User = user, Role = role },
+            new AuthUserGrantRoleRequest { User = StrictUtf8.Checked(user), Role = StrictUtf8.Checked(role) },
             isRead: false,
             static (auth, request, options) => auth.UserGrantRoleAsync(request, options),
             cancellationToken);
@@ -113,7 +117,7 @@ public sealed partial class VigilClient
     public Task<AuthUserRevokeRoleResponse> RevokeRoleAsync(
         string user, string role, CancellationToken cancellationToken = default) =>
         SendAsync(
-            new AuthUserRevokeRoleRequest { Name = user, Role = role },
+            new AuthUserRevokeRoleRequest { Name = StrictUtf8.Checked(user), Role = StrictUtf8.Checked(role) },
             isRead: false,
             static (auth, request, options) => auth.UserRevokeRoleAsync(request, options),
             cancellationToken);
@@ -123,7 +127,7 @@ public sealed partial class VigilClient
     /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthRoleAddResponse> AddRoleAsync(string role, CancellationToken cancellationToken = default) =>
         SendAsync(
-            new AuthRoleAddRequest { Name = role },
+            new AuthRoleAddRequest { Name = StrictUtf8.Checked(role) },
             isRead: false,
             static (auth, request, options) => auth.RoleAddAsync(request, options),
             cancellationToken);
@@ -133,7 +137,7 @@ public sealed partial class VigilClient
     /// <param name="cancellationToken">A token that cancels the call. The change might still be applied.</param>
     public Task<AuthRoleDeleteResponse> DeleteRoleAsync(string role, CancellationToken cancellationToken = default) =>
         SendAsync(
-            new AuthRoleDeleteRequest { Role = role },
+            new AuthRoleDeleteRequest { Role = StrictUtf8.Checked(role) },
             isRead: false,
             static (auth, request, options) => auth.RoleDeleteAsync(request, options),
             cancellationToken);
@@ -143,7 +147,7 @@ public sealed partial class VigilClient
     /// <param name="cancellationToken">A token that cancels the call.</param>
     public Task<AuthRoleGetResponse> GetRoleAsync(string role, CancellationToken cancellationToken = default) =>
         SendAsync(
-            new AuthRoleGetRequest { Role = role },
+            new AuthRoleGetRequest { Role = StrictUtf8.Checked(role) },
             isRead: true,
             static (auth, request, options) => auth.RoleGetAsync(request, options),
             cancellationToken);
@@ -168,7 +172,7 @@ public sealed partial class VigilClient
         SendAsync(
             new AuthRoleGrantPermissionRequest
             {
-                Name = role,
+                Name = StrictUtf8.Checked(role),
                 Perm = new Permission { PermType = type, Key = range.Key, RangeEnd = range.RangeEnd },
             },
             isRead: false,
@@ -182,7 +186,12 @@ public sealed partial class VigilClient
     public Task<AuthRoleRevokePermissionResponse> RevokePermissionAsync(
         string role, KeySelector range, CancellationToken cancellationToken = default) =>
         SendAsync(
-            new AuthRoleRevokePermissionRequest { Role = role, Key = range.Key, RangeEnd = range.RangeEnd },
+            new AuthRoleRevokePermissionRequest
+            {
+                Role = StrictUtf8.Checked(role),
+                Key = range.Key,
+                RangeEnd = range.RangeEnd,
+            },
             isRead: false,
             static (auth, request, options) => auth.RoleRevokePermissionAsync(request, options),
             cancellationToken);

@@ -11,7 +11,7 @@ public sealed partial class VigilClient
 {
     /// <summary>Sets the value of a key. The key and the value are encoded as UTF-8.</summary>
     public Task<PutResponse> PutAsync(string key, string value, CancellationToken cancellationToken = default) =>
-        PutAsync(ByteString.CopyFromUtf8(key), ByteString.CopyFromUtf8(value), cancellationToken);
+        PutAsync(StrictUtf8.Encode(key), StrictUtf8.Encode(value), cancellationToken);
 
     /// <summary>Sets the value of a key.</summary>
     /// <param name="key">The key. It must not be empty.</param>
@@ -30,7 +30,7 @@ public sealed partial class VigilClient
     public Task<PutResponse> PutAsync(string key, byte[] value, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(value);
-        return PutAsync(ByteString.CopyFromUtf8(key), ByteString.CopyFrom(value), cancellationToken);
+        return PutAsync(StrictUtf8.Encode(key), ByteString.CopyFrom(value), cancellationToken);
     }
 
     /// <summary>Sets the value of a key, such as a key from a response.</summary>
@@ -59,15 +59,15 @@ public sealed partial class VigilClient
     public Task<bool> CompareAndSwapAsync(
         string key, string? expectedValue, string value, CancellationToken cancellationToken = default)
     {
-        var expected = expectedValue is null ? null : ByteString.CopyFromUtf8(expectedValue);
+        var expected = expectedValue is null ? null : StrictUtf8.Encode(expectedValue);
         var condition = expected is null
             ? new Compare { Target = Compare.Types.CompareTarget.Mod, ModRevision = 0 }
             : new Compare { Target = Compare.Types.CompareTarget.Value, Value = expected };
-        condition.Key = ByteString.CopyFromUtf8(key);
+        condition.Key = StrictUtf8.Encode(key);
         var put = new PutRequest
         {
             Key = condition.Key,
-            Value = ByteString.CopyFromUtf8(value),
+            Value = StrictUtf8.Encode(value),
             IgnoreLease = expectedValue is not null,
         };
         var request = new TxnRequest { Compare = { condition }, Success = { new RequestOp { RequestPut = put } } };
@@ -76,9 +76,11 @@ public sealed partial class VigilClient
 
     /// <summary>Reads the value of a key as UTF-8 text.</summary>
     /// <returns>The value, or <see langword="null"/> if the key does not exist.</returns>
+    /// <exception cref="System.Text.DecoderFallbackException">The value is not valid UTF-8.</exception>
     public Task<string?> GetStringAsync(string key, CancellationToken cancellationToken = default) =>
         CallerContext.SelectAsync(
-            GetAsync(key, cancellationToken), static range => range.Kvs is [var kv] ? kv.Value.ToStringUtf8() : null);
+            GetAsync(key, cancellationToken),
+            range => range.Kvs is [var kv] ? StrictUtf8.DecodeValue(key, kv.Value) : null);
 
     /// <summary>Reads a single key, such as a key from a response.</summary>
     [OverloadResolutionPriority(-1)]

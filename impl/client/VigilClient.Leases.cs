@@ -81,6 +81,11 @@ public sealed partial class VigilClient
     /// The response to each renewal. The sequence ends after a response with a TTL of 0, which means that the lease has
     /// expired or was revoked.
     /// </returns>
+    /// <exception cref="Grpc.Core.RpcException">
+    /// A server rejected a renewal. Or, with the status <c>Unavailable</c>, no server has renewed the lease for its
+    /// TTL, so it may have expired. Until the first response gives the TTL, the limit is one
+    /// <see cref="VigilClientOptions.RequestTimeout"/> for each endpoint.
+    /// </exception>
     /// <exception cref="OperationCanceledException">
     /// <paramref name="cancellationToken"/> was canceled. The lease remains valid until it expires.
     /// </exception>

@@ -18,8 +18,8 @@ public sealed partial class VigilClient
     /// namespaces, even if you enumerate the watch after those calls. A watch that you never enumerate opens no stream.
     /// </para>
     /// <para>
-    /// When the stream to the server fails, the watch resumes transparently on the next server, after the last
-    /// delivered event. The client reads responses from the server only as fast as you consume them.
+    /// When the stream fails or the server has no leader, the watch resumes transparently on the next server, after the
+    /// last delivered event. The client reads responses from the server only as fast as you consume them.
     /// </para>
     /// </remarks>
     /// <param name="options">The keys to watch, the start revision and other options.</param>

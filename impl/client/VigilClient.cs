@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
 using Vigil.Client.Leases;
@@ -26,6 +25,10 @@ namespace Vigil.Client;
 /// <para>
 /// A request that times out fails with <see cref="StatusCode.DeadlineExceeded"/>. A write that times out might or might
 /// not have been applied.
+/// </para>
+/// <para>
+/// Strings are encoded as UTF-8. A string that contains a lone surrogate has no such encoding, so the call throws an
+/// <see cref="System.Text.EncoderFallbackException"/>.
 /// </para>
 /// </remarks>
 public sealed partial class VigilClient : IAsyncDisposable, IDisposable
@@ -161,7 +164,7 @@ public sealed partial class VigilClient : IAsyncDisposable, IDisposable
     public VigilClient WithNamespace(string prefix)
     {
         ArgumentException.ThrowIfNullOrEmpty(prefix);
-        var endpoints = new NamespacedEndpoints(_endpoints, ByteString.CopyFromUtf8(prefix));
+        var endpoints = new NamespacedEndpoints(_endpoints, StrictUtf8.Encode(prefix));
         return new VigilClient(endpoints, _backoff, _headers, _options, _time, _spawner, owned: [], WatchStarts);
     }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Grpc.Core;
 
 namespace Vigil.Client;
@@ -54,16 +55,18 @@ public sealed record VigilClientOptions
     public string? User { get; init; }
 
     /// <summary>Gets the user's password.</summary>
-    /// <remarks>Over <c>http</c>, the password is sent in plain text.</remarks>
+    /// <remarks>
+    /// Over <c>http</c>, the password is sent in plain text. <see cref="ToString"/> doesn't show the password.
+    /// </remarks>
     public string Password { get; init; } = "";
 
     /// <summary>
-    /// Gets a value that indicates whether a server without a leader fails requests and watches immediately instead of
-    /// letting them wait.
+    /// Gets a value that indicates whether a server without a leader fails requests immediately instead of letting them
+    /// wait.
     /// </summary>
     /// <remarks>
-    /// If the client has several endpoints, it then tries the next one. The watches of caches and recipes, such as
-    /// locks, always require a leader. This option corresponds to etcd's <c>hasleader</c> metadata.
+    /// If the client has several endpoints, it then tries the next one. For watches, see
+    /// <see cref="ClientWatchOptions.RequireLeader"/>. This option corresponds to etcd's <c>hasleader</c> metadata.
     /// </remarks>
     public bool RequireLeader { get; init; }
 
@@ -92,6 +95,14 @@ public sealed record VigilClientOptions
     /// <remarks>The limit works in the same way as <see cref="SharedEventsMax"/>.</remarks>
     public long SharedBytesMax { get; init; } = 4 * 1024 * 1024;
 
+    /// <summary>Returns the options as text, without the password.</summary>
+    public override string ToString()
+    {
+        var text = new StringBuilder($"{nameof(VigilClientOptions)} {{ ");
+        (this with { Password = string.IsNullOrEmpty(Password) ? "" : "***" }).PrintMembers(text);
+        return text.Append(" }").ToString();
+    }
+
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range; the exception names it.</exception>
     internal void Check()
     {
@@ -106,6 +117,7 @@ public sealed record VigilClientOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(FragmentedBytesMax, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(SharedEventsMax, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(SharedBytesMax, 1);
+        StrictUtf8.Checked($"{User}:{Password}");
     }
 
     /// <summary>Tells the simulation of a watch's read, to which <see cref="AttemptsMax"/> does not apply.</summary>

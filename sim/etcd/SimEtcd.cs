@@ -119,8 +119,8 @@ public sealed class SimEtcd
         {
             World.Log(
                 client.Name,
-                $"keeps watching {_servers.Isolated}, which has no leader. Set RequireLeader, or send the metadata "
-                + "hasleader, to get an error instead");
+                $"keeps watching {_servers.Isolated}, which has no leader. Send the metadata hasleader with the "
+                + "watch to get an error instead");
         }
     });
 

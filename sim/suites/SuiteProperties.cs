@@ -47,7 +47,7 @@ internal static class SuiteProperties
         [RetentionTest.Bounded] = "With retention, an embedded store's history and disk use stay bounded.",
         [VigilCluster.Progress] = "Without faults, no call fails or hangs, and no caller waits for a free resource.",
         ["Current"] = "A cache catches up with the store.",
-        ["ExactlyOnce"] = "Every item of a queue is taken once.",
+        ["ExactlyOnce"] = "Every item of a queue stays until it is processed, and is removed once.",
         ["Exclusive"] = "A lock, an election or a semaphore never has more owners than allowed.",
         ["Fenced"] = "Each new owner has a higher fencing token.",
         ["FirstInFirstOut"] = "The oldest item of a queue is taken first.",

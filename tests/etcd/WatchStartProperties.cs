@@ -72,7 +72,6 @@ public sealed class WatchStartProperties
                 FromLastRevision = Chance("from last"),
                 CursorStore = Chance("saves") ? new MemoryCursorStore() : null,
                 CursorName = "app",
-                RequireLeader = true,
 
                 // A caller that is waiting for the confirmation orders its own calls.
                 CreatedNotify = Chance("confirms") && writesBeforeReading > 0,

@@ -1,10 +1,8 @@
 using System.CommandLine;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Cli.Go;
 using Vigil.Cli.Output;
 using Vigil.Client;
-using Vigil.Seams;
 
 namespace Vigil.Cli.Commands;
 
@@ -31,7 +29,7 @@ internal static class LeaseKeepAliveCommand
             {
                 await (parsed.GetValue(once)
                     ? OnceAsync(client, id, printer, interrupts.Token)
-                    : AlwaysAsync(client, id, FirstWait(parsed, flags), printer, terminal, interrupts.Token));
+                    : AlwaysAsync(client, id, printer, terminal, interrupts.Token));
             }
             catch (OperationCanceledException) when (interrupts.Token.IsCancellationRequested)
             {
@@ -67,49 +65,23 @@ internal static class LeaseKeepAliveCommand
         printer.LeaseKeepAlive(renewal);
     }
 
-    /// <summary>The time-out of the first response, before the lease's TTL is known; the same as in etcdctl.</summary>
-    private static TimeSpan FirstWait(ParseResult parsed, ClientFlags flags) =>
-        flags.DialTimeout(parsed) + TimeSpan.FromSeconds(1);
-
     /// <summary>Renews the lease until it has ended, or no server has answered for as long as its TTL.</summary>
     private static async Task AlwaysAsync(
-        VigilClient client,
-        long id,
-        TimeSpan firstWait,
-        IPrinter printer,
-        Terminal terminal,
-        CancellationToken cancellationToken)
+        VigilClient client, long id, IPrinter printer, Terminal terminal, CancellationToken cancellationToken)
     {
-        using var isOver = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await using var renewals = client.KeepLeaseAliveAsync(id, isOver.Token)
-            .GetAsyncEnumerator(CancellationToken.None);
-        var left = firstWait;
-        while (await NextAsync(renewals, left, isOver, terminal) is { TTL: > 0 } renewal)
-        {
-            printer.LeaseKeepAlive(renewal);
-            await terminal.Out.FlushAsync(cancellationToken);
-            left = TimeSpan.FromSeconds(renewal.TTL);
-        }
-    }
-
-    /// <returns>The next response; null if there was none within the remaining time or there will be no more.</returns>
-    private static async Task<LeaseKeepAliveResponse?> NextAsync(
-        IAsyncEnumerator<LeaseKeepAliveResponse> renewals,
-        TimeSpan left,
-        CancellationTokenSource isOver,
-        Terminal terminal)
-    {
-        using var term = LongTimers.CancelAfter(left, TimeProvider.System);
-        await using var end = term.Token.Register(isOver.Cancel);
         try
         {
-            return await renewals.MoveNextAsync() ? renewals.Current : null;
+            var renewals = client.KeepLeaseAliveAsync(id, cancellationToken);
+            await foreach (var renewal in renewals.TakeWhile(static renewal => renewal.TTL > 0))
+            {
+                printer.LeaseKeepAlive(renewal);
+                await terminal.Out.FlushAsync(cancellationToken);
+            }
         }
-        catch (OperationCanceledException) when (term.IsCancellationRequested)
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable)
         {
-            await terminal.Error.WriteLineAsync(
-                $"Warning: no server has responded for {GoDuration.Format(left)}, so the lease may have expired");
-            return null;
+            // As in etcdctl, the command then ends as if the lease had expired.
+            await terminal.Error.WriteLineAsync($"Warning: {e.Status.Detail}");
         }
     }
 }

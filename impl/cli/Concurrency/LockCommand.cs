@@ -17,8 +17,9 @@ internal static class LockCommand
         };
         var command = new Command("lock", Examples.Append(
             "Acquires a named lock. Prints the lock's key, and holds the lock until Ctrl+C. If you give a command,"
-            + " vigil runs it while holding the lock, and exits with the command's exit code.\nThe command gets the"
-            + " environment variables ETCD_LOCK_KEY and ETCD_LOCK_REV. ETCD_LOCK_REV increases with each holder",
+            + " vigil runs it while holding the lock, and exits with the command's exit code. If the lock is lost,"
+            + " vigil kills the command and its child processes, and exits with 1.\nThe command gets the environment"
+            + " variables ETCD_LOCK_KEY and ETCD_LOCK_REV. ETCD_LOCK_REV increases with each holder",
             "vigil lock report",
             "vigil lock report --ttl 30 -- sh -c 'make report && echo done'"));
         arguments.AddTo(command);
@@ -53,25 +54,26 @@ internal static class LockCommand
                 await using var held = await mutex.LockAsync(interrupts.Token);
                 return child is null
                     ? await key.HoldAsync(held, printer, terminal, interrupts.Token)
-                    : await interrupts.OutlastAsync(() => RunAsync(held, child, terminal));
+                    : await interrupts.OutlastAsync(() => RunAsync(held, child));
             });
         });
         return command;
     }
 
     /// <remarks>Ctrl+C also reaches the child process, and the lock is held until that has exited.</remarks>
-    private static async Task<int> RunAsync(LockHandle held, ChildCommand child, Terminal terminal)
+    private static async Task<int> RunAsync(LockHandle held, ChildCommand child)
     {
         var environment = new Dictionary<string, string>(StringComparer.Ordinal)
         {
             ["ETCD_LOCK_KEY"] = held.Key.ToStringUtf8(),
             ["ETCD_LOCK_REV"] = $"{held.Fence}",
         };
-        var (exitCode, failure) = await child.RunAsync(environment, CancellationToken.None);
+        var (exitCode, failure) = await child.RunAsync(environment, CancellationToken.None, kill: held.Lost);
         if (held.IsLost)
         {
-            await terminal.Error.WriteLineAsync(
-                "Warning: the lock was lost while the command ran, and others may have held it");
+            throw new CliException(
+                "the lock was lost while the command ran, because its session expired or its key was deleted; the"
+                + " command is stopped, and its work may be incomplete");
         }
 
         return failure is null ? ExitCodes.Success : throw new CliException(failure, exitCode);

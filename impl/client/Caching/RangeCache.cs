@@ -41,6 +41,9 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
     private readonly List<Waiter> _waiters = [];
     private RangeView _current = new(revision: 0, Nothing);
     private Exception? _failure;
+
+    /// <summary>Whether the updates ended before the cache was disposed.</summary>
+    private bool _hasFailed;
     private Task _following = Task.CompletedTask;
 
     private RangeCache(VigilClient client, KeySelector range)
@@ -52,19 +55,22 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
             SnapshotFirst = true,
             Resync = true,
             ProgressNotify = true,
-            RequireLeader = true,
             Health = this,
         };
         _watch = client.Watch(options, _ending.Token);
     }
 
     /// <summary>Gets the most recent state that the cache has received.</summary>
+    /// <exception cref="InvalidOperationException">
+    /// The cache has permanently stopped updating. The inner exception gives the reason.
+    /// </exception>
     public RangeView Current
     {
         get
         {
             lock (_gate)
             {
+                ThrowIfFailed();
                 return _current;
             }
         }
@@ -76,7 +82,7 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
     /// <remarks>
     /// A <see cref="TimeoutException"/> means that no member with a leader has been reachable for 10 seconds. The cache
     /// keeps retrying, and clears the failure when it reconnects. Any other failure, such as a revoked permission, is
-    /// permanent.
+    /// permanent, and <see cref="Current"/> and <see cref="WaitForAsync"/> then throw.
     /// </remarks>
     public Exception? Failure
     {
@@ -187,7 +193,7 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
         }
         catch (Exception failure)
         {
-            // Readers see the failure in the property; waiters get an exception.
+            // Readers and waiters get the failure as an inner exception.
             End(failure);
         }
     }
@@ -259,6 +265,7 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
         lock (_gate)
         {
             _failure = failure;
+            _hasFailed = !_ending.IsCancellationRequested;
             waiting = [.. _waiters];
             _waiters.Clear();
         }
@@ -271,6 +278,7 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
         var waiter = new Waiter(revision);
         lock (_gate)
         {
+            ThrowIfFailed();
             if (Includes(revision))
             {
                 return _current;
@@ -317,6 +325,15 @@ public sealed class RangeCache : IAsyncDisposable, IWatchHealth
     /// </remarks>
     private async Task PauseAsync(int times, CancellationToken cancellationToken) =>
         await _client.PauseAsync(times, cancellationToken);
+
+    /// <summary>Requires the lock.</summary>
+    private void ThrowIfFailed()
+    {
+        if (_hasFailed && _failure is not null)
+        {
+            throw Ended(_failure);
+        }
+    }
 
     private static InvalidOperationException Ended(Exception failure) => new(
         $"The cache is no longer updated: {failure.Message} Fix the cause, and open a new cache.", failure);

@@ -28,7 +28,7 @@ public sealed class RangeView
 
     /// <summary>Finds the key-value pair whose key is the UTF-8 encoding of <paramref name="key"/>.</summary>
     /// <returns>The key-value pair, or <see langword="null"/> if the view does not contain the key.</returns>
-    public KeyValue? Find(string key) => Find(ByteString.CopyFromUtf8(key));
+    public KeyValue? Find(string key) => Find(StrictUtf8.Encode(key));
 
     /// <summary>Finds the key-value pair that has the specified key.</summary>
     /// <returns>The key-value pair, or <see langword="null"/> if the view does not contain the key.</returns>

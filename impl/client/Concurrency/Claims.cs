@@ -15,25 +15,25 @@ namespace Vigil.Client.Concurrency;
 /// <param name="prefix">The prefix of the claims' keys.</param>
 /// <param name="rivals">The claims that have precedence if they are older; may be a part of the queue.</param>
 /// <param name="places">How many claims may own a place at once; at least 1.</param>
-internal sealed class Claims(Session session, ByteString prefix, KeySelector rivals, int places)
+internal sealed class Claims(Session session, ByteString prefix, Rivals rivals, int places)
 {
     /// <summary>Acquires a place, and waits for one if necessary.</summary>
     /// <param name="value">The value of the claim's key.</param>
-    /// <param name="toHandle">Converts the handle to the caller's type.</param>
+    /// <param name="toHandle">Creates the caller's handle from the claim's key and its creation revision.</param>
     /// <param name="cancellationToken">Cancels the wait and withdraws the claim.</param>
     public Task<T> OwnAsync<T>(
-        ByteString value, Func<LockHandle, T> toHandle, CancellationToken cancellationToken)
+        ByteString value, Func<ByteString, long, T> toHandle, CancellationToken cancellationToken)
         where T : LockHandle => session.WhileOpenAsync(
-            async token => toHandle(await ClaimAsync(value, waits: true, token) ?? throw session.LostBy(cause: null)),
+            async token => await ClaimAsync(value, toHandle, waits: true, token) ?? throw session.LostBy(cause: null),
             cancellationToken);
 
     /// <inheritdoc cref="OwnAsync{T}"/>
     public Task<LockHandle> OwnAsync(CancellationToken cancellationToken) =>
-        OwnAsync(ByteString.Empty, static handle => handle, cancellationToken);
+        OwnAsync(ByteString.Empty, ToHandle, cancellationToken);
 
     /// <summary>Acquires a place if one is free; otherwise returns null.</summary>
     public Task<LockHandle?> TryOwnAsync(CancellationToken cancellationToken) =>
-        session.WhileOpenAsync(token => ClaimAsync(ByteString.Empty, waits: false, token), cancellationToken);
+        session.WhileOpenAsync(token => ClaimAsync(ByteString.Empty, ToHandle, waits: false, token), cancellationToken);
 
     /// <summary>Withdraws a claim; completes once it is certainly gone.</summary>
     public static async Task ReleaseAsync(Session session, ByteString key, long fence)
@@ -49,11 +49,14 @@ internal sealed class Claims(Session session, ByteString prefix, KeySelector riv
         }
     }
 
-    private async Task<LockHandle?> ClaimAsync(ByteString value, bool waits, CancellationToken cancellationToken)
+    private LockHandle ToHandle(ByteString key, long fence) => new(session, key, fence);
+
+    private async Task<T?> ClaimAsync<T>(
+        ByteString value, Func<ByteString, long, T> toHandle, bool waits, CancellationToken cancellationToken)
+        where T : LockHandle
     {
-        var key = ByteString.CopyFrom([.. prefix.Span, .. ByteString.CopyFromUtf8(session.NewName()).Span]);
-        var others = Keys.ByAge(rivals, newestFirst: true, limit: places + 1);
-        others.KeysOnly = true;
+        var key = ByteString.CopyFrom([.. prefix.Span, .. StrictUtf8.Encode(session.NewName()).Span]);
+        var others = Keys.ByAge(rivals.Range, newestFirst: true, limit: places + 1L);
 
         // Not canceled with the caller: only the outcome tells whether there is a claim to withdraw.
         var made = await session.CommitToEndAsync(new TxnRequest
@@ -62,11 +65,12 @@ internal sealed class Claims(Session session, ByteString prefix, KeySelector riv
         });
         try
         {
-            var isFree = made.Responses?[1].ResponseRange.Kvs.Count(kv => !kv.Key.Equals(key)) < places;
+            var isFree = made.Responses?[1].ResponseRange is { More: false } all
+                && rivals.In(all).Count(kv => !kv.Key.Equals(key)) < places;
             if (isFree || await TurnAsync(key, made.Revision, waits, cancellationToken))
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                return LockHandle.Of(session, key, made.Revision);
+                return toHandle(key, made.Revision);
             }
 
             await ReleaseAsync(session, key, made.Revision);
@@ -83,25 +87,10 @@ internal sealed class Claims(Session session, ByteString prefix, KeySelector riv
     /// <returns>False if the places are taken and the caller does not wait.</returns>
     private async Task<bool> TurnAsync(ByteString key, long fence, bool waits, CancellationToken cancellationToken)
     {
-        var older = Keys.ByAge(rivals, newestFirst: true, limit: places);
-        older.MaxCreateRevision = fence - 1;
-        older.KeysOnly = true;
-
-        // A single transaction checks that the claim still exists, and finds the older ones.
-        var look = new TxnRequest
-        {
-            Compare = { Keys.IsAsMade(key, fence) },
-            Success = { new RequestOp { RequestRange = older } },
-        };
         while (true)
         {
-            var found = await session.Client.RetryForever.TxnAsync(look, cancellationToken);
-            if (!found.Succeeded)
-            {
-                throw session.LostBy(cause: null);
-            }
-
-            var before = found.Responses[0].ResponseRange.Kvs;
+            var (before, header) = await rivals.FindAsync(
+                places, newestFirst: true, older => ReadOlderAsync(key, fence, older, cancellationToken));
             if (before.Count < places)
             {
                 return true;
@@ -114,9 +103,25 @@ internal sealed class Claims(Session session, ByteString prefix, KeySelector riv
 
             // With one place, watch only the claim directly before this one, so that each release wakes a single
             // waiter.
-            var watched = places == 1 ? new KeySelector(before[0].Key, ByteString.Empty) : rivals;
+            var watched = places == 1 ? new KeySelector(before[0].Key, ByteString.Empty) : rivals.Range;
             var ends = ClientWatchOptions.For(watched) with { NoPut = true };
-            await Keys.ChangeAsync(session, ends, found.Header, cancellationToken);
+            await Keys.ChangeAsync(session, ends, header, cancellationToken);
         }
+    }
+
+    /// <summary>Checks that a claim still exists, and reads the older keys in the same transaction.</summary>
+    private async Task<RangeResponse> ReadOlderAsync(
+        ByteString key, long fence, RangeRequest older, CancellationToken cancellationToken)
+    {
+        older.MaxCreateRevision = fence - 1;
+        var look = new TxnRequest
+        {
+            Compare = { Keys.IsAsMade(key, fence) },
+            Success = { new RequestOp { RequestRange = older } },
+        };
+        var found = await session.Client.RetryForever.TxnAsync(look, cancellationToken);
+        return found.Succeeded
+            ? new RangeResponse(found.Responses[0].ResponseRange) { Header = found.Header }
+            : throw session.LostKey(key);
     }
 }

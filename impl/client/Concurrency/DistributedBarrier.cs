@@ -14,7 +14,7 @@ namespace Vigil.Client.Concurrency;
 /// <param name="name">The key of the barrier. All participants must use the same name.</param>
 public sealed class DistributedBarrier(Session session, string name)
 {
-    private readonly ByteString _key = ByteString.CopyFromUtf8(name);
+    private readonly ByteString _key = StrictUtf8.Encode(name);
 
     /// <summary>Closes the barrier, so that callers of <see cref="WaitAsync"/> wait until it is opened.</summary>
     /// <remarks>This method corresponds to etcd's <c>Hold</c>.</remarks>

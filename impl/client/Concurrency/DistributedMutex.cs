@@ -15,14 +15,13 @@ namespace Vigil.Client.Concurrency;
 /// </param>
 public sealed class DistributedMutex(Session session, ByteString name)
 {
-    private readonly Claims _claims = new(
-        session, Keys.Below(name), KeySelector.Prefix(Keys.Below(name).Span), places: 1);
+    private readonly Claims _claims = new(session, Keys.Below(name), new Rivals(Keys.Below(name)), places: 1);
 
     /// <summary>Initializes a new instance of the <see cref="DistributedMutex"/> class with a string name.</summary>
     /// <param name="session">The session that holds the lock. The lock is released when the session ends.</param>
     /// <param name="name">The name of the lock, which is encoded as UTF-8.</param>
     public DistributedMutex(Session session, string name)
-        : this(session, ByteString.CopyFromUtf8(name))
+        : this(session, StrictUtf8.Encode(name))
     {
     }
 

@@ -7,12 +7,11 @@ namespace Vigil.Client.Concurrency;
 /// <summary>Represents a distributed first-in, first-out queue.</summary>
 /// <remarks>
 /// <para>
-/// Each item is enqueued and dequeued exactly once, even if responses are lost. Items stay in the queue after the
-/// session ends. This class is thread-safe.
+/// Each item is enqueued exactly once, even if responses are lost. It stays in the queue until a consumer has processed
+/// it. This class is thread-safe.
 /// </para>
 /// <para>
-/// If a consumer crashes, the item that it dequeued is lost. If the work must survive a crash, record it elsewhere
-/// until it is complete.
+/// If a consumer fails or crashes, its item is delivered again, even if the consumer has done part or all of the work.
 /// </para>
 /// </remarks>
 /// <param name="session">The session that commits each change exactly once.</param>
@@ -21,7 +20,7 @@ namespace Vigil.Client.Concurrency;
 /// </param>
 public sealed class DistributedQueue(Session session, string name)
 {
-    private readonly KeySelector _items = KeySelector.Prefix(name + "/");
+    private readonly QueueKeys _keys = new(name);
 
     /// <summary>Adds an item to the end of the queue.</summary>
     /// <param name="item">The item, which can contain any bytes.</param>
@@ -33,56 +32,127 @@ public sealed class DistributedQueue(Session session, string name)
     /// <exception cref="Grpc.Core.RpcException">The server rejected the request.</exception>
     public Task<long> EnqueueAsync(ReadOnlyMemory<byte> item, CancellationToken cancellationToken)
     {
-        var key = ByteString.CopyFromUtf8($"{name}/{session.NewName()}");
+        var key = _keys.NewItem(session);
         var txn = new TxnRequest { Success = { Keys.Put(key, ByteString.CopyFrom(item.Span), lease: 0) } };
         return session.ToEndAsync(async _ => (await session.CommitToEndAsync(txn)).Revision, cancellationToken);
     }
 
-    /// <summary>Removes and returns the oldest item. If the queue is empty, the method waits for an item.</summary>
+    /// <summary>
+    /// Passes the oldest item that no consumer holds to a function, and removes the item when the function succeeds. If
+    /// there is no such item, the method waits for one.
+    /// </summary>
+    /// <remarks>
+    /// The session holds the item while the function runs. If the function throws, the item keeps its place in the
+    /// queue, and this method throws the same exception. The item also keeps its place if the session ends.
+    /// </remarks>
+    /// <param name="process">
+    /// The function that processes the item. Its token is canceled with <paramref name="cancellationToken"/>, and when
+    /// the hold on the item is lost.
+    /// </param>
     /// <param name="cancellationToken">
-    /// A token that cancels the wait while the queue is empty. After the removal of an item has begun, the call
-    /// completes only when the outcome is known.
+    /// A token that cancels the wait and the function. It doesn't cancel the removal of a processed item.
     /// </param>
     /// <exception cref="SessionLostException">
-    /// The session has ended. An item might have been removed and lost.
+    /// The session has ended, or the hold on the item was deleted. The item might be delivered again.
     /// </exception>
     /// <exception cref="Grpc.Core.RpcException">The server rejected the request.</exception>
-    public Task<ReadOnlyMemory<byte>> DequeueAsync(CancellationToken cancellationToken)
+    public Task ProcessNextAsync(Func<QueueItem, CancellationToken, Task> process, CancellationToken cancellationToken)
     {
+        ArgumentNullException.ThrowIfNull(process);
         using (CallerContext.Leave())
         {
-            return TakeAsync(cancellationToken);
+            return ProcessAsync(process, cancellationToken);
         }
     }
 
-    private async Task<ReadOnlyMemory<byte>> TakeAsync(CancellationToken cancellationToken)
+    private async Task ProcessAsync(
+        Func<QueueItem, CancellationToken, Task> process, CancellationToken cancellationToken)
+    {
+        await using var hold = await session.WhileOpenAsync(TakeAsync, cancellationToken);
+        using (var either = CancellationTokenSource.CreateLinkedTokenSource(hold.Lost, cancellationToken))
+        {
+            try
+            {
+                await process(new QueueItem(hold.Item.Value.Memory, hold.Item.CreateRevision), either.Token);
+            }
+            catch (OperationCanceledException e) when (either.IsCancellationRequested)
+            {
+                Requests.ThrowIfCanceled(e, cancellationToken);
+                throw session.LostKey(hold.Key);
+            }
+        }
+
+        var remove = new TxnRequest
+        {
+            Compare = { hold.IsOwner },
+            Success = { Keys.Delete(hold.Item.Key), Keys.Delete(hold.Key) },
+        };
+        if (!(await session.WhileOpenAsync(_ => session.CommitToEndAsync(remove), CancellationToken.None)).Succeeded)
+        {
+            throw session.LostKey(hold.Key);
+        }
+    }
+
+    private async Task<Hold> TakeAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
-            var oldest = await session.WhileOpenAsync(FindAsync, cancellationToken);
-            var take = new TxnRequest { Success = { Keys.Delete(oldest.Key) } };
+            var oldest = await FindAsync(cancellationToken);
+            var key = _keys.HoldOf(oldest.Key);
+            var take = new TxnRequest { Success = { Keys.Put(key, ByteString.Empty, session.LeaseId) } };
             take.Compare.Add(Keys.IsAsMade(oldest.Key, oldest.CreateRevision));
+            take.Compare.Add(Keys.IsAsMade(key, createRevision: 0));
 
-            if ((await session.CommitAsync(take, CancellationToken.None)).Succeeded)
+            // Not canceled with the caller: only the outcome tells whether there is a hold to release.
+            if (await session.CommitToEndAsync(take) is { Succeeded: true } taken)
             {
-                return oldest.Value.Memory;
+                return new Hold(session, key, taken.Revision, oldest);
             }
         }
     }
 
+    /// <summary>Waits for an item that no consumer holds, and returns the oldest.</summary>
     private async Task<KeyValue> FindAsync(CancellationToken cancellationToken)
     {
+        var client = session.Client.RetryForever;
+        var holds = new RangeRequest { Key = _keys.Holds.Key, RangeEnd = _keys.Holds.RangeEnd, KeysOnly = true };
+        long limit = ClaimKeys.LimitGrowth;
         while (true)
         {
-            var found = await session.Client.RetryForever.GetAsync(
-                Keys.ByAge(_items, newestFirst: false, limit: 1), cancellationToken);
-            if (found.Kvs is [var oldest, ..])
+            var items = Keys.ByAge(_keys.Items, newestFirst: false, limit);
+            items.KeysOnly = true;
+            var look = new TxnRequest
             {
-                return oldest;
+                Success = { new RequestOp { RequestRange = holds }, new RequestOp { RequestRange = items } },
+            };
+            var found = await client.TxnAsync(look, cancellationToken);
+            var held = found.Responses[0].ResponseRange.Kvs.Select(static kv => kv.Key).ToHashSet();
+            var listed = found.Responses[1].ResponseRange;
+            foreach (var key in listed.Kvs.Select(static kv => kv.Key).Where(_keys.IsItem))
+            {
+                // A key with a lease is a claim to a lock that has the queue's name.
+                if (!held.Contains(_keys.HoldOf(key))
+                    && (await client.GetAsync(new RangeRequest { Key = key }, cancellationToken)).Kvs
+                        is [{ Lease: 0 } item])
+                {
+                    return item;
+                }
             }
 
-            var arrivals = ClientWatchOptions.For(_items) with { NoDelete = true };
-            await Keys.ChangeAsync(session, arrivals, found.Header, cancellationToken);
+            if (listed.More)
+            {
+                limit *= ClaimKeys.LimitGrowth;
+                continue;
+            }
+
+            await Keys.ChangeAsync(session, ClientWatchOptions.For(_keys.All), found.Header, cancellationToken);
         }
+    }
+
+    /// <summary>A lock on an item. Releasing it makes the item available again.</summary>
+    private sealed class Hold(Session session, ByteString key, long fence, KeyValue item)
+        : LockHandle(session, key, fence)
+    {
+        public KeyValue Item => item;
     }
 }

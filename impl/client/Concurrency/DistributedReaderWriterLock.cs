@@ -14,13 +14,12 @@ namespace Vigil.Client.Concurrency;
 /// </param>
 public sealed class DistributedReaderWriterLock(Session session, string name)
 {
-    private readonly Claims _readers = new(
-        session, ByteString.CopyFromUtf8($"{name}/read/"), KeySelector.Prefix($"{name}/write/"), places: 1);
+    private readonly Claims _readers = new(session, Reads(name), new Rivals(Writes(name)), places: 1);
 
     private readonly Claims _writers = new(
         session,
-        ByteString.CopyFromUtf8($"{name}/write/"),
-        KeySelector.Prefix($"{name}/"),
+        Writes(name),
+        new Rivals(KeySelector.Prefix($"{name}/"), Reads(name), Writes(name)),
         places: 1);
 
     /// <summary>Acquires the lock for reading. Other readers can hold the lock at the same time.</summary>
@@ -32,4 +31,8 @@ public sealed class DistributedReaderWriterLock(Session session, string name)
     /// <summary>Acquires the lock exclusively, for writing.</summary>
     /// <inheritdoc cref="ReadLockAsync"/>
     public Task<LockHandle> WriteLockAsync(CancellationToken cancellationToken) => _writers.OwnAsync(cancellationToken);
+
+    private static ByteString Reads(string name) => StrictUtf8.Encode($"{name}/read/");
+
+    private static ByteString Writes(string name) => StrictUtf8.Encode($"{name}/write/");
 }

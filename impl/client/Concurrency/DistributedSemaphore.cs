@@ -1,5 +1,3 @@
-using Google.Protobuf;
-
 namespace Vigil.Client.Concurrency;
 
 /// <summary>
@@ -31,8 +29,8 @@ public sealed class DistributedSemaphore
         ArgumentOutOfRangeException.ThrowIfLessThan(places, 1);
         _claims = new Claims(
             session,
-            ByteString.CopyFromUtf8(name + "/"),
-            KeySelector.Prefix(name + "/"),
+            StrictUtf8.Encode(name + "/"),
+            new Rivals(StrictUtf8.Encode(name + "/")),
             places);
     }
 

@@ -36,7 +36,7 @@ internal sealed class Journal(Session session, string prefix)
         }
 
         // The page of a rejected commit is not reused: an earlier attempt may still be in flight.
-        page ??= new Page(ByteString.CopyFromUtf8(prefix + session.NewName()));
+        page ??= new Page(StrictUtf8.Encode(prefix + session.NewName()));
         var answer = await session.Client.RetryForever.TxnAsync(Bind(request, page), session.Closed);
         session.Committed(answer.Header.Revision);
 

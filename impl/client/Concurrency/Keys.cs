@@ -24,7 +24,7 @@ internal static class Keys
         new() { RequestDeleteRange = new DeleteRangeRequest { Key = key } };
 
     /// <summary>Reads the keys of a range in the order of their creation.</summary>
-    public static RangeRequest ByAge(KeySelector range, bool newestFirst, int limit) => new()
+    public static RangeRequest ByAge(KeySelector range, bool newestFirst, long limit) => new()
     {
         Key = range.Key,
         RangeEnd = range.RangeEnd,
@@ -35,7 +35,7 @@ internal static class Keys
 
     /// <summary>The options of a recipe's watch, which continues after a read.</summary>
     public static ClientWatchOptions After(ResponseHeader read, ClientWatchOptions options) =>
-        options with { StartRevision = read.Revision + 1, Origin = StoreMark.Of(read), RequireLeader = true };
+        options with { StartRevision = read.Revision + 1, Origin = StoreMark.Of(read) };
 
     /// <summary>Waits for a change to a range of keys.</summary>
     /// <param name="session">The session whose client watches; it is lost if the store is reset.</param>

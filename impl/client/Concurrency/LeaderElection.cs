@@ -19,15 +19,14 @@ namespace Vigil.Client.Concurrency;
 /// </param>
 public sealed class LeaderElection(Session session, ByteString name)
 {
-    private readonly KeySelector _candidates = KeySelector.Prefix(Keys.Below(name).Span);
-    private readonly Claims _claims = new(
-        session, Keys.Below(name), KeySelector.Prefix(Keys.Below(name).Span), places: 1);
+    private readonly Rivals _candidates = new(Keys.Below(name));
+    private readonly Claims _claims = new(session, Keys.Below(name), new Rivals(Keys.Below(name)), places: 1);
 
     /// <summary>Initializes a new instance of the <see cref="LeaderElection"/> class with a string name.</summary>
     /// <param name="session">The session that holds the leadership. The leader resigns when the session ends.</param>
     /// <param name="name">The name of the election, which is encoded as UTF-8.</param>
     public LeaderElection(Session session, string name)
-        : this(session, ByteString.CopyFromUtf8(name))
+        : this(session, StrictUtf8.Encode(name))
     {
     }
 
@@ -38,11 +37,11 @@ public sealed class LeaderElection(Session session, ByteString name)
     /// <exception cref="SessionLostException">The session ended before the candidate was elected.</exception>
     /// <exception cref="Grpc.Core.RpcException">The server rejected the request.</exception>
     public Task<Leadership> CampaignAsync(string value, CancellationToken cancellationToken) =>
-        CampaignAsync(ByteString.CopyFromUtf8(value), cancellationToken);
+        CampaignAsync(StrictUtf8.Encode(value), cancellationToken);
 
     /// <inheritdoc cref="CampaignAsync(string, CancellationToken)"/>
     public Task<Leadership> CampaignAsync(ByteString value, CancellationToken cancellationToken) =>
-        _claims.OwnAsync(value, held => new Leadership(session, held), cancellationToken);
+        _claims.OwnAsync(value, (key, fence) => new Leadership(session, key, fence), cancellationToken);
 
     /// <summary>
     /// Gets the key-value pair of the current leader, which holds the value that the leader published.
@@ -50,7 +49,7 @@ public sealed class LeaderElection(Session session, ByteString name)
     /// <returns>The leader's key-value pair, or <see langword="null"/> if there is no leader.</returns>
     /// <exception cref="SessionLostException">The session has ended.</exception>
     public Task<KeyValue?> LeaderAsync(CancellationToken cancellationToken) =>
-        session.WhileOpenAsync(async token => (await OldestAsync(token)).Kvs.FirstOrDefault(), cancellationToken);
+        session.WhileOpenAsync(async token => (await OldestAsync(token)).Claims.FirstOrDefault(), cancellationToken);
 
     /// <summary>
     /// Observes the values that leaders publish, in order, beginning with the value of the current leader.
@@ -69,9 +68,9 @@ public sealed class LeaderElection(Session session, ByteString name)
     public IAsyncEnumerable<KeyValue> ObserveAsync(CancellationToken cancellationToken) =>
         new CallerStream<KeyValue>(FollowWhileReachableAsync, cancellationToken);
 
-    private Task<RangeResponse> OldestAsync(CancellationToken cancellationToken) =>
-        session.Client.RetryForever.GetAsync(
-            Keys.ByAge(_candidates, newestFirst: false, limit: 1), cancellationToken);
+    private Task<(List<KeyValue> Claims, ResponseHeader Header)> OldestAsync(CancellationToken cancellationToken) =>
+        _candidates.FindAsync(
+            count: 1, newestFirst: false, oldest => session.Client.RetryForever.GetAsync(oldest, cancellationToken));
 
     /// <summary>An observation holds nothing, so it outlives its session for as long as it receives changes.</summary>
     private async IAsyncEnumerable<KeyValue> FollowWhileReachableAsync(
@@ -133,9 +132,9 @@ public sealed class LeaderElection(Session session, ByteString name)
             outage.Interrupted(cause: null);
             var oldest = await OldestAsync(cancellationToken);
             outage.Connected();
-            if (oldest.Kvs is not [var leader, ..])
+            if (oldest.Claims is not [var leader, ..])
             {
-                var candidates = ClientWatchOptions.For(_candidates) with { Health = outage };
+                var candidates = ClientWatchOptions.For(_candidates.Range) with { Health = outage };
                 await Keys.ChangeAsync(session, candidates, oldest.Header, cancellationToken);
                 continue;
             }

@@ -4,13 +4,13 @@ using Vigil.Api;
 namespace Vigil.Client.Concurrency;
 
 /// <summary>
-/// Represents the leadership of an election, which lasts until this object is disposed or the session ends.
+/// Represents the leadership of an election, which lasts until this object is disposed or the leadership is lost.
 /// </summary>
 /// <remarks>This class is thread-safe.</remarks>
 public sealed class Leadership : LockHandle
 {
-    internal Leadership(Session session, LockHandle held)
-        : base(session, held.Key, held.Fence)
+    internal Leadership(Session session, ByteString key, long fence)
+        : base(session, key, fence)
     {
     }
 
@@ -26,9 +26,9 @@ public sealed class Leadership : LockHandle
                 var said = await Session.CommitToEndAsync(new TxnRequest
                 {
                     Compare = { IsOwner },
-                    Success = { Keys.Put(Key, ByteString.CopyFromUtf8(value), Session.LeaseId) },
+                    Success = { Keys.Put(Key, StrictUtf8.Encode(value), Session.LeaseId) },
                 });
-                return said.Succeeded ? said : throw Session.LostBy(cause: null);
+                return said.Succeeded ? said : throw Session.LostKey(Key);
             },
             cancellationToken);
 }

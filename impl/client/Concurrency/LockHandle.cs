@@ -1,19 +1,28 @@
 using Google.Protobuf;
+using Grpc.Core;
 using Vigil.Api;
 
 namespace Vigil.Client.Concurrency;
 
 /// <summary>
-/// Represents a lock or a semaphore permit that is held until the handle is disposed or the session ends.
+/// Represents a lock or a semaphore permit that is held until the handle is disposed or the lock is lost.
 /// </summary>
-/// <remarks>This class is thread-safe.</remarks>
+/// <remarks>The lock is lost when its session ends or its key is deleted. This class is thread-safe.</remarks>
 public class LockHandle : IAsyncDisposable
 {
-    private protected LockHandle(Session session, ByteString key, long fence)
+    private readonly CancellationTokenSource _lost = new();
+
+    /// <summary>Ends the watch of the key, when the lock is lost or released.</summary>
+    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenRegistration _sessionEnd;
+
+    internal LockHandle(Session session, ByteString key, long fence)
     {
         Session = session;
         Key = key;
         Fence = fence;
+        _sessionEnd = session.Lost.UnsafeRegister(_ => Lose(), state: null);
+        Abandonable.Leave(MonitorAsync());
     }
 
     /// <summary>Gets the key that represents the lock in the store. Deleting the key releases the lock.</summary>
@@ -36,11 +45,15 @@ public class LockHandle : IAsyncDisposable
     /// </summary>
     public Compare IsOwner => Keys.IsAsMade(Key, Fence);
 
-    /// <summary>Gets a token that is canceled when the lock's session ends for any reason.</summary>
-    public CancellationToken Lost => Session.Lost;
+    /// <summary>Gets a token that is canceled if the lock is lost before the handle is disposed.</summary>
+    /// <remarks>Pass the token to work that depends on the lock.</remarks>
+    public CancellationToken Lost => _lost.Token;
 
-    /// <summary>Gets a value that indicates whether the session has ended. See <see cref="Session.IsLost"/>.</summary>
-    public bool IsLost => Session.IsLost;
+    /// <summary>
+    /// Gets a value that indicates whether <see cref="Lost"/> is canceled or the session has ended. See
+    /// <see cref="Session.IsLost"/>.
+    /// </summary>
+    public bool IsLost => _lost.IsCancellationRequested || Session.IsLost;
 
     private protected Session Session { get; }
 
@@ -53,9 +66,59 @@ public class LockHandle : IAsyncDisposable
         GC.SuppressFinalize(this);
         using (Seams.CallerContext.Leave())
         {
+            _sessionEnd.Unregister();
+            _ending.Cancel();
             return new ValueTask(Claims.ReleaseAsync(Session, Key, Fence));
         }
     }
 
-    internal static LockHandle Of(Session session, ByteString key, long fence) => new(session, key, fence);
+    private void Lose()
+    {
+        _ending.Cancel();
+        _lost.Cancel();
+    }
+
+    /// <summary>A key that can't be read any more counts as lost, because its deletion would go unnoticed.</summary>
+    private async Task MonitorAsync()
+    {
+        try
+        {
+            await WaitForDeletionAsync(_ending.Token);
+        }
+        finally
+        {
+            if (!_ending.IsCancellationRequested)
+            {
+                Lose();
+            }
+        }
+    }
+
+    private async Task WaitForDeletionAsync(CancellationToken cancellationToken)
+    {
+        var deletions = new ClientWatchOptions { Key = Key, NoPut = true };
+        var read = new ResponseHeader { Revision = Fence };
+        for (var failures = 1; ; failures++)
+        {
+            try
+            {
+                await Session.Client.WatchAsync(Keys.After(read, deletions), cancellationToken)
+                    .AnyAsync(static response => response.Events.Count > 0, cancellationToken);
+                return;
+            }
+            catch (Exception e) when (e is WatchCanceledException or RpcException)
+            {
+                // The history was compacted, or the server rejected the watch. A read shows whether the key exists.
+                await Session.Client.PauseAsync(failures, cancellationToken);
+            }
+
+            var found = await Session.Client.RetryForever.GetAsync(new RangeRequest { Key = Key }, cancellationToken);
+            if (found.Kvs.FirstOrDefault()?.CreateRevision != Fence)
+            {
+                return;
+            }
+
+            read = found.Header;
+        }
+    }
 }

@@ -105,6 +105,7 @@ public sealed class Session : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(
             options.TimeToLive, TimeSpan.Zero, nameof(options.TimeToLive));
+        StrictUtf8.Checked(options.JournalPrefix);
         using (CallerContext.Leave())
         {
             return StartAsync(client, options, cancellationToken);
@@ -219,6 +220,14 @@ public sealed class Session : IAsyncDisposable
         $"The session with lease {LeaseId:x} has ended, and other clients may now hold its locks. Open a new session,"
         + " and acquire the locks again.",
         _reset ?? cause);
+
+    /// <summary>Creates the exception for a key of this session that no longer exists.</summary>
+    internal SessionLostException LostKey(ByteString key) => IsLost
+        ? LostBy(cause: null)
+        : new SessionLostException(
+            $"The key {key.ToStringUtf8()} was deleted, or the lease {LeaseId:x} has ended. Other clients may now hold"
+            + " what the key stood for. Open a new session, and acquire it again.",
+            cause: null);
 
     private async Task<T> WorkAsync<T>(
         Func<CancellationToken, Task<T>> work, CancellationToken over, CancellationToken cancellationToken)
@@ -352,7 +361,7 @@ public sealed class Session : IAsyncDisposable
     /// <remarks>Only needed after a commit, which has shown that the user may read the journal.</remarks>
     private Task<RangeResponse> ProbeAsync(CancellationToken cancellationToken)
     {
-        var key = ByteString.CopyFromUtf8($"{_options.JournalPrefix}{LeaseId:x}");
+        var key = StrictUtf8.Encode($"{_options.JournalPrefix}{LeaseId:x}");
         return Client.RetryForever.GetAsync(StoreMark.Probe(key), cancellationToken);
     }
 

@@ -1,6 +1,9 @@
 namespace Vigil.Client.Concurrency;
 
-/// <summary>The exception that is thrown when an operation needs a <see cref="Session"/> that has ended.</summary>
+/// <summary>
+/// The exception that is thrown when an operation needs a <see cref="Session"/> that has ended, or a key of the session
+/// that was deleted.
+/// </summary>
 /// <remarks>
 /// Other sessions might now hold the locks of the ended session. Open a new session, and acquire the locks that you
 /// still need.

@@ -27,7 +27,7 @@ public sealed class StmTransaction
     /// If the transaction has not written the key, the method returns the value at the transaction's revision.
     /// </remarks>
     /// <returns>The value, or <see langword="null"/> if the key does not exist.</returns>
-    public Task<ByteString?> GetAsync(string key) => GetAsync(ByteString.CopyFromUtf8(key));
+    public Task<ByteString?> GetAsync(string key) => GetAsync(StrictUtf8.Encode(key));
 
     /// <inheritdoc cref="GetAsync(string)"/>
     public async Task<ByteString?> GetAsync(ByteString key)
@@ -68,13 +68,13 @@ public sealed class StmTransaction
     /// <summary>
     /// Sets the value of a key when the transaction commits. The key and the value are encoded as UTF-8.
     /// </summary>
-    public void Put(string key, string value) => Put(ByteString.CopyFromUtf8(key), ByteString.CopyFromUtf8(value));
+    public void Put(string key, string value) => Put(StrictUtf8.Encode(key), StrictUtf8.Encode(value));
 
     /// <summary>Sets the value of a key when the transaction commits.</summary>
     public void Put(ByteString key, ByteString value) => _writes[key] = value;
 
     /// <summary>Deletes a key, if it exists, when the transaction commits.</summary>
-    public void Delete(string key) => Delete(ByteString.CopyFromUtf8(key));
+    public void Delete(string key) => Delete(StrictUtf8.Encode(key));
 
     /// <inheritdoc cref="Delete(string)"/>
     public void Delete(ByteString key) => _writes[key] = null;

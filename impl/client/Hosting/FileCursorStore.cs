@@ -76,6 +76,6 @@ public sealed class FileCursorStore : IWatchCursorStore
     private string PathOf(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return Path.Combine(_directory, $"{Uri.EscapeDataString(name)}.cursor");
+        return Path.Combine(_directory, $"{Uri.EscapeDataString(StrictUtf8.Checked(name))}.cursor");
     }
 }

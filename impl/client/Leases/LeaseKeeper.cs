@@ -118,6 +118,7 @@ internal sealed class LeaseKeeper(
     }
 
     /// <summary>Renews a lease whenever a third of its time to live has passed, until it has ended.</summary>
+    /// <exception cref="RpcException">No server renewed the lease in time, or a server rejected a renewal.</exception>
     public async IAsyncEnumerable<LeaseKeepAliveResponse> KeepAsync(
         long leaseId,
         [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -125,18 +126,21 @@ internal sealed class LeaseKeeper(
         Enter();
         try
         {
+            var (since, term) = (0L, TimeSpan.Zero);
             while (true)
             {
-                // The lease may outlast an outage of all servers, so don't give up here.
-                var (renewal, _) = await RepeatAsync(leaseId, cancellationToken);
+                (var renewal, since) = await RenewInTimeAsync(leaseId, since, term, cancellationToken);
+                var received = time.GetTimestamp();
+                term = TimeSpan.FromSeconds(Math.Clamp(renewal.TTL, 0, SecondsMax));
                 yield return renewal;
-                if (renewal.TTL <= 0)
+                if (term == TimeSpan.Zero)
                 {
                     yield break;
                 }
 
-                var third = TimeSpan.FromSeconds(Math.Min(renewal.TTL, SecondsMax) / 3);
-                await LongTimers.DelayAsync(third, time, cancellationToken);
+                // The time that the consumer took is part of the pause.
+                var pause = (term / 3) - time.GetElapsedTime(received);
+                await LongTimers.DelayAsync(pause > TimeSpan.Zero ? pause : TimeSpan.Zero, time, cancellationToken);
             }
         }
         finally
@@ -144,6 +148,36 @@ internal sealed class LeaseKeeper(
             Leave();
         }
     }
+
+    /// <summary>Renews a lease once, and gives up when the lease may have expired.</summary>
+    /// <param name="leaseId">The lease.</param>
+    /// <param name="since">When the last successful renewal was sent.</param>
+    /// <param name="term">The time to live that this renewal granted; zero if there was none.</param>
+    /// <param name="cancellationToken">Cancels the renewal.</param>
+    private async Task<(LeaseKeepAliveResponse Answer, long Since)> RenewInTimeAsync(
+        long leaseId, long since, TimeSpan term, CancellationToken cancellationToken)
+    {
+        // After a late response or a slow consumer, no time is left, and only a server can tell if the lease exists.
+        var patience = term == TimeSpan.Zero ? RoundTimeout : term;
+        var left = term == TimeSpan.Zero ? TimeSpan.Zero : term - time.GetElapsedTime(since);
+        using var expiry = LongTimers.CancelAfter(left > TimeSpan.Zero ? left : patience, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(expiry.Token, cancellationToken);
+        try
+        {
+            return await RepeatAsync(leaseId, either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw LeaseStream.Unavailable(
+                $"No server has renewed lease {leaseId:x} for {patience.TotalSeconds} s, so it may have expired. Stop"
+                + " the work that depends on the lease.");
+        }
+    }
+
+    /// <summary>The time in which each server can use up the time-out of one attempt.</summary>
+    private TimeSpan RoundTimeout => options.RequestTimeout == Timeout.InfiniteTimeSpan
+        ? Timeout.InfiniteTimeSpan
+        : TimeSpan.FromSeconds(Math.Min(options.RequestTimeout.TotalSeconds * endpoints.Count, SecondsMax));
 
     private void Enter()
     {

@@ -51,9 +51,6 @@ internal sealed class RemoteWatch : IStoreWatch
             NoPut = _options.NoPut,
             NoDelete = _options.NoDelete,
             Fragment = true,
-
-            // A partitioned member would otherwise keep the watch open without events.
-            RequireLeader = true,
         };
         await using var responses =
             _connection.Client.WatchAsync(options, cancellationToken).GetAsyncEnumerator(cancellationToken);

@@ -1,4 +1,3 @@
-using System.Text;
 using Google.Protobuf;
 using Vigil.Api;
 using Vigil.Core;
@@ -9,9 +8,17 @@ namespace Vigil.Server.Concurrency;
 /// <summary>The format of claims in the store, and the requests for them.</summary>
 internal static class ClaimRequests
 {
-    /// <summary>The key of a lease's claim. As in Go, negative numbers are written in hex with a sign.</summary>
-    public static ByteString KeyOf(ByteString name, long lease) => ByteString.CopyFrom(
-        [.. First(name).Span, .. Encoding.ASCII.GetBytes($"{(lease < 0 ? "-" : "")}{Int128.Abs(lease):x}")]);
+    /// <summary>The key of a lease's claim.</summary>
+    public static ByteString KeyOf(ByteString name, long lease) =>
+        ByteString.CopyFrom([.. First(name).Span, .. ClaimKeys.FormatLease(lease)]);
+
+    /// <summary>Whether a key is a claim to a name, and not another key that begins with the name.</summary>
+    public static bool IsClaim(ByteString name, ReadOnlySpan<byte> key, long lease) =>
+        ClaimKeys.IsClaim(First(name).Span, key, lease);
+
+    /// <summary>Returns the first claim to a name in a response; null if there is none.</summary>
+    public static Api.KeyValue? FirstIn(RangeResponse response, ByteString name) =>
+        response.Kvs.FirstOrDefault(kv => IsClaim(name, kv.Key.Span, kv.Lease));
 
     /// <summary>The range of all claims to a name.</summary>
     public static KeyRange RangeOf(ByteString name) => WireBytes.ToRange(First(name), End(name));
@@ -26,35 +33,25 @@ internal static class ClaimRequests
         CreateRevision = createRevision,
     };
 
-    /// <summary>Succeeds if no claim to a name was created before a revision.</summary>
-    public static Api.Compare NoneBefore(ByteString name, long createRevision) => new()
-    {
-        Key = First(name),
-        RangeEnd = End(name),
-        Target = Api.Compare.Types.CompareTarget.Create,
-        Result = Api.Compare.Types.CompareResult.Greater,
-        CreateRevision = createRevision - 1,
-    };
-
-    /// <summary>Finds the oldest claim, which is the owner.</summary>
-    public static RangeRequest Oldest(ByteString name) => new()
+    /// <summary>Reads the oldest keys under a name. The first claim among them is the owner.</summary>
+    public static RangeRequest Oldest(ByteString name, long limit) => new()
     {
         Key = First(name),
         RangeEnd = End(name),
         SortTarget = RangeRequest.Types.SortTarget.Create,
         SortOrder = RangeRequest.Types.SortOrder.Ascend,
-        Limit = 1,
+        Limit = limit,
     };
 
-    /// <summary>Finds the newest claim that is older than a revision.</summary>
-    public static RangeRequest NewestBefore(ByteString name, long createRevision) => new()
+    /// <summary>Reads the newest keys under a name that are older than a revision.</summary>
+    public static RangeRequest NewestBefore(ByteString name, long createRevision, long limit) => new()
     {
         Key = First(name),
         RangeEnd = End(name),
         SortTarget = RangeRequest.Types.SortTarget.Create,
         SortOrder = RangeRequest.Types.SortOrder.Descend,
         MaxCreateRevision = createRevision - 1,
-        Limit = 1,
+        Limit = limit,
     };
 
     private static ByteString First(ByteString name) => ByteString.CopyFrom([.. name.Span, (byte)'/']);

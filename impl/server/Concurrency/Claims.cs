@@ -64,9 +64,9 @@ internal sealed class Claims(
         }
     }
 
-    /// <summary>Reads the oldest claim to a name; empty if there is no owner.</summary>
-    public Task<RangeResponse> OldestAsync(ByteString name, ServerCallContext context) =>
-        WithoutStatusCode(kv.Range(ClaimRequests.Oldest(name), context));
+    /// <summary>Reads the oldest claim to a name; null if there is no owner.</summary>
+    public Task<(Api.KeyValue? Claim, ResponseHeader Header)> OldestAsync(ByteString name, ServerCallContext context) =>
+        FindAsync(name, limit => WithoutStatusCode(kv.Range(ClaimRequests.Oldest(name, limit), context)));
 
     /// <summary>Releases what a key owns.</summary>
     public Task<DeleteRangeResponse> ReleaseAsync(ByteString key, ServerCallContext context) =>
@@ -131,7 +131,7 @@ internal sealed class Claims(
         {
             RequestPut = new PutRequest { Key = key, Value = value, Lease = lease, PrevKv = true },
         });
-        txn.Success.Add(new RequestOp { RequestRange = ClaimRequests.Oldest(name) });
+        txn.Success.Add(new RequestOp { RequestRange = ClaimRequests.Oldest(name, limit: 1) });
         var made = await TxnAsync(txn, context);
         var revision = made.Header.Revision;
         return new Claim(
@@ -147,28 +147,46 @@ internal sealed class Claims(
     private async Task<ResponseHeader> WaitAsync(
         ByteString name, Claim claim, EtcdError lost, ServerCallContext context, CancellationToken ending)
     {
-        // A single transaction checks that the claim still exists and whether there is an older one.
-        var look = new TxnRequest { Compare = { ClaimRequests.IsAsMade(claim.Key, claim.CreateRevision) } };
-        look.Success.Add(new RequestOp { RequestRange = ClaimRequests.NewestBefore(name, claim.CreateRevision) });
         while (true)
         {
-            var found = await TxnAsync(look, context);
-            if (!found.Succeeded)
+            var (older, header) = await FindAsync(name, ReadOlderAsync);
+            if (older is null)
             {
-                throw lost.ToException();
-            }
-
-            var older = found.Succeeded ? found.Responses[0].ResponseRange.Kvs : [];
-            if (older.Count == 0)
-            {
-                return found.Header;
+                return header;
             }
 
             // Watches only the next older claim, so that the end of a claim wakes one caller; and the own claim,
             // which may end first.
             using var changes = Watch(
-                found.Header.Revision + 1, KeyRange.Exact(older[0].Key.ToStore()), KeyRange.Exact(claim.Key.ToStore()));
+                header.Revision + 1, KeyRange.Exact(older.Key.ToStore()), KeyRange.Exact(claim.Key.ToStore()));
             await changes.NextAsync(ending);
+        }
+
+        // A single transaction checks that the claim still exists and whether there is an older one.
+        async Task<RangeResponse> ReadOlderAsync(long limit)
+        {
+            var range = ClaimRequests.NewestBefore(name, claim.CreateRevision, limit);
+            var look = new TxnRequest { Compare = { ClaimRequests.IsAsMade(claim.Key, claim.CreateRevision) } };
+            look.Success.Add(new RequestOp { RequestRange = range });
+            var found = await TxnAsync(look, context);
+            return found.Succeeded
+                ? new RangeResponse(found.Responses[0].ResponseRange) { Header = found.Header }
+                : throw lost.ToException();
+        }
+    }
+
+    /// <summary>Finds the first claim of a read, and raises its limit while other keys fill the response.</summary>
+    private static async Task<(Api.KeyValue? Claim, ResponseHeader Header)> FindAsync(
+        ByteString name, Func<long, Task<RangeResponse>> read)
+    {
+        for (var limit = 1L; ; limit *= ClaimKeys.LimitGrowth)
+        {
+            var found = await read(limit);
+            var claim = ClaimRequests.FirstIn(found, name);
+            if (claim is not null || !found.More)
+            {
+                return (claim, found.Header);
+            }
         }
     }
 
@@ -187,9 +205,43 @@ internal sealed class Claims(
             return;
         }
 
-        await ProposeAsync(claim.IsLeaseOwn
-            ? new RevokeLeaseCommand(claim.Lease)
-            : new WriteCommand(Deletion(name, claim).ToOp()));
+        if (claim.IsLeaseOwn)
+        {
+            await ProposeAsync(new RevokeLeaseCommand(claim.Lease));
+        }
+        else if (claim.CreateRevision == claim.ModRevision)
+        {
+            await ProposeAsync(Deletion(claim, older: null));
+        }
+        else
+        {
+            await WithdrawUnlessOldestAsync(name, claim);
+        }
+    }
+
+    /// <summary>
+    /// An earlier write created the key. That may be a retry which overtook this call and was told that it owns the
+    /// name, so the key is deleted only while an older claim exists.
+    /// </summary>
+    private async Task WithdrawUnlessOldestAsync(ByteString name, Claim claim)
+    {
+        var read = new RangeOp(ClaimRequests.RangeOf(name))
+        {
+            KeysOnly = true,
+            MaxCreateRevision = claim.CreateRevision - 1,
+        };
+
+        // If the older claim has ended before the deletion, the next one is tried.
+        Api.Compare? tried = null;
+        while (FindOlder() is { } older && !older.Equals(tried))
+        {
+            await ProposeAsync(Deletion(claim, tried = older));
+        }
+
+        Api.Compare? FindOlder() => member.Store.Range(read).Value.Kvs
+            .Where(other => ClaimRequests.IsClaim(name, other.Key.Span, other.Lease))
+            .Select(static other => ClaimRequests.IsAsMade(other.Key.ToWire(), other.CreateRevision))
+            .FirstOrDefault();
     }
 
     /// <summary>
@@ -216,11 +268,10 @@ internal sealed class Claims(
         }
     }
 
-    /// <summary>
-    /// Deletes the key unless a later call has written it. If an earlier write created it, that may be a retry which
-    /// overtook this call and was told that it owns the name: so the key also stays if it is the oldest.
-    /// </summary>
-    private static TxnRequest Deletion(ByteString name, Claim claim)
+    /// <summary>Deletes the key unless a later call has written it.</summary>
+    /// <param name="claim">The claim of the cancelled call.</param>
+    /// <param name="older">The condition that an older claim exists; null for none.</param>
+    private static WriteCommand Deletion(Claim claim, Api.Compare? older)
     {
         var txn = new TxnRequest();
         txn.Compare.Add(new Api.Compare
@@ -229,14 +280,9 @@ internal sealed class Claims(
             Target = Api.Compare.Types.CompareTarget.Mod,
             ModRevision = claim.ModRevision,
         });
-        var delete = new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = claim.Key } };
-        var unlessOldest = new TxnRequest
-        {
-            Compare = { ClaimRequests.NoneBefore(name, claim.CreateRevision) },
-            Failure = { delete },
-        };
-        txn.Success.Add(claim.CreateRevision == claim.ModRevision ? delete : new() { RequestTxn = unlessOldest });
-        return txn;
+        txn.Compare.Add(older is null ? [] : new[] { older });
+        txn.Success.Add(new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = claim.Key } });
+        return new WriteCommand(txn.ToOp());
     }
 
     /// <summary>

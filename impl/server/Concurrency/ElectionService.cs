@@ -66,7 +66,7 @@ internal sealed class ElectionService(Claims claims) : Election.ElectionBase
     public override async Task<LeaderResponse> Leader(LeaderRequest request, ServerCallContext context)
     {
         var oldest = await claims.OldestAsync(request.Name, context);
-        return oldest.Kvs is [var leader, ..]
+        return oldest.Claim is { } leader
             ? new LeaderResponse { Header = oldest.Header, Kv = leader }
             : throw ClaimErrors.NoLeader.ToException();
     }
@@ -84,7 +84,7 @@ internal sealed class ElectionService(Claims claims) : Election.ElectionBase
             while (true)
             {
                 var oldest = await claims.OldestAsync(request.Name, context);
-                if (oldest.Kvs is [var leader, ..])
+                if (oldest.Claim is { } leader)
                 {
                     // After a compaction, the leader may still have the value that was sent last.
                     if (!leader.Equals(last))

@@ -90,8 +90,8 @@ public sealed class ClientWatchTests
 
         protected void Open(Func<ClientWatchOptions, CancellationToken, WatchHandle> watch)
         {
-            var fromHistory = AllKeys with { StartRevision = 2, Resync = true };
-            var fromNow = AllKeys with { CreatedNotify = true, Resync = true };
+            var fromHistory = AllKeys with { StartRevision = 2, Resync = true, RequireLeader = false };
+            var fromNow = AllKeys with { CreatedNotify = true, Resync = true, RequireLeader = false };
             var withProbes = fromHistory with { RequireLeader = true };
             All = [new(watch, withProbes), new(watch, fromHistory), new(watch, fromNow)];
             All[0].Start();

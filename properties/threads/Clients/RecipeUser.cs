@@ -68,12 +68,18 @@ internal sealed class RecipeUser : IAsyncDisposable
     {
         await EnqueueAsync(0);
         List<byte> items = [];
-        while (await _queue.DequeueAsync(default) is { Span: [not 0 and var item] })
+        while (items is not [.., 0])
         {
-            items.Add(item);
+            await _queue.ProcessNextAsync(Add, default);
         }
 
-        return items;
+        return items[..^1];
+
+        Task Add(QueueItem item, CancellationToken cancellationToken)
+        {
+            items.Add(item.Value.Span[0]);
+            return Task.CompletedTask;
+        }
     }
 
     public async Task ReadOwnWriteAsync(string key)

@@ -36,7 +36,7 @@ internal sealed class LibraryUser(SimWorld world, VigilCluster cluster, MachineP
         foreach (var index in world.Repeat("write", times))
         {
             await Task.Delay(AuthTokenClock.Ttl * (world.Choose("rests", 8) == 7 ? 1.5 : 0.001), process.Clock);
-            await client.KeepLeaseAliveAsync(AuthRequests.Lease, CancellationToken.None).AnyAsync();
+            await RenewAsync(client);
             try
             {
                 written.Add((await client.PutAsync(Key, "", CancellationToken.None)).Header.Revision);
@@ -58,6 +58,22 @@ internal sealed class LibraryUser(SimWorld world, VigilCluster cluster, MachineP
         if (!_delivered.Where(written.Contains).SequenceEqual(written))
         {
             fail($"root put {string.Join(", ", written)}, and its watch delivered {string.Join(", ", _delivered)}");
+        }
+    }
+
+    private async Task RenewAsync(VigilClient client)
+    {
+        while (true)
+        {
+            try
+            {
+                await client.KeepLeaseAliveAsync(AuthRequests.Lease, CancellationToken.None).AnyAsync();
+                return;
+            }
+            catch (RpcException failure) when (!cluster.IsCalm && failure.StatusCode == StatusCode.Unavailable)
+            {
+                // No server has responded in time.
+            }
         }
     }
 

@@ -104,6 +104,7 @@ internal sealed class CallUser(
         }
         catch (OperationCanceledException canceled) when (enough.IsCancellationRequested)
         {
+            pace.CheckStillKept();
             if (isCalm && renewals == 0)
             {
                 fail("a lease was never renewed, though there was no fault");

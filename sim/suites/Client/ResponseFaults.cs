@@ -33,7 +33,7 @@ internal sealed class ResponseFaults(SimProcess process, Func<string, int, int> 
     /// <summary>One in this many calls gets a fault; 0 for none.</summary>
     public int Odds { get; set; }
 
-    /// <summary>Whether clients require a leader, which every call's headers must then say.</summary>
+    /// <summary>Whether clients require a leader, which every call must then say. Watches always do.</summary>
     public bool WantsLeader { get; set; }
 
     /// <summary>Whether it only refuses calls and never delays them.</summary>
@@ -61,7 +61,7 @@ internal sealed class ResponseFaults(SimProcess process, Func<string, int, int> 
     /// <param name="isWatch">Whether the call is a watch stream.</param>
     public async Task InjectAsync(ServerCallContext context, bool isWatch = false)
     {
-        if (WantsLeader != (context.RequestHeaders.GetValue("hasleader") == "true"))
+        if ((WantsLeader || isWatch) != (context.RequestHeaders.GetValue("hasleader") == "true"))
         {
             throw new RpcException(
                 new Status(StatusCode.DataLoss, "the client's require-leader metadata did not arrive"));

@@ -33,17 +33,17 @@ internal enum ConsumerKind
     /// <summary>Waits for the first leader of an election.</summary>
     ObserverWithoutLeader,
 
-    /// <summary>Holds a mutex. This kind and the following ones are only used with a store that is reset.</summary>
-    Holder,
-
-    /// <summary>Commits transactions in a session.</summary>
-    Committer,
-
     /// <summary>Reads a watch.</summary>
     Watch,
 
     /// <summary>Reads a watch that resynchronizes.</summary>
     ResyncingWatch,
+
+    /// <summary>Holds a mutex. This kind and the following ones are only used with a store that is reset.</summary>
+    Holder,
+
+    /// <summary>Commits transactions in a session.</summary>
+    Committer,
 
     /// <summary>Resumes a watch from a saved position.</summary>
     SavedWatch,

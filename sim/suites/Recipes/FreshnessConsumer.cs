@@ -36,7 +36,9 @@ internal sealed class FreshnessConsumer(SimWorld world, ConsumerKind kind, Sessi
     public RangeCache? Cache => _cache;
 
     /// <summary>To locks and elections, this key is the claim of an earlier owner.</summary>
-    private string Key => $"{_name}/write/key";
+    private string Key => kind is ConsumerKind.ReadLock or ConsumerKind.WriteLock
+        ? $"{_name}/write/694d9fa880a84203"
+        : $"{_name}/694d9fa880a84203";
 
     private bool WaitsForDelete => kind is >= ConsumerKind.Mutex and <= ConsumerKind.Barrier;
 
@@ -45,16 +47,15 @@ internal sealed class FreshnessConsumer(SimWorld world, ConsumerKind kind, Sessi
     {
         ConsumerKind.Queue or ConsumerKind.ObserverWithoutLeader => Task.CompletedTask,
         ConsumerKind.Committer => CommitAsync("first", CancellationToken.None),
-        _ => writer.PutAsync(Key, OldValue, CancellationToken.None),
+        _ => PutAsync(writer, OldValue),
     };
 
     /// <summary>Makes the change that the consumer waits for.</summary>
     public async Task ChangeAsync(VigilClient writer)
     {
-        var key = kind == ConsumerKind.Queue ? $"{Key}/{session.LeaseId}" : Key;
         var header = WaitsForDelete
-            ? (await writer.DeleteAsync(key, CancellationToken.None)).Header
-            : (await writer.PutAsync(key, NewValue, CancellationToken.None)).Header;
+            ? (await writer.DeleteAsync(Key, CancellationToken.None)).Header
+            : (await PutAsync(writer, NewValue)).Header;
         _changed.SetResult(header.Revision);
     }
 
@@ -80,6 +81,19 @@ internal sealed class FreshnessConsumer(SimWorld world, ConsumerKind kind, Sessi
     private static async Task ReleaseAsync<T>(Task<T> acquiring)
         where T : LockHandle => await (await acquiring).DisposeAsync();
 
+    /// <summary>Writes an item of the queue, or the key with a lease, as a claim has.</summary>
+    private async Task<PutResponse> PutAsync(VigilClient writer, string value)
+    {
+        if (kind == ConsumerKind.Queue)
+        {
+            return await writer.PutAsync($"{Key}-{session.LeaseId:x}", value, CancellationToken.None);
+        }
+
+        var lease = await writer.GrantLeaseAsync(TimeSpan.FromHours(1), CancellationToken.None);
+        var put = Keys.Put(ByteString.CopyFromUtf8(Key), ByteString.CopyFromUtf8(value), lease.ID);
+        return await writer.PutAsync(put.RequestPut, CancellationToken.None);
+    }
+
     private Task ConsumeAsync(CancellationToken token) => kind switch
     {
         ConsumerKind.Cache => ReadCacheAsync(token),
@@ -89,7 +103,8 @@ internal sealed class FreshnessConsumer(SimWorld world, ConsumerKind kind, Sessi
         ConsumerKind.Semaphore => ReleaseAsync(new DistributedSemaphore(session, _name, places: 1).AcquireAsync(token)),
         ConsumerKind.Candidate => ReleaseAsync(new LeaderElection(session, _name).CampaignAsync("candidate", token)),
         ConsumerKind.Barrier => PassBarrierAsync(token),
-        ConsumerKind.Queue => new DistributedQueue(session, _name).DequeueAsync(token),
+        ConsumerKind.Queue =>
+            new DistributedQueue(session, _name).ProcessNextAsync(static (_, _) => Task.CompletedTask, token),
         ConsumerKind.Observer or ConsumerKind.ObserverWithoutLeader => ObserveAsync(token),
         ConsumerKind.Holder => HoldAsync(token),
         ConsumerKind.Committer => CommitAcrossFaultAsync(token),
@@ -136,9 +151,15 @@ internal sealed class FreshnessConsumer(SimWorld world, ConsumerKind kind, Sessi
     private async Task HoldAsync(CancellationToken token)
     {
         var held = await new DistributedMutex(session, $"{_name}-{session.LeaseId}").LockAsync(token);
-        var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var registration = held.Lost.Register(lost.SetResult);
-        await lost.Task;
+        await WaitAsync(held.Lost);
+        await WaitAsync(session.Lost);
+
+        static async Task WaitAsync(CancellationToken loss)
+        {
+            var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            await using var registration = loss.Register(lost.SetResult);
+            await lost.Task;
+        }
     }
 
     private async Task CommitAcrossFaultAsync(CancellationToken token)

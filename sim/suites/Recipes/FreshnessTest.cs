@@ -79,7 +79,10 @@ internal sealed class FreshnessTest
         var knowsMajority = _random.Chance("knows majority", 60);
         var writer = Connect(majority, new VigilClientOptions());
         var reader = Connect(knowsMajority ? [member, .. majority] : [member], GenerateOptions());
-        await PrepareConsumersAsync(reader, writer, lastKind: ConsumerKind.ObserverWithoutLeader);
+
+        // A plain watch waits for as long as no member with a leader is reachable.
+        await PrepareConsumersAsync(
+            reader, writer, knowsMajority ? ConsumerKind.ResyncingWatch : ConsumerKind.ObserverWithoutLeader);
         await StartConsumersAsync();
 
         var losesLeader = await IsolateAsync(cluster, member);
@@ -109,7 +112,7 @@ internal sealed class FreshnessTest
         var server = StartServer(new WatchableStore(), ServerHost.Identity);
         var writer = Connect(server.Names, new VigilClientOptions());
         var reader = Connect(server.Names, GenerateOptions());
-        await PrepareConsumersAsync(reader, writer, overtakes ? ConsumerKind.ResyncingWatch : ConsumerKind.SavedWatch);
+        await PrepareConsumersAsync(reader, writer, overtakes ? ConsumerKind.Committer : ConsumerKind.SavedWatch);
         var hasBackup = _random.Chance("has backup", 50);
         var store = hasBackup ? new WatchableStore(server.Store.ReadSnapshot().Value) : new WatchableStore();
         await WriteOtherKeysAsync(writer, ManyWrites);
@@ -140,7 +143,11 @@ internal sealed class FreshnessTest
         var writer = Connect([majority[1]], new VigilClientOptions());
         var reader = Connect([majority[0], member], GenerateOptions() with { RoundRobin = false });
         var start = await WriteOtherKeysAsync(writer, count: 2) + _random.Below("starts in the future by", 4);
-        var options = ClientWatchOptions.For("other") with { StartRevision = start };
+        var options = ClientWatchOptions.For("other") with
+        {
+            StartRevision = start,
+            RequireLeader = _random.Chance("requires leader", 25),
+        };
         var next = start;
         _ = _world.Test.Spawn("watch", async () =>
         {
@@ -166,7 +173,7 @@ internal sealed class FreshnessTest
         if (_random.Chance("plain watch", 50))
         {
             // It covers every consumer's range, but does not require a leader.
-            var all = ClientWatchOptions.For(KeySelector.All) with { Resync = true };
+            var all = ClientWatchOptions.For(KeySelector.All) with { Resync = true, RequireLeader = false };
             _ = _world.Test.Spawn("plain watch", async () =>
             {
                 await foreach (var _ in reader.WatchAsync(all, CancellationToken.None))

@@ -28,6 +28,7 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
         });
 
     private int _writes;
+    private int _nestedLocks;
 
     /// <summary>The token of the latest leader that led for so long that an observer must have seen it.</summary>
     private long _settledLeader;
@@ -83,6 +84,10 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
         var isAlone = kind != RecipeKind.Semaphore
             && (kind != RecipeKind.ReaderWriterLock || world.Choose("writes", 2) == 1);
 
+        // The lock with a nested name is another lock, so the worker must not wait for itself.
+        var nested = new DistributedMutex(session, worker.Shared($"{Name}/{_nestedLocks++}"));
+        await using var other = world.Choose("nests", 4) == 3 ? await nested.LockAsync(CancellationToken.None) : null;
+
         // A worker that gives up and asks again would hide a wait that never ends.
         using var timeout = world.Choose("gives up", 2) == 1 ? worker.Timeout(20) : new CancellationTokenSource();
         LockHandle? held;
@@ -106,12 +111,28 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
             {
                 await UseAsync(worker, held, isAlone);
                 _holders.Leave(held);
+                if (cluster.IsCalm && world.Choose("loses key", 4) == 3)
+                {
+                    await DeleteKeyAsync(worker, held);
+                }
             }
         }
 
         if (!held.IsLost && world.Choose("uses again", 3) == 2 && await IsStillOwnerAsync(session, held))
         {
             world.Fail("Fenced", $"{worker.Name} can still write with token {held.Fence}, which it has released");
+        }
+    }
+
+    /// <summary>Whoever deletes the key releases the lock, so its holder must learn that.</summary>
+    private async Task DeleteKeyAsync(RecipeWorker worker, LockHandle held)
+    {
+        world.Check(!held.IsLost, "Without a fault, a lock was lost.");
+        await worker.Client.DeleteAsync(held.Key, CancellationToken.None);
+        await world.Delay(RecipeTest.Soon);
+        if (!held.IsLost || !held.Lost.IsCancellationRequested)
+        {
+            world.Fail("Exclusive", $"the key of {worker.Name} was deleted, but its lock is not lost");
         }
     }
 
@@ -223,6 +244,11 @@ internal sealed class OwnershipScenario(SimWorld world, VigilCluster cluster, Re
                 if (cluster.IsCalm && seen.Last.Led < _settledLeader && _settledLeader < said.CreateRevision)
                 {
                     world.Fail("Observed", $"an observer missed the leader with token {_settledLeader}");
+                }
+
+                if (said.Value.IsEmpty || said.Value.ToStringUtf8() == RecipeWorker.Neighbor)
+                {
+                    world.Fail("Observed", $"an observer sees {said.Key.ToStringUtf8()}, which is not a candidate");
                 }
 
                 seen.Add((said.CreateRevision, said.ModRevision));

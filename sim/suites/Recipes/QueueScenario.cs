@@ -6,8 +6,8 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.Harness.Suites.Recipes;
 
 /// <summary>
-/// Tests the queue: each item is taken exactly once, in order, or is still there, except for one that a lost worker
-/// was just taking.
+/// Tests the queue: each item is processed or is still there, whatever happens to its consumers. An item has one
+/// consumer at a time, and is not delivered after its removal.
 /// </summary>
 internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRecipeScenario
 {
@@ -17,8 +17,15 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
 
     /// <summary>The revision at which each item was added.</summary>
     private readonly SortedDictionary<string, long> _added = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _taken = new(StringComparer.Ordinal);
-    private int _losses;
+
+    /// <summary>The session of the consumer that is working on each item.</summary>
+    private readonly SortedDictionary<string, Session> _consumers = new(StringComparer.Ordinal);
+
+    /// <summary>The items whose work was completed at least once.</summary>
+    private readonly SortedSet<string> _processed = new(StringComparer.Ordinal);
+
+    /// <summary>The items whose consumer was told that they were removed.</summary>
+    private readonly SortedSet<string> _removed = new(StringComparer.Ordinal);
     private TimeSpan _changed;
 
     public async Task WorkAsync(RecipeWorker worker)
@@ -37,25 +44,29 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
     public void Check(StoreReader store)
     {
         var left = store.ReadAll(Name + "/");
-        if (left.Count > left.Distinct().Count() || left.Any(item => _taken.Contains(item) || !_sent.Contains(item)))
+        if (left.Count > left.Distinct().Count() || left.Any(item => _removed.Contains(item) || !_sent.Contains(item)))
         {
-            world.Fail("ExactlyOnce", $"{string.Join(", ", left)} are left, {string.Join(", ", _taken)} were taken");
+            world.Fail("ExactlyOnce", $"{string.Join(", ", left)} are left, {string.Join(", ", _removed)} were taken");
         }
 
-        var missing = _added.Keys.Except(_taken).Except(left).ToArray();
-        if (missing.Length > _losses)
+        if (_added.Keys.Except(_processed).Except(left).FirstOrDefault() is { } missing)
         {
-            world.Fail(
-                "ExactlyOnce",
-                $"No worker received {string.Join(" or ", missing.Select(static item => $"\"{item}\""))}, which the "
-                + $"queue no longer has. Lost sessions explain at most {_losses} of the missing items.");
+            world.Fail("ExactlyOnce", $"No worker processed \"{missing}\", which the queue no longer has.");
         }
 
-        if (left is [var oldest, ..] && _added.TryGetValue(oldest, out var added)
-            && _taken.FirstOrDefault(item => _added.GetValueOrDefault(item) > added) is { } newer)
+        // A newer item can overtake an item while a consumer holds it.
+        if (left is [var oldest, ..] && _added.TryGetValue(oldest, out var added) && !WasHeld(store, oldest)
+            && _processed.FirstOrDefault(item => _added.GetValueOrDefault(item) > added) is { } newer)
         {
             world.Fail("FirstInFirstOut", $"{newer} was taken, but {oldest}, which was added before it, is left");
         }
+    }
+
+    private static bool WasHeld(StoreReader store, string item)
+    {
+        var changes = store.Events(Name + "/");
+        var id = changes.First(change => change.Value == item).Key.Split('/')[^1];
+        return changes.Any(change => change.Key.EndsWith($"held-{id}", StringComparison.Ordinal));
     }
 
     private async Task AddAsync(RecipeWorker worker, Session session)
@@ -69,30 +80,75 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
 
     private async Task TakeAsync(RecipeWorker worker, Session session)
     {
+        // Such a consumer has its own session, which ends in the middle of its work.
+        var crashes = cluster.IsCalm && world.Choose("consumer crashes", 4) == 3;
+        await using var doomed = crashes ? await worker.OpenSessionAsync() : null;
+        session = doomed ?? session;
         using var timeout = worker.Timeout(20);
         _changed = cluster.Now;
+        var item = "";
         try
         {
-            var bytes = await new DistributedQueue(session, worker.Shared(Name)).DequeueAsync(timeout.Token);
-            var item = Encoding.UTF8.GetString(bytes.Span);
-            _changed = cluster.Now;
+            await new DistributedQueue(session, worker.Shared(Name)).ProcessNextAsync(
+                (next, _) => ProcessAsync(worker, session, item = Encoding.UTF8.GetString(next.Value.Span), crashes),
+                timeout.Token);
             world.Reach(RecipeTest.Used);
-            if (!_taken.Add(item) || !_sent.Contains(item))
+            if (!_removed.Add(item))
             {
-                world.Fail("ExactlyOnce", $"{item} was taken more often than it was added");
+                world.Fail("ExactlyOnce", $"{item} was removed more often than it was added");
             }
         }
         catch (OperationCanceledException)
         {
-            if (cluster.IsCalm && cluster.Now - _changed > RecipeTest.Soon && !_taken.IsSupersetOf(_added.Keys))
+            if (cluster.IsCalm && cluster.Now - _changed > RecipeTest.Soon
+                && _added.Keys.Except(_processed).Except(_consumers.Keys).Any())
             {
                 world.Fail(VigilCluster.Progress, $"{worker.Name} received nothing, though the queue has an item");
             }
         }
-        catch (SessionLostException)
+        catch (Exception e) when (e is InvalidDataException || (crashes && e is SessionLostException))
         {
-            _losses++;
-            throw;
+            // The item must still be in the queue.
+        }
+    }
+
+    private async Task ProcessAsync(RecipeWorker worker, Session session, string item, bool crashes)
+    {
+        _changed = cluster.Now;
+        if (!_sent.Contains(item))
+        {
+            world.Fail("ExactlyOnce", $"{worker.Name} received {item}, which nobody has added");
+        }
+
+        // A consumer that has lost its session can be late.
+        if (!session.IsLost && !cluster.HasDrift)
+        {
+            if (_removed.Contains(item) || _consumers.GetValueOrDefault(item) is { IsLost: false })
+            {
+                world.Fail("ExactlyOnce", $"{worker.Name} received {item}, which another consumer has taken");
+            }
+
+            _consumers[item] = session;
+        }
+
+        await worker.RestAsync(3);
+        if (_consumers.GetValueOrDefault(item) == session)
+        {
+            _consumers.Remove(item);
+        }
+
+        _changed = cluster.Now;
+        if (crashes)
+        {
+            await session.DisposeAsync();
+        }
+        else if (world.Choose("consumer fails", 4) == 3)
+        {
+            throw new InvalidDataException($"{worker.Name} can't process {item}.");
+        }
+        else
+        {
+            _processed.Add(item);
         }
     }
 }

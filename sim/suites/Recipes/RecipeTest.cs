@@ -41,6 +41,10 @@ internal static class RecipeTest
         consumers.CheckContents(RecipeWorker.Namespace);
         var store = new StoreReader(etcd);
         world.Check(store.ReadAll("vigil.sessions/").Count == 0, "All sessions have ended, but a journal remains.");
+        world.Check(
+            store.Events("").GroupBy(static change => change.Key).All(static changes =>
+                changes.First().Value != RecipeWorker.Neighbor || changes.Last().Value == RecipeWorker.Neighbor),
+            "A recipe has changed a key that is not its own.");
         scenario.Check(store);
     }
 }

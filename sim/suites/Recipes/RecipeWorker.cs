@@ -18,6 +18,12 @@ internal sealed class RecipeWorker
     /// <summary>The prefix of all keys.</summary>
     public const string Namespace = "ns/";
 
+    /// <summary>The value of the keys that no recipe owns.</summary>
+    public const string Neighbor = "neighbor";
+
+    private static readonly string[] NeighborSuffixes =
+        ["s/write/other", "/settings", "/2024-10", "/write/1", "/failed/694d9fa880a84203-1"];
+
     private static readonly TimeSpan Ttl = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
@@ -63,6 +69,14 @@ internal sealed class RecipeWorker
     /// <summary>Returns a shared name in the form that this worker's client needs.</summary>
     public string Shared(string name) => _prefix + name;
 
+    /// <summary>Opens a session whose journal is in the shared namespace.</summary>
+    public Task<Session> OpenSessionAsync()
+    {
+        var options = new SessionOptions { TimeToLive = Ttl };
+        return Session.OpenAsync(
+            Client, options with { JournalPrefix = Shared(options.JournalPrefix) }, CancellationToken.None);
+    }
+
     /// <summary>Repeats an action, opening as many sessions as necessary.</summary>
     /// <param name="times">The number of times.</param>
     /// <param name="work">The action, which is retried after transient failures.</param>
@@ -74,9 +88,7 @@ internal sealed class RecipeWorker
         {
             try
             {
-                var options = new SessionOptions { TimeToLive = Ttl };
-                options = options with { JournalPrefix = Shared(options.JournalPrefix) };
-                var session = await Session.OpenAsync(Client, options, CancellationToken.None);
+                var session = await OpenSessionAsync();
                 _ = _world.Test.Spawn("session check", () => CheckLostFirstAsync(session));
                 try
                 {
@@ -112,8 +124,11 @@ internal sealed class RecipeWorker
     }
 
     /// <summary>Writes a key that must not disturb the recipe, though it begins with the recipe's name.</summary>
-    public Task PutNeighborAsync(string name) =>
-        RepeatAsync(() => Client.PutAsync(Shared($"{name}s/write/other"), "neighbor", CancellationToken.None));
+    public Task PutNeighborAsync(string name)
+    {
+        var key = Shared(name + NeighborSuffixes[_world.Choose("neighbor", NeighborSuffixes.Length)]);
+        return RepeatAsync(() => Client.PutAsync(key, Neighbor, CancellationToken.None));
+    }
 
     /// <summary>Unless clocks drift, a session knows that it is lost before any member revokes its lease.</summary>
     private async Task CheckLostFirstAsync(Session session)

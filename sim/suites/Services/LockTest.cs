@@ -14,6 +14,8 @@ namespace Vigil.Sim.Harness.Suites.Services;
 /// </summary>
 internal sealed class LockTest(SimWorld world, VigilCluster cluster)
 {
+    private const string OtherKey = "lock/1";
+
     private static readonly ByteString Name = ByteString.CopyFromUtf8("lock");
 
     private readonly Ownership _ownership = new(world, cluster);
@@ -24,6 +26,11 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
         var consumers = await ConsumerCluster.StartAsync(world);
         var (etcd, cluster) = consumers;
         var test = new LockTest(world, cluster);
+        if (world.Choose("has other key", 2) == 1)
+        {
+            await etcd.PutAsync(OtherKey, "not a claim");
+        }
+
         await consumers.RunClientsAsync(2 + world.Choose("workers", 2), (process, _) => test.WorkAsync(process));
         if (cluster.IsCalm)
         {
@@ -33,7 +40,7 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
 
         await cluster.CheckAtRestAsync();
         world.Check(
-            etcd.Contents("").Keys.All(static key => key == $"{EtcdScript.OtherKey}"),
+            etcd.Contents("").Keys.All(static key => key == $"{EtcdScript.OtherKey}" || key == OtherKey),
             "All workers have ended, but a claim remains.");
     }
 
@@ -59,12 +66,18 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
 
     /// <summary>
     /// A caller whose lease ends while it waits gets an error, though the owner stays. An observer sees the next owner,
-    /// though its value is the same.
+    /// though its value is the same. The older lock with a nested name has no effect.
     /// </summary>
     private async Task LoseLeaseAsync(MachineProcess process)
     {
         var member = cluster.Connect(process)[world.Choose("member", cluster.Names.Count)];
         var leases = new Lease.LeaseClient(member);
+        var nested = new LockRequest
+        {
+            Name = ByteString.CopyFromUtf8("lock/nested"),
+            Lease = (await leases.LeaseGrantAsync(new() { TTL = 600 })).ID,
+        };
+        await new Api.Lock.LockClient(member).LockAsync(nested);
         var owner = (await leases.LeaseGrantAsync(new() { TTL = 60 })).ID;
         var waiter = (await leases.LeaseGrantAsync(new() { TTL = 60 })).ID;
         await new Api.Lock.LockClient(member).LockAsync(new() { Name = Name, Lease = owner });
@@ -93,6 +106,7 @@ internal sealed class LockTest(SimWorld world, VigilCluster cluster)
         }
 
         await leases.LeaseRevokeAsync(new() { ID = next });
+        await leases.LeaseRevokeAsync(new() { ID = nested.Lease });
     }
 
     private async Task LockAsync(MachineProcess process, RetryingCaller caller, long lease)

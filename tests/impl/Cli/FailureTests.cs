@@ -44,10 +44,10 @@ public sealed class FailureTests : IDisposable
     public async Task Keep_alive_gives_up_a_lease_when_no_server_answers()
     {
         var (code, output, errors) = await FlagTests.RunAsync(
-            "--endpoints", "http://127.0.0.1:1", "--dial-timeout", "100ms", "lease", "keep-alive", "123")
+            "--endpoints", "http://127.0.0.1:1", "--command-timeout", "1s", "lease", "keep-alive", "123")
             .WaitAsync(_timeout.Token);
         Assert.Equal((0, "lease 0000000000000123 expired or revoked.\n"), (code, output));
-        Assert.StartsWith("Warning: no server has responded for 1.1s", errors, StringComparison.Ordinal);
+        Assert.StartsWith("Warning: No server has renewed lease 123 for 1 s", errors, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class FailureTests : IDisposable
 
         await host.DisposeAsync();
         Assert.Equal(0, await keeping.WaitAsync(_timeout.Token));
-        Assert.StartsWith("Warning: no server has responded for 2s", errors.ToString(), StringComparison.Ordinal);
+        Assert.StartsWith($"Warning: No server has renewed lease {lease.ID:x} for 2 s", errors.ToString(), default);
     }
 
     [Fact]

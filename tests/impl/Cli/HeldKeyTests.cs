@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Vigil.Client;
 using Vigil.Client.Concurrency;
 using Vigil.Client.Hosting;
@@ -34,6 +35,35 @@ public sealed class HeldKeyTests : IDisposable
         await client.RevokeLeaseAsync(lease, _timeout.Token);
         await held.DisposeAsync();
         Assert.Equal((1, "", $"Error: {message}\n"), await waiting.WaitAsync(_timeout.Token));
+    }
+
+    [Fact]
+    [Trait("Category", "Linux")]
+    public async Task Losing_the_lock_kills_the_command_and_its_children()
+    {
+        await using var host = await VigilHost.StartAsync(
+            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
+        using var client = VigilChannel.Connect(host.Urls[0]);
+        var folder = Directory.CreateTempSubdirectory("vigil-lock-");
+        try
+        {
+            // The reader of the pipe gets its end when the child of the command has exited.
+            var pipe = Path.Combine(folder.FullName, "pipe");
+            using var mkfifo = Process.Start("mkfifo", [pipe]);
+            await mkfifo.WaitForExitAsync(_timeout.Token);
+            var running = FlagTests.RunAsync(
+                "--endpoints", host.Urls[0], "lock", "a", "--", "sh", "-c", "sleep 200 > \"$0\"; true", pipe);
+            using var reader = await Task.Run(() => File.OpenText(pipe)).WaitAsync(_timeout.Token);
+            await client.DeleteAsync(KeySelector.Prefix("a/"), _timeout.Token);
+            var (code, _, errors) = await running.WaitAsync(_timeout.Token);
+            Assert.Equal(1, code);
+            Assert.StartsWith("Error: the lock was lost while the command ran", errors, StringComparison.Ordinal);
+            Assert.Empty(await Task.Run(reader.ReadToEnd).WaitAsync(_timeout.Token));
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
     }
 
     /// <summary>Separate processes, which can receive signals.</summary>

@@ -92,7 +92,9 @@ public sealed class BlockedCallerTests
         Blocked.Wait(leads.DisposeAsync().AsTask());
         var queue = new DistributedQueue(session, "q");
         Blocked.Get(queue.EnqueueAsync("item"u8.ToArray(), timeout));
-        Assert.Equal("item"u8.ToArray(), Blocked.Get(queue.DequeueAsync(timeout)).ToArray());
+        Blocked.Wait(queue.ProcessNextAsync(
+            async (item, token) => await client.PutAsync("processed", item.Value.ToArray(), token), timeout));
+        Assert.Equal("item", Blocked.Get(client.GetStringAsync("processed", timeout)));
         var barrier = new DistributedBarrier(session, "b");
         Assert.True(Blocked.Get(barrier.CloseAsync(timeout)));
         Blocked.Wait(barrier.OpenAsync(timeout));

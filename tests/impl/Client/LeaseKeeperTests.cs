@@ -162,7 +162,7 @@ public sealed class LeaseKeeperTests : IDisposable
             call.Answer(await call.TakeAsync(TimeLimit), 150 * 86_400);
             Assert.Equal(TimeSpan.FromDays(24), await clock.FireAsync(TimeLimit));
             Assert.Equal(TimeSpan.FromDays(24), await clock.FireAsync(TimeLimit));
-            Assert.Equal(TimeSpan.FromDays(2), await clock.FireAsync(TimeLimit));
+            Assert.Equal(2, (await clock.FireAsync(TimeLimit)).TotalDays, tolerance: 0.01);
             call.Answer(await call.TakeAsync(TimeLimit), 0);
         });
         await foreach (var renewal in client.KeepLeaseAliveAsync(1, TimeLimit))
@@ -172,6 +172,25 @@ public sealed class LeaseKeeperTests : IDisposable
 
         await server;
         Assert.Equal(2, renewals);
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0.1)]
+    public async Task Renewals_without_a_response_end_with_an_error(bool isFirstAnswered, double seconds)
+    {
+        var timeout = isFirstAnswered ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(seconds);
+        await using var client = Client(options: new VigilClientOptions { RequestTimeout = timeout });
+        var renewing = client.KeepLeaseAliveAsync(0xab, TimeLimit).CountAsync().AsTask();
+        if (isFirstAnswered)
+        {
+            var call = await _server.AcceptAsync(TimeLimit);
+            call.Answer(await call.TakeAsync(TimeLimit), (long)seconds);
+        }
+
+        var failure = await Assert.ThrowsAsync<RpcException>(() => renewing);
+        Assert.Equal(StatusCode.Unavailable, failure.StatusCode);
+        Assert.StartsWith($"No server has renewed lease ab for {seconds} s", failure.Status.Detail, default);
     }
 
     [Fact]

@@ -76,6 +76,14 @@ public sealed class OptionsTests
     }
 
     [Fact]
+    public void The_text_of_options_hides_the_password()
+    {
+        var text = $"{new VigilClientOptions { User = "ada", Password = "hunter2" }}";
+        Assert.Contains("User = ada, Password = ***,", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_empty_list_of_endpoints_is_refused()
     {
         Assert.Throws<ArgumentException>("endpoints", () => VigilChannel.Connect([]));

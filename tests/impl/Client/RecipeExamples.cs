@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text;
 using Google.Protobuf;
+using Grpc.Net.Client;
 using Vigil.Api;
 using Vigil.Client;
 using Vigil.Client.Caching;
@@ -116,7 +117,124 @@ public sealed class RecipeExamples
         var mails = new DistributedQueue(session, "mails");
         await mails.EnqueueAsync("to alice"u8.ToArray(), token);
         await mails.EnqueueAsync("to bob"u8.ToArray(), token);
-        Assert.Equal("to alice", Encoding.UTF8.GetString((await mails.DequeueAsync(token)).Span));
+        await mails.ProcessNextAsync((mail, stop) => SendAsync(mail.Value, stop), token);
+        Assert.Equal("to alice", await client.GetStringAsync("sent", token));
+
+        Task SendAsync(ReadOnlyMemory<byte> mail, CancellationToken stop) =>
+            client.PutAsync("sent", mail.ToArray(), stop);
+    });
+
+    [Fact]
+    public Task A_queue_item_returns_when_its_consumer_fails_or_ends() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        await using var doomed = await Session.OpenAsync(client, token);
+        var mails = new DistributedQueue(session, "mails");
+        var first = await mails.EnqueueAsync("first"u8.ToArray(), token);
+        await mails.EnqueueAsync("second"u8.ToArray(), token);
+        await Assert.ThrowsAsync<InvalidDataException>(
+            () => mails.ProcessNextAsync((_, _) => throw new InvalidDataException(), token));
+        await Assert.ThrowsAsync<SessionLostException>(() => new DistributedQueue(doomed, "mails").ProcessNextAsync(
+            async (item, lost) =>
+            {
+                Assert.Equal(first, item.Revision);
+                Assert.Equal("second", await TakeAsync(mails, token));
+                await client.RevokeLeaseAsync(doomed.LeaseId, token);
+                await Task.Delay(Timeout.Infinite, lost);
+            },
+            token));
+        Assert.Equal("first", await TakeAsync(mails, token));
+        Assert.Equal(0, (await client.GetAsync(KeySelector.Prefix("mails/"), token)).Count);
+    });
+
+    [Fact]
+    public Task A_queue_takes_stored_items_and_no_other_keys() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        await using var sameName = await new DistributedMutex(session, "mails").LockAsync(token);
+        await client.PutAsync("mails/settings", "other", token);
+        await client.PutAsync("mails/2024-10", "other", token);
+        for (var i = 0; i < 20; i++)
+        {
+            await new DistributedQueue(session, "mails/failed").EnqueueAsync("other"u8.ToArray(), token);
+        }
+
+        // The key of a stored item can lack the leading zeros of its lease ID.
+        await client.PutAsync("mails/94d9fa880a84203-1f", "stored", token);
+        var mails = new DistributedQueue(session, "mails");
+        await mails.EnqueueAsync("new"u8.ToArray(), token);
+        Assert.Equal(("stored", "new"), (await TakeAsync(mails, token), await TakeAsync(mails, token)));
+        Assert.Equal(23, (await client.GetAsync(KeySelector.Prefix("mails/"), token)).Count);
+    });
+
+    [Fact]
+    public Task Locks_and_elections_ignore_other_keys_under_their_name() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        await client.PutAsync("jobs/settings", "other", token);
+        var leased = new PutRequest { Key = ByteString.CopyFromUtf8("jobs/1"), Lease = session.LeaseId };
+        await client.PutAsync(leased, token);
+        await using var nested = await new LeaderElection(session, "jobs/nested").CampaignAsync("other", token);
+        var election = new LeaderElection(session, "jobs");
+        Assert.Null(await election.LeaderAsync(token));
+        await using var writer = await new DistributedReaderWriterLock(session, "jobs").WriteLockAsync(token);
+        await (await new DistributedSemaphore(session, "jobs", places: 1).AcquireAsync(token)).DisposeAsync();
+        await using var leadership = await election.CampaignAsync("own", token);
+        Assert.Equal(leadership.Key, (await election.ObserveAsync(token).FirstAsync(token)).Key);
+        Assert.Null(await new DistributedMutex(session, "jobs").TryLockAsync(token));
+    });
+
+    [Fact]
+    public Task A_mutex_and_the_lock_service_exclude_each_other() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        using var channel = GrpcChannel.ForAddress(_url);
+        var service = new Api.Lock.LockClient(channel);
+        var request = new LockRequest { Name = ByteString.CopyFromUtf8("job"), Lease = session.LeaseId };
+        var key = (await service.LockAsync(request, cancellationToken: token)).Key;
+        var mutex = new DistributedMutex(session, "job");
+        Assert.Null(await mutex.TryLockAsync(token));
+        await client.DeleteAsync(key, token);
+
+        await using var held = await mutex.LockAsync(token);
+        var claims = client.WatchAsync(ClientWatchOptions.For(KeySelector.Exactly(key.Span)), token);
+        await client.GetAsync(key, token);
+        using var waiting = service.LockAsync(request, cancellationToken: token);
+        await claims.FirstAsync(token);
+        var released = await client.DeleteAsync(held.Key, token);
+        Assert.InRange((await waiting).Header.Revision, released.Header.Revision, long.MaxValue);
+    });
+
+    [Fact]
+    public Task A_lock_is_lost_when_its_key_is_deleted() => RunAsync(async (client, token) =>
+    {
+        await using var session = await Session.OpenAsync(client, token);
+        await using var held = await new DistributedMutex(session, "job").LockAsync(token);
+        await client.DeleteAsync(held.Key, token);
+        await Assert.ThrowsAsync<TaskCanceledException>(() => Task.Delay(TimeSpan.FromSeconds(30), held.Lost));
+        Assert.Equal((true, false), (held.IsLost, session.IsLost));
+    });
+
+    [Fact]
+    public Task Text_that_a_conversion_would_change_is_rejected() => RunAsync(async (client, token) =>
+    {
+        await client.PutAsync("name", [0x43, 0x61, 0x66, 0xE9], token);
+        var invalid = await Assert.ThrowsAsync<DecoderFallbackException>(() => client.GetStringAsync("name", token));
+        Assert.Contains("'name' is not valid UTF-8 at byte 3", invalid.Message, StringComparison.Ordinal);
+
+        const string Lone = "a\ud800";
+        await using var session = await Session.OpenAsync(client, token);
+        Func<object>[] conversions =
+        [
+            () => client.PutAsync(Lone, "value", token), () => client.PutAsync("key", Lone, token),
+            () => client.CompareAndSwapAsync("key", Lone, "value", token), () => client.WithNamespace(Lone),
+            () => client.AddUserAsync("user", Lone, token), () => client.AddRoleAsync(Lone, token),
+            () => KeySelector.Exactly(Lone), () => KeySelector.Prefix(Lone), () => KeySelector.Between("a", Lone),
+            () => new DistributedMutex(session, Lone), () => new DistributedQueue(session, Lone),
+            () => new DistributedBarrier(session, Lone), () => new LeaderElection(session, Lone),
+            () => new DistributedSemaphore(session, Lone, 1), () => new DistributedReaderWriterLock(session, Lone),
+        ];
+        Assert.All(conversions, convert => Assert.Throws<EncoderFallbackException>(convert));
     });
 
     [Fact]
@@ -226,6 +344,14 @@ public sealed class RecipeExamples
             () => new DistributedMutex(session, "m").LockAsync(token));
         Assert.Contains("Open a new session", lost.Message, StringComparison.Ordinal);
     });
+
+    private static async Task<string?> TakeAsync(DistributedQueue queue, CancellationToken token)
+    {
+        string? text = null;
+        await queue.ProcessNextAsync(
+            (item, _) => Task.FromResult(text = Encoding.UTF8.GetString(item.Value.Span)), token);
+        return text;
+    }
 
     private static RequestOp Put(string key, string value) => new()
     {

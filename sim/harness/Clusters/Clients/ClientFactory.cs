@@ -57,6 +57,7 @@ internal sealed class ClientFactory(
         {
             Limits = new CallLimits(process, options.RequestTimeout, world.GivesUpAfter, isCalm, fail),
             Pacing = pacing,
+            RequiresLeader = world.RequiresLeader,
             FragmentBytes = world.ToServerLimits().FragmentBytes,
         };
     }

@@ -5,7 +5,7 @@ namespace Vigil.Sim.Harness.Clusters.Clients;
 
 /// <summary>
 /// Checks that a lease kept alive is renewed after each third of its TTL: never more often, and never later unless
-/// there are faults.
+/// there are faults. Renewals that fail for longer than the TTL must end with an error.
 /// </summary>
 internal sealed class RenewalPace(SimProcess client, bool isCalm, Action<Law, string> fail)
 {
@@ -15,14 +15,38 @@ internal sealed class RenewalPace(SimProcess client, bool isCalm, Action<Law, st
     private int _disturbances;
     private TimeSpan _third;
 
+    private bool IsSound => _disturbances == client.Disturbances && client.StepTime == TimeSpan.Zero;
+
+    /// <summary>Checks renewals that have not reported an error so far.</summary>
+    public void CheckStillKept()
+    {
+        // The last attempts begin a third of the TTL after the last response, and last for at most one TTL.
+        var silence = client.Clock.GetElapsedTime(_last);
+        if (_third > TimeSpan.Zero && IsSound && silence > (4 * _third) + Tolerance)
+        {
+            fail(
+                Law.InTime,
+                $"{client.Name} reports no error, though its lease of {(3 * _third).TotalSeconds:0} s was last renewed "
+                + $"{silence.TotalMilliseconds} ms ago.");
+        }
+    }
+
+    /// <summary>Records that the renewals ended because no server responded.</summary>
+    public void GaveUp(Exception failure)
+    {
+        if (isCalm && IsSound)
+        {
+            fail(Law.LeaseKept, $"Without a fault, the renewals of {client.Name} ended: {failure.Message}");
+        }
+    }
+
     /// <summary>Records a renewal response with the lease's remaining TTL.</summary>
     public void Renewed(long seconds)
     {
         var pause = client.Clock.GetElapsedTime(_last);
         var isFirst = _third == TimeSpan.Zero;
-        var isSound = _disturbances == client.Disturbances && client.StepTime == TimeSpan.Zero;
         var isEarly = pause < _third - Tolerance - SimClock.Tick;
-        if (!isFirst && isSound && (isEarly || (isCalm && pause > _third + Tolerance)))
+        if (!isFirst && IsSound && (isEarly || (isCalm && pause > _third + Tolerance)))
         {
             fail(
                 Law.BacksOff,

@@ -80,6 +80,9 @@ internal sealed class SimClient
     /// <summary>Checks the backoff between retries; null in real time.</summary>
     public Pacing? Pacing { get; init; }
 
+    /// <summary>Whether its watches require a leader. Otherwise, they also observe members that are cut off.</summary>
+    public bool RequiresLeader { get; init; }
+
     /// <summary>The maximum size in bytes of a fragment of a watch response.</summary>
     public int FragmentBytes { get; init; } = int.MaxValue;
 
@@ -269,6 +272,11 @@ internal sealed class SimClient
         catch (OperationCanceledException) when (over.IsCancellationRequested)
         {
             // The user stopped keeping the lease alive.
+            pace?.CheckStillKept();
+        }
+        catch (RpcException failure) when (failure.StatusCode == StatusCode.Unavailable)
+        {
+            pace?.GaveUp(failure);
         }
 
         _history.Return(operation, Outcome.Unknown);
@@ -338,6 +346,7 @@ internal sealed class SimClient
         {
             Clock = _clock,
             Pacing = Pacing,
+            RequiresLeader = RequiresLeader,
         };
         var id = consumer.Id;
         _history.Note($"client {_number}", () => OptionsOf(id, step));

@@ -66,6 +66,9 @@ internal sealed class WatchConsumer(
     /// <summary>Checks the client's backoff; null in real time.</summary>
     public Pacing? Pacing { get; init; }
 
+    /// <summary>See <see cref="ClientWatchOptions.RequireLeader"/>.</summary>
+    public bool RequiresLeader { get; init; }
+
     /// <summary>The highest revision of a delivered event; 0 for none.</summary>
     public long Seen { get; private set; }
 
@@ -174,6 +177,7 @@ internal sealed class WatchConsumer(
         var options = ToOptions(request, step.ProgressNotify) with
         {
             Resync = step.Resync,
+            RequireLeader = RequiresLeader,
             Fragment = step.Fragments,
             SnapshotFirst = step.SnapshotFirst,
             FromLastRevision = step.FromLast && !step.SnapshotFirst,

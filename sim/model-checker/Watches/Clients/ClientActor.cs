@@ -130,6 +130,9 @@ internal sealed class ClientActor : Actor<ClientAction, ClientOutput, ClientView
             Resync = _scope.Resync,
             CursorStore = _cursors,
             CursorName = $"{index}",
+
+            // The periodic check of the member would keep the system from coming to rest.
+            RequireLeader = false,
         };
         var cancellation = _scope.Cancellations > 0 ? new CancellationTokenSource() : null;
         var handle = _client.Watch(options, observer: this, cancellation?.Token ?? CancellationToken.None);
