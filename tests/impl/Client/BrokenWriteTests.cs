@@ -25,7 +25,7 @@ public sealed class BrokenWriteTests
     {
         await using var client = Client(new Invoker(breaks: 1));
         await foreach (var response in client.WatchAsync(
-            ClientWatchOptions.For(Vigil.Client.KeySelector.Exactly("k")) with { CreatedNotify = true },
+            ClientWatchOptions.For("k") with { CreatedNotify = true, RequireLeader = false },
             CancellationToken.None))
         {
             Assert.True(response.Created);
