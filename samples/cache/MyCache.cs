@@ -1,5 +1,4 @@
 using Grpc.Core;
-using Vigil.Api;
 using Vigil.Client;
 
 namespace Vigil.Samples.Cache;
@@ -36,7 +35,7 @@ public sealed class MyCache
         {
             foreach (var change in response.Events)
             {
-                if (change.Type == Event.Types.EventType.Delete)
+                if (change.Kv.Value.IsEmpty)
                 {
                     Contents.Remove(change.Kv.Key.ToStringUtf8());
                 }

@@ -37,7 +37,7 @@ internal static class EtcdText
     /// <summary>Describes a request.</summary>
     public static string OfRequest(string method, IMessage? request) => request switch
     {
-        // Vigil.Client sends this request by itself, to detect a store that was reset.
+        // Vigil.Client sends this request by itself, to detect a partitioned member or a store that was reset.
         Api.RangeRequest { CountOnly: true, RangeEnd.IsEmpty: true } probe =>
             $"probe the revision, by counting the single key {ModelMapping.FromApi(probe.Key)}",
         Api.RangeRequest range => OfOperation(ModelMapping.FromApi(range)),

@@ -8,7 +8,9 @@ using Vigil.Sim.Testing;
 namespace Vigil.Sim.Etcd;
 
 /// <summary>Rewrites one trace, so that a call to etcd takes one line with its keys and revisions.</summary>
-/// <remarks>Raft, TCP segments, successful lease renewals and the script's own calls are omitted.</remarks>
+/// <remarks>
+/// Raft, TCP segments, the script's own calls, and successful lease renewals and probes of watches are omitted.
+/// </remarks>
 /// <param name="members">The names of the members.</param>
 internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
 {
@@ -25,6 +27,9 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
 
     /// <summary>The labels of the revisions that the line of a client's write already shows.</summary>
     private readonly HashSet<string> _shownRevisions = new(StringComparer.Ordinal);
+
+    /// <summary>The first key of each watch so far, which Vigil.Client reads periodically.</summary>
+    private readonly HashSet<(string Client, ByteString Key)> _watched = [];
 
     /// <summary>Returns the rewritten lines, in order.</summary>
     public IReadOnlyList<TraceLine> Rewrite(IReadOnlyList<TraceLine> lines)
@@ -104,6 +109,10 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
         return message.Words is null && caller != TestExecution.Name && !members.Contains(caller);
     }
 
+    private bool IsProbe(MessageRecord request) =>
+        Decode(request) is RangeRequest { CountOnly: true, RangeEnd.IsEmpty: true } count
+        && _watched.Contains((request.From, count.Key));
+
     private void AddCall(IEnumerable<MessageRecord> call)
     {
         var unanswered = new Queue<MessageRecord>();
@@ -118,6 +127,10 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
             else if (content is not (null or WatchRequest { CreateRequest: null }))
             {
                 unanswered.Enqueue(message);
+                if (content is WatchRequest { CreateRequest: { } watch })
+                {
+                    _watched.Add((message.From, watch.Key));
+                }
             }
         }
 
@@ -131,6 +144,11 @@ internal sealed partial class EtcdTrace(IReadOnlyList<string> members)
     {
         var status = response.Frame.Status;
         if (content is LeaseKeepAliveResponse { TTL: > 0 } || (content is null && status.StatusCode == StatusCode.OK))
+        {
+            return;
+        }
+
+        if (content is RangeResponse && !response.IsLost && request is not null && IsProbe(request))
         {
             return;
         }
