@@ -172,8 +172,9 @@ internal sealed class FreshnessTest
     {
         if (_random.Chance("plain watch", 50))
         {
-            // It covers every consumer's range, but does not require a leader.
-            var all = ClientWatchOptions.For(KeySelector.All) with { Resync = true, RequireLeader = false };
+            // It covers every consumer's range, but they can share it only if it requires a leader.
+            var requiresLeader = _random.Chance("requires leader", 70);
+            var all = ClientWatchOptions.For(KeySelector.All) with { Resync = true, RequireLeader = requiresLeader };
             _ = _world.Test.Spawn("plain watch", async () =>
             {
                 await foreach (var _ in reader.WatchAsync(all, CancellationToken.None))

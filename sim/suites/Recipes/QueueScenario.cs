@@ -31,6 +31,11 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
     public async Task WorkAsync(RecipeWorker worker)
     {
         await worker.PutNeighborAsync(Name);
+        if (cluster.IsCalm)
+        {
+            await worker.RepeatAsync(times: 1, session => AddWhileWaitingAsync(worker, session));
+        }
+
         await worker.RepeatAsync(
             2 + world.Choose("times", 4),
             async session =>
@@ -67,6 +72,16 @@ internal sealed class QueueScenario(SimWorld world, VigilCluster cluster) : IRec
         var changes = store.Events(Name + "/");
         var id = changes.First(change => change.Value == item).Key.Split('/')[^1];
         return changes.Any(change => change.Key.EndsWith($"held-{id}", StringComparison.Ordinal));
+    }
+
+    /// <summary>A consumer gets an item that arrives as it begins to wait, though nothing changes afterward.</summary>
+    private async Task AddWhileWaitingAsync(RecipeWorker worker, Session session)
+    {
+        var queue = new DistributedQueue(session, worker.Shared($"r/own-{worker.Number}"));
+        var waiting = queue.ProcessNextAsync(static (_, _) => Task.CompletedTask, CancellationToken.None);
+        await world.Delay(TimeSpan.FromMilliseconds(world.Choose("arrives after", 4)));
+        await queue.EnqueueAsync("item"u8.ToArray(), CancellationToken.None);
+        await waiting;
     }
 
     private async Task AddAsync(RecipeWorker worker, Session session)
