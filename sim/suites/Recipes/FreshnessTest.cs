@@ -183,10 +183,16 @@ internal sealed class FreshnessTest
             });
         }
 
-        var kind = ConsumerKind.Cache;
+        // Some bugs of shared watches need several consumers that are watches.
+        var firstKind = lastKind >= ConsumerKind.ResyncingWatch && _random.Chance("mostly watches", 25)
+            ? ConsumerKind.Watch
+            : ConsumerKind.Cache;
+        var kind = firstKind;
         foreach (var _ in _world.Repeat("consumer", 1 + _random.Below("consumers", 4)))
         {
-            kind = _random.Chance("another kind", 75) ? (ConsumerKind)_random.Below("kind", (int)lastKind + 1) : kind;
+            kind = _random.Chance("another kind", 75)
+                ? firstKind + _random.Below("kind", lastKind - firstKind + 1)
+                : kind;
             var session = await Session.OpenAsync(reader, Sessions, CancellationToken.None);
             var consumer = new FreshnessConsumer(_world, kind, session);
             await consumer.PrepareAsync(writer);
