@@ -36,7 +36,7 @@ internal static class ElectCommand
                 }
 
                 await using var leadership = await election.CampaignAsync(ByteText.ToBytes(proposal), stop);
-                return await key.HoldAsync(leadership, printer, terminal, stop);
+                return await key.HoldAsync(session, leadership, printer, terminal, stop);
             });
         });
         return command;

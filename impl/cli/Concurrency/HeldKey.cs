@@ -42,13 +42,14 @@ internal sealed class HeldKey(VigilClient client, SessionOptions options, string
     }
 
     /// <summary>Prints the key and waits until the command is stopped.</summary>
+    /// <param name="session">The session of the lock.</param>
     /// <param name="held">The lock, which the caller releases.</param>
     /// <param name="printer">Prints the key.</param>
     /// <param name="terminal">The output, which is flushed immediately.</param>
     /// <param name="cancellationToken">Cancelled when the command is stopped.</param>
     /// <exception cref="CliException">The lock was lost.</exception>
     public async Task<int> HoldAsync(
-        LockHandle held, IPrinter printer, Terminal terminal, CancellationToken cancellationToken)
+        Session session, LockHandle held, IPrinter printer, Terminal terminal, CancellationToken cancellationToken)
     {
         printer.Get(await client.GetAsync(KeySelector.Exactly(held.Key.Span), cancellationToken));
         await terminal.Out.FlushAsync(cancellationToken);
@@ -56,6 +57,8 @@ internal sealed class HeldKey(VigilClient client, SessionOptions options, string
         var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var registration = either.Token.Register(end.SetResult);
         await end.Task;
-        return cancellationToken.IsCancellationRequested ? ExitCodes.Success : throw new CliException(loss);
+        return cancellationToken.IsCancellationRequested
+            ? ExitCodes.Success
+            : throw new CliException(session.IsLost ? loss : $"{loss}, or its key was deleted");
     }
 }

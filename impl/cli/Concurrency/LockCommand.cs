@@ -53,7 +53,7 @@ internal static class LockCommand
                 var mutex = new DistributedMutex(session, ByteText.ToBytes(name));
                 await using var held = await mutex.LockAsync(interrupts.Token);
                 return child is null
-                    ? await key.HoldAsync(held, printer, terminal, interrupts.Token)
+                    ? await key.HoldAsync(session, held, printer, terminal, interrupts.Token)
                     : await interrupts.OutlastAsync(() => RunAsync(held, child));
             });
         });
