@@ -1,3 +1,4 @@
+using Vigil.Client.Concurrency;
 using Vigil.Client.Hosting;
 using Vigil.Server.Hosting;
 using Xunit;
@@ -18,13 +19,14 @@ public sealed class OutputTests
         await using var host = await VigilHost.StartForTestAsync(timeout.Token);
         using var client = VigilChannel.Connect(host.Urls[0]);
         await client.PutAsync("a", "0", timeout.Token);
-        await client.PutAsync("e/1", "0", timeout.Token);
+        await using var session = await Session.OpenAsync(client, timeout.Token);
+        await using var leadership = await new LeaderElection(session, "e").CampaignAsync("0", timeout.Token);
         var piped = VigilShell.RunAsync(
             host.Urls[0], $"vigil {command} | head -n 1 >/dev/null; exit ${{PIPESTATUS[0]}}", timeout.Token);
         for (var i = 1; !piped.IsCompleted; i++)
         {
             await client.PutAsync("a", $"{i}", timeout.Token);
-            await client.PutAsync("e/1", $"{i}", timeout.Token);
+            await leadership.ProclaimAsync($"{i}", timeout.Token);
             await Task.WhenAny(piped, Task.Delay(20, timeout.Token));
         }
 

@@ -138,7 +138,14 @@ public sealed class LastStatusTests : IAsyncLifetime
                 CreateRequest = new WatchCreateRequest { Key = ByteString.CopyFromUtf8("a/1"), StartRevision = 2 },
             }
             : new LeaderRequest { Name = ByteString.CopyFromUtf8("a") };
-        await client.PutAsync("a/1", new string('x', ValueBytes), _timeout.Token);
+        await client.GrantLeaseAsync(new LeaseGrantRequest { ID = 1, TTL = 600 }, _timeout.Token);
+        var claim = new PutRequest
+        {
+            Key = ByteString.CopyFromUtf8("a/1"),
+            Value = ByteString.CopyFromUtf8(new string('x', ValueBytes)),
+            Lease = 1,
+        };
+        await client.PutAsync(claim, _timeout.Token);
         await OpenAsync(raw, path, request);
         for (var read = 0; read < ushort.MaxValue;)
         {
