@@ -198,10 +198,10 @@ internal sealed class Claims(
         {
             claim = await making;
         }
-        catch (RpcException)
+        catch (Exception e) when (e is RpcException or Storage.StorageException)
         {
             // The write was refused, or its outcome is unknown: in that case it may still take effect until the lease
-            // expires.
+            // expires. If the disk failed while the response was read, this member stops, and can't withdraw.
             return;
         }
 
