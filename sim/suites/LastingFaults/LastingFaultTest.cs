@@ -20,6 +20,9 @@ internal static class LastingFaultTest
         ("Return", LaggingMemberScenarios.ReturnAsync),
         ("LeaderLoss", LeaderLossScenario.RunAsync),
         ("SlowDisks", StableLeaderScenarios.WriteToSlowDisksAsync),
+        ("LostWrite", LostWriteScenario.RunAsync),
+        ("Backup", MinorityScenarios.BackUpAsync),
+        ("Restart", MinorityScenarios.RestartAsync),
     ];
 
     /// <summary>The scenarios by name.</summary>
