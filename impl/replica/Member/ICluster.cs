@@ -22,6 +22,9 @@ public sealed record ClusterStatus(long Term, ulong Leader, long Committed, long
 
     /// <summary>Whether the member may lack data or users that the cluster had before the member first ran.</summary>
     internal bool IsJoining { get; init; }
+
+    /// <summary>Whether the member has not known a leader since its process started.</summary>
+    internal bool IsStarting { get; init; }
 }
 
 /// <summary>

@@ -99,7 +99,7 @@ internal sealed class ClusterNode : ICluster
         _loop = new NodeLoop(options, parts.Time)
         {
             Raft = _raft,
-            PeerAdmission = new PeerAdmission(_raft, _machine),
+            PeerAdmission = new PeerAdmission(_raft, _machine, new LogConflicts(_raft, _machine, options, parts.Time)),
             Refusals = _refusals,
             Storage = parts.Storage,
             Applier = _applier,
@@ -436,6 +436,7 @@ internal sealed class ClusterNode : ICluster
         {
             LogEnd = (_raft.Log.LastTerm, _raft.Log.Last),
             IsJoining = wasJoining && !HasPublished(),
+            IsStarting = _leadership.Changes == 0,
         };
 
     /// <summary>Whether this member has applied its addition, and its log has the attributes it published.</summary>

@@ -137,14 +137,28 @@ internal sealed class CorruptionCheck(
         }
     }
 
-    /// <returns>Null if this member can't compute its hash.</returns>
+    /// <remarks>
+    /// A member with another history can have a revision that the others never reach. It then compares at the revision
+    /// at which they found a difference.
+    /// </remarks>
     private async Task<HashComparison?> CompareAsync(CancellationToken ending)
+    {
+        var current = await CompareAtAsync(revision: 0, ending);
+        return current is { Agreeing.Count: 1, Differing.Count: 0 }
+            && node.Verification.DisputedRevision is > 0 and var disputed
+            && await CompareAtAsync(disputed, ending) is { IsVerified: false, Differing.Count: > 0 } earlier
+                ? earlier
+                : current;
+    }
+
+    /// <returns>Null if this member can't compute its hash.</returns>
+    private async Task<HashComparison?> CompareAtAsync(long revision, CancellationToken ending)
     {
         HashAnswer own;
         try
         {
             var begin = time.GetTimestamp();
-            own = DataHashes.Of(node.Store, node.Verification, revision: 0);
+            own = DataHashes.Of(node.Store, node.Verification, revision);
             _hashTime = time.GetElapsedTime(begin);
         }
         catch (Exception e) when (e is StorageException or OutOfMemoryException)

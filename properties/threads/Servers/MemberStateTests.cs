@@ -58,7 +58,7 @@ public sealed class MemberStateTests
         .Operation(Members, Members, (data, agreeing, differing) => data.NoteCompared([agreeing], [differing]))
         .Operation(Members, (data, id) => data.IsUndisputed([id]))
         .Operation(data => data.BeginComparison().CanBeCanceled)
-        .Operation(data => data.NoteDifference())
+        .Operation(data => data.NoteDifference(revision: 1))
         .Operation(data => data.NoteVerified())
         .Operation(data => data.IsCopy)
         .Operation(data => data.UnverifiedIndex)

@@ -177,7 +177,7 @@ public sealed class ForgedTests
     /// A later snapshot with a lower revision belongs to another history, and would undo what clients have seen.
     /// </summary>
     [Fact]
-    public void A_snapshot_that_would_lower_the_revision_is_refused()
+    public void A_snapshot_that_would_lower_the_revision_stops_the_member()
     {
         var stage = new NodeStage(voters: 3);
         var leader = stage.Peers[0];
@@ -188,10 +188,16 @@ public sealed class ForgedTests
             stage.Say(leader.Append(term: 5, index: 2, logTerm: 5, commit: 3, put));
             await stage.UntilAsync(() => stage.Store.CurrentRevision == 2);
             await InstallAsync(stage, "whole");
-            await stage.UntilAsync(() => stage.Node.Stats.MessagesRefused == 1);
+            for (var beats = 0; beats < 1_000 && stage.Failure is null; beats++)
+            {
+                await stage.SleepAsync(100);
+                stage.Say(leader.Append(term: 5, index: 3, logTerm: 5, commit: 3));
+            }
+
+            Assert.Contains("conflicts with the WAL of the leader", stage.Failure?.Message, StringComparison.Ordinal);
             Assert.Equal(2, stage.Store.CurrentRevision);
             Assert.Equal(0, stage.Node.Stats.SnapshotsInstalled);
-        });
+        }, mayFail: true);
     }
 
     /// <summary>

@@ -16,6 +16,7 @@ internal sealed class DataVerification
     private long _unverifiedIndex;
     private bool _isCopy;
     private bool _isCompared;
+    private long _disputedRevision;
 
     /// <summary>Whether the data is an unverified copy of another member's data.</summary>
     public bool IsCopy
@@ -40,6 +41,9 @@ internal sealed class DataVerification
             }
         }
     }
+
+    /// <summary>The revision at which another member last found a difference; 0 for none.</summary>
+    public long DisputedRevision => Volatile.Read(ref _disputedRevision);
 
     /// <summary>Whether the data was compared, and is not in dispute with any of the given members.</summary>
     public bool IsUndisputed(IReadOnlyCollection<ulong> members)
@@ -73,9 +77,10 @@ internal sealed class DataVerification
         due?.Cancel();
     }
 
-    /// <summary>Notes that another member's comparison has found a difference.</summary>
-    public void NoteDifference()
+    /// <summary>Notes that another member's comparison has found a difference at or before a revision.</summary>
+    public void NoteDifference(long revision)
     {
+        Volatile.Write(ref _disputedRevision, revision);
         CancellationTokenSource? due = null;
         lock (_gate)
         {

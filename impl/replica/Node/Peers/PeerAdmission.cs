@@ -11,7 +11,7 @@ namespace Vigil.Server.Node.Peers;
 /// <remarks>
 /// Raft's own invariants are checked after it: a message that passes here and violates one is a bug of ours.
 /// </remarks>
-internal sealed class PeerAdmission(RaftNode raft, ReplicatedState machine)
+internal sealed class PeerAdmission(RaftNode raft, ReplicatedState machine, LogConflicts conflicts)
 {
     /// <summary>
     /// The most terms that one message can advance this member. Only days of continuous elections would use up more;
@@ -20,8 +20,10 @@ internal sealed class PeerAdmission(RaftNode raft, ReplicatedState machine)
     public const long TermsAtOnce = 1 << 20;
 
     /// <summary>Passes a message to Raft, unless no correct member sends it.</summary>
-    /// <returns>The reason for the refusal; null if the message was passed on.</returns>
-    /// <exception cref="StorageException">This member has lost its disk, and must neither vote nor follow.</exception>
+    /// <returns>The reason for the refusal; null if there is none.</returns>
+    /// <exception cref="StorageException">
+    /// This member has lost its disk, or has entries that the cluster has lost. It must neither vote nor follow.
+    /// </exception>
     public string? Step(PeerMessage mail)
     {
         var message = mail.Message;
@@ -44,14 +46,9 @@ internal sealed class PeerAdmission(RaftNode raft, ReplicatedState machine)
             return impossible;
         }
 
-        if (message.Snapshot is not null && mail.Revision < machine.Store.CurrentRevision)
+        if (conflicts.MustIgnore(mail))
         {
-            // If the index is not above our committed one, Raft answers without installing the snapshot. Otherwise
-            // its revision can't be lower than ours, since revisions never decrease.
-            return message.Snapshot.Index > raft.Log.Committed
-                ? $"a newer snapshot has revision {mail.Revision}, which is below the current revision"
-                    + $" {machine.Store.CurrentRevision}"
-                : Pass(message);
+            return null;
         }
 
         NoteCopiedEntries(mail);

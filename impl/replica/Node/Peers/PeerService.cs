@@ -182,7 +182,7 @@ internal sealed class PeerService(ClusterNode node, bool isOpen) : Peer.PeerBase
             var own = DataHashes.Of(node.Store, node.Verification, Math.Max(1, request.Revision));
             if (request.Caller is { } caller && DataHashes.AreComparable(caller, own) && caller.Hash != own.Hash)
             {
-                node.Verification.NoteDifference();
+                node.Verification.NoteDifference(own.Revision);
             }
 
             return Task.FromResult(own);

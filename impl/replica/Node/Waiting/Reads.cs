@@ -1,6 +1,7 @@
 using Vigil.Api;
 using Vigil.Raft;
 using Vigil.Server.Node.Machine;
+using Vigil.Server.Node.Peers;
 
 namespace Vigil.Server.Node.Waiting;
 
@@ -88,11 +89,13 @@ internal sealed class Reads
         }
 
         var number = _rounds.Next();
-        _unconfirmed.Add(number, new ReadRound(readers) { RetryAt = ticks + _options.ElectionTicks });
+        var round = new ReadRound(readers, _raft.Log.Committed) { RetryAt = ticks + _options.ElectionTicks };
+        _unconfirmed.Add(number, round);
         _raft.ReadIndex(number);
     }
 
     /// <summary>Takes the read indexes that Raft has confirmed.</summary>
+    /// <exception cref="Storage.StorageException">The leader lacks entries that were committed before.</exception>
     public void Confirmed(IReadOnlyList<ReadState> reads)
     {
         foreach (var read in reads)
@@ -101,6 +104,11 @@ internal sealed class Reads
             // list any more.
             if (_unconfirmed.Remove(read.Context, out var round))
             {
+                if (read.Index < round.Committed)
+                {
+                    throw LogConflicts.Explain(_raft, _raft.Leader);
+                }
+
                 _confirmed.Enqueue(round.Readers, read.Index);
             }
         }
@@ -167,7 +175,9 @@ internal sealed class Reads
 
     private void Post(Waiter<bool> waiter) => _mailbox.Add((PendingRead)waiter, _options.MaxReads).ThrowIfRejected();
 
-    private sealed record ReadRound(IReadOnlyList<PendingRead> Readers)
+    /// <param name="Readers">The reads that share a read index.</param>
+    /// <param name="Committed">This member's commit index when it requested the read index.</param>
+    private sealed record ReadRound(IReadOnlyList<PendingRead> Readers, long Committed)
     {
         public long RetryAt { get; set; }
     }
