@@ -25,7 +25,7 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
     {
         Admit(context, isForLearners: request is StatusRequest or RangeRequest { Serializable: true });
-        await CatchUpIfJoiningAsync(context);
+        await HoldUntilReadyAsync(context);
         try
         {
             OnAdmitted?.Invoke(request);
@@ -45,7 +45,7 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         ServerStreamingServerMethod<TRequest, TResponse> continuation)
     {
         Admit(context, isForLearners: request is SnapshotRequest);
-        await CatchUpIfJoiningAsync(context);
+        await HoldUntilReadyAsync(context);
         await EndAsync(continuation(request, responseStream, context));
     }
 
@@ -57,7 +57,7 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         DuplexStreamingServerMethod<TRequest, TResponse> continuation)
     {
         Admit(context, isForLearners: false);
-        await CatchUpIfJoiningAsync(context);
+        await HoldUntilReadyAsync(context);
         await EndAsync(continuation(requestStream, responseStream, context), isResumed: true);
     }
 
@@ -81,10 +81,20 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
         _ => null,
     };
 
-    /// <summary>Holds a call until a joining member has the cluster's keys and users.</summary>
-    /// <remarks>An immediate rejection would fail writes, which clients can't safely retry.</remarks>
-    private ValueTask CatchUpIfJoiningAsync(ServerCallContext context) =>
-        member.Cluster.Status.IsJoining ? member.Cluster.ConfirmReadAsync(context.CancellationToken) : default;
+    /// <summary>
+    /// Holds a call until a joining member has the cluster's keys and users. Holds a call that requires a leader until
+    /// a starting member has one.
+    /// </summary>
+    /// <remarks>
+    /// An immediate rejection would fail writes, which clients can't safely retry. etcd's client also ends a watch that
+    /// is rejected for lack of a leader, but opens it again after a timeout.
+    /// </remarks>
+    private ValueTask HoldUntilReadyAsync(ServerCallContext context)
+    {
+        var status = member.Cluster.Status;
+        var isHeld = status.IsJoining || (status.IsStarting && LocalMember.WantsLeader(context));
+        return isHeld ? member.Cluster.ConfirmReadAsync(context.CancellationToken) : default;
+    }
 
     private void Admit(ServerCallContext context, bool isForLearners)
     {
@@ -94,7 +104,7 @@ internal sealed class CallAdmission(LocalMember member) : Interceptor
             throw EtcdErrors.NotSupportedForLearner.ToException();
         }
 
-        if (status.Leader == 0 && LocalMember.WantsLeader(context))
+        if (status is { Leader: 0, IsStarting: false } && LocalMember.WantsLeader(context))
         {
             throw EtcdErrors.NoLeader.ToException();
         }
