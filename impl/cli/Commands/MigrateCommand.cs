@@ -36,9 +36,9 @@ internal static class MigrateCommand
             var log = FindLog(path);
             if (log is null && path != source)
             {
-                await terminal.Error.WriteLineAsync(
-                    "Warning: etcd's WAL was not found next to its database: if etcd was killed, its last changes may"
-                    + " be missing");
+                throw new CliException(
+                    $"etcd's WAL was not found next to {path}, so the database may lack etcd's last writes: migrate a"
+                    + " snapshot from etcdctl snapshot save, or specify the database file to accept it as it is");
             }
 
             var backup = await BackupFile.ReadAsync(path, check, cancellationToken, log);

@@ -11,6 +11,12 @@ namespace Vigil.Server;
 [BindServiceMethod(typeof(WireBinding), nameof(WireBinding.Bind))]
 internal sealed class MaintenanceService : Maintenance.MaintenanceBase
 {
+    /// <summary>Not <c>Unavailable</c>, after which etcdctl would request the snapshot again without end.</summary>
+    internal static readonly Status SnapshotUnconfirmed = new(
+        StatusCode.FailedPrecondition,
+        "vigil: this member can't confirm with a majority that it has every acknowledged write: save the snapshot from"
+        + " another member; if the majority is lost, use vigil snapshot save --consistency s");
+
     private readonly LocalMember _member;
     private readonly ReportedHashes _hashes = new();
 
@@ -107,6 +113,10 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
         ServerCallContext context)
     {
         await _member.AdmitAsync(context, may => may.Admin());
+        if (!HasHeader(context, "vigil-snapshot-consistency", "serializable"))
+        {
+            await ConfirmSnapshotAsync(context.CancellationToken);
+        }
 
         // The users are read first. A user that is added between the two reads may have written keys of the snapshot
         // and is missing from it, which is harmless: keys do not refer to users.
@@ -121,8 +131,7 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
 
         using var files = kept;
         using var sha = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var isEtcd = _member.Identity.SendsEtcdSnapshots || context.RequestHeaders.Any(
-            static entry => entry is { Key: "vigil-snapshot-format", IsBinary: false, Value: "etcd" });
+        var isEtcd = _member.Identity.SendsEtcdSnapshots || HasHeader(context, "vigil-snapshot-format", "etcd");
         var (remaining, chunks) = isEtcd ? EtcdBackupFormat.Write(snapshot, auth) : BackupFormat.Write(snapshot, auth);
         foreach (var chunk in chunks)
         {
@@ -164,6 +173,30 @@ internal sealed class MaintenanceService : Maintenance.MaintenanceBase
                 Version = Versions.ClusterOf(_member.Identity.EtcdVersion),
             }
             : throw Versions.GetDowngradeRefusal(request.Version).ToException();
+    }
+
+    private static bool HasHeader(ServerCallContext context, string key, string value) =>
+        context.RequestHeaders.Any(entry => entry.Key == key && entry.Value == value);
+
+    /// <summary>Waits until this member has every write that was acknowledged before the call.</summary>
+    private async Task ConfirmSnapshotAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                await _member.Cluster.ConfirmReadAsync(cancellationToken);
+                return;
+            }
+            catch (RpcException e) when (EtcdErrors.Timeout.Is(e) || EtcdErrors.TimeoutDueToLeaderFail.Is(e))
+            {
+                throw new RpcException(SnapshotUnconfirmed);
+            }
+            catch (RpcException e) when (EtcdErrors.LeaderChanged.Is(e))
+            {
+                // The next read waits for the next leader.
+            }
+        }
     }
 
     private static string Describe(AlarmMember alarm) =>

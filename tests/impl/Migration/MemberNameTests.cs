@@ -59,17 +59,18 @@ public sealed class MemberNameTests : IDisposable
     }
 
     [Fact]
-    public async Task A_missing_etcd_log_causes_a_warning()
+    public async Task A_directory_without_the_etcd_log_is_rejected()
     {
         await WriteAsync("a");
         Directory.CreateDirectory(In("etcd/member/snap"));
         System.IO.File.Move(File, In("etcd/member/snap/db"));
         var (code, _, errors) = await EtcdMember.TryAsync("migrate", In("etcd"), "--data-dir", In("vigil"));
-        Assert.Equal(0, code);
-        Assert.StartsWith("Warning: etcd's WAL was not found next to its database", errors, default);
+        Assert.Equal(1, code);
+        Assert.StartsWith("Error: etcd's WAL was not found next to", errors, default);
         (code, _, errors) = await EtcdMember.TryAsync("migrate", In("etcd/member/snap"), "--data-dir", In("vigil"));
         Assert.Equal(1, code);
-        Assert.Contains("not empty", errors, default);
+        Assert.StartsWith("Error: etcd's WAL was not found next to", errors, default);
+        await EtcdMember.RunAsync("migrate", In("etcd/member/snap/db"), "--data-dir", In("vigil"));
         (code, _, errors) = await EtcdMember.TryAsync("migrate", In("vigil"), "--data-dir", In("again"));
         Assert.Equal(1, code);
         Assert.Contains("it is not an etcd 3 data directory", errors, default);

@@ -144,6 +144,11 @@ internal sealed class SimInspector(
         {
             return;
         }
+        catch (RpcException rejection) when (rejection.Status.Detail == MaintenanceService.SnapshotUnconfirmed.Detail)
+        {
+            // The member's own timeout came first.
+            return;
+        }
 
         // The hash follows the content.
         var rest = 0UL;
