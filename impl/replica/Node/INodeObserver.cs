@@ -40,6 +40,10 @@ internal interface INodeObserver
     /// <param name="leader">The leader's id; 0 if there is none.</param>
     void LeaderChanged(long term, ulong leader);
 
+    /// <summary>The timer has ticked. Called on the timer's thread, so also while the loop is stalled.</summary>
+    /// <param name="isStalled">Whether the loop has not run for several election timeouts.</param>
+    void Ticked(bool isStalled);
+
     /// <summary>This member has saved a snapshot of its state to its disk.</summary>
     void SnapshotSaved(long index, long bytes);
 

@@ -89,6 +89,7 @@ internal sealed class NodeLoop
     {
         Interlocked.Increment(ref _newTicks);
         Mailbox.Wake();
+        Observer?.Ticked(Watch.IsStalledFor(NoLeaderSignal.ElectionTimeouts));
     }
 
     /// <summary>Runs until it is cancelled or this member was removed.</summary>

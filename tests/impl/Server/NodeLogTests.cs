@@ -35,7 +35,7 @@ public sealed class NodeLogTests : IDisposable
         log.Synced(4, TimeSpan.FromSeconds(2));
 
         // A member that is shutting down still writes for a moment after it has closed its port.
-        for (var i = 0; i < 3; i++)
+        for (var i = 0; i < 50; i++)
         {
             log.Unreachable(0xa1);
             log.Received(0xa1);
@@ -48,10 +48,51 @@ public sealed class NodeLogTests : IDisposable
         Assert.Equal(
             [
                 "The disk took 2000 ms to persist 4 entries: check the disk load",
-                "Member a1 can't be reached",
+                "Member a1 can't be reached; the first failure was 10 s ago",
                 "Member a1 can be reached again",
             ],
             _log.Lines.Select(line => line.Split("NodeLog ")[1].Trim()));
+    }
+
+    [Fact]
+    public void Only_a_lasting_outage_causes_warnings_and_at_most_one_a_minute()
+    {
+        using var loggers = LoggerFactory.Create(_log.To);
+        var clock = new FakeTimeProvider();
+        var log = new NodeLog(Options.Create(new VigilServerOptions()), clock, loggers.CreateLogger<NodeLog>());
+
+        // The other members start late, and the leader changes once.
+        Pass(seconds: 9, () => log.Unreachable(0xa1));
+        log.LeaderChanged(term: 2, leader: 0xa1);
+        log.LeaderChanged(term: 3, leader: 0);
+        Pass(seconds: 2);
+        log.LeaderChanged(term: 3, leader: 0xa2);
+        Pass(seconds: 100);
+        log.Unreachable(0xa1);
+        Assert.Empty(Warnings());
+
+        log.LeaderChanged(term: 3, leader: 0);
+        Pass(seconds: 100);
+        log.LeaderChanged(term: 4, leader: 0xa2);
+        Pass(seconds: 10, () => log.Ticked(isStalled: true));
+        Assert.Collection(
+            Warnings(),
+            line => Assert.Contains("no leader for 3 s", line, StringComparison.Ordinal),
+            line => Assert.Contains("no leader for 63 s", line, StringComparison.Ordinal),
+            line => Assert.Contains("is the leader of term 4", line, StringComparison.Ordinal),
+            line => Assert.Contains("stalled", line, StringComparison.Ordinal));
+
+        IEnumerable<string> Warnings() => _log.Lines.Where(line => line.Contains("Warning", StringComparison.Ordinal));
+
+        void Pass(int seconds, Action? eachSecond = null)
+        {
+            for (var i = 0; i < seconds; i++)
+            {
+                clock.Advance(TimeSpan.FromSeconds(1));
+                log.Ticked(isStalled: false);
+                eachSecond?.Invoke();
+            }
+        }
     }
 
     [Fact]

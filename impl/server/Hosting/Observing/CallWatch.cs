@@ -14,7 +14,7 @@ internal sealed partial class CallWatch
     /// <summary>The buckets of durations in seconds. Source: <c>go-grpc-prometheus</c>, which etcd uses.</summary>
     private static readonly double[] Bounds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
-    /// <summary>The maximum number of log lines per second: with a slow disk, every call is slow.</summary>
+    /// <summary>The maximum number of log lines per minute: with a slow disk, every call is slow.</summary>
     private const int MaxLines = 10;
 
     private readonly TimeProvider _time;
@@ -37,7 +37,7 @@ internal sealed partial class CallWatch
         TimeProvider time, IMeterFactory meters, IOptions<VigilServerOptions> options, ILogger<CallWatch> logger)
     {
         (_time, _logger, _slow) = (time, logger, options.Value.Observing.SlowCall);
-        _lines = new LineRate(time, MaxLines, TimeSpan.FromSeconds(1));
+        _lines = new LineRate(time, MaxLines, TimeSpan.FromMinutes(1));
         var meter = Instruments.Of(meters);
         meter.CreateObservableCounter(
             "grpc_server_started_total", () => _methods.Values.Select(method => method.Started), null,

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Raft;
+using Vigil.Server.Node.Leading;
 using Vigil.Server.Node.Machine;
 
 namespace Vigil.Server.Hosting.Observing;
@@ -20,23 +21,29 @@ internal sealed partial class NodeLog(
     /// </summary>
     private static readonly TimeSpan SlowSync = TimeSpan.FromSeconds(1);
 
+    /// <summary>The election timeouts that other members get to start or restart before a warning.</summary>
+    private const int StartTimeouts = 10;
+
     private readonly TimeSpan _slowApply = options.Value.Observing.SlowApply;
 
-    /// <summary>
-    /// A stopping member still sends messages for a moment after it has stopped receiving. So a member counts as
-    /// reachable again when it sends messages and nothing sent to it has failed for this time.
-    /// </summary>
-    private readonly TimeSpan _settled = options.Value.Cluster.ElectionTimeout;
+    private readonly TimeSpan _electionTimeout = options.Value.Cluster.ElectionTimeout;
 
-    /// <summary>Unreachable members, with the time of the last failure.</summary>
-    private readonly ConcurrentDictionary<ulong, long> _lost = new();
+    /// <summary>The members that can't be reached.</summary>
+    private readonly ConcurrentDictionary<ulong, Outage> _lost = new();
+
+    private readonly LineRate _slowSyncs = new(time, maxLines: 10, TimeSpan.FromMinutes(1));
+    private readonly LineRate _slowApplies = new(time, maxLines: 10, TimeSpan.FromMinutes(1));
+    private readonly LineRate _stalls = new(time, maxLines: 1, TimeSpan.FromMinutes(1));
 
     /// <summary>A loss is reported for every heartbeat until the leader learns of it.</summary>
     private readonly LineRate _losses = new(time, maxLines: 1, TimeSpan.FromSeconds(10));
 
+    /// <summary>The current period without a leader; null while there is a leader.</summary>
+    private Outage? _leaderless = new(time, StartTimeouts * options.Value.Cluster.ElectionTimeout);
+
     public void Synced(int entries, TimeSpan duration)
     {
-        if (duration > SlowSync)
+        if (duration > SlowSync && _slowSyncs.Take() is not null)
         {
             SyncedSlowly(entries, duration.TotalMilliseconds);
         }
@@ -44,7 +51,7 @@ internal sealed partial class NodeLog(
 
     public void Applied(Entry entry, EntryContent content, ApplyResult result, TimeSpan duration)
     {
-        if (duration > _slowApply)
+        if (duration > _slowApply && _slowApplies.Take() is not null)
         {
             AppliedSlowly(entry.Index, NameOf(content), duration.TotalMilliseconds);
         }
@@ -74,11 +81,26 @@ internal sealed partial class NodeLog(
     {
         if (leader == 0)
         {
+            Volatile.Write(ref _leaderless, new Outage(time, NoLeaderSignal.ElectionTimeouts * _electionTimeout));
             LeaderLost(term);
         }
         else
         {
-            LeaderFound(Name(leader), term);
+            var (level, name) = (LevelOfEnd(Interlocked.Exchange(ref _leaderless, null)), Name(leader));
+            LeaderFound(level, name, term);
+        }
+    }
+
+    public void Ticked(bool isStalled)
+    {
+        if (isStalled && _stalls.Take() is not null)
+        {
+            Stalled();
+        }
+
+        if (Volatile.Read(ref _leaderless)?.TakeWarning() is { } duration)
+        {
+            LeaderMissing(duration.TotalSeconds);
         }
     }
 
@@ -102,22 +124,30 @@ internal sealed partial class NodeLog(
 
     public void Unreachable(ulong member)
     {
-        var now = time.GetTimestamp();
-        var isKnown = _lost.TryGetValue(member, out var before) && _lost.TryUpdate(member, now, before);
-        if (!isKnown && _lost.TryAdd(member, now))
+        var outage = _lost.GetOrAdd(member, _ => new Outage(time, StartTimeouts * _electionTimeout));
+        if (outage.TakeWarning() is { } duration)
         {
-            MemberLost(Name(member));
+            MemberLost(Name(member), duration.TotalSeconds);
         }
     }
 
+    /// <remarks>
+    /// A stopping member still sends messages for a moment after it has stopped receiving. So a member counts as
+    /// reachable again when it sends messages and nothing sent to it has failed for an election timeout.
+    /// </remarks>
     public void Received(ulong member)
     {
-        if (_lost.TryGetValue(member, out var failed) && time.GetElapsedTime(failed) >= _settled
-            && _lost.TryRemove(KeyValuePair.Create(member, failed)))
+        if (_lost.TryGetValue(member, out var outage) && outage.SinceObserved >= _electionTimeout
+            && _lost.TryRemove(KeyValuePair.Create(member, outage)))
         {
-            MemberFound(Name(member));
+            var (level, name) = (LevelOfEnd(outage), Name(member));
+            MemberFound(level, name);
         }
     }
+
+    /// <summary>A log that shows the warning about an outage also shows its end.</summary>
+    private static LogLevel LevelOfEnd(Outage? outage) =>
+        outage is { HasWarned: true } ? LogLevel.Warning : LogLevel.Information;
 
     private void Changed(ConfChange change, Api.Member? member)
     {
@@ -163,17 +193,17 @@ internal sealed partial class NodeLog(
         _ => $"{content.Proposal?.CommandCase}",
     };
 
-    [LoggerMessage(3, LogLevel.Information, "Member {Leader} is the leader of term {Term}")]
-    private partial void LeaderFound(string leader, long term);
+    [LoggerMessage(EventId = 3, Message = "Member {Leader} is the leader of term {Term}")]
+    private partial void LeaderFound(LogLevel level, string leader, long term);
 
-    [LoggerMessage(4, LogLevel.Warning, "There is no leader in term {Term}")]
+    [LoggerMessage(4, LogLevel.Information, "There is no leader in term {Term}")]
     private partial void LeaderLost(long term);
 
-    [LoggerMessage(5, LogLevel.Warning, "Member {Member} can't be reached")]
-    private partial void MemberLost(string member);
+    [LoggerMessage(5, LogLevel.Warning, "Member {Member} can't be reached; the first failure was {Seconds:F0} s ago")]
+    private partial void MemberLost(string member, double seconds);
 
-    [LoggerMessage(6, LogLevel.Information, "Member {Member} can be reached again")]
-    private partial void MemberFound(string member);
+    [LoggerMessage(EventId = 6, Message = "Member {Member} can be reached again")]
+    private partial void MemberFound(LogLevel level, string member);
 
     [LoggerMessage(7, LogLevel.Information, "Member {Member} was added as a {Role}, at {Urls}")]
     private partial void MemberAdded(string member, string role, string urls);
@@ -214,4 +244,15 @@ internal sealed partial class NodeLog(
         "The data of member {Member} differs from this member's data at or before revision {Revision}. Keep all data"
         + " directories, and compare the members with endpoint hashkv --cluster")]
     private partial void LogDifference(string member, long revision);
+
+    [LoggerMessage(
+        18, LogLevel.Warning,
+        "This member has had no leader for {Seconds:F0} s, so it can't serve writes or linearizable reads. Check that a"
+        + " majority of the members are running and can reach each other")]
+    private partial void LeaderMissing(double seconds);
+
+    [LoggerMessage(
+        19, LogLevel.Warning,
+        "This member has been stalled for several election timeouts: check its disk and its load")]
+    private partial void Stalled();
 }

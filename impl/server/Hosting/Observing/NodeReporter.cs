@@ -28,6 +28,8 @@ internal sealed class NodeReporter(NodeMetrics metrics, NodeLog log, NodeTraces 
 
     public void LeaderChanged(long term, ulong leader) => log.LeaderChanged(term, leader);
 
+    public void Ticked(bool isStalled) => log.Ticked(isStalled);
+
     public void SnapshotSaved(long index, long bytes) => log.SnapshotSaved(index, bytes);
 
     public void SnapshotInstalled(long index, long bytes) => log.SnapshotInstalled(index, bytes);

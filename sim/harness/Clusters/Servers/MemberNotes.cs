@@ -61,6 +61,10 @@ internal sealed class MemberNotes(ulong id, Action<Func<string>> note, ExpiryChe
     {
     }
 
+    public void Ticked(bool isStalled)
+    {
+    }
+
     public void TurnApplied(TimeSpan duration)
     {
     }
