@@ -30,9 +30,10 @@ internal static class MakeMirrorCommand
             using var destination = syntax.Connect(parsed, flags);
             using var client = flags.Connect(parsed);
             using var interrupts = new Interrupts();
+            var origin = new MirrorSide(client, new RetryUntilReachable(terminal, "source"));
             await using var target = new MirrorTarget(
-                destination, new RetryUntilReachable(terminal, "destination"), maxOps);
-            var source = new MirrorSource(client, new RetryUntilReachable(terminal, "source"), prefix, newPrefix);
+                origin, new MirrorSide(destination, new RetryUntilReachable(terminal, "destination")), maxOps);
+            var source = new MirrorSource(origin, prefix, newPrefix);
             using var isOver = CancellationTokenSource.CreateLinkedTokenSource(interrupts.Token);
             var reports = ReportAsync(target, terminal, isOver);
             try
@@ -61,7 +62,8 @@ internal static class MakeMirrorCommand
     {
         try
         {
-            if (await source.IsEndlessAsync(target, cancellationToken))
+            target.Leases.AreShared = await source.IsDestinationAsync(target, cancellationToken);
+            if (target.Leases.AreShared && source.OverlapsCopy)
             {
                 throw CliException.BadArguments(
                     "the destination is the source itself, and each copy would be mirrored again endlessly: specify"

@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Vigil.Api;
-using Vigil.Client;
 using Vigil.Client.Concurrency;
 
 namespace Vigil.Cli.Mirror;
@@ -14,10 +13,10 @@ namespace Vigil.Cli.Mirror;
 /// A session ensures that each transaction is applied only once. Without it, a repeated request could arrive after
 /// later changes and undo them.
 /// </remarks>
-/// <param name="client">The client of the destination.</param>
-/// <param name="retry">Retries calls to the destination.</param>
+/// <param name="source">The cluster that has the leases of the keys.</param>
+/// <param name="destination">The cluster to write to.</param>
 /// <param name="maxOps">The maximum number of operations in a transaction at the destination.</param>
-internal sealed class MirrorTarget(VigilClient client, RetryUntilReachable retry, int maxOps) : IAsyncDisposable
+internal sealed class MirrorTarget(MirrorSide source, MirrorSide destination, int maxOps) : IAsyncDisposable
 {
     /// <summary>The operations that a session adds to a transaction: a compare and a record.</summary>
     public const int OpsOfSession = 2;
@@ -40,14 +39,17 @@ internal sealed class MirrorTarget(VigilClient client, RetryUntilReachable retry
     /// <summary>The number of written changes. Thread-safe.</summary>
     public long Written => Interlocked.Read(ref _written);
 
+    /// <summary>The copies of the leases of the written keys.</summary>
+    public MirrorLeases Leases { get; } = new(source, destination);
+
     /// <summary>Marks the destination cluster with a lease without keys, which expires on its own.</summary>
     public Task<LeaseGrantResponse> MarkAsync(CancellationToken cancellationToken) =>
-        retry.CallAsync(() => client.GrantLeaseAsync(MarkTime, cancellationToken), cancellationToken);
+        destination.CallAsync(client => client.GrantLeaseAsync(MarkTime, cancellationToken), cancellationToken);
 
-    /// <summary>Adds a put to the transaction.</summary>
-    public Task PutAsync(ByteString key, ByteString value, CancellationToken cancellationToken) => AddAsync(
+    /// <summary>Adds a put to the transaction. The lease is the key's lease at the source; 0 for none.</summary>
+    public Task PutAsync(ByteString key, ByteString value, long lease, CancellationToken cancellationToken) => AddAsync(
         key,
-        new RequestOp { RequestPut = new PutRequest { Key = key, Value = value } },
+        new RequestOp { RequestPut = new PutRequest { Key = key, Value = value, Lease = lease } },
         key.Length + value.Length,
         cancellationToken);
 
@@ -77,16 +79,27 @@ internal sealed class MirrorTarget(VigilClient client, RetryUntilReachable retry
     /// <summary>Ends the session; requests that are still on their way are refused afterwards.</summary>
     public ValueTask DisposeAsync() => _session?.DisposeAsync() ?? default;
 
-    private async Task CommitAsync(TxnRequest request, CancellationToken cancellationToken)
+    private static IEnumerable<PutRequest> FindLeasedPuts(TxnRequest request) =>
+        request.Success.Select(static op => op.RequestPut).Where(static put => put is { Lease: not 0 });
+
+    private async Task CommitAsync(TxnRequest changes, CancellationToken cancellationToken)
     {
         while (true)
         {
             var session = await OpenAsync(cancellationToken);
+            var request = changes.Clone();
+            foreach (var put in FindLeasedPuts(request))
+            {
+                // If the lease has ended, a later change deletes or replaces the key. The mirror may stop before that.
+                var hasCopy = await Leases.TryCopyAsync(put.Lease, hasOlderKeys: false, cancellationToken);
+                put.Lease = hasCopy ? put.Lease : session.LeaseId;
+            }
+
             try
             {
-                await retry.AwaitAsync(
+                await destination.Retry.AwaitAsync(
                     session.CommitAsync(request, cancellationToken),
-                    () => client.GetLeaseAsync(session.LeaseId, withKeys: false, cancellationToken),
+                    () => destination.Client.GetLeaseAsync(session.LeaseId, withKeys: false, cancellationToken),
                     cancellationToken);
                 return;
             }
@@ -95,6 +108,11 @@ internal sealed class MirrorTarget(VigilClient client, RetryUntilReachable retry
                 // The transaction may have been applied, but no repeated request will be any more. Since nothing was
                 // written after it, applying it again has the same result.
                 await EndSessionAsync();
+            }
+            catch (RpcException e) when (EtcdErrors.LeaseNotFound.Is(e))
+            {
+                var ids = FindLeasedPuts(changes).Select(static put => put.Lease).Distinct();
+                await Leases.CheckAsync([.. ids], cancellationToken);
             }
             catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
             {
@@ -113,8 +131,8 @@ internal sealed class MirrorTarget(VigilClient client, RetryUntilReachable retry
             await EndSessionAsync();
         }
 
-        return _session ??= await retry.CallAsync(
-            () => Session.OpenAsync(client, SessionOptions, cancellationToken), cancellationToken);
+        return _session ??= await destination.CallAsync(
+            client => Session.OpenAsync(client, SessionOptions, cancellationToken), cancellationToken);
     }
 
     private async Task EndSessionAsync()

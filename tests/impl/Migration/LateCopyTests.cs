@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Core.Interceptors;
 using Vigil.Api;
-using Vigil.Cli;
 using Vigil.Cli.Mirror;
 using Vigil.Client;
 using Vigil.Client.Concurrency;
@@ -11,14 +10,13 @@ using Vigil.Seams.Hosting;
 using Vigil.Server.Hosting;
 using Vigil.Tests.Support;
 using Xunit;
+using static Vigil.Tests.Impl.Migration.MirrorTests;
 
 namespace Vigil.Tests.Impl.Migration;
 
 /// <summary>Writes that a mirror repeats don't undo newer ones, even if the first attempt arrives late.</summary>
 public sealed class LateCopyTests
 {
-    private static readonly Terminal Silent = new(Stream.Null, Stream.Null, TextWriter.Null);
-
     [Fact]
     public async Task A_delayed_duplicate_write_changes_nothing()
     {
@@ -29,11 +27,11 @@ public sealed class LateCopyTests
         await using var client = new VigilClient(
             [channel.Intercept(network)], new VigilClientOptions(), TimeProvider.System, new OsEntropy());
         var key = ByteString.CopyFromUtf8("a");
-        await using (var target = new MirrorTarget(client, new RetryUntilReachable(Silent, "destination"), maxOps: 128))
+        await using (var target = new MirrorTarget(Side(client), Side(client), maxOps: 128))
         {
             foreach (var value in (string[])["older", "newer"])
             {
-                await target.PutAsync(key, ByteString.CopyFromUtf8(value), timeout.Token);
+                await target.PutAsync(key, ByteString.CopyFromUtf8(value), lease: 0, timeout.Token);
                 await target.FlushAsync(timeout.Token);
             }
 
@@ -43,7 +41,7 @@ public sealed class LateCopyTests
             // As many keys as fit in a transaction besides the session's own.
             for (var i = 0; i < 300; i++)
             {
-                await target.PutAsync(ByteString.CopyFromUtf8($"b{i}"), key, timeout.Token);
+                await target.PutAsync(ByteString.CopyFromUtf8($"b{i}"), key, lease: 0, timeout.Token);
             }
 
             await target.FlushAsync(timeout.Token);
@@ -66,11 +64,9 @@ public sealed class LateCopyTests
         await session.CommitAsync(
             new TxnRequest { Success = { new RequestOp { RequestPut = put } } }, timeout.Token);
         Assert.Equal(2, (await source.GetAsync(KeySelector.Prefix(""), timeout.Token)).Count);
-        await using (var target = new MirrorTarget(
-            destination, new RetryUntilReachable(Silent, "destination"), maxOps: 3))
+        await using (var target = new MirrorTarget(Side(source), Side(destination), maxOps: 3))
         {
-            await new MirrorSource(source, new RetryUntilReachable(Silent, "source"), "", "")
-                .CopyAsync(target, timeout.Token);
+            await new MirrorSource(Side(source), "", "").CopyAsync(target, timeout.Token);
         }
 
         var arrived = await destination.GetAsync(KeySelector.Prefix(""), timeout.Token);

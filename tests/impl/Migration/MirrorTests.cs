@@ -35,8 +35,8 @@ public sealed class MirrorTests
         }
 
         await source.PutAsync("b", "not this one", timeout.Token);
-        var target = new MirrorTarget(destination, new RetryUntilReachable(Silent, "destination"), maxOps: 40);
-        var mirror = new MirrorSource(source, new RetryUntilReachable(Silent, "source"), "a/", "copy/");
+        var target = new MirrorTarget(Side(source), Side(destination), maxOps: 40);
+        var mirror = new MirrorSource(Side(source), "a/", "copy/");
         await mirror.CopyAsync(target, timeout.Token);
         Assert.Equal(2500, target.Written);
         Assert.Equal(
@@ -78,8 +78,8 @@ public sealed class MirrorTests
             [url], new VigilClientOptions { RequestTimeout = TimeSpan.FromSeconds(1) }, new VigilChannelOptions());
         await to.DisposeAsync();
         var target = new MirrorTarget(
-            destination, new RetryUntilReachable(Silent with { Error = errors }, "destination"), maxOps: 1);
-        var mirror = new MirrorSource(source, new RetryUntilReachable(Silent, "source"), "", "");
+            Side(source), new(destination, new(Silent with { Error = errors }, "destination")), maxOps: 1);
+        var mirror = new MirrorSource(Side(source), "", "");
         var copying = mirror.CopyAsync(target, timeout.Token);
         while (!errors.ToString().Contains("The destination does not respond", StringComparison.Ordinal))
         {
@@ -127,9 +127,66 @@ public sealed class MirrorTests
         Assert.True(await IsEndlessAsync(one, one, "a", "ab"));
         Assert.False(await IsEndlessAsync(one, one, "ab", "a"));
 
-        Task<bool> IsEndlessAsync(EtcdMember from, EtcdMember to, string prefix, string newPrefix) =>
-            new MirrorSource(from.Client, new RetryUntilReachable(Silent, "source"), prefix, newPrefix).IsEndlessAsync(
-                new MirrorTarget(to.Client, new RetryUntilReachable(Silent, "destination"), maxOps: 1), timeout.Token);
+        async Task<bool> IsEndlessAsync(EtcdMember from, EtcdMember to, string prefix, string newPrefix)
+        {
+            var source = new MirrorSource(Side(from.Client), prefix, newPrefix);
+            var target = new MirrorTarget(Side(from.Client), Side(to.Client), maxOps: 1);
+            return await source.IsDestinationAsync(target, timeout.Token) && source.OverlapsCopy;
+        }
+    }
+
+    [Fact]
+    public async Task A_leased_key_stays_while_its_lease_lives_and_expires_after_the_mirror_has_stopped()
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        var token = timeout.Token;
+        await using var from = await StartAsync(token);
+        await using var to = await StartAsync(token);
+        using var source = VigilChannel.Connect(from.Urls[0]);
+        using var destination = VigilChannel.Connect(to.Urls[0]);
+        var lease = await PutLeasedAsync(source, "lock", seconds: 600, token);
+        var copied = await MirrorUntilAsync(revision: 0, async () =>
+        {
+            await UntilAsync(destination, "lock", exists: true, token);
+            Assert.Equal(lease, (await destination.GetAsync("lock", token)).Kvs[0].Lease);
+            Assert.InRange((await destination.GetLeaseAsync(lease, withKeys: false, token)).GrantedTTL, 500, 600);
+
+            // The copy of the lease ends, as during an outage of the destination.
+            await destination.RevokeLeaseAsync(lease, token);
+            var put = new PutRequest { Key = ByteString.CopyFromUtf8("second"), Lease = lease };
+            await source.PutAsync(put, token);
+            await UntilAsync(destination, "lock", exists: true, token);
+        });
+
+        // The copy ends while no mirror runs, and the next mirror restores its keys.
+        await destination.RevokeLeaseAsync(lease, token);
+        await MirrorUntilAsync(copied + 1, () => UntilAsync(destination, "lock", exists: true, token));
+
+        // A key with a short lease, and a key whose lease has ended before the mirror reads its put.
+        var revoked = await PutLeasedAsync(source, "revoked", seconds: 600, token);
+        await source.RevokeLeaseAsync(revoked, token);
+        await PutLeasedAsync(source, "short", seconds: 3, token);
+        await source.PutAsync("last", "", token);
+        await MirrorUntilAsync(copied + 1, () => UntilAsync(destination, "last", exists: true, token));
+        await UntilAsync(destination, "short", exists: false, token);
+        Assert.Equal(["last=", "lock=", "second="], await KeysAsync(destination, "", token));
+
+        async Task<long> MirrorUntilAsync(long revision, Func<Task> check)
+        {
+            await using var target = new MirrorTarget(Side(source), Side(destination), maxOps: 128);
+            var mirror = new MirrorSource(Side(source), "", "");
+            if (revision == 0)
+            {
+                await mirror.CopyAsync(target, token);
+            }
+
+            using var isOver = CancellationTokenSource.CreateLinkedTokenSource(token);
+            var following = mirror.FollowAsync(Math.Max(revision, mirror.Revision + 1), target, isOver.Token);
+            await check();
+            await isOver.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => following);
+            return mirror.Revision;
+        }
     }
 
     [Fact]
@@ -168,6 +225,27 @@ public sealed class MirrorTests
         var (code, _, errors) = await EtcdMember.TryAsync(["make-mirror", .. words]);
         Assert.Equal(128, code);
         Assert.Contains(why, errors, StringComparison.Ordinal);
+    }
+
+    internal static MirrorSide Side(VigilClient client) => new(client, new RetryUntilReachable(Silent, "cluster"));
+
+    private static async Task<long> PutLeasedAsync(VigilClient client, string key, int seconds, CancellationToken token)
+    {
+        var lease = await client.GrantLeaseAsync(TimeSpan.FromSeconds(seconds), token);
+        await client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8(key), Lease = lease.ID }, token);
+        return lease.ID;
+    }
+
+    /// <summary>Waits until a key exists, or until it doesn't.</summary>
+    private static async Task UntilAsync(VigilClient client, string key, bool exists, CancellationToken token)
+    {
+        var read = await client.GetAsync(key, token);
+        if (read.Count > 0 != exists)
+        {
+            var options = ClientWatchOptions.For(KeySelector.Prefix(key));
+            await client.WatchAsync(options with { StartRevision = read.Header.Revision + 1 }, token)
+                .FirstAsync(static response => response.Events.Count > 0, token);
+        }
     }
 
     private static Task<VigilHost> StartAsync(CancellationToken token, string url = "http://127.0.0.1:0") =>
