@@ -9,9 +9,44 @@ namespace Vigil.Sim.Control.Machines;
 /// <param name="importer">Imports the methods of <see cref="SharedAccess"/> into the rewritten assembly.</param>
 internal sealed class PackagePatches(Importer importer)
 {
+    private const string SqliteConnection = "SqliteConnectionInternal";
+
+    /// <summary>The methods on which <see cref="Apply"/> depends.</summary>
+    private static readonly (string Assembly, string Type, string Method)[] Required =
+    [
+        ("Microsoft.Extensions.Hosting", "HostingLoggerExtensions", "BackgroundServiceStoppingHost"),
+        ("Microsoft.AspNetCore.DataProtection", "DefaultKeyStorageDirectories", "GetKeyStorageDirectory"),
+        ("Microsoft.AspNetCore.DataProtection", "DefaultKeyStorageDirectories", "GetKeyStorageDirectoryImpl"),
+        ("Microsoft.Data.Sqlite", "SqliteConnectionStringBuilder", "get_Pooling"),
+        ("Microsoft.Data.Sqlite", SqliteConnection, ".ctor"),
+    ];
+
     /// <summary>The assemblies that machines need to be instrumented, besides the test's own.</summary>
     public static IReadOnlyList<string> Assemblies { get; } =
-        ["Microsoft.Extensions.Hosting", "Microsoft.AspNetCore.DataProtection", "Microsoft.Data.Sqlite"];
+        [.. Required.Select(static method => method.Assembly).Distinct()];
+
+    /// <summary>Checks that an assembly has all the methods that machines need to rewrite in it.</summary>
+    /// <exception cref="MissingMethodException">This version of the assembly lacks one of them.</exception>
+    public static void Check(string path)
+    {
+        var assembly = Path.GetFileNameWithoutExtension(path);
+        if (!Assemblies.Contains(assembly))
+        {
+            return;
+        }
+
+        using var module = ModuleDefMD.Load(path);
+        foreach (var (_, type, name) in Required.Where(method => method.Assembly == assembly))
+        {
+            var methods = module.Types.Where(one => one.Name == type).SelectMany(one => one.FindMethods(name));
+            if (!methods.Any(method => method.HasBody && (type != SqliteConnection || FindOpen(method.Body) != null)))
+            {
+                throw new MissingMethodException(
+                    $"Simulated machines must rewrite {type}.{name}, but {path} lacks that method or has changed it."
+                    + " Upgrade Vigil, or use another version of the assembly.");
+            }
+        }
+    }
 
     /// <summary>Rewrites a method, if it is one of those.</summary>
     public void Apply(MethodDef method)
@@ -32,7 +67,7 @@ internal sealed class PackagePatches(Importer importer)
                 SharedUseWriter.Insert(code, code.Count - 1, [Call(nameof(SharedAccess.Pools))]);
                 break;
 
-            case ("SqliteConnectionInternal", ".ctor"):
+            case (SqliteConnection, ".ctor"):
                 LocateDatabase(method.Body);
                 break;
 
@@ -52,13 +87,14 @@ internal sealed class PackagePatches(Importer importer)
         }
     }
 
+    private static Instruction? FindOpen(CilBody body) => body.Instructions.FirstOrDefault(static instruction =>
+        instruction.Operand is IMethod { Name.String: "sqlite3_open_v2", MethodSig.Params.Count: 4 });
+
     /// <summary>Replaces the first argument of <c>sqlite3_open_v2(name, out database, flags, vfs)</c>.</summary>
     private void LocateDatabase(CilBody body)
     {
         var code = body.Instructions;
-        var open = code.FirstOrDefault(
-            static instruction => instruction.Operand is IMethod { Name.String: "sqlite3_open_v2" });
-        if (open?.Operand is not IMethod { MethodSig.Params: [_, _, _, _] types })
+        if (FindOpen(body) is not { Operand: IMethod { MethodSig.Params: var types } } open)
         {
             return;
         }

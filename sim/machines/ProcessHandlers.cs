@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Runtime.CompilerServices;
 
 namespace Vigil.Sim.Control.Machines;
@@ -8,9 +7,6 @@ namespace Vigil.Sim.Control.Machines;
 /// <param name="original">The handler that the program has created.</param>
 internal sealed class ProcessHandlers(HttpMessageHandler original)
 {
-    private static readonly FieldInfo? Settings =
-        typeof(SocketsHttpHandler).GetField("_settings", BindingFlags.Instance | BindingFlags.NonPublic);
-
     /// <summary>The copies by process. The process that uses the original has null.</summary>
     private readonly ConditionalWeakTable<object, HttpMessageInvoker?> _copies = [];
     private bool _isOriginalTaken;
@@ -30,18 +26,18 @@ internal sealed class ProcessHandlers(HttpMessageHandler original)
 
     private HttpMessageInvoker? Create()
     {
-        var sockets = original as SocketsHttpHandler ?? ThreadPoolInternals.FieldOf(original, "_underlyingHandler");
-
         // A derived handler may change the requests, so it can't be bypassed.
         var canCopy = original is SocketsHttpHandler || original.GetType() == typeof(HttpClientHandler);
-        if (!_isOriginalTaken || !canCopy || sockets is null || Settings is null)
+        if (!_isOriginalTaken || !canCopy)
         {
             _isOriginalTaken = true;
             return null;
         }
 
+        var sockets = original as SocketsHttpHandler ?? ThreadPoolInternals.FieldOf(original, "_underlyingHandler");
+        var settings = ThreadPoolInternals.RequireField(typeof(SocketsHttpHandler), "_settings");
         var copy = new SocketsHttpHandler();
-        Settings.SetValue(copy, Settings.GetValue(sockets));
+        settings.SetValue(copy, settings.GetValue(sockets));
         return new HttpMessageInvoker(copy);
     }
 }

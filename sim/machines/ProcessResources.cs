@@ -73,8 +73,9 @@ internal sealed class ProcessResources
         var type = handle.GetType();
         if (type.FullName == SqliteConnection && handle is { IsClosed: false, IsInvalid: false })
         {
-            type.Assembly.GetType("SQLitePCL.raw")?.GetMethod("sqlite3_rollback_hook")
-                ?.Invoke(null, [handle, null, null]);
+            var setHook = type.Assembly.GetType("SQLitePCL.raw")?.GetMethod("sqlite3_rollback_hook")
+                ?? throw new MissingMethodException("SQLitePCL.raw", "sqlite3_rollback_hook");
+            setHook.Invoke(null, [handle, null, null]);
         }
     }
 

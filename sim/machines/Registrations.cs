@@ -15,11 +15,7 @@ internal sealed class Registrations
     private const BindingFlags Private = BindingFlags.Instance | BindingFlags.Static | BindingFlags.NonPublic;
 
     private static readonly FieldInfo[] Events =
-    [
-        .. new[] { typeof(AppContext), typeof(AppDomain), typeof(TaskScheduler) }
-            .SelectMany(static type => type.GetFields(Private))
-            .Where(static field => field.FieldType.Name.Contains(nameof(EventHandler), StringComparison.Ordinal)),
-    ];
+        [.. new[] { typeof(AppContext), typeof(AppDomain), typeof(TaskScheduler) }.SelectMany(EventsOf)];
 
     private readonly object?[] _handlers =
         Array.ConvertAll(Events, static one => one.GetValue(AppDomain.CurrentDomain));
@@ -44,10 +40,17 @@ internal sealed class Registrations
         // Each host's logging waits for a token of this source, which makes a new one when it has none.
         foreach (var source in EventSource.GetSources().Where(static one => one.Name == "Microsoft-Extensions-Logging"))
         {
-            source.GetType().GetField("_cancellationTokenSource", Private)?.SetValue(source, null);
+            ThreadPoolInternals.RequireField(source.GetType(), "_cancellationTokenSource").SetValue(source, null);
         }
     }
 
     private static List<T> ListOf<T>(string field) =>
-        [.. (typeof(T).GetField(field, Private)?.GetValue(null)).Items().OfType<T>()];
+        [.. ThreadPoolInternals.RequireField(typeof(T), field).GetValue(null).Items().OfType<T>()];
+
+    private static FieldInfo[] EventsOf(Type type) => Array.FindAll(type.GetFields(Private), IsEvent) is [_, ..] events
+        ? events
+        : throw new MissingFieldException($"{type.FullName} has no field of the type {nameof(EventHandler)}.");
+
+    private static bool IsEvent(FieldInfo field) =>
+        field.FieldType.Name.Contains(nameof(EventHandler), StringComparison.Ordinal);
 }

@@ -154,7 +154,10 @@ internal static class Program
 
         // FsCheck brings FSharp.Core into many C# tests, where instrumenting it would only cost time.
         var usesFSharp = new Lazy<bool>(() => TestLoadContext.ProjectsReference(request.Assembly, FSharpCore));
-        var copies = new InstrumentedCopies(folder, tellsAll);
+        var copies = new InstrumentedCopies(folder, tellsAll)
+        {
+            Check = request.HasMachines ? PackagePatches.Check : null,
+        };
         var own = Path.GetFileNameWithoutExtension(request.Assembly);
         var lasting = request.ResetsStatics ? new TestLoadContext(request.Assembly, copies, IsInstrumented) : null;
         TestAssembly? loaded = null;

@@ -24,6 +24,9 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
 
     private ReferenceResolver References => field ??= new ReferenceResolver([folder, .. TestLoadContext.Frameworks]);
 
+    /// <summary>Gets the path of each assembly before its first use, and throws if it can't be used.</summary>
+    public Action<string>? Check { get; init; }
+
     /// <summary>
     /// The path of an assembly's copy; that of the assembly, with a note, if it can't be instrumented.
     /// </summary>
@@ -35,6 +38,7 @@ internal sealed class InstrumentedCopies(string folder, bool tellsAll)
         {
             if (!_loaded.TryGetValue(file, out var copy))
             {
+                Check?.Invoke(file);
                 try
                 {
                     copy = Load(new FileInfo(file), owner);

@@ -16,8 +16,8 @@ internal sealed class ScenarioCall(ulong seed)
     private static readonly AsyncLocal<ScenarioCall?> Ambient = new();
 
     /// <summary>The generator behind <see cref="Random.Shared"/> on the current thread.</summary>
-    private static readonly FieldInfo? SharedGenerator =
-        Random.Shared.GetType().GetField("t_random", BindingFlags.Static | BindingFlags.NonPublic);
+    private static readonly FieldInfo SharedGenerator =
+        ThreadPoolInternals.RequireField(Random.Shared.GetType(), "t_random");
 
     /// <summary>Draws are counted by size, so a one-time draw of the runtime doesn't shift the call's GUIDs.</summary>
     private Dictionary<int, ulong>? _draws;
@@ -39,7 +39,7 @@ internal sealed class ScenarioCall(ulong seed)
     public static void Enter(ScenarioCall? call)
     {
         Ambient.Value = call;
-        SharedGenerator?.SetValue(null, null);
+        SharedGenerator.SetValue(null, null);
     }
 
     /// <summary>Returns the seed of the next random bytes; null if they must differ between runs.</summary>

@@ -24,7 +24,8 @@ internal static unsafe partial class SocketInternals
     private static readonly FieldInfo Contexts = TypeOf("SocketAsyncEngine").GetField("s_registeredContexts", Any)
         ?? throw new MissingFieldException("SocketAsyncEngine", "s_registeredContexts");
 
-    private static readonly IDictionary? Lookups = typeof(Dns).GetField("s_tasks", Any)?.GetValue(null) as IDictionary;
+    private static readonly IDictionary Lookups = typeof(Dns).GetField("s_tasks", Any)?.GetValue(null) as IDictionary
+        ?? throw new MissingFieldException(typeof(Dns).FullName, "s_tasks");
 
     /// <summary>Makes a socket wait for events where the system would block its thread.</summary>
     /// <param name="context">The socket's queue of operations.</param>
@@ -42,7 +43,7 @@ internal static unsafe partial class SocketInternals
         (ThreadPoolInternals.FieldOf(context, "_socket") as SafeHandle)?.Dispose();
 
     /// <summary>Forgets the pending lookups of names, for which later ones of the same name would wait.</summary>
-    public static void ForgetLookups() => Lookups?.Clear();
+    public static void ForgetLookups() => Lookups.Clear();
 
     /// <summary>Returns an action that makes such a queue try its pending operations again.</summary>
     public static Action EventsOf(object? context)

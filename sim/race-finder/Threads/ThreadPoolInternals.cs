@@ -116,9 +116,25 @@ internal static class ThreadPoolInternals
     /// <summary>The argument of that delegate.</summary>
     public static object? ArgumentOf(Thread thread) => FieldOf(FieldOf(thread, "_startHelper"), "_startArg");
 
-    /// <summary>The value of a private field; null if there is none.</summary>
+    /// <summary>The value of a private field; null if the object is null.</summary>
+    /// <exception cref="MissingFieldException">The object has no such field.</exception>
     public static object? FieldOf(object? one, string name) =>
-        one?.GetType().GetField(name, BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(one);
+        one is null ? null : RequireField(one.GetType(), name).GetValue(one);
+
+    /// <summary>Finds a private field of a type or of one of its base classes.</summary>
+    /// <exception cref="MissingFieldException">There is no such field.</exception>
+    public static FieldInfo RequireField(Type type, string name)
+    {
+        for (var owner = type; owner is not null; owner = owner.BaseType)
+        {
+            if (owner.GetField(name, BindingFlags.Instance | BindingFlags.Static | BindingFlags.NonPublic) is { } field)
+            {
+                return field;
+            }
+        }
+
+        throw new MissingFieldException(type.FullName, name);
+    }
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "ExecuteFromThreadPool")]
     private static extern void Execute(Task task, Thread thread);

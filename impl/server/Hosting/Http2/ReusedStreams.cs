@@ -14,24 +14,24 @@ namespace Vigil.Server.Hosting.Http2;
 /// scheduled, so its client receives nothing. See https://github.com/dotnet/aspnetcore/issues/53736.
 /// </para>
 /// <para>
-/// No public API clears the mark or disables the reuse, so this filter uses reflection. The filter does nothing if
-/// Kestrel doesn't have the expected fields.
+/// No public API clears the mark or disables the reuse, so this filter uses reflection. The host doesn't start if
+/// Kestrel lacks the expected fields.
 /// </para>
 /// </remarks>
 internal sealed class ReusedStreams : IStartupFilter
 {
     private const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
+    private const string StreamTypeName = "Microsoft.AspNetCore.Server.Kestrel.Core.Internal.Http2.Http2Stream";
 
-    private static readonly Type? StreamType = typeof(KestrelServerOptions).Assembly.GetType(
-        "Microsoft.AspNetCore.Server.Kestrel.Core.Internal.Http2.Http2Stream");
-
-    private static readonly FieldInfo? OutputField = StreamType?.GetField("_http2Output", Private);
-    private static readonly FieldInfo? IsScheduledField = OutputField?.FieldType.GetField("_isScheduled", Private);
     private static readonly object BoxedFalse = false;
+    private static readonly Lazy<(FieldInfo Output, FieldInfo IsScheduled)> Fields =
+        new(static () => FindFields(typeof(KestrelServerOptions).Assembly.GetType(StreamTypeName)));
 
     /// <inheritdoc/>
+    /// <exception cref="StartException">Kestrel lacks one of the fields.</exception>
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
     {
+        _ = Fields.Value;
         app.Use(static serve => context =>
         {
             ClearMark(context.Features);
@@ -47,12 +47,25 @@ internal sealed class ReusedStreams : IStartupFilter
     /// </remarks>
     public static void ClearMark(IFeatureCollection request)
     {
+        var (outputField, isScheduled) = Fields.Value;
         var stream = request.Get<IHttpResetFeature>();
-        if (IsScheduledField?.FieldType == typeof(bool)
-            && StreamType?.IsInstanceOfType(stream) == true
-            && OutputField?.GetValue(stream) is { } output)
+        if (outputField.DeclaringType?.IsInstanceOfType(stream) == true && outputField.GetValue(stream) is { } output)
         {
-            IsScheduledField.SetValue(output, BoxedFalse);
+            isScheduled.SetValue(output, BoxedFalse);
         }
+    }
+
+    /// <summary>Finds the output of a stream, and the mark in that output.</summary>
+    /// <exception cref="StartException">The type or one of the fields is missing.</exception>
+    internal static (FieldInfo Output, FieldInfo IsScheduled) FindFields(Type? streamType)
+    {
+        var output = streamType?.GetField("_http2Output", Private) ?? throw Missing($"{StreamTypeName}._http2Output");
+        return output.FieldType.GetField("_isScheduled", Private) is { } mark && mark.FieldType == typeof(bool)
+            ? (output, mark)
+            : throw Missing($"{output.FieldType.FullName}._isScheduled");
+
+        static StartException Missing(string field) => new(
+            $"this version of ASP.NET Core lacks the field {field}, which Vigil needs to prevent lost HTTP/2 responses:"
+            + " upgrade Vigil, or use an earlier version of ASP.NET Core");
     }
 }
