@@ -83,7 +83,8 @@ internal static class AuthOperatorCalls
             {
                 await All[which].SendAsync(server, options);
             }
-            catch (RpcException e) when (Passed.Any(error => AuthCaller.Says(e, error)))
+            catch (RpcException e) when (Passed.Any(error => AuthCaller.Says(e, error))
+                || e.Status.Detail == Server.MaintenanceService.SnapshotUnconfirmed.Detail)
             {
                 // The call passed the permission check, which is all that is tested.
             }

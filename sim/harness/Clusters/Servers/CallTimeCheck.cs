@@ -13,19 +13,19 @@ internal sealed class CallTimeCheck(string name, ClusterPlan plan, TimeProvider 
     private static readonly string[] Waiting =
         ["/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign", "/etcdserverpb.Maintenance/Defragment"];
 
-    /// <summary>The timestamp of the last call that the process got while joining; null for none.</summary>
-    private long? _lastCallWhileJoining;
+    /// <summary>The timestamp of the last call that the process got while joining or starting; null for none.</summary>
+    private long? _lastHeldCall;
 
     /// <summary>Records the arrival of a call.</summary>
-    public void OnCalled(bool isJoining) =>
-        _lastCallWhileJoining = isJoining ? clock.GetTimestamp() : _lastCallWhileJoining;
+    public void OnCalled(bool mayHold) =>
+        _lastHeldCall = mayHold ? clock.GetTimestamp() : _lastHeldCall;
 
     /// <summary>Checks the time that a call has taken so far.</summary>
     /// <remarks>
     /// The time limit depends on the method. A promotion makes three requests: to find out whether this member leads,
     /// whether the learner is ready, and for the change itself. A leader about to be removed may transfer leadership
     /// first. With authentication, the member may have to catch up before it knows the caller, and a login that races
-    /// with a password change is retried. A joining member also catches up first.
+    /// with a password change is retried. A joining or starting member also catches up first.
     /// </remarks>
     public void CheckAnswered(string method, TimeSpan took)
     {
@@ -39,7 +39,7 @@ internal sealed class CallTimeCheck(string name, ClusterPlan plan, TimeProvider 
             : method.EndsWith("Authenticate", StringComparison.Ordinal) ? 3
             : 1;
         requests += plan.HasUsers ? 1 : 0;
-        requests += _lastCallWhileJoining is { } call && clock.GetElapsedTime(call) <= took ? 1 : 0;
+        requests += _lastHeldCall is { } call && clock.GetElapsedTime(call) <= took ? 1 : 0;
         var most = requests * plan.Node.RequestTimeout;
 
         // A call may wait for the memory of its request, of its proposal and of its response.

@@ -398,7 +398,7 @@ internal sealed class MemberHost
             Notes?.OnSnapshotReceived = files.CheckValues;
             server.OnCalled = (method, request) =>
             {
-                times.OnCalled(node.Status.IsJoining);
+                times.OnCalled(mayHold: node.Status is { IsJoining: true } or { IsStarting: true });
                 return quota.OnCalled(method, request) + answers.OnCalled(method, request) + files.OnCalled(request);
             };
         }
