@@ -32,10 +32,12 @@ internal sealed class MirrorSource(MirrorSide source, string prefix, string newP
     /// </remarks>
     public async Task<bool> IsDestinationAsync(MirrorTarget target, CancellationToken cancellationToken)
     {
+        // The first read reports a source that rejects the user, even while the destination is down.
+        var read = new RangeRequest { Key = _range.Key, RangeEnd = _range.RangeEnd, KeysOnly = true, Limit = 1 };
+        await source.CallAsync(client => client.GetAsync(read, cancellationToken), cancellationToken);
         var mark = await target.MarkAsync(cancellationToken);
 
         // After a linearizable read, the member knows the mark if it belongs to the marked cluster.
-        var read = new RangeRequest { Key = _range.Key, RangeEnd = _range.RangeEnd, KeysOnly = true, Limit = 1 };
         await source.CallAsync(client => client.GetAsync(read, cancellationToken), cancellationToken);
         var found = await source.GetLeaseAsync(mark.ID, cancellationToken);
         return found.Header.ClusterId == mark.Header.ClusterId && found.TTL >= 0;
