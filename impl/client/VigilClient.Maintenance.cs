@@ -60,7 +60,10 @@ public sealed partial class VigilClient
             cancellationToken);
 
     /// <summary>Streams a snapshot of the server's entire state.</summary>
-    /// <remarks>The last 32 bytes of the snapshot are the SHA-256 hash of all preceding bytes.</remarks>
+    /// <remarks>
+    /// The last 32 bytes of the snapshot are the SHA-256 hash of all preceding bytes. A Vigil server includes every
+    /// write that was acknowledged before the call, and rejects the call if it can't reach a majority.
+    /// </remarks>
     /// <exception cref="RpcException">
     /// The server rejected the request, or the stream was interrupted. An interrupted stream has the status
     /// <see cref="StatusCode.Unavailable"/>. In that case, request the snapshot again.
@@ -82,6 +85,24 @@ public sealed partial class VigilClient
             static (endpoint, options) => endpoint.Maintenance.Snapshot(
                 new SnapshotRequest(),
                 options.WithHeaders([.. options.Headers ?? [], new("vigil-snapshot-format", "etcd")])),
+            followsWatches: false,
+            cancellationToken);
+
+    /// <summary>Streams a snapshot of the server's own state, which might lack acknowledged writes.</summary>
+    /// <remarks>Unlike <see cref="SnapshotAsync"/>, this method also works after the majority is lost.</remarks>
+    /// <param name="forEtcd">Whether to use etcd's format, as <see cref="SnapshotForEtcdAsync"/> does.</param>
+    /// <param name="cancellationToken">A token that cancels the stream.</param>
+    public IAsyncEnumerable<SnapshotResponse> SnapshotSerializableAsync(
+        bool forEtcd, CancellationToken cancellationToken = default) =>
+        _streams.StreamAsync(
+            (endpoint, options) => endpoint.Maintenance.Snapshot(
+                new SnapshotRequest(),
+                options.WithHeaders(
+                [
+                    .. options.Headers ?? [],
+                    new("vigil-snapshot-consistency", "serializable"),
+                    new("vigil-snapshot-format", forEtcd ? "etcd" : "vigil"),
+                ])),
             followsWatches: false,
             cancellationToken);
 }

@@ -111,6 +111,13 @@ public sealed class BackupTests : IDisposable
             Assert.Equal(
                 "1", (await members[0].Client.GetAsync("k", Deadline.Token)).Kvs.Single().Value.ToStringUtf8());
             Assert.Equal(3, (await members[0].Client.ListMembersAsync(Deadline.Token)).Members.Count);
+
+            // A lone survivor saves what it has.
+            await Task.WhenAll(members.Skip(1).Select(member => member.Process.KillAsync()));
+            Assert.Contains(
+                "Snapshot saved",
+                await Cli.RunAsync("--endpoints", members[0].Endpoint, "snapshot", "save", file, "--consistency", "s"),
+                StringComparison.Ordinal);
         }
         finally
         {

@@ -20,6 +20,13 @@ internal static class SnapshotCommand
         var arguments = new Positionals(
             "filename", "The file to write; an existing file is replaced when the snapshot is complete");
         var forEtcd = Flag.Create("--etcd-format", "Use etcd's format, so that you can restore etcd from the file");
+        var consistency = new Option<string>("--consistency")
+        {
+            Description = "The consistency level: l for all acknowledged writes, which needs a majority, or s for the"
+                + " member's own data, which may be stale",
+            DefaultValueFactory = _ => "l",
+        };
+        consistency.CompletionSources.Add("l", "s");
         var command = new Command("save", Examples.Append(
             "Saves a snapshot of one member to a file, and verifies its SHA-256 checksum",
             "vigil snapshot save backup.db",
@@ -27,6 +34,7 @@ internal static class SnapshotCommand
             "vigil --endpoints=10.0.0.1:2379 --command-timeout=10m snapshot save backup.db"));
         arguments.AddTo(command);
         command.Options.Add(forEtcd);
+        command.Options.Add(consistency);
         command.SetAction(async (parsed, cancellationToken) =>
         {
             if (arguments.Read(parsed) is not [var path])
@@ -43,7 +51,8 @@ internal static class SnapshotCommand
                     ExitCodes.Interrupted);
             }
 
-            await SaveAsync(path, parsed.GetValue(forEtcd), parsed, flags, cancellationToken);
+            var isSerializable = GetSyntax.IsSerializable(parsed.GetRequiredValue(consistency));
+            await SaveAsync(path, parsed.GetValue(forEtcd), isSerializable, parsed, flags, cancellationToken);
             terminal.WriteLine($"Snapshot saved at {path}");
             return ExitCodes.Success;
         });
@@ -53,6 +62,7 @@ internal static class SnapshotCommand
     private static async Task SaveAsync(
         string path,
         bool forEtcd,
+        bool isSerializable,
         ParseResult parsed,
         ClientFlags flags,
         CancellationToken cancellationToken)
@@ -64,10 +74,10 @@ internal static class SnapshotCommand
         using var client = flags.Connect(parsed);
         try
         {
-            var pieces = forEtcd
-                ? client.SnapshotForEtcdAsync(either.Token).Select(RefuseOwnFormat)
+            var pieces = isSerializable ? client.SnapshotSerializableAsync(forEtcd, either.Token)
+                : forEtcd ? client.SnapshotForEtcdAsync(either.Token)
                 : client.SnapshotAsync(either.Token);
-            await new SnapshotFile(path).SaveAsync(pieces, either.Token);
+            await new SnapshotFile(path).SaveAsync(forEtcd ? pieces.Select(RefuseOwnFormat) : pieces, either.Token);
         }
         catch (Exception e) when (timeout.IsCancellationRequested && e is OperationCanceledException or RpcException)
         {

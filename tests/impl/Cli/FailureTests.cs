@@ -72,7 +72,7 @@ public sealed class FailureTests : IDisposable
     }
 
     [Fact]
-    public async Task Make_mirror_ends_when_its_watch_is_denied()
+    public async Task Make_mirror_ends_when_its_source_denies_access()
     {
         await using var host = await StartAsync();
         using var client = VigilChannel.Connect(host.Urls[0]);
@@ -84,10 +84,7 @@ public sealed class FailureTests : IDisposable
         var (code, _, errors) = await FlagTests.RunAsync(
             ["--endpoints", host.Urls[0], "--user", "alice:secret", "make-mirror", "127.0.0.1:1", .. flags]);
         Assert.Equal(1, code);
-        Assert.Equal(
-            "Error: The server canceled the watch: rpc error: code = PermissionDenied desc = etcdserver: permission"
-            + " denied\n",
-            errors);
+        Assert.Equal("Error: etcdserver: permission denied\n", errors);
     }
 
     [Fact]
