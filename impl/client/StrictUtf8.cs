@@ -1,36 +1,23 @@
 using System.Text;
 using Google.Protobuf;
+using Vigil.Seams;
 
 namespace Vigil.Client;
 
-/// <summary>Converts between text and UTF-8, and rejects what the conversion would change.</summary>
+/// <summary>Applies <see cref="Utf8Text"/> to the fields of requests and responses.</summary>
 internal static class StrictUtf8
 {
-    private static readonly UTF8Encoding Strict =
-        new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
-
     /// <exception cref="EncoderFallbackException">The text contains a lone surrogate.</exception>
-    public static ByteString Encode(string text) => ByteString.CopyFrom(text, Strict);
+    public static ByteString Encode(string text) => UnsafeByteOperations.UnsafeWrap(Utf8Text.Encode(text));
 
     /// <summary>Returns text that other code encodes, such as a string field of a request.</summary>
     /// <inheritdoc cref="Encode"/>
     public static string Checked(string text)
     {
-        _ = Strict.GetByteCount(text);
+        _ = Utf8Text.Encode(text);
         return text;
     }
 
     /// <exception cref="DecoderFallbackException">The value is not valid UTF-8.</exception>
-    public static string DecodeValue(string key, ByteString value)
-    {
-        try
-        {
-            return value.ToString(Strict);
-        }
-        catch (DecoderFallbackException e)
-        {
-            throw new DecoderFallbackException(
-                $"The value of the key '{key}' is not valid UTF-8 at byte {e.Index}. Read its bytes with GetAsync.", e);
-        }
-    }
+    public static string DecodeValue(string key, ByteString value) => Utf8Text.Decode(value.Span, key);
 }

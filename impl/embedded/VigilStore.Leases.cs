@@ -48,6 +48,7 @@ public sealed partial class VigilStore
     /// sequence yields zero and ends.
     /// </returns>
     /// <remarks>The lease is renewed whenever a third of its time to live has passed.</remarks>
+    /// <exception cref="IOException">The server has not renewed the lease within its time to live.</exception>
     public IAsyncEnumerable<TimeSpan> KeepLeaseAliveAsync(
         long leaseId, CancellationToken cancellationToken = default) =>
         new CallerStream<TimeSpan>(token => _backend.KeepLeaseAliveAsync(leaseId, token), cancellationToken);

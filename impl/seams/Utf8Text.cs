@@ -5,7 +5,8 @@ namespace Vigil.Seams;
 /// <summary>Converts between strings and UTF-8, and rejects what can't be converted without loss.</summary>
 internal static class Utf8Text
 {
-    private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    private static readonly UTF8Encoding Strict =
+        new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     /// <exception cref="EncoderFallbackException">The string contains a lone surrogate.</exception>
     public static byte[] Encode(string text)
@@ -23,8 +24,10 @@ internal static class Utf8Text
         }
     }
 
+    /// <param name="bytes">The bytes.</param>
+    /// <param name="key">The key whose value they are, for the error message; null if it is unknown.</param>
     /// <exception cref="DecoderFallbackException">The bytes are not valid UTF-8.</exception>
-    public static string Decode(ReadOnlySpan<byte> bytes)
+    public static string Decode(ReadOnlySpan<byte> bytes, string? key = null)
     {
         try
         {
@@ -33,8 +36,8 @@ internal static class Utf8Text
         catch (DecoderFallbackException e)
         {
             throw new DecoderFallbackException(
-                $"The data is not UTF-8 text: it has 0x{Convert.ToHexString(e.BytesUnknown ?? [])} at offset {e.Index}."
-                + " Read it as bytes.",
+                $"{(key is null ? "The data" : $"The value of the key '{key}'")} is not valid UTF-8 at byte"
+                + $" {e.Index} (0x{Convert.ToHexString(e.BytesUnknown ?? [])}). Read it as bytes.",
                 e.BytesUnknown,
                 e.Index);
         }

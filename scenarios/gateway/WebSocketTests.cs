@@ -14,7 +14,7 @@ public sealed class WebSocketTests : IAsyncLifetime
     private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(60));
     private readonly HttpClient _http = Direct.Http();
     private readonly Task<VigilHost> _host = VigilHost.StartAsync(
-        new VigilServerOptions { InMemory = true, ListenClientUrls = ["http://127.0.0.1:0"], Cors = ["http://a.example"] },
+        new() { InMemory = true, ListenClientUrls = ["http://127.0.0.1:0"], Cors = ["http://a.example"] },
         default);
 
     private string _url = "";

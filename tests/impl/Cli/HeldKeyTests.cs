@@ -41,8 +41,7 @@ public sealed class HeldKeyTests : IDisposable
     [Trait("Category", "Linux")]
     public async Task Losing_the_lock_kills_the_command_and_its_children()
     {
-        await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, _timeout.Token);
+        await using var host = await VigilHost.StartForTestAsync(_timeout.Token);
         using var client = VigilChannel.Connect(host.Urls[0]);
         var folder = Directory.CreateTempSubdirectory("vigil-lock-");
         try

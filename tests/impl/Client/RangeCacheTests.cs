@@ -13,8 +13,7 @@ public sealed class RangeCacheTests
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         var token = timeout.Token;
-        await using var host = await VigilHost.StartAsync(
-            new VigilServerOptions { ListenClientUrls = ["http://127.0.0.1:0"] }, token);
+        await using var host = await VigilHost.StartForTestAsync(token);
         await using var client = VigilChannel.Connect(host.Urls[0]);
         var written = await client.PutAsync("a", "old", token);
         var disposed = await RangeCache.OpenAsync(client, "a", token);

@@ -11,11 +11,12 @@ public sealed class LibraryUseTests
     private readonly WatchableStore _store = new();
 
     [SeededProperty]
-    public bool Text_is_returned_unchanged(UnicodeString text)
+    public void Text_is_returned_unchanged_or_rejected(UnicodeString text)
     {
-        // UTF-8 can't represent a lone surrogate. Like EnumerateRunes, the encoding replaces it with U+FFFD.
-        var expected = string.Concat(text.Get.EnumerateRunes());
-        return Bytes.Utf8(text.Get).ToStringUtf8() == expected && $"{Bytes.Utf8(text.Get)}" == expected;
+        // UTF-8 can't represent a lone surrogate, which EnumerateRunes replaces.
+        var valid = string.Concat(text.Get.EnumerateRunes());
+        Assert.Equal((valid, valid), (Bytes.Utf8(valid).ToStringUtf8(), $"{Bytes.Utf8(valid)}"));
+        Assert.Equal(valid != text.Get, Record.Exception(() => Bytes.Utf8(text.Get)) is ArgumentException);
     }
 
     [Fact]

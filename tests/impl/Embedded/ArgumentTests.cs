@@ -21,7 +21,7 @@ public sealed class ArgumentTests : IDisposable
         var decoding = await Assert.ThrowsAsync<DecoderFallbackException>(() => store.GetStringAsync("latin1"));
         var encoding = await Assert.ThrowsAsync<EncoderFallbackException>(() => store.PutAsync("key\ud800", "v"));
 
-        Assert.Contains("0xE9 at offset 3", decoding.Message, StringComparison.Ordinal);
+        Assert.Contains("at byte 3 (0xE9)", decoding.Message, StringComparison.Ordinal);
         Assert.Contains("U+D800 at index 3", encoding.Message, StringComparison.Ordinal);
         Assert.Equal(@"Caf\xe9", $"{Assert.Single((await store.GetAsync(KeyRange.All)).Kvs).Value}");
     }
