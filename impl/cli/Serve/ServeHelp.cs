@@ -7,7 +7,7 @@ internal static class ServeHelp
 {
     private static readonly (string Title, string Names)[] Groups =
     [
-        ("Member", "name data-dir listen-client-urls advertise-client-urls quota-backend-bytes"
+        ("Member", "name data-dir in-memory listen-client-urls advertise-client-urls quota-backend-bytes"
             + " memory-budget auto-compaction-retention log-level config-file version"),
         ("Cluster", "listen-peer-urls initial-advertise-peer-urls initial-cluster initial-cluster-state"
             + " initial-cluster-token peer-secret-file heartbeat-interval election-timeout corrupt-check-time"

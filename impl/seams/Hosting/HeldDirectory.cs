@@ -27,7 +27,7 @@ internal sealed class HeldDirectory : IDisposable
     /// <summary>The open files that were written, by path. They reveal that the contents were replaced.</summary>
     private readonly Dictionary<string, FileId> _written = new(StringComparer.Ordinal);
 
-    /// <summary>What has happened to the directory; null while it is in place. Moving it back changes nothing.</summary>
+    /// <summary>What has happened to the directory; null while it is in place. It is never reset.</summary>
     private string? _loss;
     private bool _isReleased;
 
@@ -201,7 +201,8 @@ internal sealed class HeldDirectory : IDisposable
         if (FileLock.Take(file, path, isShared) is { } trouble && !isShared)
         {
             throw new DirectoryOwnershipException(
-                $"{trouble}. A second process could destroy the data. Put {_path} on a file system that supports locks");
+                $"{trouble}. A second process could destroy the data. Put {_path} on a file system that supports"
+                + " locks");
         }
     }
 }

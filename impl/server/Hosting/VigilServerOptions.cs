@@ -53,7 +53,7 @@ public sealed record VigilServerOptions
     public string? DataDir { get; set; }
 
     /// <summary>
-    /// Gets or sets a value that indicates whether the server keeps its data only in memory, and loses it when it stops.
+    /// Gets or sets a value that indicates whether the data is only in memory, and is lost when the server stops.
     /// </summary>
     /// <remarks>An in-memory server can't be a member of a cluster.</remarks>
     public bool InMemory { get; set; }
