@@ -63,6 +63,14 @@ public sealed class WatchStreamTests
         .WithMaxCalls(before: 2, perThread: 2, after: 0)
         .CheckAsync();
 
+    [Simulated(Executions = 30)]
+    public Task The_listed_ranges_are_those_of_the_current_watchers() => Concurrently.Test(() => new WatchedStore())
+        .Operation(watched => watched.Stream.ListRanges().Count, "ListRanges")
+        .Operation(Revisions, (watched, start) => watched.Create(start))
+        .Operation(Indexes, (watched, id) => watched.Stream.Cancel(id))
+        .WithMaxCalls(before: 1, perThread: 2, after: 0)
+        .CheckAsync();
+
     [Simulated(Executions = 20)]
     public Task Progress_does_not_overtake_a_snapshot() => Concurrently.Test(CreateWithSnapshot)
         .Operation(state => state.Watched.Store.Install(state.Snapshot), "Install").OnThread(1)
