@@ -112,6 +112,10 @@ public sealed class BackupTests : IDisposable
                 "1", (await members[0].Client.GetAsync("k", Deadline.Token)).Kvs.Single().Value.ToStringUtf8());
             Assert.Equal(3, (await members[0].Client.ListMembersAsync(Deadline.Token)).Members.Count);
 
+            // A member needs a majority for every call until it has published its client URLs.
+            await Deadline.UntilAsync("all members have published their client URLs", async () =>
+                (await members[0].Client.ListMembersAsync(Deadline.Token)).Members.All(m => m.ClientURLs.Count > 0));
+
             // A lone survivor saves what it has.
             await Task.WhenAll(members.Skip(1).Select(member => member.Process.KillAsync()));
             Assert.Contains(

@@ -86,7 +86,7 @@ public sealed class SingleMemberTests : IDisposable
     public async Task A_terminated_member_exits_with_0_and_can_be_renamed()
     {
         using var member = new TestMember("a", _directory.In("a"));
-        await member.StartAsync();
+        await member.StartAsync("--log-level", "error");
         await member.Client.PutAsync("k", "v", Deadline.Token);
         Assert.Equal(0, await member.Process.TerminateAsync());
         Assert.Equal("", member.Process.Errors);

@@ -87,7 +87,8 @@ public sealed class ThreeMembersTests
     [Fact]
     public async Task Leadership_moves_on_request_and_when_the_leader_terminates()
     {
-        using var cluster = await TestCluster.StartAsync();
+        // Warnings about slow calls depend on the machine's load.
+        using var cluster = await TestCluster.StartAsync("--log-level", "error");
         var leader = await cluster.LeaderAsync();
         var successor = cluster.Members.First(member => member != leader);
         var (exitCode, _, errors) = await Cli.TryAsync("--endpoints", successor.Endpoint, "move-leader", successor.Id);
