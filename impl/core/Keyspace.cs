@@ -1,7 +1,5 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using Vigil.Seams;
-using Change = Vigil.Core.RevisionIndex.Change;
 
 namespace Vigil.Core;
 
@@ -10,28 +8,36 @@ namespace Vigil.Core;
 /// The index is in memory, and the values are in <see cref="Segments"/>. A write is a <see cref="Begin"/>, any number
 /// of calls of <see cref="Record"/>, and a <see cref="Commit"/>. Guarded by the store's lock.
 /// </remarks>
-/// <param name="scale">The sizes of its parts.</param>
-/// <param name="current">The current revision; <see cref="StoreLoader"/> adds the history up to it.</param>
-/// <param name="compacted">The compacted revision.</param>
-internal sealed class Keyspace(StoreScale scale, long current = 1, long compacted = 0)
+internal sealed class Keyspace
 {
-    private readonly List<Event> _changes = [];
-
-    /// <summary>The keys of <see cref="_changes"/>.</summary>
-    private readonly List<Change> _changed = [];
+    private readonly StoreScale _scale;
     private bool _isWriting;
     private long _keptBytes;
-    private long _valueBytes;
     private long _copiedBytes;
 
+    /// <summary>The compacted revision for which <see cref="CountCompactedTombstones"/> has counted.</summary>
+    private (long Revision, KeyTotals Keys) _compactedTombstones;
+
+    /// <param name="scale">The sizes of its parts.</param>
+    /// <param name="current">The current revision; <see cref="StoreLoader"/> adds the history up to it.</param>
+    /// <param name="compacted">The compacted revision.</param>
+    public Keyspace(StoreScale scale, long current = 1, long compacted = 0)
+    {
+        (_scale, CurrentRevision, CompactRevision) = (scale, current, compacted);
+        Keys = new KeyTree(scale);
+        Log = new RevisionIndex(Math.Max(MvccStore.FirstWriteRevision, compacted), scale, Keys.Table.Memory);
+        Segments = new ValueSegments(scale);
+        LastChanges = new WriteChanges(Keys.Table);
+    }
+
     /// <summary>The versions by key.</summary>
-    public KeyTree Keys { get; } = new(scale);
+    public KeyTree Keys { get; }
 
     /// <summary>The changed keys by revision.</summary>
-    public RevisionIndex Log { get; } = new(Math.Max(MvccStore.FirstWriteRevision, compacted), scale);
+    public RevisionIndex Log { get; }
 
     /// <summary>The values of all versions.</summary>
-    public ValueSegments Segments { get; } = new(scale);
+    public ValueSegments Segments { get; }
 
     /// <summary>Reads values under the store's lock, from segments in memory only.</summary>
     public ValueReader Values { get; } = new();
@@ -42,33 +48,36 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
     public LeaseSet Leases { get; } = new();
 
     /// <summary>The revision of the last write; 1 before the first.</summary>
-    public long CurrentRevision { get; private set; } = current;
+    public long CurrentRevision { get; private set; }
 
     /// <summary>Revisions below this one can't be read; 0 before the first compaction.</summary>
-    public long CompactRevision { get; set; } = compacted;
+    public long CompactRevision { get; set; }
 
-    /// <summary>The changes of the last write, without previous pairs. Valid until the next write.</summary>
-    public ReadOnlySpan<Event> LastChanges => CollectionsMarshal.AsSpan(_changes);
+    /// <summary>The changes of the last write, until <see cref="ForgetChanges"/>.</summary>
+    public WriteChanges LastChanges { get; }
+
+    /// <summary>The keys that exist.</summary>
+    public KeyTotals Live { get; private set; }
+
+    /// <summary>The memory that the index holds.</summary>
+    public long IndexMemoryBytes => Keys.Table.Memory.Bytes;
 
     /// <summary>Whether a write has begun, and was not committed.</summary>
     public bool IsWriting => _isWriting;
 
     /// <summary>The position of the next change that is recorded.</summary>
-    public Revision NextChange => new(WriteRevision, _isWriting ? _changes.Count : 0);
+    public Revision NextChange => new(WriteRevision, _isWriting ? LastChanges.Length : 0);
 
     /// <summary>
     /// The size of all retained versions and of the leases, in bytes. At least the size of a snapshot.
     /// </summary>
     public long SizeBytes => _keptBytes + (Leases.Count * MvccStore.LeaseBytes);
 
-    /// <summary>The part of <see cref="SizeBytes"/> that is always in memory: all but the values.</summary>
-    public long IndexBytes => SizeBytes - _valueBytes;
-
     /// <summary>The revision that changes get when they are recorded.</summary>
     public long WriteRevision => CurrentRevision + 1;
 
     /// <summary>The current revision; in a write that has changed something, the one being written.</summary>
-    public long LatestRevision => _isWriting && _changes.Count > 0 ? WriteRevision : CurrentRevision;
+    public long LatestRevision => _isWriting && LastChanges.Length > 0 ? WriteRevision : CurrentRevision;
 
     public StoreError CheckRevision(long revision) => CheckRevision(revision, CurrentRevision, CompactRevision);
 
@@ -88,7 +97,7 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
     /// </summary>
     public Event WithPrevious(Event change, long maxBytes)
     {
-        if (Keys.Table[_changed[change.Revision.Sub].KeyId].Before(change.Revision) is not { } before)
+        if (Keys.Table[LastChanges.Keys[change.Revision.Sub].KeyId].Before(change.Revision) is not { } before)
         {
             return change;
         }
@@ -111,43 +120,70 @@ internal sealed class Keyspace(StoreScale scale, long current = 1, long compacte
 
     public void Record(KeyIndex index, KeyValue kv)
     {
-        var (leased, sub) = (index.Live?.Version.Lease ?? 0, _changes.Count);
-        var entry = new IndexEntry(kv.Key, Segments.Append(kv, sub));
+        var before = index.Live;
+        var leased = before?.Version.Lease ?? 0;
+        var entry = new IndexEntry(kv.Key, Segments.Append(kv, LastChanges.Length, index));
         Keys.Append(index, entry.Version);
-        _changes.Add(new Event(kv, prevKv: null, sub));
-        _changed.Add(new Change(index.Id, sub));
+        LastChanges.Add(index, kv);
+        if (kv.IsTombstone)
+        {
+            Live -= KeyTotals.Of(kv.Key.Length, _scale);
+        }
+        else if (before is null)
+        {
+            CountLive(kv.Key);
+        }
+
         Count(entry);
         Leases.Move(kv.Key, leased, kv.Lease);
     }
 
+    /// <summary>Records the deletion of a key that exists.</summary>
+    public void Delete(KeyIndex index) => Record(index, KeyValue.Tombstone(index.Key, WriteRevision));
+
     public void Commit()
     {
         _isWriting = false;
-        if (_changes.Count > 0)
+        if (LastChanges.Length > 0)
         {
-            Log.Append(CollectionsMarshal.AsSpan(_changed));
+            Log.Append(LastChanges.Keys);
             CurrentRevision++;
         }
     }
 
-    public void ForgetChanges()
-    {
-        _changes.Clear();
-        _changed.Clear();
-    }
+    public void ForgetChanges() => LastChanges.Clear();
 
     /// <summary>Adds a version to the size.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public void Count(in IndexEntry entry) =>
-        (_keptBytes, _valueBytes) = (_keptBytes + entry.KeptBytes, _valueBytes + entry.Version.Length);
+    public void Count(in IndexEntry entry) => _keptBytes += entry.KeptBytes;
+
+    /// <summary>Adds a key to <see cref="Live"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public void CountLive(Bytes key) => Live += KeyTotals.Of(key.Length, _scale);
+
+    /// <summary>Counts the keys that were deleted at the compacted revision. Only a later compaction frees them.</summary>
+    /// <remarks>The first call after a compaction visits the changes of that revision.</remarks>
+    public KeyTotals CountCompactedTombstones()
+    {
+        if (_compactedTombstones.Revision != CompactRevision && CompactRevision >= Log.First)
+        {
+            _compactedTombstones = (CompactRevision, default);
+            foreach (var (keyId, _) in Log[CompactRevision])
+            {
+                var index = Keys.Table[keyId];
+                _compactedTombstones.Keys += index.IsLive ? default : KeyTotals.Of(index.Key.Length, _scale);
+            }
+        }
+
+        return _compactedTombstones.Keys;
+    }
 
     /// <summary>Removes the versions of a key that no readable revision needs, and the key if none is left.</summary>
     public void ScrubKey(KeyIndex index)
     {
         if (!index.IsEmpty)
         {
-            var freed = index.Compact(CompactRevision, Segments);
-            (_keptBytes, _valueBytes) = (_keptBytes - freed.Kept, _valueBytes - freed.Values);
+            _keptBytes -= index.Compact(CompactRevision, Segments);
             if (index.IsEmpty)
             {
                 Keys.Remove(index.Key);

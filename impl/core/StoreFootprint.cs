@@ -1,39 +1,52 @@
 namespace Vigil.Core;
 
-/// <summary>The amounts that determine how much memory and disk space a store needs.</summary>
-/// <param name="Versions">The number of versions in the index, including tombstones.</param>
-/// <param name="Keys">The number of keys in the index, including deleted keys.</param>
-/// <param name="LiveKeys">The number of keys that exist at the current revision.</param>
-/// <param name="KeyBytes">The total length of the keys in the index.</param>
-/// <param name="Leases">The number of leases.</param>
-/// <param name="UnflushedBytes">The size of the segments in memory.</param>
-/// <param name="FileBytes">The size of the segments in files.</param>
-internal readonly record struct StoreFootprint(
-    long Versions, long Keys, long LiveKeys, long KeyBytes, long Leases, long UnflushedBytes, long FileBytes)
+/// <summary>The memory and the disk space that a store holds, and what deleting all its keys would add.</summary>
+internal readonly record struct StoreFootprint
 {
     /// <summary>The bytes of a version in a segment, besides its key and its value.</summary>
     public const int EntryBytes = 44;
 
-    /// <summary>The memory of a version in the index, besides its key.</summary>
-    private const int VersionMemoryBytes = 90;
-
-    /// <summary>The memory of a tombstone's version and event, besides its key and its segment entry.</summary>
-    private const int TombstoneMemoryBytes = 260;
+    /// <summary>
+    /// The memory of a tombstone in the index: its row, its ID in the key's history, and its change in the write and
+    /// in the revision index.
+    /// </summary>
+    private const int TombstoneIndexBytes = 30 + 6 + 8 + 8;
 
     /// <summary>The most bytes of a segment in a manifest, besides the bits for its slots.</summary>
     private const int ManifestEntryBytes = 56;
 
+    /// <summary>The number of versions in the index, including tombstones.</summary>
+    public long Versions { get; init; }
+
+    /// <summary>The keys that exist at the current revision.</summary>
+    public KeyTotals Live { get; init; }
+
+    /// <summary>The number of leases.</summary>
+    public long Leases { get; init; }
+
+    /// <summary>The memory that the index holds.</summary>
+    public long IndexBytes { get; init; }
+
+    /// <summary>The memory that the leases and their sets of keys hold.</summary>
+    public long LeaseBytes { get; init; }
+
     /// <summary>The number of segments.</summary>
     public int Segments { get; init; }
 
+    /// <summary>The memory that the segments hold.</summary>
+    public long SegmentMemoryBytes { get; init; }
+
+    /// <summary>The size that the segments in memory will have in files.</summary>
+    public long UnflushedBytes { get; init; }
+
+    /// <summary>The size of the segments in files.</summary>
+    public long FileBytes { get; init; }
+
     /// <summary>The bytes that deleting all keys would append to the segments.</summary>
-    public long TombstoneBytes => LiveKeys * (EntryBytes + AverageKeyBytes);
+    public long TombstoneBytes => (Live.Count * EntryBytes) + Live.Bytes;
 
-    /// <summary>The memory that a delete takes for each key, until it has been applied and flushed.</summary>
-    public long DeleteMemoryBytes => TombstoneMemoryBytes + EntryBytes + (2 * AverageKeyBytes);
-
-    /// <summary>The memory of the index and the leases.</summary>
-    public long IndexMemoryBytes => (Versions * VersionMemoryBytes) + KeyBytes + (Leases * MvccStore.LeaseBytes);
+    /// <summary>The memory that deleting all keys would add.</summary>
+    public long TombstoneMemoryBytes => (Live.Count * (TombstoneIndexBytes + EntryBytes)) + Live.SegmentBytes;
 
     /// <summary>The most bytes that the next snapshot writes: the segments in memory, and the manifest.</summary>
     public long SnapshotBytes => UnflushedBytes + ManifestBytes;
@@ -42,17 +55,25 @@ internal readonly record struct StoreFootprint(
     private long ManifestBytes =>
         ((long)Segments * ManifestEntryBytes) + ((UnflushedBytes + FileBytes) / EntryBytes / 8) + (Leases * 64);
 
-    private long AverageKeyBytes => Keys == 0 ? 0 : (KeyBytes + Keys - 1) / Keys;
+    /// <summary>The most memory that the deletion of one key adds.</summary>
+    public static long MaxTombstoneMemoryBytes(StoreScale scale) =>
+        TombstoneIndexBytes + EntryBytes + Math.Max(scale.PackedBytes, IndexBuffer.ReferenceBytes);
 
     /// <summary>Measures a store. The caller holds the store's lock.</summary>
     public static StoreFootprint Of(Keyspace keyspace)
     {
-        var (keys, table) = (keyspace.Keys, keyspace.Keys.Table);
         var (inMemory, inFiles) = keyspace.Segments.CountBytes();
-        var live = keys.CountLive(KeyRange.All);
-        return new(table.Versions.Count, keys.Count, live, table.KeyBytes, keyspace.Leases.Count, inMemory, inFiles)
+        return new StoreFootprint
         {
+            Versions = keyspace.Keys.Table.Versions.Count,
+            Live = keyspace.Live,
+            Leases = keyspace.Leases.Count,
+            IndexBytes = keyspace.IndexMemoryBytes,
+            LeaseBytes = keyspace.Leases.MemoryBytes,
             Segments = keyspace.Segments.Count,
+            SegmentMemoryBytes = keyspace.Segments.CountMemoryBytes(),
+            UnflushedBytes = inMemory,
+            FileBytes = inFiles,
         };
     }
 }

@@ -64,7 +64,14 @@ public sealed record StoreOptions
     internal long BatchBytesMax { get; init; } = long.MaxValue;
 
     /// <summary>The maximum memory of a watcher's events of one revision; beyond it, it is canceled.</summary>
-    internal long RevisionBytesMax => Math.Max(AnswerBytesMax, BufferBytesMax);
+    internal long RevisionBytesMax
+    {
+        get => Math.Max(field, BufferBytesMax);
+        init;
+    } = long.MaxValue;
+
+    /// <summary>The memory of a watcher's events beyond which a write leaves them to be read from history.</summary>
+    internal long NotifiedBytesMax { get; init; } = long.MaxValue;
 
     /// <exception cref="ArgumentOutOfRangeException">A limit is below 1.</exception>
     internal StoreOptions Checked()

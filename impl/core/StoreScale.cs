@@ -86,4 +86,7 @@ internal sealed record StoreScale
 
     /// <summary>The bytes of segments that may be merged for a snapshot, however often one is taken.</summary>
     public int MergedBytes { get; init; } = 8 << 20;
+
+    /// <summary>Whether the index keeps a key of this length in an array of its own.</summary>
+    public bool HasOwnArray(int keyLength) => keyLength > PackedBytes;
 }

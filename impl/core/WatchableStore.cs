@@ -115,14 +115,14 @@ public sealed class WatchableStore
         }
     }
 
-    /// <inheritdoc cref="Keyspace.IndexBytes"/>
+    /// <inheritdoc cref="Keyspace.IndexMemoryBytes"/>
     internal long IndexBytes
     {
         get
         {
             using (_lock.Enter())
             {
-                return _mvcc.Keyspace.IndexBytes;
+                return _mvcc.Keyspace.IndexMemoryBytes;
             }
         }
     }
@@ -363,12 +363,14 @@ public sealed class WatchableStore
                 var written = _mvcc.CurrentRevision > before ? _mvcc.CurrentRevision : (long?)null;
                 if (written is not null)
                 {
-                    OnWritten?.Invoke(_mvcc.Keyspace.LastChanges);
+                    OnWritten?.Invoke([.. _mvcc.Keyspace.LastChanges]);
                     _delivery.Notify();
                     if (_mvcc.Compactor.NeedsScrub)
                     {
                         _mvcc.Compactor.Scrub(_options.ScrubRevisionsMax);
                     }
+
+                    _mvcc.Keyspace.ForgetChanges();
                 }
 
                 return result.Value is OpResult done && UnreadResult.IsIn(done)

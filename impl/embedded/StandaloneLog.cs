@@ -35,7 +35,7 @@ internal static class StandaloneLog
             throw NotAlone(disk);
         }
 
-        // Callers in this process hold their requests in memory anyway, so rejecting a burst would save nothing.
+        // The memory budget limits the writes in progress.
         var node = environment.Node with
         {
             IsStandalone = true,

@@ -41,7 +41,8 @@ internal sealed class StoreEngine : IAsyncDisposable
 
         // The WAL must replay with any limit, so requests are checked before they get to the store.
         var scale = FitScale(options.Limits.Scale, log?.Storage.Space, seams.Memory.Plan);
-        Store = new WatchableStore(options.Limits with { TxnOpsMax = int.MaxValue, Scale = scale });
+        Store = new WatchableStore(
+            seams.Memory.Plan.LimitWatches(options.Limits) with { TxnOpsMax = int.MaxValue, Scale = scale });
         _replica = new Replica(
             seams,
             new ServerIdentity(ids.ClusterId, ids.MemberId),
@@ -50,7 +51,7 @@ internal sealed class StoreEngine : IAsyncDisposable
             log is null ? null : compaction,
             log,
             CallerOptions.Default);
-        _upkeep = new StoreUpkeep(_replica, options, environment.HeapBytes, environment.StepBytes);
+        _upkeep = new StoreUpkeep(_replica, options, environment.StepBytes);
 
         // It compacts inside the timer's callback, so a test sees the effect as soon as it has advanced its clock.
         if (log is null && compaction is not null)
@@ -232,20 +233,13 @@ internal sealed class StoreEngine : IAsyncDisposable
     {
         ThrowIfEnded(cancellationToken);
         ThrowIfReadOnly();
-        if (command is WriteCommand write)
-        {
-            _upkeep.CheckDeletes(write.Op);
-        }
-
         var (growth, isReserved) = (Growth.Of(command, Store), false);
         try
         {
-            if (growth.Items > 0)
-            {
-                await _upkeep.ReserveAsync(growth, cancellationToken);
-                isReserved = true;
-            }
-
+            await _upkeep.ReserveAsync(command, growth, cancellationToken);
+            isReserved = true;
+            using var share = await Member.Memory.ReserveProposalAsync(
+                growth.RequestBytes, Timeout.InfiniteTimeSpan, cancellationToken);
             return (await Member.Cluster.ProposeAsync(command, AuthInfo.Root, cancellationToken)).Read().As<T>().Value;
         }
         catch (Exception e) when (IsCausedByStop(e))

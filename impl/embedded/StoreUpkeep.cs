@@ -1,5 +1,6 @@
 using Vigil.Core;
 using Vigil.Server;
+using Vigil.Server.Memory;
 using Vigil.Server.Upkeep;
 
 namespace Vigil.Embedded;
@@ -8,8 +9,13 @@ namespace Vigil.Embedded;
 /// <remarks>A program may end before any timer fires, or fill its memory between two timers. Thread-safe.</remarks>
 internal sealed class StoreUpkeep
 {
+    private const string Remedy = "Reads, deletes and compaction still work. Delete keys, and call CompactAsync to"
+        + " discard history. To limit history, set RetainRevisions or RetainFor.";
+
     private readonly Replica _replica;
-    private readonly StoreCapacity _capacity;
+
+    /// <summary>Null for a store in memory.</summary>
+    private readonly DiskCapacity? _disk;
     private readonly Compactor? _compactor;
     private readonly bool _retainsRevisions;
 
@@ -22,10 +28,10 @@ internal sealed class StoreUpkeep
     /// <summary>The attempt to make room that all waiting writes share; null if none is running.</summary>
     private Task? _makingRoom;
 
-    public StoreUpkeep(Replica replica, VigilStoreOptions options, long heapBytes, long stepBytes)
+    public StoreUpkeep(Replica replica, VigilStoreOptions options, long stepBytes)
     {
         (_replica, _stepBytes) = (replica, stepBytes);
-        _capacity = new StoreCapacity(Member.Store, heapBytes, Member.Space.Disk);
+        _disk = Member.Space.Disk is { } disk ? new DiskCapacity(Member.Store, disk) : null;
         _retainsRevisions = options.RetainRevisions is not null;
         _compactor = replica.Compactor ?? (options.RetainRevisions is { } revisions
             ? new Compactor(Member, new RevisionCompaction(revisions), options.TimeProvider)
@@ -63,16 +69,19 @@ internal sealed class StoreUpkeep
 
     /// <summary>Reserves space until <see cref="Release"/>. Completes at once unless the store is full.</summary>
     /// <exception cref="StoreException">There is no space, even after garbage was freed.</exception>
-    public ValueTask ReserveAsync(Growth growth, CancellationToken cancellationToken) =>
-        _capacity.TryReserve(growth) is null ? ValueTask.CompletedTask : RetryAsync(growth, cancellationToken);
-
-    /// <inheritdoc cref="StoreCapacity.CheckDeletes"/>
-    public void CheckDeletes(Op request) => _capacity.CheckDeletes(request);
+    public ValueTask ReserveAsync(StoreCommand command, Growth growth, CancellationToken cancellationToken) =>
+        TryReserve(command, growth) ? ValueTask.CompletedTask : RetryAsync(command, growth, cancellationToken);
 
     /// <summary>Ends a reservation, and applies retention if enough has been written.</summary>
     public void Release(Growth growth)
     {
-        _capacity.Release(growth);
+        Member.Budget.Release(growth);
+        if (growth.Items == 0)
+        {
+            return;
+        }
+
+        _disk?.Release(growth);
         var grownBytes = _retainsRevisions ? Interlocked.Add(ref _grownBytes, growth.DiskBytes) : 0;
         if (grownBytes >= _stepBytes && grownBytes - growth.DiskBytes < _stepBytes)
         {
@@ -93,22 +102,38 @@ internal sealed class StoreUpkeep
         ? _compactor.EvaluateAsync(isStart: false, CancellationToken.None)
         : Task.CompletedTask;
 
-    private async ValueTask RetryAsync(Growth growth, CancellationToken cancellationToken)
+    /// <summary>Reserves memory and disk space. Returns false if freeing garbage may make room.</summary>
+    /// <exception cref="StoreException">There is no room, and freeing garbage can't help or has not helped.</exception>
+    private bool TryReserve(StoreCommand command, Growth growth, bool isLastAttempt = false)
+    {
+        var memory = Member.Budget.TryReserve(command, growth);
+        if (memory is not null && (!memory.IsFull || growth.Items == 0))
+        {
+            throw new StoreException(StoreError.NoSpace, memory.Message);
+        }
+
+        if ((memory?.Message ?? (growth.Items > 0 ? _disk?.TryReserve(growth) : null)) is not { } shortage)
+        {
+            return true;
+        }
+
+        if (memory is null)
+        {
+            Member.Budget.Release(growth);
+        }
+
+        return isLastAttempt ? throw new StoreException(StoreError.NoSpace, $"{shortage} {Remedy}") : false;
+    }
+
+    private async ValueTask RetryAsync(StoreCommand command, Growth growth, CancellationToken cancellationToken)
     {
         // A shared attempt may have begun before the caller's compaction, so a second attempt follows it.
-        for (var attempt = 1; ; attempt++)
+        var attempt = 0;
+        do
         {
             await MakeRoomAsync(cancellationToken);
-            if (_capacity.TryReserve(growth) is not { } rejection)
-            {
-                return;
-            }
-
-            if (attempt == 2)
-            {
-                throw rejection;
-            }
         }
+        while (!TryReserve(command, growth, isLastAttempt: ++attempt == 2));
     }
 
     private async Task MakeRoomAsync(CancellationToken cancellationToken)

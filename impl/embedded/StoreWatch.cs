@@ -128,16 +128,17 @@ internal sealed class StoreWatch : IStoreWatch
         }
     }
 
-    /// <summary>Takes one step. The store cancels the watch only for a compaction.</summary>
+    /// <summary>Takes one step. The store cancels the watch for a compaction, or for a revision that is too large.</summary>
     private bool TryBorrow(WatchStream stream, out WatchResponse response, CancellationToken cancellationToken)
     {
         _engine.ThrowIfEnded(cancellationToken);
         try
         {
             var isRead = stream.TryBorrow(out response);
-            return response.Kind == WatchResponseKind.Canceled && !_options.Resync
-                ? throw new WatchCompactedException(_options.Range, response.CompactRevision)
-                : isRead;
+            return response.Kind != WatchResponseKind.Canceled || _options.Resync ? isRead
+                : response.CompactRevision > 0
+                    ? throw new WatchCompactedException(_options.Range, response.CompactRevision)
+                : throw new StoreException(StoreError.NoSpace, $"{response.CancelReason}");
         }
         catch (StorageException e)
         {

@@ -77,7 +77,10 @@ internal sealed class BatchWriter(StorageScale scale)
     {
         if (length > _buffer.Length)
         {
-            Array.Resize(ref _buffer, (int)Math.Min(Array.MaxLength, Math.Max(length, 2L * _buffer.Length)));
+            // A large entry must not double the buffer for the padding that follows it.
+            var doubled = Math.Min(2L * _buffer.Length, 2L * scale.BatchBytes);
+            var padded = (long)length + SegmentHeader.SectorBytes;
+            Array.Resize(ref _buffer, (int)Math.Min(Array.MaxLength, Math.Max(padded, doubled)));
         }
     }
 }

@@ -1,3 +1,5 @@
+using Vigil.Server.Memory;
+
 namespace Vigil.Cli.Serve;
 
 /// <summary>Keeps this process within <c>--memory-budget</c>.</summary>
@@ -9,13 +11,10 @@ internal static class MemoryBudget
     /// <summary>The smallest budget: the runtime, the log, and segments before their flush.</summary>
     public const long MinBytes = 384 << 20;
 
-    /// <summary>The memory of the process outside its heap: code, stacks, and the collector's tables.</summary>
-    private const long RuntimeBytes = 128 << 20;
-
     /// <summary>Limits the heap: the collector works harder, and a call that does not fit is refused.</summary>
     public static void Apply(long bytes)
     {
-        var heap = bytes - RuntimeBytes;
+        var heap = MemoryPlan.HeapOf(bytes);
         if (heap < GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)
         {
             AppContext.SetData("GCHeapHardLimit", (ulong)heap);

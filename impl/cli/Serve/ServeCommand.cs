@@ -89,12 +89,6 @@ internal static class ServeCommand
             terminal.WriteLine($"Warning: {warning}");
         }
 
-        if (options.Limits is { MemoryBudgetBytes: 0, QuotaBytes: var quota }
-            && MemoryTrouble.FindWarning(quota) is { } tooLarge)
-        {
-            terminal.WriteLine($"Warning: {tooLarge}");
-        }
-
         Report(terminal, host.Member, options);
         await terminal.Out.FlushAsync(cancellationToken);
 

@@ -139,7 +139,7 @@ internal sealed class ServeSyntax
             {
                 RequestBytesMax = (int)ServeFlag.AtLeastOne(_requestBytes.Name, parsed.GetValue(_requestBytes)),
                 QuotaBytes = quota != 0 ? quota : durable is null ? new ServerLimits().QuotaBytes : DurableQuotaBytes,
-                MemoryBudgetBytes = budget ?? (durable is null ? 0 : MemoryTrouble.Available),
+                MemoryBudgetBytes = budget ?? 0,
                 ProgressInterval = ServeFlag.Duration(_progress.Name, parsed.GetRequiredValue(_progress)),
             },
             Store = new StoreOptions

@@ -16,7 +16,7 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
     private long _scrubbed = keyspace.CompactRevision;
 
     /// <summary>The rest of the segment in memory that is being compacted; null if none is.</summary>
-    private Queue<IndexEntry>? _moving;
+    private ValueSegment.IndexReader? _moving;
 
     /// <summary>The holds that were taken since the last compaction, and those from before it.</summary>
     private (int Current, int Earlier) _holds;
@@ -88,7 +88,7 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
     {
         if (Locate(kv.Key, from) is var (index, place))
         {
-            index.Replace(place, keyspace.Segments.Append(kv, from.Sub));
+            index.Replace(place, keyspace.Segments.Append(kv, from.Sub, index));
             keyspace.Segments.Free(new IndexEntry(kv.Key, from));
         }
     }
@@ -102,11 +102,11 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
     private void CompactSegment(int maxVersions)
     {
         var bytes = 0L;
-        while (maxVersions-- > 0 && bytes < scale.MovedAtOnce && _moving?.TryDequeue(out var entry) == true)
+        while (maxVersions-- > 0 && bytes < scale.MovedAtOnce && _moving is not null)
         {
-            if (!entry.Version.Segment.IsInMemory)
+            // A segment that was flushed since is compacted outside the lock.
+            if (!_moving.Segment.IsInMemory || !_moving.TryRead(out var entry))
             {
-                // It was flushed since, and is compacted outside the lock.
                 _moving = null;
             }
             else if (Locate(entry.Key, entry.Version) is not null)
@@ -116,12 +116,7 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
             }
         }
 
-        if (_moving is null or { Count: 0 })
-        {
-            _moving = keyspace.Segments.FindWastefulInMemory() is { } next
-                ? new Queue<IndexEntry>(next.ReadIndex())
-                : null;
-        }
+        _moving ??= keyspace.Segments.FindWastefulInMemory()?.OpenIndex();
     }
 
     private void ScrubRevisions(int revisionsMax)

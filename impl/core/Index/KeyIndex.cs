@@ -96,15 +96,15 @@ internal readonly struct KeyIndex(KeyTable table, int id)
     /// </summary>
     /// <param name="revision">The compacted revision.</param>
     /// <param name="segments">Is told which versions are removed.</param>
-    /// <returns>The <see cref="IndexEntry.KeptBytes"/> of the removed versions, and those of their values.</returns>
-    public (long Kept, long Values) Compact(long revision, ValueSegments segments)
+    /// <returns>The <see cref="IndexEntry.KeptBytes"/> of the removed versions.</returns>
+    public long Compact(long revision, ValueSegments segments)
     {
         var keepFrom = KeepFrom(revision);
-        var dropped = (Kept: 0L, Values: 0L);
+        var dropped = 0L;
         for (var i = 0; i < keepFrom; i++)
         {
             var entry = new IndexEntry(Key, this[i]);
-            dropped = (dropped.Kept + entry.KeptBytes, dropped.Values + entry.Version.Length);
+            dropped += entry.KeptBytes;
             segments.Free(entry);
         }
 

@@ -5,6 +5,8 @@ namespace Vigil.Core;
 /// <summary>A node of a <see cref="KeyTree"/>. A leaf has the IDs of keys, and an inner node has children.</summary>
 internal sealed class KeyNode
 {
+    private const int ObjectBytes = 72;
+
     private readonly KeyTable _table;
 
     /// <summary>In an inner node, a copy of the smallest key that each child had when it was added.</summary>
@@ -17,6 +19,7 @@ internal sealed class KeyNode
         _separators = isLeaf ? [] : new Bytes[order];
         Children = isLeaf ? [] : new KeyNode[order];
         Ids = isLeaf ? new int[order] : [];
+        table.Memory.Add(OwnBytes);
     }
 
     /// <summary>Empty in a leaf.</summary>
@@ -37,6 +40,10 @@ internal sealed class KeyNode
 
     /// <summary>Null in the root.</summary>
     public KeyNode? Parent { get; set; }
+
+    /// <summary>The memory of the node, without the keys of its separators.</summary>
+    private long OwnBytes =>
+        ObjectBytes + MemoryTally.SizeOf(_separators) + MemoryTally.SizeOf(Children) + MemoryTally.SizeOf(Ids);
 
     /// <summary>Gets a key of a leaf.</summary>
     public KeyIndex this[int place] => _table[Ids[place]];
@@ -133,19 +140,34 @@ internal sealed class KeyNode
         Array.Copy(_separators, place, _separators, place + 1, Count - place);
         Array.Copy(Children, place, Children, place + 1, Count - place);
         _separators[place] = child.IsLeaf ? Bytes.Copy(child[0].Key.Span) : child._separators[0];
+        _table.Memory.Add(MemoryTally.SizeOfArray<byte>(_separators[place].Length));
         Children[place] = child;
         child.Parent = this;
         Count++;
     }
 
+    /// <summary>Removes a key from a leaf, or drops a child of an inner node. The child must be empty.</summary>
     public void RemoveAt(int place)
     {
+        if (!IsLeaf)
+        {
+            _table.Memory.Add(-Children[place].OwnBytes - MemoryTally.SizeOfArray<byte>(_separators[place].Length));
+        }
+
         Count--;
         foreach (var column in GetColumns())
         {
             Array.Copy(column, place + 1, column, place, Count - place);
             Array.Clear(column, Count, 1);
         }
+    }
+
+    /// <summary>Drops an inner node that has one child, and returns that child.</summary>
+    public KeyNode Collapse()
+    {
+        _table.Memory.Add(-OwnBytes - MemoryTally.SizeOfArray<byte>(_separators[0].Length));
+        Children[0].Parent = null;
+        return Children[0];
     }
 
     /// <summary>Moves the upper half of a full node to a new node, which has no parent yet.</summary>

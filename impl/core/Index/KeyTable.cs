@@ -4,14 +4,15 @@ namespace Vigil.Core;
 
 /// <summary>Stores keys by ID, each with the IDs of its versions. <see cref="KeyTree"/> orders the keys.</summary>
 /// <remarks>The ID of a removed key is reused. Guarded by the store's lock.</remarks>
-internal sealed class KeyTable(StoreScale scale)
+internal sealed class KeyTable(StoreScale scale, MemoryTally memory)
 {
-    private readonly SlotPages<Page> _pages = new(scale.PageBits, previous => new Page(scale, previous));
+    private readonly SlotPages<Page> _pages =
+        new(scale.PageBits, previous => new Page(scale, previous, memory), memory);
 
-    public VersionTable Versions { get; } = new(scale.PageBits);
+    public VersionTable Versions { get; } = new(scale.PageBits, memory);
 
-    /// <summary>The total length of all keys.</summary>
-    public long KeyBytes { get; private set; }
+    /// <summary>Counts the memory of the index.</summary>
+    public MemoryTally Memory => memory;
 
     /// <summary>Gets the key with an ID.</summary>
     public KeyIndex this[int id] => new(this, id);
@@ -24,16 +25,14 @@ internal sealed class KeyTable(StoreScale scale)
     {
         var id = _pages.Allocate();
         _pages.PageOf(id).Keys.Append(_pages.SlotOf(id), key);
-        KeyBytes += key.Length;
         return this[id];
     }
 
     /// <summary>Removes a key that has no versions.</summary>
     public void Remove(int id)
     {
-        KeyBytes -= KeyOf(id).Length;
         _pages.PageOf(id).Keys.RemoveFirst(_pages.SlotOf(id), KeyOf(id).Length);
-        _pages.Free(id);
+        _pages.Free(id)?.Release();
     }
 
     /// <summary>Gets a key as a slice of its page. The slice stays valid, but keeps the whole page in memory.</summary>
@@ -67,13 +66,19 @@ internal sealed class KeyTable(StoreScale scale)
         _pages.PageOf(id).Histories.RemoveFirst(_pages.SlotOf(id), count);
     }
 
-    private sealed class Page(StoreScale scale, Page? previous)
+    private sealed class Page(StoreScale scale, Page? previous, MemoryTally memory)
     {
         /// <summary>Keys tend to have similar lengths, so the previous page predicts the size of this page.</summary>
         public PackedLists<byte> Keys { get; } =
-            new(1 << scale.PageBits, scale.PackedBytes, expectedItems: previous?.Keys.PackedItems ?? 0);
+            new(1 << scale.PageBits, scale.PackedBytes, expectedItems: previous?.Keys.PackedItems ?? 0, memory);
 
         public PackedLists<int> Histories { get; } =
-            new(1 << scale.PageBits, scale.PackedVersions * sizeof(int), expectedItems: 1 << scale.PageBits);
+            new(1 << scale.PageBits, scale.PackedVersions * sizeof(int), expectedItems: 1 << scale.PageBits, memory);
+
+        public void Release()
+        {
+            Keys.Release();
+            Histories.Release();
+        }
     }
 }

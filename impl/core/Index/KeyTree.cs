@@ -21,7 +21,7 @@ internal sealed class KeyTree
     public KeyTree(StoreScale scale)
     {
         _order = scale.IndexOrder;
-        Table = new KeyTable(scale);
+        Table = new KeyTable(scale, new MemoryTally());
         _root = CreateNode(isLeaf: true);
     }
 
@@ -101,8 +101,7 @@ internal sealed class KeyTree
 
         while (_root is { IsLeaf: false, Count: 1 })
         {
-            _root = _root.Children[0];
-            _root.Parent = null;
+            _root = _root.Collapse();
         }
 
         _found = null;

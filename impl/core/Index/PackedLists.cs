@@ -8,19 +8,30 @@ namespace Vigil.Core;
 /// copied to a new array. The page never overwrites an item, so a slice of a list stays valid. A long list gets its own
 /// array, which bounds the cost of a change. Not thread-safe.
 /// </remarks>
-/// <param name="slots">The number of lists. Each list is empty at first.</param>
-/// <param name="packedBytes">The size above which a list gets its own array.</param>
-/// <param name="expectedItems">The initial capacity of the shared array.</param>
-internal sealed class PackedLists<T>(int slots, int packedBytes, int expectedItems)
+internal sealed class PackedLists<T>
     where T : unmanaged
 {
-    private readonly int _maxPackedLength = packedBytes / Unsafe.SizeOf<T>();
-    private readonly (int Start, int Length)[] _extents = new (int, int)[slots];
-    private T[] _shared = new T[expectedItems];
+    private const int ObjectBytes = 72;
+
+    private readonly MemoryTally _memory;
+    private readonly int _maxPackedLength;
+    private readonly (int Start, int Length)[] _extents;
+    private T[] _shared;
     private T[][] _ownArrays = [];
 
     /// <summary>The position in the shared array from which nothing has been written.</summary>
     private int _end;
+
+    /// <param name="slots">The number of lists. Each list is empty at first.</param>
+    /// <param name="packedBytes">The size above which a list gets its own array.</param>
+    /// <param name="expectedItems">The initial capacity of the shared array.</param>
+    /// <param name="memory">Counts the arrays until <see cref="Release"/>.</param>
+    public PackedLists(int slots, int packedBytes, int expectedItems, MemoryTally memory)
+    {
+        (_memory, _maxPackedLength) = (memory, packedBytes / Unsafe.SizeOf<T>());
+        (_extents, _shared) = (new (int, int)[slots], expectedItems == 0 ? [] : new T[expectedItems]);
+        memory.Add(ObjectBytes + MemoryTally.SizeOf(_extents) + MemoryTally.SizeOf(_shared));
+    }
 
     /// <summary>The number of items in the shared array that belong to a list.</summary>
     public int PackedItems { get; private set; }
@@ -78,6 +89,11 @@ internal sealed class PackedLists<T>(int slots, int packedBytes, int expectedIte
         }
     }
 
+    /// <summary>Subtracts the memory of the lists from its tally. They must not be used afterward.</summary>
+    public void Release() => _memory.Add(
+        -(ObjectBytes + MemoryTally.SizeOf(_extents) + MemoryTally.SizeOf(_shared) + MemoryTally.SizeOf(_ownArrays)
+            + _ownArrays.Sum(MemoryTally.SizeOf)));
+
     /// <summary>Gives a list new space for <paramref name="length"/> items, and copies its first items there.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Move(int slot, ReadOnlySpan<T> kept, int length)
@@ -85,7 +101,7 @@ internal sealed class PackedLists<T>(int slots, int packedBytes, int expectedIte
         ref var extent = ref _extents[slot];
         if (extent.Length > _maxPackedLength)
         {
-            _ownArrays[slot] = [];
+            Replace(ref _ownArrays[slot], []);
         }
         else
         {
@@ -95,8 +111,12 @@ internal sealed class PackedLists<T>(int slots, int packedBytes, int expectedIte
         extent = default;
         if (length > _maxPackedLength)
         {
-            Array.Resize(ref _ownArrays, _extents.Length);
-            _ownArrays[slot] = new T[length + (kept.Length / 2)];
+            if (_ownArrays.Length == 0)
+            {
+                Replace(ref _ownArrays, new T[_extents.Length][]);
+            }
+
+            Replace(ref _ownArrays[slot], new T[length + (kept.Length / 2)]);
         }
         else if (length > 0)
         {
@@ -132,6 +152,12 @@ internal sealed class PackedLists<T>(int slots, int packedBytes, int expectedIte
             }
         }
 
-        _shared = packed;
+        Replace(ref _shared, packed);
+    }
+
+    private void Replace<TItem>(ref TItem[] array, TItem[] replacement)
+    {
+        _memory.Add(MemoryTally.SizeOf(replacement) - MemoryTally.SizeOf(array));
+        array = replacement;
     }
 }

@@ -13,7 +13,8 @@ namespace Vigil.Core;
 /// </remarks>
 /// <param name="first">The first revision that will be appended.</param>
 /// <param name="scale">The sizes of the chunks.</param>
-internal sealed class RevisionIndex(long first, StoreScale scale)
+/// <param name="memory">Counts the chunks.</param>
+internal sealed class RevisionIndex(long first, StoreScale scale, MemoryTally memory)
 {
     private readonly List<Chunk> _chunks = [];
     private long _chunksFirst = first;
@@ -87,6 +88,12 @@ internal sealed class RevisionIndex(long first, StoreScale scale)
     {
         Invariant.Holds(revision >= First && revision <= Next, "The revision to trim at is not in the index.");
         var whole = (int)((revision - _chunksFirst) / scale.HistoryChunk);
+        foreach (var chunk in CollectionsMarshal.AsSpan(_chunks)[..whole])
+        {
+            chunk.Changes.Release();
+            memory.Add(-MemoryTally.SizeOf(chunk.Totals));
+        }
+
         _chunks.RemoveRange(0, whole);
         _chunksFirst += (long)whole * scale.HistoryChunk;
         for (First = Math.Max(First, _chunksFirst); First < revision; First++)
@@ -116,7 +123,8 @@ internal sealed class RevisionIndex(long first, StoreScale scale)
         (var number, slot) = Math.DivRem((int)(revision - _chunksFirst), scale.HistoryChunk);
         while (number >= _chunks.Count)
         {
-            _chunks.Add(new Chunk(scale));
+            _chunks.Add(new Chunk(scale, memory));
+            memory.Add(MemoryTally.SizeOf(_chunks[^1].Totals));
         }
 
         return _chunks[number];
@@ -129,10 +137,10 @@ internal sealed class RevisionIndex(long first, StoreScale scale)
     /// <param name="Sub">See <see cref="Revision.Sub"/>.</param>
     internal readonly record struct Change(int KeyId, int Sub);
 
-    private sealed class Chunk(StoreScale scale)
+    private sealed class Chunk(StoreScale scale, MemoryTally memory)
     {
         public PackedLists<Change> Changes { get; } =
-            new(scale.HistoryChunk, scale.PackedBytes, expectedItems: scale.HistoryChunk);
+            new(scale.HistoryChunk, scale.PackedBytes, expectedItems: scale.HistoryChunk, memory);
 
         /// <summary>The number of changes up to each revision, including the changes that were removed.</summary>
         public long[] Totals { get; } = new long[scale.HistoryChunk];

@@ -7,9 +7,13 @@ namespace Vigil.Core;
 /// <remarks>The lowest free ID is allocated first, so the last pages drain when a store shrinks.</remarks>
 /// <param name="pageBits">See <see cref="StoreScale.PageBits"/>.</param>
 /// <param name="createPage">Creates an empty page. The argument is the preceding page, if there is one.</param>
-internal sealed class SlotPages<TPage>(int pageBits, Func<TPage?, TPage> createPage)
+/// <param name="memory">Counts the state of the slots. A page counts its own memory.</param>
+internal sealed class SlotPages<TPage>(int pageBits, Func<TPage?, TPage> createPage, MemoryTally memory)
     where TPage : class
 {
+    /// <summary>The memory of a node of <see cref="_withRoom"/>.</summary>
+    private const int NodeBytes = 40;
+
     /// <summary>The pages with free slots, in addition to <see cref="_current"/>.</summary>
     private readonly SortedSet<int> _withRoom = [];
     private Entry[] _pages = new Entry[1];
@@ -36,6 +40,7 @@ internal sealed class SlotPages<TPage>(int pageBits, Func<TPage?, TPage> createP
         {
             entry.Page = createPage(_current == 0 ? null : _pages[_current - 1].Page);
             entry.IsUsed = new bool[1 << pageBits];
+            memory.Add(MemoryTally.SizeOf(entry.IsUsed));
         }
 
         while (entry.IsUsed[entry.FirstFree])
@@ -53,30 +58,38 @@ internal sealed class SlotPages<TPage>(int pageBits, Func<TPage?, TPage> createP
         return id;
     }
 
-    public void Free(int id)
+    /// <summary>Frees an ID. Returns its page if that page is now empty and has been dropped.</summary>
+    public TPage? Free(int id)
     {
         var (number, slot) = (id >> pageBits, SlotOf(id));
         ref var entry = ref _pages[number];
         if (entry.Count == entry.IsUsed.Length)
         {
             _withRoom.Add(Math.Max(_current, number));
+            memory.Add(NodeBytes);
             _current = Math.Min(_current, number);
         }
 
         entry.IsUsed[slot] = false;
         entry.FirstFree = Math.Min(entry.FirstFree, slot);
-        if (--entry.Count == 0)
+        if (--entry.Count > 0)
         {
-            entry = default;
+            return null;
         }
+
+        var dropped = entry.Page;
+        memory.Add(-MemoryTally.SizeOf(entry.IsUsed));
+        entry = default;
+        return dropped;
     }
 
     private void FindRoom()
     {
         _current = _withRoom.Count > 0 ? _withRoom.Min : _pageCount++;
-        _withRoom.Remove(_current);
+        memory.Add(_withRoom.Remove(_current) ? -NodeBytes : 0);
         if (_current == _pages.Length)
         {
+            memory.Add(MemoryTally.SizeOfArray<Entry>(2 * _pages.Length) - MemoryTally.SizeOf(_pages));
             Array.Resize(ref _pages, 2 * _pages.Length);
         }
     }

@@ -6,9 +6,12 @@ namespace Vigil.Core;
 
 /// <summary>Stores versions by ID, in pages that have no references for the garbage collector to follow.</summary>
 /// <remarks>Guarded by the store's lock.</remarks>
-internal sealed class VersionTable(int pageBits)
+internal sealed class VersionTable(int pageBits, MemoryTally memory)
 {
-    private readonly SlotPages<Page> _pages = new(pageBits, _ => new Page(1 << pageBits));
+    /// <summary>The length that marks a tombstone, which then needs no generation.</summary>
+    private const int TombstoneLength = -1;
+
+    private readonly SlotPages<Page> _pages = new(pageBits, _ => new Page(1 << pageBits, memory), memory);
 
     /// <summary>The segments that rows refer to by position. An entry without versions is free.</summary>
     private readonly List<SegmentUse> _segments = [default];
@@ -25,7 +28,9 @@ internal sealed class VersionTable(int pageBits)
         {
             var (page, slot) = (_pages.PageOf(id), _pages.SlotOf(id));
             ref readonly var row = ref page.Rows[slot];
-            var generation = page.Generations?[slot] ?? default;
+            var generation = row.Length == TombstoneLength
+                ? new Generation(row.ModRevision, Overwrites: -1)
+                : page.Generations?[slot] ?? default;
             return new KeyVersion
             {
                 ModRevision = row.ModRevision,
@@ -36,7 +41,7 @@ internal sealed class VersionTable(int pageBits)
                 Segment = _segments[row.Segment].Segment ?? throw Invariant.Unreachable("The version was removed."),
                 Slot = row.Slot,
                 Offset = row.Offset,
-                Length = row.Length,
+                Length = Math.Max(0, row.Length),
             };
         }
     }
@@ -51,7 +56,7 @@ internal sealed class VersionTable(int pageBits)
 
     /// <summary>Reads only whether a version is a tombstone.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public bool IsTombstone(int id) => _pages.PageOf(id).Generations?[_pages.SlotOf(id)].Overwrites == -1;
+    public bool IsTombstone(int id) => _pages.PageOf(id).Rows[_pages.SlotOf(id)].Length == TombstoneLength;
 
     /// <summary>Adds a version, and returns its ID.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -65,13 +70,14 @@ internal sealed class VersionTable(int pageBits)
         CollectionsMarshal.AsSpan(_segments)[_lastSegment].Versions++;
         var id = _pages.Allocate();
         var (page, slot) = (_pages.PageOf(id), _pages.SlotOf(id));
-        page.Rows[slot] = new Row(
-            version.ModRevision, version.Sub, _lastSegment, version.Slot, version.Offset, version.Length);
-
-        var generation = unchecked(new Generation(version.ModRevision - version.CreateRevision, version.Number - 1));
-        page.Generations ??= generation is (0, 0) ? null : new Generation[page.Rows.Length];
+        var length = version.IsTombstone ? TombstoneLength : version.Length;
+        var generation = version.IsTombstone
+            ? default
+            : unchecked(new Generation(version.ModRevision - version.CreateRevision, version.Number - 1));
+        page.Rows[slot] = new Row(version.ModRevision, version.Sub, _lastSegment, version.Slot, version.Offset, length);
+        page.Generations ??= generation is (0, 0) ? null : page.AddColumn<Generation>();
         page.Generations?[slot] = generation;
-        page.Leases ??= version.Lease == 0 ? null : new long[page.Rows.Length];
+        page.Leases ??= version.Lease == 0 ? null : page.AddColumn<long>();
         page.Leases?[slot] = version.Lease;
         return id;
     }
@@ -85,7 +91,7 @@ internal sealed class VersionTable(int pageBits)
             use = default;
         }
 
-        _pages.Free(id);
+        _pages.Free(id)?.Release();
     }
 
     /// <remarks>Versions are added segment by segment, so a segment needs no search for an existing entry.</remarks>
@@ -113,12 +119,33 @@ internal sealed class VersionTable(int pageBits)
     private readonly record struct Generation(long Age, long Overwrites);
 
     /// <summary>A column that would contain only zeros is null.</summary>
-    private sealed class Page(int slots)
+    private sealed class Page
     {
-        public Row[] Rows { get; } = new Row[slots];
+        private const int ObjectBytes = 48;
+
+        private readonly MemoryTally _memory;
+
+        public Page(int slots, MemoryTally memory)
+        {
+            (Rows, _memory) = (new Row[slots], memory);
+            memory.Add(Bytes);
+        }
+
+        public Row[] Rows { get; }
 
         public Generation[]? Generations { get; set; }
 
         public long[]? Leases { get; set; }
+
+        private long Bytes =>
+            ObjectBytes + MemoryTally.SizeOf(Rows) + MemoryTally.SizeOf(Generations) + MemoryTally.SizeOf(Leases);
+
+        public T[] AddColumn<T>()
+        {
+            _memory.Add(MemoryTally.SizeOfArray<T>(Rows.Length));
+            return new T[Rows.Length];
+        }
+
+        public void Release() => _memory.Add(-Bytes);
     }
 }

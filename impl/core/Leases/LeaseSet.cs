@@ -13,6 +13,9 @@ internal sealed class LeaseSet
 
     public int Count => _byId.Count;
 
+    /// <summary>The memory that the leases hold.</summary>
+    public long MemoryBytes => Count * MvccStore.LeaseBytes;
+
     /// <summary>The number of leases that were ever granted.</summary>
     public long Grants { get; set; }
 

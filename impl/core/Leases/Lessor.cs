@@ -51,6 +51,9 @@ public sealed class Lessor
         }
     }
 
+    /// <summary>The memory that the deadlines of the leases hold.</summary>
+    internal long MemoryBytes => 0;
+
     /// <summary>Raised on the caller's thread after a grant, whose deadline may be the next one.</summary>
     internal event Action? Granted;
 

@@ -142,33 +142,27 @@ internal sealed class TxnExecutor(Keyspace keyspace, RangeReader ranges, OpCount
     private OpResult Apply(DeleteRangeOp op)
     {
         counts.Deletes++;
-        var deleted = new List<KeyIndex>();
-        if (op.Range.IsSingle)
+        var single = op.Range.IsSingle ? keyspace.Keys.Find(op.Range.Key) : null;
+        var deleted = !op.Range.IsSingle ? (int)keyspace.Keys.CountLive(op.Range) : single is { IsLive: true } ? 1 : 0;
+        var previous = op.PrevKv && deleted > 0 ? Previous(op.Range) : null;
+        if (single is { IsLive: true } found)
         {
-            if (keyspace.Keys.Find(op.Range.Key) is { IsLive: true } index)
-            {
-                deleted.Add(index);
-            }
+            keyspace.Delete(found);
         }
-        else
+        else if (deleted > 0)
         {
+            keyspace.LastChanges.Expect(deleted);
             var cursor = keyspace.Keys.Seek(op.Range.Key, KeyFilter.Live);
             while (cursor.TryNext(out var index) && op.Range.Contains(index.Key))
             {
                 if (index.IsLive)
                 {
-                    deleted.Add(index);
+                    keyspace.Delete(index);
                 }
             }
         }
 
-        var previous = op.PrevKv && deleted.Count > 0 ? Previous(op.Range) : null;
-        foreach (var index in deleted)
-        {
-            keyspace.Record(index, KeyValue.Tombstone(Bytes.Copy(index.Key.Span), keyspace.WriteRevision));
-        }
-
-        var result = new DeleteRangeResult(keyspace.LatestRevision, deleted.Count, PrevKvs: []);
+        var result = new DeleteRangeResult(keyspace.LatestRevision, deleted, PrevKvs: []);
         return previous is null ? result : new UnreadResult(previous, result);
     }
 

@@ -25,18 +25,13 @@ internal sealed record Manifest(SnapshotMetadata Metadata, IReadOnlyList<Segment
     public KeyLoader CreateLoader(KeyTable table) =>
         new(table, CountVersions(), seed: (ulong)Segments.Sum(static state => state.Segment.IndexSum));
 
-    /// <summary>Reads the index of each segment. An index and its keys are valid until the next one is read.</summary>
-    public IEnumerable<ValueSegment.IndexReader> ReadIndexes()
-    {
-        var largest = Segments.Select(static state => state.Segment.IndexBytes).DefaultIfEmpty().Max();
-        var buffer = GC.AllocateUninitializedArray<byte>(largest);
-        return Segments.Select(state => state.Segment.ReadIndex(state.Dead, buffer));
-    }
+    /// <summary>Reads the index of each segment. A key is valid until the next one is read.</summary>
+    public IEnumerable<ValueSegment.IndexReader> ReadIndexes() => Segments.Select(static state => state.OpenIndex());
 
     /// <summary>Reads the state as a snapshot, whose values are read when it is enumerated.</summary>
     public StoreSnapshot ReadSnapshot()
     {
-        var table = new KeyTable(StoreScale.Default);
+        var table = new KeyTable(StoreScale.Default, new MemoryTally());
         var loader = CreateLoader(table);
         foreach (var segment in ReadIndexes())
         {

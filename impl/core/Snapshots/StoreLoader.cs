@@ -66,8 +66,14 @@ internal static class StoreLoader
                 keyspace.Leases.Move(Bytes.Copy(index.Key.Span), 0, lease);
             }
 
+            var isLive = index.IsLive;
+            if (isLive)
+            {
+                keyspace.CountLive(index.Key);
+            }
+
             // A manifest may have compacted versions that were not freed yet.
-            if (keyspace.CompactRevision > 0 && (index.Count > 1 || !index.IsLive))
+            if (keyspace.CompactRevision > 0 && (index.Count > 1 || !isLive))
             {
                 keyspace.ScrubKey(index);
             }

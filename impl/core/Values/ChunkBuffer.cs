@@ -9,6 +9,9 @@ internal sealed class ChunkBuffer(int chunkBytes)
 
     public long Length { get; private set; }
 
+    public long MemoryBytes => MemoryTally.SizeOf(_chunks)
+        + ((Length + chunkBytes - 1) / chunkBytes * MemoryTally.SizeOfArray<byte>(chunkBytes));
+
     /// <summary>The content, in order.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Parts
     {

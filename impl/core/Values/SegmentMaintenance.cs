@@ -58,6 +58,15 @@ internal sealed class SegmentMaintenance(
         }
     }
 
+    /// <inheritdoc cref="Keyspace.CountCompactedTombstones"/>
+    public KeyTotals CountCompactedTombstones()
+    {
+        using (storeLock.Enter())
+        {
+            return mvcc.Keyspace.CountCompactedTombstones();
+        }
+    }
+
     /// <inheritdoc cref="ValueSegments.CountBytes"/>
     public (long InMemory, long InFiles) CountBytes()
     {

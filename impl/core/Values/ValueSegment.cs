@@ -27,6 +27,9 @@ internal sealed class ValueSegment
     private volatile Buffers? _memory;
     private volatile bool _isDead;
 
+    /// <summary>The length of the shared keys of dead versions. The index may have dropped those keys.</summary>
+    private long _orphanedBytes;
+
     /// <summary>Creates an empty segment in memory.</summary>
     public ValueSegment(int chunkBytes) => _memory = new Buffers(new(chunkBytes), new(chunkBytes));
 
@@ -62,6 +65,10 @@ internal sealed class ValueSegment
 
     public bool IsInMemory => _memory is not null;
 
+    /// <summary>The memory that the segment holds.</summary>
+    public long MemoryBytes => (Dead.Length / 8)
+        + (_memory is { } memory ? memory.Values.MemoryBytes + memory.Index.MemoryBytes + _orphanedBytes : 0);
+
     /// <summary>The content for its file. The segment must be sealed, and in memory.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Parts => IsSealed && _memory is { } memory
         ? memory.Values.Parts.Concat(memory.Index.Parts)
@@ -81,8 +88,11 @@ internal sealed class ValueSegment
     /// <summary>The bytes that a value takes in a segment.</summary>
     public static int StoredBytes(int length) => length == 0 ? 0 : length + SumBytes;
 
-    /// <summary>Appends a version; <paramref name="sub"/> is its place among the changes of its revision.</summary>
-    public KeyVersion Append(KeyValue kv, int sub)
+    /// <summary>Appends a version.</summary>
+    /// <param name="kv">The version.</param>
+    /// <param name="sub">Its place among the changes of its revision.</param>
+    /// <param name="sharedKey">The index's own array with the key; null to copy the key.</param>
+    public KeyVersion Append(KeyValue kv, int sub, Bytes? sharedKey = null)
     {
         var memory = _memory;
         Invariant.Holds(!IsSealed && memory is not null, "A value was appended to a sealed segment.");
@@ -96,7 +106,15 @@ internal sealed class ValueSegment
         BinaryPrimitives.WriteInt64LittleEndian(entry[36..], kv.Lease);
         var version = VersionOf(entry, Count++, (int)ValueBytes);
         memory.Index.Append(entry);
-        memory.Index.Append(kv.Key.Span);
+        if (sharedKey is { } key)
+        {
+            memory.Index.Refer(key);
+        }
+        else
+        {
+            memory.Index.Append(kv.Key.Span);
+        }
+
         IndexSum = StoreHash.Add(StoreHash.Add(IndexSum, entry), kv.Key.Span);
         if (!kv.Value.IsEmpty)
         {
@@ -105,7 +123,7 @@ internal sealed class ValueSegment
             memory.Values.Append(entry[..SumBytes]);
         }
 
-        (ValueBytes, IndexBytes) = (memory.Values.Length, (int)memory.Index.Length);
+        (ValueBytes, IndexBytes) = (memory.Values.Length, memory.Index.Length);
         if (Count > Dead.Length)
         {
             Dead.Length = 2 * Count;
@@ -124,11 +142,12 @@ internal sealed class ValueSegment
     }
 
     /// <summary>Marks a version of this segment as no longer needed.</summary>
-    public void Free(in IndexEntry entry)
+    public void Free(in IndexEntry entry, bool isKeyShared = false)
     {
         Invariant.Holds(!Dead[entry.Version.Slot], "The version was freed already.");
         Dead[entry.Version.Slot] = true;
         DeadBytes += (long)EntryBytes + entry.Key.Length + StoredBytes(entry.Version.Length);
+        _orphanedBytes += isKeyShared ? entry.Key.Length : 0;
         _isDead = IsSealed && DeadBytes == Bytes;
     }
 
@@ -160,33 +179,41 @@ internal sealed class ValueSegment
         }
     }
 
-    /// <summary>Reads and checks the index of a sealed segment.</summary>
+    /// <summary>Checks the index of a sealed segment, and returns a reader that holds a small part of it.</summary>
     /// <param name="dead">The slots to leave out.</param>
-    /// <param name="buffer">Receives the index. The keys of the versions are slices of this array.</param>
-    public IndexReader ReadIndex(BitArray dead, byte[] buffer)
+    /// <param name="stepBytes">The bytes that are read at a time, unless an entry is longer.</param>
+    /// <param name="keepsKeys">Whether the key of an entry stays valid after the next entry is read.</param>
+    public IndexReader OpenIndex(BitArray dead, int stepBytes, bool keepsKeys)
     {
-        var index = buffer.AsSpan(0, IndexBytes);
-        if (_memory is { } memory)
+        var (buffer, sum) = (GC.AllocateUninitializedArray<byte>(Math.Min(stepBytes, IndexBytes)), uint.MaxValue);
+        for (var offset = 0; offset < IndexBytes; offset += buffer.Length)
         {
-            memory.Index.Read(0, index);
-        }
-        else
-        {
-            Attached().Read(ValueBytes, index);
+            var part = buffer.AsSpan(0, Math.Min(buffer.Length, IndexBytes - offset));
+            ReadIndex(offset, part);
+            sum = StoreHash.Add(sum, part);
         }
 
-        if (StoreHash.Add(uint.MaxValue, index) != IndexSum)
-        {
-            throw Damaged(ValueBytes, "the checksum of its index is wrong");
-        }
-
-        return new IndexReader(this, buffer, dead);
+        return sum == IndexSum
+            ? new IndexReader(this, dead, buffer, keepsKeys)
+            : throw Damaged(ValueBytes, "the checksum of its index is wrong");
     }
 
     /// <summary>Reports that the content is damaged, and returns the exception to throw.</summary>
     public Exception Damaged(long offset, string trouble, Bytes? key = null) =>
         File?.Damaged(offset, trouble, key)
         ?? Invariant.Unreachable($"Memory is corrupted at byte {offset}: {trouble}.");
+
+    private void ReadIndex(int offset, Span<byte> buffer)
+    {
+        if (_memory is { } memory)
+        {
+            memory.Index.Read(offset, buffer);
+        }
+        else
+        {
+            Attached().Read(ValueBytes + offset, buffer);
+        }
+    }
 
     private IValueFile Attached() => File ?? throw Invariant.Unreachable("The segment has no file yet.");
 
@@ -205,21 +232,33 @@ internal sealed class ValueSegment
     };
 
     /// <summary>Decodes the versions of a segment's index in order, except for the dead slots.</summary>
-    internal sealed class IndexReader(ValueSegment segment, byte[] index, BitArray dead)
+    /// <param name="segment">The segment.</param>
+    /// <param name="dead">The slots to leave out.</param>
+    /// <param name="buffer">The first buffer. If it is as long as the index, it contains the index.</param>
+    /// <param name="keepsKeys">Whether each step gets a new buffer. Keys are slices of the buffer.</param>
+    internal sealed class IndexReader(ValueSegment segment, BitArray dead, byte[] buffer, bool keepsKeys)
     {
+        private readonly int _stepBytes = buffer.Length;
+        private byte[] _buffer = buffer;
+
+        /// <summary>The part of the index that is in the buffer.</summary>
+        private (int Start, int End) _window = (0, buffer.Length == segment.IndexBytes ? buffer.Length : 0);
         private int _slot;
         private int _position;
         private long _valueOffset;
+
+        public ValueSegment Segment => segment;
 
         [MethodImpl(MethodImplOptions.AggressiveOptimization)]
         public bool TryRead(out IndexEntry entry)
         {
             while (_slot < segment.Count)
             {
-                var header = index.AsSpan(_position, EntryBytes);
-                var keyLength = BinaryPrimitives.ReadInt32LittleEndian(header);
-                var key = Core.Bytes.Slice(index, _position + EntryBytes, keyLength);
-                entry = new IndexEntry(key, segment.VersionOf(header, _slot, (int)_valueOffset));
+                var at = Load(EntryBytes);
+                var keyLength = BinaryPrimitives.ReadInt32LittleEndian(_buffer.AsSpan(at));
+                at = Load(EntryBytes + keyLength);
+                var key = Core.Bytes.Slice(_buffer, at + EntryBytes, keyLength);
+                entry = new IndexEntry(key, segment.VersionOf(_buffer.AsSpan(at), _slot, (int)_valueOffset));
                 _position += EntryBytes + key.Length;
                 _valueOffset += StoredBytes(entry.Version.Length);
                 if (!dead[_slot++])
@@ -231,7 +270,26 @@ internal sealed class ValueSegment
             entry = default;
             return false;
         }
+
+        /// <summary>Makes sure that the next bytes are in the buffer, and returns their position there.</summary>
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        private int Load(int length)
+        {
+            if (_position + length > _window.End)
+            {
+                Fill(Math.Min(Math.Max(length, _stepBytes), segment.IndexBytes - _position));
+            }
+
+            return _position - _window.Start;
+        }
+
+        private void Fill(int length)
+        {
+            _buffer = keepsKeys || length > _buffer.Length ? GC.AllocateUninitializedArray<byte>(length) : _buffer;
+            segment.ReadIndex(_position, _buffer.AsSpan(0, length));
+            _window = (_position, _position + length);
+        }
     }
 
-    private sealed record Buffers(ChunkBuffer Values, ChunkBuffer Index);
+    private sealed record Buffers(ChunkBuffer Values, IndexBuffer Index);
 }

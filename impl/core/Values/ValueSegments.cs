@@ -45,8 +45,14 @@ internal sealed class ValueSegments(StoreScale scale)
         _all.Sum(static segment => segment.IsInMemory ? segment.Bytes : 0),
         _all.Sum(static segment => segment.IsInMemory ? 0 : segment.Bytes));
 
-    /// <inheritdoc cref="ValueSegment.Append"/>
-    public KeyVersion Append(KeyValue kv, int sub)
+    /// <summary>The memory that the segments hold.</summary>
+    public long CountMemoryBytes() => _all.Sum(static segment => segment.MemoryBytes);
+
+    /// <summary>Appends a version.</summary>
+    /// <param name="kv">The version.</param>
+    /// <param name="sub">Its place among the changes of its revision.</param>
+    /// <param name="index">Its key in the index, which the segment shares if it is long; null to copy the key.</param>
+    public KeyVersion Append(KeyValue kv, int sub, KeyIndex? index = null)
     {
         if (_active is null or { IsSealed: true })
         {
@@ -54,7 +60,7 @@ internal sealed class ValueSegments(StoreScale scale)
         }
 
         var before = _active.Bytes;
-        var version = _active.Append(kv, sub);
+        var version = _active.Append(kv, sub, scale.HasOwnArray(kv.Key.Length) ? index?.Key : null);
         AppendedBytes += _active.Bytes - before;
         if (_active.Bytes >= scale.SegmentBytes)
         {
@@ -76,7 +82,7 @@ internal sealed class ValueSegments(StoreScale scale)
     {
         var segment = entry.Version.Segment;
         var wasWasteful = IsWasteful(segment);
-        segment.Free(entry);
+        segment.Free(entry, scale.HasOwnArray(entry.Key.Length));
         Review(segment, wasWasteful);
     }
 

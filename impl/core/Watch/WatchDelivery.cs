@@ -133,6 +133,11 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
         {
             watcher.Stream.Enqueue(watcher);
             storeLock.Signal(watcher.Stream);
+            if (watcher.Buffer.SizeBytes > options.NotifiedBytesMax)
+            {
+                // If a revision doesn't fit, its reader must fail, and not this write.
+                registry.MemoryLimit.Evict(watcher.Buffer);
+            }
         }
         else
         {

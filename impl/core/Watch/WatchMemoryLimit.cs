@@ -98,7 +98,8 @@ internal sealed class WatchMemoryLimit(long maxBytes)
         }
     }
 
-    private void Evict(EventBuffer buffer)
+    /// <summary>Empties a buffer. Its watcher reads the events again from history.</summary>
+    public void Evict(EventBuffer buffer)
     {
         Invariant.Holds(buffer.Owner is not null, "The buffer to evict has no watcher.");
         EvictedTotal++;

@@ -84,6 +84,9 @@ internal sealed class LocalMember
     /// <summary>Decides whether there is room for a write.</summary>
     public SpaceCheck Space { get; }
 
+    /// <summary>Decides whether there is memory for a write.</summary>
+    public required StoreBudget Budget { get; init; }
+
     /// <inheritdoc cref="MemberSeams.Memory"/>
     public required MemoryAccount Memory { get; init; }
 
@@ -167,7 +170,22 @@ internal sealed class LocalMember
             ThrowIfRefused(Auth.Check(who).Known());
         }
 
-        return await Cluster.ProposeAsync(command, who, context.CancellationToken);
+        var growth = Growth.Of(command, Store);
+        if (Budget.TryReserve(command, growth) is { } shortage)
+        {
+            throw Space.Reject(shortage, growth);
+        }
+
+        try
+        {
+            using var share = await Memory.ReserveProposalAsync(
+                growth.RequestBytes, MemoryShare.MaxWait, context.CancellationToken);
+            return await Cluster.ProposeAsync(command, who, context.CancellationToken);
+        }
+        finally
+        {
+            Budget.Release(growth);
+        }
     }
 
     /// <summary>Reads if the caller has the permission; retries if permissions change meanwhile.</summary>

@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using Vigil.Core;
 using Vigil.Seams;
 using Vigil.Server.Auth;
+using Vigil.Server.Memory;
 using Vigil.Server.Node;
 using Vigil.Server.Node.Peers;
 using Vigil.Server.Upkeep;
@@ -77,6 +78,8 @@ internal class Replica : IDisposable
             store, cluster, lessor, identity, alarms, auth, authenticator, limits, _supervisor, seams.Time)
         {
             Memory = seams.Memory,
+            Budget = new StoreBudget(
+                store, lessor, seams.Memory.Plan.Within(limits.MemoryBudgetBytes), log is { Node.IsStandalone: false }),
             EncodesResponses = seams.EncodesResponses,
         };
         var corruption = Peers is not null && log is { Node.ComparesData: true }

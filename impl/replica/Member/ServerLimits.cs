@@ -47,13 +47,12 @@ public sealed record ServerLimits
     public long QuotaBytes { get; init; } = 2L * 1024 * 1024 * 1024;
 
     /// <summary>
-    /// Gets the amount of memory that the member can use, in bytes. The default, zero, or a negative value means no
-    /// limit.
+    /// Gets the amount of memory that the member can use, in bytes. The default, zero, or a negative value means the
+    /// heap limit of the process.
     /// </summary>
     /// <remarks>
-    /// The member reserves 250 MB for itself, or two thirds of the budget if that is less. The store can keep one third
-    /// of the remainder in memory. This limit is enforced in the same way as <see cref="QuotaBytes"/>. With a data
-    /// directory, only the index counts toward the limit. Without a data directory, all data counts.
+    /// Set this property if the host needs a part of the heap for itself. The store can use 9/16 of what remains after
+    /// 128 MiB for the runtime. This limit is enforced in the same way as <see cref="QuotaBytes"/>.
     /// </remarks>
     public long MemoryBudgetBytes { get; init; }
 

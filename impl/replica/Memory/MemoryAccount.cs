@@ -65,6 +65,14 @@ internal sealed class MemoryAccount
             ? await Requests.ReserveAsync(bytes, transport, cancellationToken)
             : null;
 
+    /// <summary>Reserves memory for a write, before it is copied into a WAL entry.</summary>
+    /// <returns>Releases the memory; null for a small write.</returns>
+    /// <exception cref="RpcException">The wait took too long.</exception>
+    public async ValueTask<IDisposable?> ReserveProposalAsync(
+        long bytes, TimeSpan maxWait, CancellationToken cancellationToken) => bytes > Plan.SmallRequestBytes
+            ? await Proposals.ReserveAsync(bytes, holder: null, maxWait, cancellationToken)
+            : null;
+
     /// <summary>Reserves memory to parse and execute a large request, after its body was received.</summary>
     /// <returns>Releases the memory.</returns>
     /// <exception cref="RpcException">There are too many requests.</exception>

@@ -18,6 +18,18 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>A plan under which nothing has to wait.</summary>
     public static MemoryPlan Unlimited { get; } = new(long.MaxValue);
 
+    /// <summary>The share of the index, the leases, the room to delete all keys, and values without a disk.</summary>
+    public long StoreBytes => HeapBytes / 16 * 9;
+
+    /// <summary>The share of the writes in progress. They can also use the free part of the store's share.</summary>
+    public long WriteBytes => HeapBytes / 16;
+
+    /// <summary>The most memory of deleted and compacted keys that doesn't count toward the store's share.</summary>
+    public long ExemptBytes => HeapBytes / 8;
+
+    /// <summary>The bytes of writes that are admitted between two measurements of the store.</summary>
+    public long UnmeasuredBytes => HeapBytes / 1024;
+
     /// <summary>The share of requests, from before their bodies are read until their calls end.</summary>
     public long RequestBytes => HeapBytes / 32;
 
@@ -75,11 +87,26 @@ internal sealed record MemoryPlan(long HeapBytes)
     /// <summary>The size up to which a request needs no reservation. Such requests are limited by number.</summary>
     public long SmallRequestBytes => HeapBytes / 131_072;
 
-    /// <summary>Lowers the limits of a store to what fits.</summary>
-    public StoreOptions Limit(StoreOptions store) => store with
+    /// <summary>The heap of a process with a memory budget: the rest is for code, stacks and the GC's tables.</summary>
+    public static long HeapOf(long budgetBytes) => Math.Max(budgetBytes - (128 << 20), budgetBytes / 3 * 2);
+
+    /// <summary>Lowers the heap to what a memory budget allows; 0 or less for no budget.</summary>
+    public MemoryPlan Within(long budgetBytes) =>
+        budgetBytes > 0 && HeapOf(budgetBytes) < HeapBytes ? this with { HeapBytes = HeapOf(budgetBytes) } : this;
+
+    /// <summary>Lowers the limits of a server's store to what fits.</summary>
+    public StoreOptions Limit(StoreOptions store) => LimitWatches(store) with
     {
         AnswerBytesMax = Math.Min(HeapBytes / 3, int.MaxValue),
+        RevisionBytesMax = Math.Min(HeapBytes / 3, int.MaxValue),
         BatchBytesMax = HeapBytes / 1024,
+    };
+
+    /// <summary>Lowers the limits of a store's watches to what fits.</summary>
+    public StoreOptions LimitWatches(StoreOptions store) => store with
+    {
+        RevisionBytesMax = Math.Min(HeapBytes / 8, int.MaxValue),
+        NotifiedBytesMax = HeapBytes / 16,
         BufferBytesMax = (int)Math.Min(store.BufferBytesMax, HeapBytes / 64),
         BuffersBytesMax = Math.Min(store.BuffersBytesMax, HeapBytes / 8),
     };

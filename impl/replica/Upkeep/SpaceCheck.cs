@@ -2,6 +2,7 @@ using Grpc.Core;
 using Vigil.Api;
 using Vigil.Core;
 using Vigil.Seams;
+using Vigil.Server.Memory;
 using Vigil.Storage;
 
 namespace Vigil.Server.Upkeep;
@@ -13,15 +14,6 @@ namespace Vigil.Server.Upkeep;
 /// <remarks>An alarm that an operator has raised while there was room stays, until the member is restarted.</remarks>
 internal sealed class SpaceCheck(LocalMember member)
 {
-    /// <summary>
-    /// How much memory a member may need for each byte of what its store keeps there: a start, a backup and the
-    /// transfer of a snapshot hold further copies of the index.
-    /// </summary>
-    public const int MemoryPerByte = 3;
-
-    /// <summary>What a member needs without data: the runtime, the log, and values that are not flushed.</summary>
-    private const long OwnBytes = 250_000_000;
-
     /// <summary>The share of a limit, in tenths, up to which the data must have shrunk to end the alarm.</summary>
     private const int RoomTenths = 9;
 
@@ -61,9 +53,7 @@ internal sealed class SpaceCheck(LocalMember member)
     private bool EndsByItself => member.Alarms.ListAutomatic().Contains(member.Identity.MemberId)
         || member.Alarms.IsRecovered(member.Identity.MemberId, AlarmType.Nospace);
 
-    private long MemoryBytes => member.Cluster is MemoryCluster ? member.Store.SizeBytes : member.Store.IndexBytes;
-
-    /// <summary>Whether a write fits. If it does not, the alarm is raised.</summary>
+    /// <summary>Whether a write fits in the quota and on the disk. If it does not, the alarm is raised.</summary>
     public bool TryAdmit(long bytes)
     {
         // Fast writers can fill a small disk between two periodic measurements.
@@ -73,13 +63,24 @@ internal sealed class SpaceCheck(LocalMember member)
             NoteDisk(disk.FreeBytes - (2 * bytes), disk.TotalBytes);
         }
 
-        if (!_isDiskFull && Fits(bytes, tenths: 10))
+        if (!_isDiskFull && FitsInQuota(bytes, tenths: 10))
         {
             return true;
         }
 
         Raise(bytes);
         return false;
+    }
+
+    /// <summary>Creates the error for a write that doesn't fit in memory. A full store raises the alarm.</summary>
+    public RpcException Reject(MemoryShortage shortage, Growth growth)
+    {
+        if (shortage.IsFull && growth.Items > 0)
+        {
+            Raise(bytes: 0);
+        }
+
+        return (shortage.IsFull ? EtcdErrors.NoSpace : EtcdErrors.RequestTooManyRequests).ToException();
     }
 
     /// <summary>Watches the disk of a durable member, and its alarm, until it is cancelled.</summary>
@@ -93,9 +94,9 @@ internal sealed class SpaceCheck(LocalMember member)
             await LongTimers.DelayAsync(Interval, time, ending);
             var (free, total) = readDisk();
             NoteDisk(free, total);
-            if (_isDiskFull)
+            if (_isDiskFull || !member.Budget.UsesAtMost(tenths: 10))
             {
-                // A follower's disk fills without any write of its own clients.
+                // A follower fills without any write of its own clients.
                 Raise(bytes: 0);
             }
 
@@ -178,29 +179,17 @@ internal sealed class SpaceCheck(LocalMember member)
         }
     }
 
-    private bool HasRoom(long bytes) => !_isDiskLow && Fits(bytes, RoomTenths);
-
-    private bool Fits(long bytes, int tenths)
-    {
-        var (quota, budget) = (member.Limits.QuotaBytes, member.Limits.MemoryBudgetBytes);
-        var left = Math.Max(budget - OwnBytes, budget / 3);
-        return (quota <= 0 || member.Store.SizeBytes + bytes <= quota - (quota / 10 * (10 - tenths)))
-            && (budget <= 0 || FitsInMemory(bytes, maxBytes: left / 10 * tenths / MemoryPerByte));
-    }
+    private bool HasRoom(long bytes) =>
+        !_isDiskLow && FitsInQuota(bytes, RoomTenths) && member.Budget.UsesAtMost(RoomTenths);
 
     /// <remarks>
-    /// Tombstones at the compacted revision stay until a later revision is compacted, which takes another write. They
-    /// count half, or a store whose keys were all deleted at once would stay full forever.
+    /// The keys that were deleted at the compacted revision stay until a later revision is compacted, which takes a
+    /// write. They don't count, or an emptied store would stay full.
     /// </remarks>
-    private bool FitsInMemory(long bytes, long maxBytes)
+    private bool FitsInQuota(long bytes, int tenths)
     {
-        var excess = MemoryBytes + bytes - maxBytes;
-        if (excess <= 0)
-        {
-            return true;
-        }
-
-        var store = member.Store.Segments.Measure();
-        return excess <= (store.Keys - store.LiveKeys) * IndexEntry.OverheadBytes / 2;
+        var quota = member.Limits.QuotaBytes;
+        var excess = quota <= 0 ? 0 : member.Store.SizeBytes + bytes - (quota - (quota / 10 * (10 - tenths)));
+        return excess <= 0 || excess <= member.Store.Segments.CountCompactedTombstones().TombstoneBytes;
     }
 }

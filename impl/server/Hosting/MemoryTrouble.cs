@@ -5,9 +5,6 @@ namespace Vigil.Server.Hosting;
 /// <summary>Explains a lack of memory in one line, with the limit and a remedy.</summary>
 internal static class MemoryTrouble
 {
-    /// <summary>How much memory a member without a data directory may need for each byte of its quota.</summary>
-    private const int BytesPerByte = 2;
-
     /// <summary>
     /// The memory that this process may use, in bytes: the limit of its heap, which .NET sets to 75 % of its
     /// container's memory, or else the memory of the machine.
@@ -20,12 +17,4 @@ internal static class MemoryTrouble
         $"out of memory: this process may use {Available >> 20} MiB. Nothing that was acknowledged is lost: raise the"
         + $" memory limit of its container or service, or --memory-budget or DOTNET_GCHeapHardLimit if one is set, and"
         + $" start again");
-
-    /// <summary>Warns of a quota that the memory can't hold; returns null if it can.</summary>
-    /// <param name="quotaBytes">The quota.</param>
-    public static string? FindWarning(long quotaBytes) => quotaBytes <= Available / BytesPerByte ? null : string.Create(
-        CultureInfo.InvariantCulture,
-        $"The quota of {quotaBytes >> 20} MiB may need {BytesPerByte} times as much memory, and this process may use"
-        + $" {Available >> 20} MiB: raise the memory limit, or specify a --quota-backend-bytes of at most"
-        + $" {Available / BytesPerByte}.");
 }

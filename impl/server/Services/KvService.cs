@@ -68,25 +68,25 @@ internal sealed class KvService : KV.KVBase
     /// <inheritdoc/>
     public override async Task<PutResponse> Put(PutRequest request, ServerCallContext context)
     {
-        var bytes = AdmitSize(request);
+        AdmitSize(request);
         _member.Admit(_member.CostOf(request));
-        var put = (await WriteAsync<PutResult>(request.ToOp(), bytes, context)).ValueOrThrow();
+        var put = (await WriteAsync<PutResult>(request.ToOp(), context)).ValueOrThrow();
         return put.ToWire(_member.Header(put.Revision));
     }
 
     /// <inheritdoc/>
     public override async Task<DeleteRangeResponse> DeleteRange(DeleteRangeRequest request, ServerCallContext context)
     {
-        var bytes = AdmitSize(request);
+        AdmitSize(request);
         _member.Admit();
-        var delete = (await WriteAsync<DeleteRangeResult>(request.ToOp(), bytes, context)).ValueOrThrow();
+        var delete = (await WriteAsync<DeleteRangeResult>(request.ToOp(), context)).ValueOrThrow();
         return delete.ToWire(_member.Header(delete.Revision));
     }
 
     /// <inheritdoc/>
     public override async Task<TxnResponse> Txn(TxnRequest request, ServerCallContext context)
     {
-        var bytes = AdmitSize(request);
+        AdmitSize(request);
         var op = request.ToOp();
         TxnCheck.Shape(op, _member.Limits.TxnOpsMax).ThrowIfAny();
         var reading = request.Reading();
@@ -106,7 +106,7 @@ internal sealed class KvService : KV.KVBase
 
         // A read-only transaction needs no entry in the log.
         var txn = (reading == TxnReading.None
-            ? await WriteAsync<TxnResult>(op, bytes, context)
+            ? await WriteAsync<TxnResult>(op, context)
             : await ReadAsync(op, context)).ValueOrThrow();
         return txn.ToWire(_member.Header(txn.Revision));
     }
@@ -170,30 +170,21 @@ internal sealed class KvService : KV.KVBase
         }
     }
 
-    private async ValueTask<Result<T>> WriteAsync<T>(Op op, long requestBytes, ServerCallContext context)
+    private async ValueTask<Result<T>> WriteAsync<T>(Op op, ServerCallContext context)
         where T : class
     {
-        var (memory, bytes) = (_member.Memory, requestBytes + AdmitKeptValues(op));
-        var reservation = bytes > memory.Plan.SmallRequestBytes
-            ? await memory.Proposals.ReserveAsync(bytes, holder: null, context.CancellationToken)
-            : null;
-        CommandResult result;
-        using (reservation)
-        {
-            result = await _member.ProposeAsync(new WriteCommand(op), context);
-        }
-
+        AdmitKeptValues(op);
+        var result = await _member.ProposeAsync(new WriteCommand(op), context);
         return (await CreateMemory(context).ReadAsync(result)).As<T>();
     }
 
     /// <summary>Checks the values that every member writes again for <c>ignore_value</c>.</summary>
-    /// <returns>Their size in bytes.</returns>
-    private long AdmitKeptValues(Op op)
+    private void AdmitKeptValues(Op op)
     {
         var (bytes, max) = (_store.CountKeptBytes(op), _store.Options.AnswerBytesMax / 8);
         if (bytes <= SmallKeptBytes)
         {
-            return bytes;
+            return;
         }
 
         if (bytes > max)
@@ -203,7 +194,6 @@ internal sealed class KvService : KV.KVBase
         }
 
         _member.Admit(bytes);
-        return bytes;
     }
 
     /// <remarks>
@@ -240,10 +230,12 @@ internal sealed class KvService : KV.KVBase
         }
     }
 
-    private int AdmitSize(IMessage write)
+    private void AdmitSize(IMessage write)
     {
-        var bytes = write.CalculateSize();
-        return bytes > _member.Limits.RequestBytesMax ? throw EtcdErrors.RequestTooLarge.ToException() : bytes;
+        if (write.CalculateSize() > _member.Limits.RequestBytesMax)
+        {
+            throw EtcdErrors.RequestTooLarge.ToException();
+        }
     }
 
     /// <summary>

@@ -36,6 +36,7 @@ internal static class IgnoredFields
 
         // No scope has users, leases, alarms or a memory limit for calls.
         typeof(AuthStore), typeof(Authenticator), typeof(Lessor), typeof(Alarms), typeof(Server.Memory.MemoryAccount),
+        typeof(Server.Memory.StoreBudget), typeof(MemoryTally),
     ];
 
     private static readonly (Type? Type, string[] Names)[] Fields =

@@ -49,7 +49,7 @@ internal static class MemberMetrics
         new("etcd_server_quota_backend_bytes", "The limit on the size of keys and history; 0 or below for none.", false,
             s => s.Member.Limits.QuotaBytes),
         new("vigil_memory_budget_bytes", "The memory that this member may use; 0 for no limit.", false,
-            s => s.Member.Limits.MemoryBudgetBytes),
+            s => s.Member.Limits.MemoryBudgetBytes is > 0 and var budget ? budget : s.Member.Memory.Plan.HeapBytes),
         new("vigil_store_index_bytes", "Memory used by the index of keys and history.", false,
             s => s.Member.Store.IndexBytes),
         new("vigil_store_segment_memory_bytes", "Value segments in memory.", false,

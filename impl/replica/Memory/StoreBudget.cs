@@ -1,0 +1,170 @@
+using Vigil.Core;
+
+namespace Vigil.Server.Memory;
+
+/// <summary>Admits a write only while the store could still delete all its keys, compact, and open again.</summary>
+/// <remarks>
+/// The library and the server both use this class. It adds the bytes that each structure reports to the growth of the
+/// writes in progress. Thread-safe.
+/// </remarks>
+/// <param name="store">The store.</param>
+/// <param name="lessor">The lessor of the same store.</param>
+/// <param name="plan">The limits.</param>
+/// <param name="hasPeers">Whether the member may send or receive a snapshot, which takes a second index.</param>
+internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPlan plan, bool hasPeers)
+{
+    /// <summary>The memory of a call that waits for its result, besides its request.</summary>
+    private const int CallBytes = 1024;
+
+    /// <summary>The further copies of a request: its WAL entry, the WAL's buffer and its values in a segment.</summary>
+    private const int RequestCopies = 3;
+
+    /// <summary>The memory that loading an index takes for each version, besides the index.</summary>
+    private const int LoadedVersionBytes = 16;
+
+    /// <summary>About the memory of a key with one version in the index, besides the key's bytes.</summary>
+    private const int IndexedKeyBytes = 100;
+
+    /// <summary>Guards the fields below. The store's lock is taken while it is held.</summary>
+    private readonly object _gate = new();
+
+    /// <summary>The memory that the writes in progress will add to the store, and the memory of their calls.</summary>
+    private (long Growth, long Calls) _pending;
+
+    /// <summary>The bytes that may be admitted before the next measurement.</summary>
+    private long _unmeasuredBytes;
+
+    /// <summary>The memory that the store holds or has set aside, without the writes in progress.</summary>
+    public long UsedBytes => Measure(store.Segments.Measure());
+
+    /// <summary>Reserves the memory of a write until <see cref="Release"/>.</summary>
+    /// <returns>Null if the memory is reserved.</returns>
+    public MemoryShortage? TryReserve(StoreCommand command, Growth growth)
+    {
+        if (command is WriteCommand write && CheckDeletes(write.Op) is { } tooLarge)
+        {
+            return tooLarge;
+        }
+
+        var (added, call, copies) = (GrowthBytesOf(growth), CallBytesOf(growth), RequestCopies * growth.RequestBytes);
+        lock (_gate)
+        {
+            _unmeasuredBytes -= added + call + copies;
+            if (_unmeasuredBytes < 0)
+            {
+                if (FindShortage(added, call, copies) is { } shortage)
+                {
+                    return shortage;
+                }
+
+                _unmeasuredBytes = plan.UnmeasuredBytes;
+            }
+
+            _pending = (_pending.Growth + added, _pending.Calls + call);
+            return null;
+        }
+    }
+
+    /// <summary>Ends a reservation, after its write was applied or has failed.</summary>
+    public void Release(Growth growth)
+    {
+        lock (_gate)
+        {
+            _pending = (_pending.Growth - GrowthBytesOf(growth), _pending.Calls - CallBytesOf(growth));
+        }
+    }
+
+    /// <summary>Whether the store uses at most a number of tenths of its memory.</summary>
+    public bool UsesAtMost(int tenths) =>
+        CountAgainst(plan.StoreBytes / 10 * tenths, 0) <= plan.StoreBytes / 10 * tenths;
+
+    /// <summary>Formats a number of bytes for a message.</summary>
+    public static string Format(long bytes) => FormattableString.Invariant($"{bytes / 1048576.0:0.#} MiB");
+
+    private static bool HasRangeDelete(Op op) => op is DeleteRangeOp { Range.IsSingle: false }
+        || (op is TxnOp txn && (txn.Success.Any(HasRangeDelete) || txn.Failure.Any(HasRangeDelete)));
+
+    /// <summary>Rejects a delete that would exhaust the memory, now and at every replay of the WAL.</summary>
+    /// <remarks>This affects only a store that was filled with more memory than this process has.</remarks>
+    private MemoryShortage? CheckDeletes(Op request)
+    {
+        if (!HasRangeDelete(request))
+        {
+            return null;
+        }
+
+        var now = store.Segments.Measure();
+        var room = Math.Max(plan.BacklogBytes, (plan.HeapBytes / 8 * 7) - HeldBytes(now));
+        var maxKeys = room / StoreFootprint.MaxTombstoneMemoryBytes(store.Scale);
+        return now.TombstoneMemoryBytes > room && CountRangeDeletes(request) is var keys && keys > maxKeys
+            ? new MemoryShortage(
+                IsFull: true,
+                $"There is too little memory to delete {keys} keys at once. Delete at most {maxKeys} keys, compact, and"
+                + " repeat.")
+            : null;
+    }
+
+    private long CountRangeDeletes(Op op) => op switch
+    {
+        DeleteRangeOp { Range.IsSingle: false } delete =>
+            store.Range(new RangeOp(delete.Range) { CountOnly = true }).Value.Count,
+        TxnOp txn => Math.Max(txn.Success.Sum(CountRangeDeletes), txn.Failure.Sum(CountRangeDeletes)),
+        _ => 0,
+    };
+
+    private long GrowthBytesOf(Growth growth) => growth.IndexBytes + (store.IsLogged ? 0 : growth.SegmentBytes);
+
+    /// <remarks>A small request is copied at once. A large request first waits for the share of proposals.</remarks>
+    private long CallBytesOf(Growth growth) =>
+        CallBytes + growth.RequestBytes + Math.Min(growth.RequestBytes, plan.SmallRequestBytes);
+
+    private MemoryShortage? FindShortage(long added, long call, long copies)
+    {
+        var needed = CountAgainst(plan.StoreBytes, _pending.Growth + added);
+        if (added > 0 && needed > plan.StoreBytes)
+        {
+            return new MemoryShortage(
+                IsFull: true,
+                $"The store would need {Format(needed)} of memory, and may use {Format(plan.StoreBytes)}. Give the"
+                + " process more memory, or shrink the store.");
+        }
+
+        // A store above its limit must still be able to delete.
+        var room = plan.StoreBytes + plan.WriteBytes - Math.Min(needed, plan.StoreBytes);
+        return _pending.Calls + call + copies <= room ? null : new MemoryShortage(
+            IsFull: false,
+            call + copies > room
+                ? $"The request needs {Format(call + copies)} of memory while it is written, and {Format(room)} are"
+                    + " free. Split it, or give the process more memory."
+                : $"The writes in progress hold {Format(_pending.Calls)} of memory, and may hold {Format(room)}. Wait"
+                    + " until some of them have completed.");
+    }
+
+    /// <summary>The memory that counts against a limit after some growth.</summary>
+    /// <remarks>
+    /// The keys that were deleted at the compacted revision stay until a later revision is compacted, which takes a
+    /// write. They don't count, up to <see cref="MemoryPlan.ExemptBytes"/>, or an emptied store would stay full.
+    /// </remarks>
+    private long CountAgainst(long maxBytes, long growthBytes)
+    {
+        var bytes = UsedBytes + growthBytes;
+        if (bytes <= maxBytes)
+        {
+            return bytes;
+        }
+
+        var deleted = store.Segments.CountCompactedTombstones();
+        var copies = hasPeers || !store.IsLogged ? 2 : 1;
+        return bytes - Math.Min(plan.ExemptBytes, copies * ((deleted.Count * IndexedKeyBytes) + deleted.Bytes));
+    }
+
+    /// <remarks>The segments of a durable store are bounded by <see cref="MemoryPlan.BacklogBytes"/>.</remarks>
+    private long HeldBytes(StoreFootprint now) =>
+        now.IndexBytes + now.LeaseBytes + lessor.MemoryBytes + (store.IsLogged ? 0 : now.SegmentMemoryBytes);
+
+    private long Measure(StoreFootprint now)
+    {
+        var secondIndex = hasPeers ? now.IndexBytes + now.LeaseBytes + (now.Versions * LoadedVersionBytes) : 0;
+        return HeldBytes(now) + Math.Max(now.TombstoneMemoryBytes, secondIndex);
+    }
+}
