@@ -1,5 +1,6 @@
 using Vigil.Interop.Differential;
 using Vigil.Interop.Fuzz;
+using Vigil.Interop.Heap;
 using Vigil.Interop.Kubernetes;
 using Vigil.Interop.Soak;
 
@@ -9,6 +10,11 @@ switch (args)
         return await DifferentialCommand.RunAsync(rest);
     case ["fuzz", .. var rest] when FuzzOptions.Parse(rest) is { } options:
         return await new FuzzRun(options, Console.Out).RunAsync();
+    case ["heap", .. var rest]:
+        return await HeapCommand.Create().Parse(rest).InvokeAsync();
+    case ["heap-part", var folder, var seed, .. var keys]:
+        await HeapCommand.RunPartAsync(folder, seed, keys);
+        return 0;
     case ["kubernetes", var url, var certificate, var token]:
         return await KubernetesCommand.RunAsync(url, certificate, token);
     case ["soak", .. var rest]:
@@ -19,6 +25,7 @@ switch (args)
             usage: dotnet run --project interop -- <command>
               differential <etcd> <vigil> [questions.txt]           compares the answers of etcd and Vigil
               fuzz <vigil> [--messages N] [--seed S] [--from K]     sends almost valid messages to both ports
+              heap <vigil> [--cases N] [--seed S]                   fills stores and servers under a heap limit
               kubernetes <url> <certificate> <token>                the client of .ci/kubernetes
               soak [--members 3] [--rounds 20] [--help]             kills members while clients work
             <vigil> is the program, or vigil.dll.

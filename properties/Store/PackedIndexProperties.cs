@@ -26,7 +26,7 @@ public sealed class PackedIndexProperties
     public Property Packed_lists_keep_their_items_and_never_change_a_slice() =>
         Prop.ForAll(Edit.ArrayOf(200).Shrinking(), edits =>
         {
-            var packed = new PackedLists<int>(Lists, packedBytes: 8 * sizeof(int), expectedItems: 0);
+            var packed = new PackedLists<int>(Lists, packedBytes: 8 * sizeof(int), expectedItems: 0, new MemoryTally());
             var twins = Enumerable.Repeat<int[]>([], Lists).ToArray();
             var slices = new List<(int[] Expected, ArraySegment<int> Slice)>();
             foreach (var (slot, change) in edits)
@@ -54,7 +54,7 @@ public sealed class PackedIndexProperties
     public Property The_lowest_free_ID_is_allocated() =>
         Prop.ForAll(Gen.Choose(0, 24).ArrayOf(300).Shrinking(), toggled =>
         {
-            var pages = new SlotPages<object>(pageBits: 2, _ => new object());
+            var pages = new SlotPages<object>(pageBits: 2, _ => new object(), new MemoryTally());
             var free = new SortedSet<int>(Enumerable.Range(0, 25));
             foreach (var id in toggled)
             {

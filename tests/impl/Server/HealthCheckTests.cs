@@ -71,6 +71,7 @@ public sealed class HealthCheckTests
             one.Store, cluster, one.Lessor, one.Identity, one.Alarms, one.Auth, one.Authenticator, one.Limits,
             one.Supervisor, TimeProvider.System)
         {
+            Budget = one.Budget,
             Memory = new(MemoryPlan.Unlimited, TimeProvider.System),
         };
         using var left = new CancellationTokenSource();

@@ -15,8 +15,16 @@ internal sealed record MachineLimits(long HeapBytes, long DiskBytes)
     /// <summary>Limits that no workload reaches.</summary>
     public static MachineLimits Large { get; } = new(1 << 30, 1 << 30);
 
-    public static StoreScale Scale { get; } =
-        new() { SegmentBytes = 32 * Unit, ChunkBytes = Unit, GarbageBytes = Unit, MergedBytes = 8 * Unit };
+    public static StoreScale Scale { get; } = new()
+    {
+        SegmentBytes = 32 * Unit,
+        ChunkBytes = Unit / 8,
+        GarbageBytes = Unit,
+        MergedBytes = 8 * Unit,
+        HistoryChunk = 16,
+        PageBits = 4,
+        IndexOrder = 16,
+    };
 
     /// <summary>Lets the store measure the limits, as it does in production.</summary>
     public StoreEnvironment Apply(StoreEnvironment environment, DiskImage disk) => environment with

@@ -1,0 +1,44 @@
+namespace Vigil.Interop.Heap;
+
+/// <summary>What a case runs.</summary>
+internal enum Subject
+{
+    Durable,
+    InMemory,
+    Server,
+}
+
+/// <summary>The subject, the heap limit and the random choices that a seed stands for.</summary>
+internal sealed class HeapCase
+{
+    private readonly Random _random;
+
+    public HeapCase(int seed)
+    {
+        _random = new Random(seed);
+        Seed = seed;
+        Subject = (seed % 6) switch
+        {
+            0 or 3 => Subject.Server,
+            5 => Subject.InMemory,
+            _ => Subject.Durable,
+        };
+        HeapBytes = (long)Between(128, 1024) << 20;
+    }
+
+    public int Seed { get; }
+
+    public Subject Subject { get; }
+
+    public long HeapBytes { get; }
+
+    /// <summary>Draws a number whose logarithm is uniform. Both bounds are inclusive, and at least 1.</summary>
+    public int Between(long min, long max) =>
+        (int)Math.Min(max, min * Math.Pow((Math.Max(min, max) + 1.0) / min, _random.NextDouble()));
+
+    public bool Chance(int percent) => _random.Next(100) < percent;
+
+    public T OneOf<T>(IReadOnlyList<T> items) => items[_random.Next(items.Count)];
+
+    public override string ToString() => $"seed {Seed}, {Subject}, {HeapBytes >> 20} MiB";
+}
