@@ -129,11 +129,13 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
         var batch = hasOwnLeases ? 1 : Math.Clamp(BatchBytes / itemBytes, 1, 128);
         var writers = hasOwnLeases ? Math.Clamp(10 * BatchBytes / itemBytes, 1, 200) : test.Between(1, 8);
         var (count, next) = (test.Between(test.HeapBytes / 16, test.HeapBytes) / itemBytes, 0);
+        await log.WriteLineAsync(
+            $"{writers} writers put {count} keys of {keyBytes} bytes, {Math.Min(keys, count)} distinct, with values of"
+            + $" {value.Length} bytes{(hasOwnLeases ? " and a lease each" : lease != 0 ? " and one lease" : "")}");
         var rejections = await Task.WhenAll(Enumerable.Range(0, writers).Select(_ => RejectionOf(WriteAsync)));
         var rejection = rejections.FirstOrDefault(static one => one is not null);
         CheckFull(rejection ?? "");
-        return $"puts {next} keys of {keyBytes} bytes, at most {keys} distinct, with values of {value.Length} bytes"
-            + $"{(hasOwnLeases ? " and a lease each" : lease != 0 ? " and one lease" : "")}; {rejection ?? "all fit"}";
+        return rejection is null ? "  all fit" : $"  after {next} keys: {rejection}";
 
         async Task WriteAsync()
         {
@@ -159,11 +161,12 @@ internal abstract class Workload(HeapCase test, VigilStore store, TextWriter log
         var (prefix, value) = ($"k/{_prefixes++}/", new byte[test.Between(1000, test.HeapBytes / 16)]);
         var count = test.Between(1, Math.Min(20_000, 2 * test.HeapBytes / value.Length));
 
+        await log.WriteLineAsync($"puts {count} values of {value.Length} bytes at once");
+
         // Each call copies the array.
         var rejections = await Task.WhenAll(
             Enumerable.Range(0, count).Select(i => RejectionOf(() => store.PutAsync($"{prefix}{i}", value))));
-        var stored = rejections.Count(static one => one is null);
-        return $"puts {count} values of {value.Length} bytes at once; {stored} fit";
+        return $"  {rejections.Count(static one => one is null)} fit";
     }
 
     private Task<string> WatchAsync()

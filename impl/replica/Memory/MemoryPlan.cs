@@ -22,7 +22,7 @@ internal sealed record MemoryPlan(long HeapBytes)
     public long StoreBytes => HeapBytes / 16 * 9;
 
     /// <summary>The share of the writes in progress. They can also use the free part of the store's share.</summary>
-    public long WriteBytes => HeapBytes / 16;
+    public long WriteBytes => HeapBytes / 32;
 
     /// <summary>The most memory of deleted and compacted keys that doesn't count toward the store's share.</summary>
     public long ExemptBytes => HeapBytes / 8;

@@ -76,7 +76,7 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
 
     /// <summary>Whether the store uses at most a number of tenths of its memory.</summary>
     public bool UsesAtMost(int tenths) =>
-        CountAgainst(plan.StoreBytes / 10 * tenths, 0) <= plan.StoreBytes / 10 * tenths;
+        CountAgainst(plan.StoreBytes / 10 * tenths, UsedBytes) <= plan.StoreBytes / 10 * tenths;
 
     /// <summary>Formats a number of bytes for a message.</summary>
     public static string Format(long bytes) => FormattableString.Invariant($"{bytes / 1048576.0:0.#} MiB");
@@ -120,7 +120,8 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
 
     private MemoryShortage? FindShortage(long added, long call, long copies)
     {
-        var needed = CountAgainst(plan.StoreBytes, _pending.Growth + added);
+        var now = store.Segments.Measure();
+        var needed = CountAgainst(plan.StoreBytes, Measure(now) + _pending.Growth + added);
         if (added > 0 && needed > plan.StoreBytes)
         {
             return new MemoryShortage(
@@ -129,8 +130,9 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
                 + " process more memory, or shrink the store.");
         }
 
-        // A store above its limit must still be able to delete.
-        var room = plan.StoreBytes + plan.WriteBytes - Math.Min(needed, plan.StoreBytes);
+        // The WAL entries in memory mirror the unflushed segments.
+        var unflushed = store.IsLogged ? 2 * now.SegmentMemoryBytes : 0;
+        var room = plan.WriteBytes + Math.Max(0, plan.StoreBytes - needed - unflushed);
         return _pending.Calls + call + copies <= room ? null : new MemoryShortage(
             IsFull: false,
             call + copies > room
@@ -140,14 +142,13 @@ internal sealed class StoreBudget(WatchableStore store, Lessor lessor, MemoryPla
                     + " until some of them have completed.");
     }
 
-    /// <summary>The memory that counts against a limit after some growth.</summary>
+    /// <summary>The part of the used memory that counts against a limit.</summary>
     /// <remarks>
     /// The keys that were deleted at the compacted revision stay until a later revision is compacted, which takes a
     /// write. They don't count, up to <see cref="MemoryPlan.ExemptBytes"/>, or an emptied store would stay full.
     /// </remarks>
-    private long CountAgainst(long maxBytes, long growthBytes)
+    private long CountAgainst(long maxBytes, long bytes)
     {
-        var bytes = UsedBytes + growthBytes;
         if (bytes <= maxBytes)
         {
             return bytes;
