@@ -64,6 +64,12 @@ public readonly struct Bytes : IEquatable<Bytes>, IComparable<Bytes>
     /// <summary>References a part of an array that is no longer modified, and keeps all of it alive.</summary>
     internal static Bytes Slice(byte[] array, int offset, int length) => new(offset, length, array);
 
+    /// <summary>Whether the array is larger than twice the content, apart from a stored value's checksum.</summary>
+    internal bool IsSmallPart => _array is not null && _array.Length > (2L * Length) + ValueSegment.SumBytes;
+
+    /// <summary>Returns the same content without keeping a much larger array alive.</summary>
+    internal Bytes Detach() => IsSmallPart ? Copy(Span) : this;
+
     /// <summary>Creates a byte string by encoding <paramref name="text"/> as UTF-8.</summary>
     /// <exception cref="EncoderFallbackException">The text contains a lone surrogate.</exception>
     public static Bytes Utf8(string text)

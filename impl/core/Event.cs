@@ -79,6 +79,25 @@ public sealed class Event
     internal Event After(long compactRevision) =>
         PrevKv is null || Revision.Main > compactRevision ? this : new Event(Kv, null, Revision.Sub);
 
+    /// <summary>Returns the same event without keeping the store's pages and chunks alive.</summary>
+    internal Event Detach()
+    {
+        var (kv, prevKv) = (Kv.Detach(), PrevKv?.Detach());
+        return kv == Kv && prevKv == PrevKv ? this : new Event(kv, prevKv, _subRevision);
+    }
+
+    /// <summary>Copies borrowed events for a program, which may keep them.</summary>
+    internal static Event[] Detach(ReadOnlySpan<Event> borrowed)
+    {
+        var events = borrowed.IsEmpty ? [] : new Event[borrowed.Length];
+        for (var place = 0; place < events.Length; place++)
+        {
+            events[place] = borrowed[place].Detach();
+        }
+
+        return events;
+    }
+
     /// <summary>Formats the event as readable text.</summary>
     public override string ToString() => $"{Type.ToString().ToUpperInvariant()} {Kv}";
 }

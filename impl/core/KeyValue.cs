@@ -52,6 +52,11 @@ public sealed class KeyValue
 
     internal static KeyValue Tombstone(Bytes key, long modRevision) => new(key, default, 0, modRevision, 0, 0);
 
+    /// <summary>Returns the same pair without keeping the store's pages and chunks alive.</summary>
+    internal KeyValue Detach() => Key.IsSmallPart || Value.IsSmallPart
+        ? new(Key.Detach(), Value.Detach(), CreateRevision, ModRevision, Version, Lease)
+        : this;
+
     /// <summary>Formats the key, the value and the revisions as readable text.</summary>
     public override string ToString() =>
         IsTombstone

@@ -108,7 +108,8 @@ internal sealed class Keyspace
         }
 
         CopiedBytesPeak = Math.Max(CopiedBytesPeak, _copiedBytes += before.Version.Length);
-        return new Event(change.Kv, before.With(Values.CopyValue(before)), change.Revision.Sub);
+        var previous = (before with { Key = change.Kv.Key }).With(Values.CopyValue(before));
+        return new Event(change.Kv, previous, change.Revision.Sub);
     }
 
     public void Begin()
@@ -178,12 +179,12 @@ internal sealed class Keyspace
         return _compactedTombstones.Keys;
     }
 
-    /// <summary>Removes the versions of a key that no readable revision needs, and the key if none is left.</summary>
-    public void ScrubKey(KeyIndex index)
+    /// <summary>Removes the versions of a key that a compaction has dropped, and the key if none is left.</summary>
+    public void ScrubKey(KeyIndex index, long compacted)
     {
         if (!index.IsEmpty)
         {
-            _keptBytes -= index.Compact(CompactRevision, Segments);
+            _keptBytes -= index.Compact(compacted, Segments);
             if (index.IsEmpty)
             {
                 Keys.Remove(index.Key);
@@ -193,11 +194,12 @@ internal sealed class Keyspace
 
     /// <summary>Collects the retained changes of up to <paramref name="maxKeys"/> keys.</summary>
     /// <param name="from">The first key, inclusive.</param>
+    /// <param name="compacted">The compacted revision at which the collection began. Its history must be held.</param>
     /// <param name="revision">The last revision to include.</param>
     /// <param name="maxKeys">At least 1.</param>
     /// <param name="entries">The list to append to.</param>
     /// <returns>The key to continue from; null at the end.</returns>
-    public Bytes? Collect(Bytes from, long revision, int maxKeys, List<IndexEntry> entries)
+    public Bytes? Collect(Bytes from, long compacted, long revision, int maxKeys, List<IndexEntry> entries)
     {
         var cursor = Keys.Seek(from);
         while (cursor.TryNext(out var index))
@@ -207,7 +209,7 @@ internal sealed class Keyspace
                 return index.Key;
             }
 
-            index.CopyTo(entries, CompactRevision, revision);
+            index.CopyTo(entries, compacted, revision);
         }
 
         return null;

@@ -23,6 +23,9 @@ internal sealed class OpCounts
     /// <summary>Revoked and expired leases.</summary>
     public long Revokes { get; set; }
 
-    /// <summary>The keys and changes that reads of ranges and of history looked at.</summary>
+    /// <summary>
+    /// The keys and changes that reads of ranges and of history looked at, and the watchers that
+    /// were checked against a compaction.
+    /// </summary>
     public long Visited { get; set; }
 }

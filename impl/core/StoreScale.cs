@@ -64,6 +64,9 @@ internal sealed record StoreScale
     /// <summary>The compacted changes that are freed before the lock is released. At least 1.</summary>
     public int ScrubbedAtOnce { get; init; } = 256;
 
+    /// <summary>The growth of a store after which automatic compaction stops waiting for an idle scan.</summary>
+    public long HeldBytes { get; init; } = 1L << 30;
+
     /// <summary>
     /// The number of outdated deadlines, beyond two for each lease, that renewals may leave in the queue.
     /// </summary>

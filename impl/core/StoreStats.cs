@@ -84,7 +84,7 @@ public sealed record StoreStats(
     /// <summary>Gets the number of leases that were revoked or have expired.</summary>
     public long RevokesTotal { get; init; }
 
-    /// <summary>The number of keys and changes that ranges and lagging watchers visited while writes waited.</summary>
+    /// <summary>The number of keys, changes and watchers that the store visited while writes waited.</summary>
     internal long VisitedTotal { get; init; }
 
     /// <summary>The values that were read from files under the lock.</summary>

@@ -139,6 +139,18 @@ public sealed class WatchableStore
         }
     }
 
+    /// <inheritdoc cref="HistoryHolds.Retained"/>
+    internal long RetainedRevision
+    {
+        get
+        {
+            using (_lock.Enter())
+            {
+                return _mvcc.Compactor.Holds.Retained;
+            }
+        }
+    }
+
     /// <summary>The most bytes of values that a request would write again, by puts that keep them.</summary>
     internal long CountKeptBytes(Op op)
     {
@@ -195,7 +207,9 @@ public sealed class WatchableStore
     }
 
     /// <summary>Reads the keys in a range, at the current revision or an earlier revision.</summary>
-    /// <remarks>The store serves other requests while it reads a large range.</remarks>
+    /// <remarks>
+    /// The store serves other requests while it reads a large range. A compaction does not affect the read.
+    /// </remarks>
     public Result<RangeResult> Range(RangeOp op) => Range(op, memory: null);
 
     /// <summary>Like the public overload, but reserves memory before it reads values.</summary>
@@ -208,30 +222,30 @@ public sealed class WatchableStore
         using var pin = Pins.Take();
         var size = new AnswerSize(_options, memory);
         var values = new ValueReader();
-        FoundRange? found = null;
-        while (found is null or { Next: not null })
+        FoundRange found;
+        RangeReader ranges;
+        HistoryHold? hold;
+        using (_lock.Enter())
         {
-            using (_lock.Enter())
+            _mvcc.ThrowIfFailed();
+
+            // This reader keeps the old content if a snapshot replaces it.
+            ranges = _mvcc.Ranges;
+            var begun = ranges.Find(op);
+            if (!begun.IsOk)
             {
-                _mvcc.ThrowIfFailed();
-
-                // History is immutable, so the steps are consistent with each other unless it was compacted meanwhile.
-                if (found is null || found.Before.Main <= _mvcc.CompactRevision)
-                {
-                    var begun = _mvcc.Ranges.Find(op);
-                    if (!begun.IsOk)
-                    {
-                        return begun.Error;
-                    }
-
-                    found = begun.Value;
-                    size.Reset();
-                }
-
-                _mvcc.Ranges.Collect(found, _options.Scale.CollectedAtOnce, size);
+                return begun.Error;
             }
 
+            found = begun.Value;
+            ranges.Collect(found, size);
+            hold = found.Next is null ? null : _mvcc.Compactor.Holds.HoldForCall(_lock);
+        }
+
+        using (hold)
+        {
             found.EndStep(values, size);
+            ranges.CollectRest(found, _lock, values, size);
         }
 
         var result = found.Arrange(values, size);
@@ -248,6 +262,29 @@ public sealed class WatchableStore
     /// writes free the memory gradually, or you can call <see cref="Scrub"/>.
     /// </remarks>
     public Result<CompactResult> Compact(long revision) => Apply(new CompactCommand(revision)).As<CompactResult>();
+
+    /// <summary>Makes automatic compaction wait for a scan. See <see cref="HistoryHolds"/>.</summary>
+    /// <param name="revision">
+    /// The revision of the scan, 0 or less for the current revision, or null for <see cref="RetainedRevision"/>.
+    /// </param>
+    internal HistoryHold HoldHistory(long? revision)
+    {
+        using (_lock.Enter())
+        {
+            var holds = _mvcc.Compactor.Holds;
+            return holds.HoldForScan(_lock, revision <= 0 ? _mvcc.CurrentRevision : revision ?? holds.Retained);
+        }
+    }
+
+    /// <inheritdoc cref="HistoryHolds.Limit"/>
+    internal long LimitCompaction(long revision, TimeProvider time)
+    {
+        var timestamp = time.GetTimestamp();
+        using (_lock.Enter())
+        {
+            return _mvcc.Compactor.Holds.Limit(revision, timestamp, time);
+        }
+    }
 
     private Result<CompactResult> ExecuteCompaction(long revision)
     {
@@ -320,6 +357,7 @@ public sealed class WatchableStore
     {
         using (_lock.Enter())
         {
+            _mvcc.Compactor.Holds.ReleaseScans(below: long.MaxValue);
             return new WatchableStore(_options, _mvcc);
         }
     }
@@ -527,14 +565,14 @@ public sealed class WatchableStore
     /// <summary>Creates a snapshot of everything that the store retains, up to a revision.</summary>
     /// <param name="revision">The last revision to include. A value of 0 or less means the current revision.</param>
     /// <remarks>
-    /// This method visits every key, and the store serves other requests while it runs. If history is compacted during
-    /// that time, the method starts over.
+    /// This method visits every key, and the store serves other requests while it runs. A compaction during that
+    /// time does not affect the snapshot.
     /// </remarks>
     public Result<StoreSnapshot> ReadSnapshot(long revision = 0)
     {
         using var pin = Pins.Take();
         var snapshot = OpenSnapshot(revision);
-        return snapshot.IsOk ? new StoreSnapshot(snapshot.Value.Metadata, snapshot.Value.Events) : snapshot;
+        return snapshot.IsOk ? SnapshotCollector.Detach(snapshot.Value) : snapshot;
     }
 
     /// <summary>

@@ -31,6 +31,10 @@ internal interface IStoreBackend : IAsyncDisposable
     /// <summary>Validates a watch and fixes its start. The name is that of the caller's parameter.</summary>
     IStoreWatch Watch(StoreWatchOptions options, string name);
 
+    /// <inheritdoc cref="WatchableStore.HoldHistory"/>
+    /// <returns>Null without retention, and for a remote store, whose protocol has no such request.</returns>
+    HistoryHold? HoldHistory(long? revision) => null;
+
     /// <summary>Reads the compacted revision, given any key that the user may read.</summary>
     Task<long> ReadCompactRevisionAsync(Bytes key, CancellationToken cancellationToken);
 

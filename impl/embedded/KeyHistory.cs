@@ -3,13 +3,16 @@ using Vigil.Core;
 
 namespace Vigil.Embedded;
 
-/// <summary>Reads the version of a key at the oldest readable revision, and then its later changes.</summary>
+/// <summary>Reads the version of a key at the oldest retained revision, and then its later changes.</summary>
 internal static class KeyHistory
 {
     public static async IAsyncEnumerable<Event> ReadAsync(
         IStoreBackend backend, Bytes key, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var oldest = Math.Max(1, await backend.ReadCompactRevisionAsync(key, cancellationToken));
+        // If each history began at the compacted revision, overlapping ones could delay retention forever.
+        using var hold = backend.HoldHistory(revision: null);
+        var compacted = await backend.ReadCompactRevisionAsync(key, cancellationToken);
+        var oldest = Math.Max(1, Math.Max(compacted, hold?.Revision ?? 0));
         var read = await backend.GetAsync(new RangeOp(key) { Revision = oldest }, cancellationToken);
         if (read.Kvs is [var pair])
         {
@@ -26,6 +29,7 @@ internal static class KeyHistory
         while (await MoveNextAsync(changes))
         {
             backend.ThrowIfEnded(cancellationToken);
+            hold?.Renew();
             yield return changes.Current;
         }
     }

@@ -52,6 +52,10 @@ internal sealed class LocalBackend(StoreEngine engine) : IStoreBackend
 
     public IStoreWatch Watch(StoreWatchOptions options, string name) => new StoreWatch(engine, options, name);
 
+    /// <remarks>Without retention, nothing would release the hold of an enumerator that is never disposed.</remarks>
+    public HistoryHold? HoldHistory(long? revision) =>
+        engine.Options is { RetainFor: null, RetainRevisions: null } ? null : engine.Store.HoldHistory(revision);
+
     public Task<long> ReadCompactRevisionAsync(Bytes key, CancellationToken cancellationToken) =>
         Task.FromResult(CompactRevision);
 

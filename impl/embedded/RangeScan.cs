@@ -14,6 +14,7 @@ internal static class RangeScan
     public static async IAsyncEnumerable<KeyValue> ReadAsync(
         IStoreBackend backend, RangeOp request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        using var hold = backend.HoldHistory(request.Revision);
         var remaining = request.Limit > 0 ? request.Limit : long.MaxValue;
 
         // The pages have no filters, because etcd visits the whole range for each filtered read.
@@ -28,10 +29,12 @@ internal static class RangeScan
         while (true)
         {
             var page = await backend.GetAsync(next, cancellationToken);
+            hold?.Renew();
             foreach (var pair in page.Kvs.Where(pair => PassesFilters(pair, request)))
             {
                 backend.ThrowIfEnded(cancellationToken);
                 yield return pair;
+                hold?.Renew();
                 if (--remaining == 0)
                 {
                     yield break;

@@ -128,12 +128,13 @@ internal sealed class StoreUpkeep
     private async ValueTask RetryAsync(StoreCommand command, Growth growth, CancellationToken cancellationToken)
     {
         // A shared attempt may have begun before the caller's compaction, so a second attempt follows it.
-        var attempt = 0;
-        do
+        await MakeRoomAsync(cancellationToken);
+        if (!TryReserve(command, growth))
         {
+            await Compactor.OvertakeScansAsync(Member, cancellationToken);
             await MakeRoomAsync(cancellationToken);
+            TryReserve(command, growth, isLastAttempt: true);
         }
-        while (!TryReserve(command, growth, isLastAttempt: ++attempt == 2));
     }
 
     private async Task MakeRoomAsync(CancellationToken cancellationToken)

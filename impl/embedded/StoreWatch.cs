@@ -37,7 +37,7 @@ internal sealed class StoreWatch : IStoreWatch
             for (var i = 0; i < response.Events.Length; i++)
             {
                 _engine.ThrowIfEnded(cancellationToken);
-                yield return response.Events.Span[i];
+                yield return response.Events.Span[i].Detach();
             }
         }
     }
@@ -67,7 +67,7 @@ internal sealed class StoreWatch : IStoreWatch
                 }
                 else if (response.Kind == WatchResponseKind.Events)
                 {
-                    yield return new StoreWatchResponse(response.Events.ToArray());
+                    yield return new StoreWatchResponse(Event.Detach(response.Events.Span));
                 }
             }
             while (response.Kind != WatchResponseKind.Canceled);
@@ -87,7 +87,7 @@ internal sealed class StoreWatch : IStoreWatch
                 await stream.WaitToReadAsync(cancellationToken);
             }
 
-            foreach (var change in response.Events.ToArray())
+            foreach (var change in Event.Detach(response.Events.Span))
             {
                 if (change.Kv.ModRevision > last)
                 {

@@ -31,7 +31,10 @@ public sealed partial class VigilStore
         _backend.GetAsync(Valid(request), cancellationToken);
 
     /// <summary>Enumerates the keys in a range in key order, at the revision at which the enumeration begins.</summary>
-    /// <remarks>The scan holds one page of keys in memory at a time. You can write to the store meanwhile.</remarks>
+    /// <remarks>
+    /// The scan holds one page of keys in memory at a time. You can write to the store meanwhile. The retention of an
+    /// embedded store waits for the scan, unless the store is full, or the scan is idle for an hour or 1 GiB of growth.
+    /// </remarks>
     /// <exception cref="StoreException">The revision was compacted during the scan.</exception>
     public IAsyncEnumerable<KeyValue> ScanAsync(KeyRange range, CancellationToken cancellationToken = default) =>
         ScanAsync(Valid(new RangeOp(range), nameof(range)), cancellationToken);
@@ -39,7 +42,10 @@ public sealed partial class VigilStore
     /// <summary>
     /// Enumerates the keys in a range at one revision, with options such as descending order, a limit or filters.
     /// </summary>
-    /// <remarks>The scan holds one page of keys in memory at a time. You can write to the store meanwhile.</remarks>
+    /// <remarks>
+    /// The scan holds one page of keys in memory at a time. You can write to the store meanwhile. The retention of an
+    /// embedded store waits for the scan, unless the store is full, or the scan is idle for an hour or 1 GiB of growth.
+    /// </remarks>
     /// <exception cref="ArgumentException">The request only counts, or does not sort by key.</exception>
     /// <exception cref="StoreException">The revision was compacted or is in the future.</exception>
     public IAsyncEnumerable<KeyValue> ScanAsync(RangeOp request, CancellationToken cancellationToken = default)
@@ -57,6 +63,7 @@ public sealed partial class VigilStore
     /// <summary>Enumerates the puts and deletes of a key, oldest first, up to the start of the enumeration.</summary>
     /// <remarks>
     /// After a compaction, the history begins with the version that the key had at the compacted revision, if any.
+    /// Retention waits for the enumeration as it does for a scan.
     /// </remarks>
     /// <exception cref="StoreException">History was compacted during the enumeration.</exception>
     public IAsyncEnumerable<Event> GetHistoryAsync(Bytes key, CancellationToken cancellationToken = default)

@@ -157,7 +157,9 @@ internal static class SuiteCatalog
 
     /// <summary>The embedded store, in memory and on a disk with crashes.</summary>
     public static TestSuite Embedded { get; } = new(
-        "Embedded", EmbeddedTest.RunAsync, [MatchesModel, LongLivedStore.Reopens, RetentionTest.Bounded])
+        "Embedded",
+        EmbeddedTest.RunAsync,
+        [MatchesModel, LongLivedStore.Reopens, RetentionTest.Bounded, ReaderTest.ReadsToEnd])
     {
         GuidedShare = 40,
         Executions = 500,
@@ -168,6 +170,7 @@ internal static class SuiteCatalog
             ["Full"] = static world => new FullStoreTest(world).RunAsync(),
             ["SharedDisk"] = static world => new SharedDiskTest(world).RunAsync(),
             ["Retention"] = static world => new RetentionTest(world).RunAsync(),
+            ["Readers"] = static world => new ReaderTest(world).RunAsync(),
             ["Remote"] = RemoteStoreTest.RunAsync,
         },
     };

@@ -45,6 +45,7 @@ internal static class SuiteProperties
         [FreshnessTest.Fresh] = "A consumer catches up with the store, or learns that its data is stale.",
         [LongLivedStore.Reopens] = "An embedded store reopens within the memory and disk in which it ran.",
         [RetentionTest.Bounded] = "With retention, an embedded store's history and disk use stay bounded.",
+        [ReaderTest.ReadsToEnd] = "Retention doesn't end a scan or a history that is in progress.",
         [VigilCluster.Progress] = "Without faults, no call fails or hangs, and no caller waits for a free resource.",
         ["Current"] = "A cache catches up with the store.",
         ["ExactlyOnce"] = "Every item of a queue stays until it is processed, and is removed once.",

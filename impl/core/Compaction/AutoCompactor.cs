@@ -53,24 +53,32 @@ public sealed class AutoCompactor : IDisposable
     {
         lock (_gate)
         {
-            var now = _time.GetElapsedTime(_start);
-            if (_policy.Decide(now, _store.CurrentRevision) is not { } revision)
-            {
-                return;
-            }
-
-            var result = _store.Compact(revision);
-            if (result.IsOk || result.Error == StoreError.Compacted)
-            {
-                // Another caller has already compacted at least as much.
-                _policy.Done(now, revision);
-                CompactedTotal += result.IsOk ? 1 : 0;
-            }
+            Compact();
         }
 
-        while (_store.Scrub(ScrubAtOnce))
+        // If a call still reads compacted history, later writes or the next evaluation free the rest.
+        while (_store.Scrub(ScrubAtOnce) && !_store.IsHistoryHeld)
         {
             // Each step releases the store's lock.
+        }
+    }
+
+    private void Compact()
+    {
+        var now = _time.GetElapsedTime(_start);
+        if (_policy.Decide(now, _store.CurrentRevision) is not { } decided)
+        {
+            return;
+        }
+
+        var revision = _store.LimitCompaction(decided, _time);
+        var result = _store.Compact(revision);
+        CompactedTotal += result.IsOk && revision > 0 ? 1 : 0;
+
+        // Another caller may have compacted at least as much. After a wait for a scan, the policy decides again.
+        if (revision == decided && (result.IsOk || result.Error == StoreError.Compacted))
+        {
+            _policy.Done(now, revision);
         }
     }
 }

@@ -9,8 +9,11 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
     /// <summary>The next revision whose keys must be scrubbed.</summary>
     private long _scrubNext = keyspace.Log.First;
 
-    /// <summary>The number of its changes that were scrubbed for the current compacted revision.</summary>
+    /// <summary>The number of its changes that were scrubbed for <see cref="_target"/>.</summary>
     private int _scrubPlace;
+
+    /// <summary>The compacted revision up to which scrubbing is in progress or complete.</summary>
+    private long _target = keyspace.CompactRevision;
 
     /// <summary>The compacted revision up to which scrubbing is complete.</summary>
     private long _scrubbed = keyspace.CompactRevision;
@@ -18,11 +21,11 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
     /// <summary>The rest of the segment in memory that is being compacted; null if none is.</summary>
     private ValueSegment.IndexReader? _moving;
 
-    /// <summary>The holds that were taken since the last compaction, and those from before it.</summary>
-    private (int Current, int Earlier) _holds;
+    /// <summary>The readers that need history.</summary>
+    public HistoryHolds Holds { get; } = new(keyspace, scale);
 
-    /// <summary>Whether nothing is freed, because a reader may need compacted history.</summary>
-    public bool IsHeld => _holds.Earlier > 0;
+    /// <summary>Whether some compacted history can't be freed yet, because a call may read it.</summary>
+    public bool IsHeld => Holds.FreeBelow < keyspace.CompactRevision;
 
     /// <summary>True while compacted history still takes memory.</summary>
     public bool NeedsScrub => keyspace.CompactRevision > _scrubbed || _moving is not null;
@@ -48,22 +51,9 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
             return StoreError.FutureRevision;
         }
 
-        (keyspace.CompactRevision, _scrubPlace) = (revision, 0);
-        _holds = (0, _holds.Earlier + _holds.Current);
+        keyspace.CompactRevision = revision;
         return new CompactResult(keyspace.CurrentRevision);
     }
-
-    /// <summary>Keeps the history that is readable now from being freed, even if it is compacted.</summary>
-    /// <returns>What to pass to <see cref="Release"/>, soon.</returns>
-    public long Hold()
-    {
-        _holds.Current++;
-        return keyspace.CompactRevision;
-    }
-
-    public void Release(long hold) => _holds = hold == keyspace.CompactRevision
-        ? (_holds.Current - 1, _holds.Earlier)
-        : (_holds.Current, _holds.Earlier - 1);
 
     /// <summary>
     /// Frees the memory of up to <paramref name="revisionsMax"/> compacted revisions. The cost depends on the changes
@@ -72,12 +62,18 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
     /// </summary>
     public void Scrub(int revisionsMax)
     {
-        if (keyspace.CompactRevision > _scrubbed && !IsHeld)
+        if (Holds.FreeBelow > _target)
+        {
+            // The keys of a revision that was the target may have more versions to remove now.
+            (_target, _scrubPlace) = (Holds.FreeBelow, _scrubNext < _target ? _scrubPlace : 0);
+        }
+
+        if (_target > _scrubbed)
         {
             ScrubRevisions(revisionsMax);
         }
 
-        if (keyspace.CompactRevision == _scrubbed)
+        if (_target == _scrubbed)
         {
             CompactSegment(revisionsMax);
         }
@@ -121,7 +117,7 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
 
     private void ScrubRevisions(int revisionsMax)
     {
-        var stop = Math.Min(keyspace.CompactRevision, _scrubNext + revisionsMax - 1);
+        var stop = Math.Min(_target, _scrubNext + revisionsMax - 1);
 
         // Revisions may be large, so the changes are limited too. A write frees more than it adds.
         var left = Math.Max(Math.Min(scale.ScrubbedAtOnce, revisionsMax + 8L), 2 * keyspace.LastChanges.Length);
@@ -131,21 +127,21 @@ internal sealed class HistoryCompactor(Keyspace keyspace, StoreScale scale)
             for (; _scrubPlace < changes.Length && left > 0; _scrubPlace++, left--)
             {
                 // If the ID names another key by now, scrubbing that key does no harm.
-                keyspace.ScrubKey(keyspace.Keys.Table[changes[_scrubPlace].KeyId]);
+                keyspace.ScrubKey(keyspace.Keys.Table[changes[_scrubPlace].KeyId], _target);
             }
 
             (_scrubNext, _scrubPlace) = _scrubPlace < changes.Length ? (_scrubNext, _scrubPlace) : (_scrubNext + 1, 0);
         }
 
-        if (_scrubNext > keyspace.CompactRevision)
+        if (_scrubNext > _target)
         {
             // The last write's changes may reference keys that were removed.
             keyspace.ForgetChanges();
 
             // A tombstone at the compacted revision is kept for watchers from there; the next compaction visits it
             // again.
-            _scrubbed = keyspace.CompactRevision;
-            _scrubNext = Math.Max(MvccStore.FirstWriteRevision, keyspace.CompactRevision);
+            _scrubbed = _target;
+            _scrubNext = Math.Max(MvccStore.FirstWriteRevision, _target);
         }
 
         keyspace.Log.TrimBefore(_scrubNext);

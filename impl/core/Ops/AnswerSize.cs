@@ -17,6 +17,12 @@ internal sealed class AnswerSize(StoreOptions options, IResponseMemory? memory)
     /// <inheritdoc cref="StoreScale.PieceBytes"/>
     public int PieceBytes => options.Scale.PieceBytes;
 
+    /// <inheritdoc cref="StoreScale.CollectedAtOnce"/>
+    public int KeysAtOnce => options.Scale.CollectedAtOnce;
+
+    /// <summary>Whether the answer goes to a program, which may keep it. The server only encodes its answers.</summary>
+    public bool MayBeKept => memory is null;
+
     /// <inheritdoc cref="IResponseMemory.CanPin"/>
     public bool CanPin => memory?.CanPin == true;
 
@@ -50,7 +56,4 @@ internal sealed class AnswerSize(StoreOptions options, IResponseMemory? memory)
         IsBusy |= memory?.TryPin(pairs) != true;
         return !IsBusy;
     }
-
-    /// <summary>Forgets the parts that were counted, because the read begins again.</summary>
-    public void Reset() => _bytes = 0;
 }

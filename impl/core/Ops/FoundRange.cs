@@ -32,6 +32,9 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
     /// <summary>The keys to visit after the limit, before counting them by the index would have been faster.</summary>
     public long Beyond { get; set; }
 
+    /// <summary>Whether the request is a page of an earlier revision. See <see cref="PageCounts"/>.</summary>
+    public bool IsPage { get; set; }
+
     /// <summary>Whether the search runs from the last key to the first key.</summary>
     public bool IsBackward => _sorter is null && op.SortOrder == SortOrder.Descend && !op.Range.IsSingle;
 
@@ -87,7 +90,8 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
         }
         else
         {
-            kvs = Read(size.TryAdd(uncounted) ? entries : [], reader);
+            reader.ExpectedBytes = bytes - ((long)entries.Count * (IndexEntry.OverheadBytes - ValueSegment.SumBytes));
+            kvs = Read(size.TryAdd(uncounted) ? entries : [], reader, size.MayBeKept);
         }
 
         return new RangeResult(now, kvs, Count, More: !op.CountOnly && op.Limit > 0 && _matches > op.Limit);
@@ -95,12 +99,13 @@ internal sealed class FoundRange(RangeOp op, long now, Revision before)
 
     private static bool IsBound(long max) => max != 0;
 
-    private List<KeyValue> Read(List<IndexEntry> entries, ValueReader reader)
+    private List<KeyValue> Read(List<IndexEntry> entries, ValueReader reader, bool mayBeKept)
     {
         var kvs = new List<KeyValue>(entries.Count);
         foreach (ref var entry in CollectionsMarshal.AsSpan(entries))
         {
-            kvs.Add(op.KeysOnly ? entry.With(default) : reader.Read(entry));
+            var value = op.KeysOnly ? default : reader.ReadValue(entry);
+            kvs.Add(mayBeKept ? (entry with { Key = entry.Key.Detach() }).With(value.Detach()) : entry.With(value));
         }
 
         return kvs;

@@ -4,13 +4,14 @@ namespace Vigil.Core;
 /// Reads the values that decide what one request does, before it is executed and outside the store's lock: those that
 /// it compares, and those that a put keeps. Not thread-safe.
 /// </summary>
-internal sealed class Operands
+/// <param name="maxNoted">The number of noted versions from which on further comparisons wait for a round.</param>
+internal sealed class Operands(int maxNoted)
 {
     /// <summary>The message when there is no memory for an operand.</summary>
     public const string Unreadable = "a value that the request compares or keeps can't be read";
 
-    /// <summary>The number of noted versions from which on further comparisons wait for the next round.</summary>
-    private const int NotedMax = 1024;
+    /// <summary>The versions that a round may note, however small the request is.</summary>
+    private const int MinNoted = 1024;
 
     private readonly Dictionary<Compare, Comparison> _compared = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<Revision, Bytes> _kept = [];
@@ -32,7 +33,9 @@ internal sealed class Operands
         }
 
         using var pin = pins.Take();
-        var operands = new Operands();
+
+        // Each round visits the whole request, so the total stays linear only if a round reads as many values.
+        var operands = new Operands(Math.Max(MinNoted, CountElements(op)));
         do
         {
             using (storeLock.Enter())
@@ -52,7 +55,7 @@ internal sealed class Operands
     /// <returns>Whether it holds; true if that is not known yet.</returns>
     public bool Note(Compare compare, IEnumerable<IndexEntry> live, long revision)
     {
-        if (!_compared.TryGetValue(compare, out var comparison) && _missing.Count < NotedMax)
+        if (!_compared.TryGetValue(compare, out var comparison) && _missing.Count < maxNoted)
         {
             var before = _missing.Count;
             _compared[compare] = comparison = new Comparison(compare, revision);
@@ -90,6 +93,10 @@ internal sealed class Operands
             || txn.Success.Any(AreUsedBy) || txn.Failure.Any(AreUsedBy),
         _ => false,
     };
+
+    private static int CountElements(Op op) => op is TxnOp txn
+        ? 1 + txn.Compares.Count + txn.Success.Sum(CountElements) + txn.Failure.Sum(CountElements)
+        : 1;
 
     /// <returns>Whether any were missing.</returns>
     private bool ReadMissing()

@@ -7,6 +7,8 @@ namespace Vigil.Core;
 /// <remarks>Guarded by the store's lock.</remarks>
 internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
 {
+    private readonly PageCounts _pages = new(keyspace, counts);
+
     /// <summary>
     /// Begins to find the versions of a range; <see cref="Collect"/> finds them. Sorting
     /// and reading them doesn't need the store, and so happens later.
@@ -35,11 +37,26 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
         return new FoundRange(op, now, before) { Beyond = beyond };
     }
 
-    /// <summary>Visits up to <paramref name="maxKeys"/> more keys of a range whose history is retained.</summary>
+    /// <summary>Completes a search whose history is held. Call it outside the lock, which each step takes.</summary>
+    public void CollectRest(FoundRange found, StoreLock storeLock, ValueReader values, AnswerSize size)
+    {
+        while (found.Next is not null)
+        {
+            using (storeLock.Enter())
+            {
+                Collect(found, size);
+            }
+
+            found.EndStep(values, size);
+        }
+    }
+
+    /// <summary>Visits a bounded number of further keys of a range whose history is retained.</summary>
     /// <remarks>No write may be in progress.</remarks>
     /// <exception cref="InsufficientMemoryException">What was found exceeds <paramref name="size"/>.</exception>
-    public void Collect(FoundRange found, int maxKeys, AnswerSize size)
+    public void Collect(FoundRange found, AnswerSize size)
     {
+        var maxKeys = size.KeysAtOnce;
         var (range, keep) = (found.Op.Range, found.Keep);
         var rest = found.Next ?? throw Invariant.Unreachable("The range is complete already.");
         var filter = new KeyFilter(IncludesLive: true, ChangedFrom: found.Before.Main);
@@ -74,14 +91,40 @@ internal sealed class RangeReader(Keyspace keyspace, OpCounts counts)
             }
 
             counts.Visited++;
-            if (found.IsPastLimit && found.Beyond-- <= 0)
+            if (found.IsPastLimit && TryCountRest(found))
             {
-                found.Count = found.Op.SkipsCount ? found.Count : CountByIndex(range, found.Before);
                 break;
             }
         }
 
+        if (found is { IsPage: true, Next: null })
+        {
+            _pages.Add(range, found.Op.Revision, found.Count);
+        }
+
         size.Check((long)found.Entries.Count * IndexEntry.OverheadBytes);
+    }
+
+    /// <summary>Completes the count of a search that is past its limit, unless visiting more keys is cheaper.</summary>
+    private bool TryCountRest(FoundRange found)
+    {
+        if (found is { Beyond: > 0, IsPage: false })
+        {
+            found.IsPage = true;
+            if (_pages.Take(found.Op.Range, found.Op.Revision, maxVisits: found.Beyond) is { } count)
+            {
+                found.Count = count;
+                return true;
+            }
+        }
+
+        if (found.Beyond-- > 0)
+        {
+            return false;
+        }
+
+        found.Count = found.Op.SkipsCount ? found.Count : CountByIndex(found.Op.Range, found.Before);
+        return true;
     }
 
     /// <summary>The number of committed changes that a read at <paramref name="revision"/> does not see.</summary>

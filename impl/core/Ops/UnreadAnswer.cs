@@ -6,7 +6,7 @@ namespace Vigil.Core;
 /// </summary>
 /// <remarks>
 /// History is immutable, so the pairs can be read later, by the caller that waits for them; a member without one does
-/// nothing. Until then, no version is scrubbed and no file is deleted. Create it under the store's lock.
+/// nothing. Until then, it keeps their versions and their files. Create it under the store's lock.
 /// </remarks>
 internal sealed class UnreadAnswer : IDisposable
 {
@@ -14,17 +14,16 @@ internal sealed class UnreadAnswer : IDisposable
     private readonly StoreOptions _options;
     private readonly OpResult _result;
     private readonly RangeReader _ranges;
-    private readonly HistoryCompactor _compactor;
-    private readonly long _hold;
+    private readonly HistoryHold _hold;
     private readonly IDisposable _pin;
 
     public UnreadAnswer(StoreLock storeLock, MvccStore mvcc, ReadPins pins, StoreOptions options, OpResult result)
     {
         (_lock, _options, _result) = (storeLock, options, result);
 
-        // They stay readable if a snapshot replaces the store's content.
-        (_ranges, _compactor) = (mvcc.Ranges, mvcc.Compactor);
-        (_hold, _pin) = (_compactor.Hold(), pins.Take());
+        // This reader keeps the old content if a snapshot replaces it.
+        _ranges = mvcc.Ranges;
+        (_hold, _pin) = (mvcc.Compactor.Holds.HoldForCall(storeLock), pins.Take());
     }
 
     /// <summary>The revision that was written; null if nothing was changed.</summary>
@@ -59,10 +58,7 @@ internal sealed class UnreadAnswer : IDisposable
     public void Dispose()
     {
         _pin.Dispose();
-        using (_lock.Enter())
-        {
-            _compactor.Release(_hold);
-        }
+        _hold.Dispose();
     }
 
     private OpResult Read(OpResult result, ValueReader values, AnswerSize size)
@@ -78,16 +74,7 @@ internal sealed class UnreadAnswer : IDisposable
         }
 
         var found = search.Copy();
-        while (found.Next is not null)
-        {
-            using (_lock.Enter())
-            {
-                _ranges.Collect(found, _options.Scale.CollectedAtOnce, size);
-            }
-
-            found.EndStep(values, size);
-        }
-
+        _ranges.CollectRest(found, _lock, values, size);
         var range = found.Arrange(values, size, mayPin: write is not PutResult);
         return write switch
         {

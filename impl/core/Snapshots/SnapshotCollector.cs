@@ -7,27 +7,41 @@ internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc, Sto
     /// <inheritdoc cref="WatchableStore.OpenSnapshot"/>
     public Result<StoreSnapshot> Open(long revision)
     {
-        while (true)
+        SnapshotMetadata metadata;
+        Keyspace keyspace;
+        HistoryHold hold;
+        int keys;
+        using (storeLock.Enter())
         {
-            SnapshotMetadata metadata;
-            int keys;
-            using (storeLock.Enter())
+            // This reader keeps the old content if a snapshot replaces it.
+            keyspace = mvcc.Keyspace;
+            var error = keyspace.CheckRevision(revision);
+            if (error != StoreError.None)
             {
-                var error = mvcc.Keyspace.CheckRevision(revision);
-                if (error != StoreError.None)
-                {
-                    return error;
-                }
-
-                metadata = revision > 0 ? CaptureState() with { Revision = revision } : CaptureState();
-                keys = mvcc.Keyspace.Keys.Count;
+                return error;
             }
 
-            if (Collect(metadata.Revision, metadata.CompactRevision, keys) is { } entries)
-            {
-                return StoreSnapshot.Of(metadata, entries);
-            }
+            metadata = revision > 0 ? CaptureState() with { Revision = revision } : CaptureState();
+            keys = keyspace.Keys.Count;
+            hold = mvcc.Compactor.Holds.HoldForCall(storeLock);
         }
+
+        using (hold)
+        {
+            return StoreSnapshot.Of(metadata, Collect(keyspace, metadata, keys));
+        }
+    }
+
+    /// <summary>Reads all values of an open snapshot for a program, which may keep any of its events.</summary>
+    public static StoreSnapshot Detach(StoreSnapshot snapshot)
+    {
+        var events = new List<Event>(snapshot.Entries.Count);
+        foreach (var change in snapshot.Stream)
+        {
+            events.Add(new Event(change.Kv.Detach(), change.PrevKv is null ? null : events[^1].Kv, change.Revision));
+        }
+
+        return new StoreSnapshot(snapshot.Metadata, events);
     }
 
     /// <summary>Seals the segments, and returns the current state: a copy of the leases, and a bit a version.</summary>
@@ -43,21 +57,16 @@ internal sealed class SnapshotCollector(StoreLock storeLock, MvccStore mvcc, Sto
     private SnapshotMetadata CaptureState() =>
         new(mvcc.CurrentRevision, mvcc.CompactRevision, mvcc.ListLeases(), mvcc.Leases.Grants);
 
-    /// <summary>Returns null if history was compacted meanwhile.</summary>
-    private List<IndexEntry>? Collect(long revision, long compacted, int keys)
+    private List<IndexEntry> Collect(Keyspace keyspace, SnapshotMetadata metadata, int keys)
     {
         var entries = new List<IndexEntry>(keys);
         for (Bytes? from = Bytes.Empty; from is not null;)
         {
             using (storeLock.Enter())
             {
-                if (mvcc.CompactRevision != compacted)
-                {
-                    return null;
-                }
-
                 // History up to the revision is immutable, so the parts are consistent with each other.
-                from = mvcc.Keyspace.Collect(from.Value, revision, scale.CollectedAtOnce, entries);
+                from = keyspace.Collect(
+                    from.Value, metadata.CompactRevision, metadata.Revision, scale.CollectedAtOnce, entries);
             }
         }
 

@@ -75,7 +75,7 @@ internal static class StoreLoader
             // A manifest may have compacted versions that were not freed yet.
             if (keyspace.CompactRevision > 0 && (index.Count > 1 || !isLive))
             {
-                keyspace.ScrubKey(index);
+                keyspace.ScrubKey(index, keyspace.CompactRevision);
             }
         }
 

@@ -21,6 +21,9 @@ internal sealed class ValueReader
     /// <summary>The number of values that were read from files.</summary>
     public long FileReads { get; private set; }
 
+    /// <summary>The bytes that the caller is about to read, which saves reading ahead in small steps.</summary>
+    public long ExpectedBytes { get; set; }
+
     public KeyValue Read(in IndexEntry entry) => entry.With(ReadValue(entry));
 
     /// <summary>Returns a value, which may be a part of its segment's memory.</summary>
@@ -116,8 +119,8 @@ internal sealed class ValueReader
                 return;
             }
 
-            var wanted = Math.Max(4 * stored.Length, 2 * _window.Length);
-            ReadAhead(segment, offset, Math.Clamp(wanted, MinWindowBytes, MaxWindowBytes));
+            var wanted = Math.Max(ExpectedBytes, Math.Max(4 * stored.Length, 2 * _window.Length));
+            ReadAhead(segment, offset, (int)Math.Clamp(wanted, MinWindowBytes, MaxWindowBytes));
         }
 
         _window.AsSpan((int)(offset - _windowed.From), stored.Length).CopyTo(stored);

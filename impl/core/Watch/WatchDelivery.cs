@@ -87,12 +87,10 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
     /// <summary>Cancels the watchers that need history which was just compacted.</summary>
     public void CancelCompacted()
     {
-        foreach (var stream in registry.Streams)
+        var passed = registry.Behind.TakeWhile(watcher => watcher.NextRevision < mvcc.CompactRevision);
+        foreach (var watcher in passed.OrderBy(static watcher => (watcher.Stream.Number, watcher.Id)).ToList())
         {
-            foreach (var watcher in stream.Watchers.Values)
-            {
-                CancelIfCompacted(watcher);
-            }
+            CancelIfCompacted(watcher);
         }
     }
 
@@ -297,6 +295,7 @@ internal sealed class WatchDelivery(StoreLock storeLock, MvccStore mvcc, WatchRe
 
     private void CancelIfCompacted(Watcher watcher)
     {
+        mvcc.Counts.Visited++;
         var compacted = mvcc.CompactRevision;
         if (watcher.IsBehind && watcher.NextRevision < compacted)
         {

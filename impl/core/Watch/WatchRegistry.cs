@@ -16,6 +16,10 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
     /// <summary>The watchers that get their events from new writes.</summary>
     public WatcherGroup Synced { get; } = new(limits.Scale.WatcherTable);
 
+    /// <summary>The watchers of all streams that are behind, ordered by their next revision.</summary>
+    public SortedSet<Watcher> Behind { get; } = new(Comparer<Watcher>.Create(
+        static (a, b) => (a.NextRevision, a.Stream.Number, a.Id).CompareTo((b.NextRevision, b.Stream.Number, b.Id))));
+
     /// <summary>The limit that the buffers of all watchers share.</summary>
     public WatchMemoryLimit MemoryLimit { get; } = new(limits.BuffersBytesMax);
 

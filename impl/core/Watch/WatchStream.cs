@@ -193,7 +193,7 @@ public sealed class WatchStream : IDisposable
                 cancellationToken.ThrowIfCancellationRequested();
                 if (TryBorrow(out response, out hasWork))
                 {
-                    response = response with { Events = response.Events.ToArray() };
+                    response = response with { Events = Event.Detach(response.Events.Span) };
                     return true;
                 }
             }
@@ -348,6 +348,9 @@ public sealed class WatchStream : IDisposable
     /// <summary>The number of watchers that are behind.</summary>
     internal int BehindCount { get; set; }
 
+    /// <inheritdoc cref="WatchRegistry.Behind"/>
+    internal SortedSet<Watcher> AllBehind => _registry.Behind;
+
     /// <summary>The highest start revision of a watcher so far.</summary>
     internal long LatestStart { get; set; }
 
@@ -431,6 +434,7 @@ public sealed class WatchStream : IDisposable
         if (watcher.IsBehind)
         {
             BehindCount--;
+            AllBehind.Remove(watcher);
         }
 
         watcher.Turn.List?.Remove(watcher.Turn);
@@ -460,6 +464,7 @@ public sealed class WatchStream : IDisposable
         foreach (var watcher in Watchers.Values)
         {
             watcher.Buffer.Clear();
+            AllBehind.Remove(watcher);
         }
 
         Watchers.Clear();

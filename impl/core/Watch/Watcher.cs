@@ -37,6 +37,9 @@ internal enum WatcherState
 /// </remarks>
 internal sealed class Watcher
 {
+    private WatcherState _state = WatcherState.Unsynced;
+    private long _nextRevision;
+
     public Watcher(WatchStream stream, long id, WatchOptions options, EventBuffer buffer, long nextRevision)
     {
         Stream = stream;
@@ -57,13 +60,13 @@ internal sealed class Watcher
 
     public EventBuffer Buffer { get; }
 
-    public WatcherState State { get; private set; } = WatcherState.Unsynced;
+    public WatcherState State { get => _state; private set => Move(value, _nextRevision); }
 
     /// <summary>
     /// The first revision that the watcher has not received. While it is synced, this is only a lower bound: it
     /// receives nothing below it, and has received everything up to the store's current revision.
     /// </summary>
-    public long NextRevision { get; private set; }
+    public long NextRevision { get => _nextRevision; private set => Move(_state, value); }
 
     /// <summary>The revision before which the key index is not tried again, because it was too expensive.</summary>
     public long ReadsLogUntil { get; set; }
@@ -179,5 +182,20 @@ internal sealed class Watcher
         Invariant.Holds(State == WatcherState.Unsynced, "A watcher that is not unsynced read history.");
         Invariant.Holds(nextRevision >= NextRevision, "The watcher's next revision went back.");
         NextRevision = nextRevision;
+    }
+
+    /// <summary>Changes the state and the position, and keeps <see cref="WatchRegistry.Behind"/> in order.</summary>
+    private void Move(WatcherState state, long nextRevision)
+    {
+        if (IsBehind)
+        {
+            Stream.AllBehind.Remove(this);
+        }
+
+        (_state, _nextRevision) = (state, nextRevision);
+        if (IsBehind)
+        {
+            Stream.AllBehind.Add(this);
+        }
     }
 }

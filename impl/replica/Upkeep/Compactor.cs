@@ -72,6 +72,31 @@ internal sealed class Compactor(LocalMember member, ICompactionPolicy policy, Ti
         }
     }
 
+    /// <summary>Compacts the history that retention has kept only for scans, to make room for a write.</summary>
+    /// <remarks>The scans that needed this history fail. Without such history, the method does nothing.</remarks>
+    public static async Task OvertakeScansAsync(LocalMember member, CancellationToken cancellationToken)
+    {
+        var retained = member.Store.RetainedRevision;
+        if (retained <= member.Store.CompactRevision)
+        {
+            return;
+        }
+
+        try
+        {
+            // The store rejects it only if another compaction has passed the revision.
+            await member.WriteAsync<CompactResult>(new CompactCommand(retained), cancellationToken);
+        }
+        catch (RpcException)
+        {
+            // Not committed: the write that needs the room reports the shortage, or that the store has stopped.
+        }
+    }
+
+    /// <summary>Whether a server can afford to keep history for scans. An embedded store has no quota.</summary>
+    private bool HasRoomToWait() => !member.Alarms.IsNoSpace
+        && (member.Limits.QuotaBytes <= 0 || member.Store.SizeBytes < member.Limits.QuotaBytes / 2);
+
     private long? Decide(TimeSpan now)
     {
         var decided = policy.Decide(now, member.Store.CurrentRevision);
@@ -83,8 +108,15 @@ internal sealed class Compactor(LocalMember member, ICompactionPolicy policy, Ti
     private async Task LookAsync(CancellationToken ending)
     {
         var now = time.GetElapsedTime(_start);
-        if (Decide(now) is not { } revision
+        if (Decide(now) is not { } decided
             || member.Cluster.Status.Leader != member.Identity.MemberId)
+        {
+            return;
+        }
+
+        var revision = HasRoomToWait() ? member.Store.LimitCompaction(decided, time) : decided;
+        var isWaiting = revision < decided;
+        if (isWaiting && revision <= member.Store.CompactRevision)
         {
             return;
         }
@@ -94,8 +126,13 @@ internal sealed class Compactor(LocalMember member, ICompactionPolicy policy, Ti
             var result = await member.WriteAsync<CompactResult>(new CompactCommand(revision), ending);
             if (result.IsOk || result.Error == StoreError.Compacted)
             {
-                // A higher revision may already have been compacted, which is equivalent.
-                policy.Done(now, revision);
+                // A higher revision may already have been compacted, which is equivalent. After a wait for a scan, the
+                // policy decides again.
+                if (!isWaiting)
+                {
+                    policy.Done(now, revision);
+                }
+
                 await member.ScrubAsync();
             }
         }

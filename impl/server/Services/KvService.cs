@@ -54,6 +54,9 @@ internal sealed class KvService : KV.KVBase
 
         var parts = new RangeParts(request.ToOp(), _member.Limits.RequestBytesMax);
         var memory = CreateMemory(context);
+
+        // The hold is never renewed, so a slow client can't delay compaction beyond the bound.
+        using var hold = _store.HoldHistory(request.Revision);
         while (!parts.IsOver)
         {
             var op = parts.Next;

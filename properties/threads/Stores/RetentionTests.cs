@@ -55,6 +55,15 @@ public sealed class RetentionTests
         .Operation(compacted => compacted.Compactor.Dispose())
         .CheckInvariantAsync(compacted => compacted.AssertCounted());
 
+    [Simulated(Executions = 40)]
+    public Task Holds_of_scans_are_linearizable() => Concurrently.Test(() => new ScannedStore())
+        .Operation(scanned => { scanned.Store.HoldHistory(revision: null); }, "HoldHistory")
+        .Operation(scanned => scanned.Hold.Renew(), "Renew")
+        .Operation(scanned => scanned.Hold.Dispose(), "Release")
+        .Operation(scanned => scanned.Store.LimitCompaction(3, scanned.Clock), "LimitCompaction")
+        .Operation(scanned => scanned.Store.RetainedRevision, "RetainedRevision")
+        .CheckAsync();
+
     [Simulated(Executions = 70)]
     public Task A_lease_does_not_expire_after_its_renewal() => Concurrently.Test(() => new RenewedLeases())
         .Operation(leases => leases.Renew())
@@ -165,6 +174,18 @@ public sealed class RetentionTests
             _isDisposed = _expiry is not null;
             _expiry?.Dispose();
         }
+    }
+
+    /// <summary>A store at revision 3, with a scan at revision 2.</summary>
+    private sealed class ScannedStore
+    {
+        public ScannedStore() => Hold = Store.HoldHistory(2);
+
+        public WatchableStore Store { get; } = SmallStore.Create();
+
+        public SteppedClock Clock { get; } = new();
+
+        public HistoryHold Hold { get; }
     }
 
     /// <summary>A store with a policy that compacts everything. Like any policy, it is not thread-safe.</summary>

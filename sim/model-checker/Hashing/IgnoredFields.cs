@@ -31,8 +31,8 @@ internal static class IgnoredFields
         // The environment of the search itself.
         typeof(ExecutionContext), typeof(TaskScheduler), typeof(MemberInfo),
 
-        // Statistics and a read buffer.
-        typeof(OpCounts), typeof(ValueReader),
+        // Statistics, a read buffer and a cache.
+        typeof(OpCounts), typeof(ValueReader), typeof(PageCounts),
 
         // No scope has users, leases, alarms or a memory limit for calls.
         typeof(AuthStore), typeof(Authenticator), typeof(Lessor), typeof(Alarms), typeof(Server.Memory.MemoryAccount),

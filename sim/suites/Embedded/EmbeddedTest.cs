@@ -14,7 +14,8 @@ internal static class EmbeddedTest
     /// <summary>Runs one execution.</summary>
     public static Task RunAsync(SimWorld world) => world.Choose("test", 20) switch
     {
-        < 16 => RunWorkloadAsync(world),
+        < 15 => RunWorkloadAsync(world),
+        15 => new ReaderTest(world).RunAsync(),
         16 => new SharedDiskTest(world).RunAsync(),
         17 => RemoteStoreTest.RunAsync(world),
         18 => new RetentionTest(world).RunAsync(),

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Vigil.Tests.Impl.Core;
 
-/// <summary>The bytes that the frequent operations allocate. None has a copy of a value that is in memory.</summary>
+/// <summary>The bytes that the frequent operations allocate. The server copies no value that is in memory.</summary>
 public sealed class AllocationTests
 {
     private const int Keys = 1000;
@@ -23,7 +23,7 @@ public sealed class AllocationTests
     public void A_range_allocates_a_position_and_a_pair_for_each_key()
     {
         Fill();
-        AssertEach(180, Keys, () => Assert.Equal(Keys, _store.Range(new RangeOp(All)).Value.Kvs.Count));
+        AssertEach(180, Keys, () => Assert.Equal(Keys, _store.Range(new(All), new AnyMemory()).Value.Kvs.Count));
     }
 
     [Fact]
@@ -88,4 +88,10 @@ public sealed class AllocationTests
     }
 
     private void Fill() => Array.ForEach(Puts, put => _store.Put(put));
+
+    /// <summary>The server passes its memory for responses with each read.</summary>
+    private sealed class AnyMemory : IResponseMemory
+    {
+        public bool TryReserve(long bytes) => true;
+    }
 }

@@ -59,6 +59,70 @@ public sealed class ReadCostTests
         Check(new RangeOp(KeyRange.All) { CountOnly = true }, Keys - 98, maxVisited: 1);
     }
 
+    [Theory]
+    [InlineData(SortOrder.Ascend, 1)]
+    [InlineData(SortOrder.Descend, 1)]
+    [InlineData(SortOrder.Ascend, 3)]
+    public void Paging_at_one_revision_does_not_count_the_later_changes_for_each_page(SortOrder order, int readers)
+    {
+        var first = new RangeOp(KeyRange.Prefix("key/")) { Limit = Page, Revision = _filled, SortOrder = order };
+        var pages = Enumerable.Repeat(first, readers).ToArray();
+        for (var done = 0; done < Keys; done += Page)
+        {
+            for (var reader = 0; reader < readers; reader++)
+            {
+                var (range, found) = (pages[reader].Range, _store.Range(pages[reader]).Value);
+                Assert.Equal(Keys - done, found.Count);
+                var last = found.Kvs[^1].Key;
+                range = order == SortOrder.Descend ? range with { End = last } : range with { Key = last.Successor() };
+                pages[reader] = first with { Range = range };
+            }
+
+            // Keys are updated, deleted and created, both before and after the page.
+            for (var scattered = done * 37; scattered < (done + Page) * 37; scattered += 3 * 37)
+            {
+                _store.Put(new PutOp(Key(scattered % Keys), "updated"));
+                _store.DeleteRange(new DeleteRangeOp(Key((scattered + 1000) % Keys)));
+                _store.Put(new PutOp($"{Key(scattered % Keys)}/new", ""));
+            }
+        }
+
+        Assert.InRange(_store.ReadStats().VisitedTotal, 0, 4 * Keys * readers);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(5)]
+    public void The_rounds_of_value_comparisons_do_not_grow_with_their_number(int keysEach)
+    {
+        var store = new WatchableStore(_store.ReadSnapshot().Value, new StoreOptions { TxnOpsMax = int.MaxValue });
+        var compares = Enumerable.Range(0, 20_000).Select(static i => i % (Keys - Page)).Select(i =>
+            new Compare(new(Key(i), Key(i + keysEach)), CompareTarget.Value, CompareResult.Equal) { Value = "value" });
+        var rounds = 0;
+        store.Lock.OnReleased = () => rounds++;
+
+        Assert.True(store.Txn(new TxnOp([.. compares], [], [])).Value.Succeeded);
+        Assert.InRange(rounds, 1, keysEach + 2);
+    }
+
+    [Fact]
+    public void A_compaction_visits_only_the_watchers_that_it_cancels()
+    {
+        using var stream = _store.OpenStream();
+        for (var i = 0; i < 1000; i++)
+        {
+            stream.Create(new WatchOptions { Range = Key(i) });
+            stream.Create(new WatchOptions { Range = Key(i), StartRevision = _filled - i });
+        }
+
+        for (var revision = 100; revision <= _filled - 900; revision++)
+        {
+            _store.Compact(revision);
+        }
+
+        Assert.Equal((99, 99), (_store.ReadStats().PassedTotal, _store.ReadStats().VisitedTotal));
+    }
+
     [Fact]
     public void A_count_in_a_transaction_includes_its_writes()
     {
