@@ -5,7 +5,8 @@ namespace Vigil.Core;
 /// it compares, and those that a put keeps. Not thread-safe.
 /// </summary>
 /// <param name="maxNoted">The number of noted versions from which on further comparisons wait for a round.</param>
-internal sealed class Operands(int maxNoted)
+/// <param name="compares">The expected number of comparisons.</param>
+internal sealed class Operands(int maxNoted, int compares)
 {
     /// <summary>The message when there is no memory for an operand.</summary>
     public const string Unreadable = "a value that the request compares or keeps can't be read";
@@ -13,11 +14,11 @@ internal sealed class Operands(int maxNoted)
     /// <summary>The versions that a round may note, however small the request is.</summary>
     private const int MinNoted = 1024;
 
-    private readonly Dictionary<Compare, Comparison> _compared = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Compare, Comparison> _compared = new(compares, ReferenceEqualityComparer.Instance);
     private readonly Dictionary<Revision, Bytes> _kept = [];
 
     /// <summary>The values that are yet to be read; without a comparison, they are kept.</summary>
-    private readonly List<(IndexEntry Entry, Comparison? Comparison)> _missing = [];
+    private readonly List<(IndexEntry Entry, Comparison? Comparison)> _missing = new(compares);
 
     /// <summary>Whether values were noted, so that what was decided since is not certain.</summary>
     public bool AreMissing => _missing.Count > 0;
@@ -35,7 +36,7 @@ internal sealed class Operands(int maxNoted)
         using var pin = pins.Take();
 
         // Each round visits the whole request, so the total stays linear only if a round reads as many values.
-        var operands = new Operands(Math.Max(MinNoted, CountElements(op)));
+        var operands = new Operands(Math.Max(MinNoted, CountElements(op)), (op as TxnOp)?.Compares.Count ?? 0);
         do
         {
             using (storeLock.Enter())

@@ -98,6 +98,15 @@ internal sealed class WatchMemoryLimit(long maxBytes)
         }
     }
 
+    /// <summary>Lists the buffers that have events, without visiting idle watchers.</summary>
+    public IEnumerable<EventBuffer> ListBuffers()
+    {
+        for (var buffer = _leastRecentlyRead; buffer is not null; buffer = buffer.Later)
+        {
+            yield return buffer;
+        }
+    }
+
     /// <summary>Empties a buffer. Its watcher reads the events again from history.</summary>
     public void Evict(EventBuffer buffer)
     {

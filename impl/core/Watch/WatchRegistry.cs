@@ -25,10 +25,9 @@ internal sealed class WatchRegistry(StoreLock storeLock, MvccStore mvcc, StoreOp
 
     /// <summary>The previous pairs that watchers have yet to read.</summary>
     /// <remarks>A watcher whose buffer is too large is canceled instead of reading it.</remarks>
-    public IEnumerable<DeferredPair> DeferredPairs => _streams
-        .SelectMany(static stream => stream.Watchers.Values)
-        .Where(watcher => watcher.WantsPrevious && watcher.Buffer.SizeBytes <= limits.RevisionBytesMax)
-        .SelectMany(static watcher => watcher.Buffer.Events)
+    public IEnumerable<DeferredPair> DeferredPairs => MemoryLimit.ListBuffers()
+        .Where(buffer => buffer.Owner is { WantsPrevious: true } && buffer.SizeBytes <= limits.RevisionBytesMax)
+        .SelectMany(static buffer => buffer.Events)
         .Select(static change => change.DeferredPrevious)
         .OfType<DeferredPair>();
 

@@ -124,6 +124,18 @@ public sealed class ReadCostTests
     }
 
     [Fact]
+    public void The_deletion_of_a_file_does_not_visit_idle_watchers()
+    {
+        var streams = Enumerable.Range(0, 1000).Select(_ => _store.OpenStream()).ToList();
+        streams.ForEach(static stream => stream.Create(new WatchOptions { Range = "idle" }));
+
+        // Enumerating the watchers of a stream allocates.
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Empty(_store.Segments.FindDeferredPairs(new HashSet<long> { 1 }));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10 * streams.Count);
+    }
+
+    [Fact]
     public void A_count_in_a_transaction_includes_its_writes()
     {
         var all = new RangeOp(KeyRange.All) { CountOnly = true };
