@@ -18,6 +18,8 @@ namespace Vigil.Sim.Harness.Suites.Store;
 /// </summary>
 internal sealed class StoreTest
 {
+    private const int MaxScrubSteps = 20;
+
     private static readonly int[] Lengths = [20, 40, 80, 160];
     private static readonly int[] Weights = [0, 1, 1, 3];
     private static readonly int[] SwitchPercents = [0, 10, 40];
@@ -110,11 +112,22 @@ internal sealed class StoreTest
             _isLogged ? _store.Apply(new WriteCommand(Logged(put.ToOp()))).As<PutResult>() : _store.Put(put.ToOp());
     }
 
-    private void Delete()
-    {
-        var delete = _schema.Draw<Api.DeleteRangeRequest>();
+    private void Delete() => Delete(_schema.Draw<Api.DeleteRangeRequest>());
+
+    private void Delete(Api.DeleteRangeRequest delete) =>
         Call(ModelMapping.FromApi(delete), () => _store.DeleteRange(Logged(delete.ToOp())), static (one, head) =>
             ModelMapping.FromApi(one.ToWire(head)));
+
+    /// <summary>Frees every version that an interrupted reader doesn't hold.</summary>
+    private void DropEverything()
+    {
+        var zero = Google.Protobuf.ByteString.CopyFrom(0);
+        Delete(new Api.DeleteRangeRequest { Key = zero, RangeEnd = zero });
+        Change(new CompactRequest(Now.Revision), _store.Compact(Now.Revision).IsOk);
+        for (var step = 0; step < MaxScrubSteps && _store.Scrub(MaxScrubSteps); step++)
+        {
+            // Scrubbing doesn't finish while history is held.
+        }
     }
 
     private void Txn()
@@ -299,6 +312,11 @@ internal sealed class StoreTest
         foreach (var _ in _world.Repeat("interruption", others))
         {
             _draw.OneOf("call", _acts)();
+        }
+
+        if (others > 0 && _more.Chance("drops everything", 10))
+        {
+            DropEverything();
         }
     }
 
